@@ -80,7 +80,7 @@ class Drawing:
         """Return the places and shapes of a picture."""
         places = self._places(len(picture.columns))
         if self._lowest:
-            places = replace(places, bottom=self._lowest - 70)
+            places = replace(places, bottom=self._lowest - 90)
         return Painting(self.theme, picture, later or picture, places)
 
     def row_of(self, picture: Picture, name: str) -> tuple[float, float]:

@@ -118,7 +118,8 @@ def lesson_parts(name: str) -> list[Part]:
         first = play.session.position
         play.follow(play.step.solution)
         play.conclude()
-        if play.choices or play.session.position > first:
+        one_cluster = len(play.session.lanes) == 1  # the window has no room for two
+        if one_cluster and (play.choices or play.session.position > first):
             found.append(_lesson_part(play, first))
         if not play.next():
             return found

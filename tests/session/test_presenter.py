@@ -549,7 +549,7 @@ def test_a_majority_must_be_on_one_side_of_the_cut() -> None:
 
 @pytest.mark.parametrize("name", lesson_names())
 def test_a_lesson_shows_its_questions_and_then_what_happens(name: str) -> None:
-    """Every step with options is asked. All its texts stay in the picture, and the options are large enough to read."""
+    """Every step with options and one cluster is asked. All its texts stay in the picture, and the options are large enough to read."""
     lesson, words = open_lesson(name)
     found = lesson_parts(name)
     asked = [part.name for part in found if part.begin().show.beats[0].question is not None]
@@ -563,5 +563,5 @@ def test_a_lesson_shows_its_questions_and_then_what_happens(name: str) -> None:
             assert [it.text for it, (left, _, right, _) in boxes if left < 0 or right > 1920] == []
             assert [(a.text, b.text) for (a, _), (b, _) in combinations(boxes, 2) if covers(a, b)] == []
             assert min(it.size for it in texts if it.key.startswith("option") and " text " in it.key) >= 24
-    assert asked == [step.id for step in lesson.steps if step.options]
+    assert asked == [step.id for step in lesson.steps if step.options and len(step.show) == 1]
     assert all(part.notes == words.steps[part.name].text for part in found)
