@@ -44,9 +44,10 @@ class LazyGroup(click.Group):
     def get_command(self, ctx: click.Context, cmd_name: str) -> click.Command | None:
         if cmd_name not in COMMANDS:
             close = get_close_matches(cmd_name, COMMANDS, 1)
-            if close:
-                ctx.fail(f"there is no command {cmd_name!r}. Did you mean {close[0]!r}?")
-            return None
+            if ctx.resilient_parsing:  # the shell asks for completions
+                return None
+            hint = f"Did you mean {close[0]!r}?" if close else "`raftlab --help` lists all commands"
+            ctx.fail(f"there is no command {cmd_name!r}. {hint}")
         module = "import_" if cmd_name == "import" else cmd_name  # Python has its own `import`
         command = import_module(f"raftlab.cli.{module}").command
         assert isinstance(command, click.Command), f"raftlab.cli.{module}.command is no click command"

@@ -549,7 +549,7 @@ def test_a_majority_must_be_on_one_side_of_the_cut() -> None:
 
 @pytest.mark.parametrize("name", lesson_names())
 def test_a_lesson_shows_its_questions_and_then_what_happens(name: str) -> None:
-    """Every step with options and one cluster is asked. All its texts stay in the picture, and the options are large enough to read."""
+    """All texts of a question stay in the picture, and the options are large enough to read."""
     lesson, words = open_lesson(name)
     found = lesson_parts(name)
     asked = [part.name for part in found if part.begin().show.beats[0].question is not None]
