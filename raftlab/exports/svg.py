@@ -28,8 +28,10 @@ from raftlab.view.looks import Look
 from raftlab.view.message_words import message_label
 from raftlab.view.modified import modified_label, variants_of
 from raftlab.view.palette import LIGHT
-from raftlab.view.space_time import Arrow, Fate, LaneState, Row, Window, moment_sign, moment_words, window_between
-from raftlab.view.space_time.lanes import ABSENT, stations
+from raftlab.view.space_time.arrows import Arrow, Fate
+from raftlab.view.space_time.lanes import ABSENT, LaneState, stations
+from raftlab.view.space_time.window import Row, Window, window_between
+from raftlab.view.space_time.words import moment_sign, moment_words
 
 MOST_ROWS: Final = 1_000
 MOST_EVENTS: Final = 100_000

@@ -171,7 +171,7 @@ class Director:
         cluster = self.state(position)
         yes = tuple(name for name, granted in cluster.nodes[node].votes.items() if granted)
         bars = _bars(cluster, node, yes, cluster.nodes[node].current_term, "votes")
-        return replace(picture, bars=bars, rows=_with(picture.rows, {node: "candidate"}))
+        return _with(replace(picture, bars=bars), {node: "candidate"})
 
     def deed(self, beat: Beat) -> Act:
         """Something is done to the cluster: the picture changes from before to after."""
@@ -207,17 +207,17 @@ class Director:
         cluster, facts = self.state(position), beat.facts
         node = facts["node"]
         term = cluster.nodes[node].current_term
-        voters = _voters(cluster, node)
+        voters = voters_of(config_of(cluster, node))
         others = [name for name in voters if name != node and not cluster.is_cut(node, name)]
         start = self.show(position, bars=_bars(cluster, node, (node,), term, "votes"), faint_logs=True)
-        start = replace(start, rows=_with(start.rows, {node: "candidate"}))
+        start = _with(start, {node: "candidate"})
         soon = self.state(self._timeline.index_at(beat.at_us + SOON_US)).nodes
         heard = [
             name
             for name in others
             if runs(cluster, name) and (soon[name].current_term or 0) >= term and soon[name].voted_for != name
         ]
-        end = start if beat.kind.startswith("pre.") else replace(start, rows=_in_term(start.rows, heard, term))
+        end = start if beat.kind.startswith("pre.") else _in_term(start, heard, term)
         return Act(start, end, tuple(Flight("ask", node, name, "?", term) for name in others))
 
     def votes(self, beat: Beat) -> Act:
@@ -227,7 +227,7 @@ class Director:
         node, who, term = facts["node"], facts["nodes"], facts["term"]
         bars = _bars(cluster, node, (node,), term, "votes", who)
         start = self.show(position, about=(node, *who), bars=bars, faint_logs=True)
-        start = replace(start, rows=_with(start.rows, {node: "candidate"}))
+        start = _with(start, {node: "candidate"})
         full = _bars(cluster, node, (node, *who), term, "votes")
         return Act(start, replace(start, bars=full), _answers(who, node, term))
 
@@ -239,7 +239,7 @@ class Director:
         votes = cluster.nodes[node].votes
         yes = (node,) if votes is UNKNOWN else tuple(name for name, granted in votes.items() if granted) or (node,)
         picture = self.show(position, about=(node, *who), bars=_bars(cluster, node, yes, term, "votes"))
-        picture = replace(picture, rows=_with(picture.rows, {node: "candidate"}))
+        picture = _with(picture, {node: "candidate"})
         return Act(picture, picture, tuple(Flight("no", name, node, "no", term, back=True) for name in who))
 
     def win(self, beat: Beat) -> Act:
@@ -249,9 +249,9 @@ class Director:
         node, yes = facts["node"], tuple(facts["voters"])
         bars = _bars(cluster, node, yes, facts["term"], "votes") if facts.get("yes") is not UNKNOWN else ()
         end = self.show(position, about=(node, *yes), bars=bars, faint_logs=True)
-        role = "follower" if beat.kind in ("elect.lost", "elect.seen") else "leader"
-        end = replace(end, rows=_with(end.rows, {node: "candidate" if role == "follower" else "leader"}))
-        return Act(replace(end, rows=_with(end.rows, {node: "candidate"})), end)
+        role = "candidate" if beat.kind in ("elect.lost", "elect.seen") else "leader"
+        end = _with(end, {node: role})
+        return Act(_with(end, {node: "candidate"}), end)
 
     def rivals(self, beat: Beat) -> Act:
         """Several candidates ask, or count, at the same time."""
@@ -261,9 +261,10 @@ class Director:
         empty = tuple(bar for node in counted for bar in _bars(cluster, node, (node,), term, "votes"))
         full = tuple(bar for node, yes in counted.items() for bar in _bars(cluster, node, yes, term, "votes"))
         start = self.show(position, bars=empty, faint_logs=True)
-        start = replace(start, rows=_with(start.rows, dict.fromkeys(counted, "candidate"), only=True))
+        earlier = {row.name: "follower" for row in start.rows if row.role == "candidate"}
+        start = _with(start, earlier | dict.fromkeys(counted, "candidate"))
         if beat.kind == "elect.two":
-            others = [name for name in _voters(cluster, next(iter(counted))) if name not in counted]
+            others = [name for name in voters_of(config_of(cluster, next(iter(counted)))) if name not in counted]
             flights = [
                 Flight("ask", node, name, "?", term)
                 for node in counted
@@ -321,7 +322,7 @@ class Director:
         soon = self.state(self._timeline.index_at(self._timeline.time_of(position) + SOON_US)).nodes
         term = cluster.nodes[node].log.term_at(index)
         late = {it for it in near if soon[it].log.last_index is not UNKNOWN and soon[it].log.term_at(index) != term}
-        end = replace(start, rows=_given(start.rows, node, set(near) - late))
+        end = _given(start, node, set(near) - late)
         flights = tuple(replace(it, is_late=it.target in late) for it in self._entries(cluster, node, near, index))
         if beat.kind == "entry.wait":
             # No other beat counts: the answers come back here.
@@ -415,17 +416,13 @@ class Director:
         lost = {(index, term) for index, term, _ in facts["lost"]}
         start = self.show(self.before(facts["start"]), index, about=(node, *who))
         end = self.show(self.after(beat.position), index, about=(node, *who))
-        rows = tuple(
-            replace(
-                row,
-                log=tuple(replace(it, state="lost") if (it.index, it.term) in lost else it for it in row.log),
-            )
-            if row.name in who
-            else row
-            for row in start.rows
-        )
+
+        def fall(row: Row) -> Row:
+            log = tuple(replace(it, state="lost") if (it.index, it.term) in lost else it for it in row.log)
+            return replace(row, log=log)
+
         flights = self._entries(self.state(beat.position), node, who, index) if end.row(node) is not None else ()
-        return Act(replace(start, rows=rows), end, flights)
+        return Act(_changed(start, who, fall), end, flights)
 
     def catch_up(self, beat: Beat) -> Act:
         """A node gets many entries at once."""
@@ -435,11 +432,7 @@ class Director:
         start = self.show(facts["start"], about=(node, *who))
         leader = end.row(node)
         term = 1 if leader is None else leader.term or 0
-        return Act(
-            start,
-            end,
-            tuple(Flight("entry", node, name, f"{facts['counts'][name]} ×", term) for name in who),
-        )
+        return Act(start, end, tuple(Flight("entry", node, name, f"{facts['counts'][name]} ×", term) for name in who))
 
     def snapshot(self, beat: Beat) -> Act:
         """A snapshot flies to a node."""
@@ -465,7 +458,7 @@ class Director:
         term = self.state(position).nodes[node].current_term
         end, leader = picture, picture.row(node)
         if leader is not None and not leader.snapshot:  # else the new nodes first need the snapshot
-            end = replace(picture, rows=_given(picture.rows, node, who))
+            end = _given(picture, node, who)
         return Act(picture, end, tuple(Flight("entry", node, name, "log", term) for name in who))
 
     def joint(self, beat: Beat) -> Act:
@@ -555,20 +548,16 @@ def landed(picture: Picture, flight: Flight) -> Picture:
     if flight.is_late:
         return picture
     if flight.kind == "entry":
-        return replace(picture, rows=_given(picture.rows, flight.source, {flight.target}))
+        return _given(picture, flight.source, {flight.target})
     if flight.kind != "vote":
         return picture
-    name = flight.source
-    return replace(
-        picture,
-        bars=tuple(
-            _counted(bar, name) if bar.node == flight.target and name in bar.voters and name not in bar.counted else bar
-            for bar in picture.bars
-        ),
-    )
+    bars = tuple(_counted(bar, flight.source) if bar.node == flight.target else bar for bar in picture.bars)
+    return replace(picture, bars=bars)
 
 
 def _counted(bar: Bar, name: str) -> Bar:
+    if name not in bar.voters or name in bar.counted:
+        return bar
     counted = (*bar.counted, name)
     label = f"{len(counted)} {bar.label.partition(' ')[2]}"
     return replace(bar, counted=counted, coming=max(0, bar.coming - 1), label=label)
@@ -586,34 +575,25 @@ def _bars(
     return tuple(found)
 
 
-def _voters(cluster: Cluster, name: str) -> tuple[str, ...]:
-    return tuple(voters_of(config_of(cluster, name)))
+def _with(picture: Picture, roles: dict[str, str]) -> Picture:
+    """Return the picture with other roles."""
+    return _changed(picture, roles, lambda row: replace(row, role=roles[row.name], is_dim=False))
 
 
-def _with(rows: tuple[Row, ...], roles: dict[str, str], *, only: bool = False) -> tuple[Row, ...]:
-    """Return the rows with other roles. `only`: all other candidates are followers."""
-    return tuple(
-        replace(row, role=roles[row.name], is_dim=False)
-        if row.name in roles
-        else replace(row, role="follower")
-        if only and row.role == "candidate"
-        else row
-        for row in rows
-    )
+def _in_term(picture: Picture, names: Collection[str], term: int) -> Picture:
+    """Return the picture after some followers have heard of a term."""
+    followers = [name for name in names if not _is_forward(picture, name)]
+    return _changed(picture, followers, lambda row: replace(row, term=max(row.term or 0, term)))
 
 
-def _in_term(rows: tuple[Row, ...], names: Collection[str], term: int) -> tuple[Row, ...]:
-    """Return the rows after some followers have heard of a term."""
-    return tuple(
-        replace(row, term=max(row.term or 0, term)) if row.name in names and row.role == "follower" else row
-        for row in rows
-    )
+def _given(picture: Picture, source: str, targets: Collection[str]) -> Picture:
+    """Return the picture after some followers have stored all entries of a leader."""
+    log = next((row.log for row in picture.rows if row.name == source), ())
+    return _changed(picture, targets, lambda row: replace(row, log=log, last=""))
 
 
-def _given(rows: tuple[Row, ...], source: str, targets: Collection[str]) -> tuple[Row, ...]:
-    """Return the rows after some followers have stored all entries of a leader."""
-    log = next((row.log for row in rows if row.name == source), ())
-    return tuple(replace(row, log=log, last="") if row.name in targets else row for row in rows)
+def _changed(picture: Picture, names: Collection[str], change: Callable[[Row], Row]) -> Picture:
+    return replace(picture, rows=tuple(change(row) if row.name in names else row for row in picture.rows))
 
 
 def _is_forward(picture: Picture, name: str) -> bool:

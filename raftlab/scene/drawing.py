@@ -12,7 +12,7 @@ from raftlab.scene.colours import mix, term_colour, term_line, text_on_term
 from raftlab.scene.measure import size_to_fit, two_lines, width_of
 from raftlab.scene.picture import COLUMNS, short_name, snapshot_text
 from raftlab.scene.places import PILL, Places, wide
-from raftlab.scene.shapes import DASHED, DOTTED, Box, Circle, Path, Shape, Text, between, faded, moved
+from raftlab.scene.shapes import DASHED, DOTTED, SOLID, Box, Circle, Path, Shape, Text, between, faded, moved
 from raftlab.scene.story.beat import LETTERS
 
 if TYPE_CHECKING:
@@ -26,7 +26,7 @@ if TYPE_CHECKING:
 
 DIM: Final = 0.42
 FAINT: Final = 0.25
-_CROWN: Final = (-30, 0, -36, -34, -16, -18, 0, -42, 16, -18, 36, -34, 30, 0)
+_CROWN: Final = (-30, 0, -36, -34, -16, -18, 0, -42, 16, -18, 36, -34, 30, 0, -30, 0)
 OPTION: Final = 660
 """The width of a question's options. An entry can fly past them."""
 _WIDE_OPTION: Final = 880
@@ -188,25 +188,23 @@ class Drawing:
 
     def flyer(self, flight: Flight) -> list[Shape]:
         """Return what flies, around the point (0, 0)."""
-        return self._flyer(flight.name, flight.kind, 0, 0, flight.text, flight.term, self.way_colour(flight))
-
-    def _flyer(self, key: str, kind: str, x: float, y: float, text: str, term: int, colour: str) -> list[Shape]:
-        theme = self.theme
+        key, kind, text, term = flight.name, flight.kind, flight.text, flight.term
+        theme, colour = self.theme, self.way_colour(flight)
         if kind == "vote":
-            return _ballot(key, theme, x - 42, y - 40, 84, 80, term, text)
+            return _ballot(key, theme, -42, -40, 84, 80, term, text)
         if kind == "term":
-            number = _label(f"{key} text", x, y + 13, text, 36, theme.ink)
-            return [Circle(key, 1, x, y, 40, theme.ground, colour, 5), number]
+            number = _label(f"{key} text", 0, 13, text, 36, theme.ink)
+            return [Circle(key, 1, 0, 0, 40, theme.ground, colour, 5), number]
         width = 84.0 if kind in ("ask", "no") else max(124, width_of(text, 34, mono=True) + 32)
         if kind == "snapshot":
-            block = Box(key, 1, x - width / 2, y - 38, width, 76, 12, term_colour(term))
-            name = _label(f"{key} text", x + 10, y + 12, text, 34, text_on_term(term))
-            return [block, *_pressed(key, x - width / 2, y - 38, 76), name]
+            block = Box(key, 1, -width / 2, -38, width, 76, 12, term_colour(term))
+            name = _label(f"{key} text", 10, 12, text, 34, text_on_term(term))
+            return [block, *_pressed(key, -width / 2, -38, 76), name]
         waiting = kind == "entry"
         fill = mix(theme.ground, term_colour(term), 0.2) if waiting else theme.ground
-        box = Box(key, 1, x - width / 2, y - 38, width, 76, 11, fill, colour, 4, DASHED if waiting else 0)
+        box = Box(key, 1, -width / 2, -38, width, 76, 11, fill, colour, 4, DASHED if waiting else 0)
         mono = kind in ("entry", "value")
-        return [box, Text(f"{key} text", 1, x, y + 12, text, 34, theme.ink, "middle", bold=not mono, mono=mono)]
+        return [box, Text(f"{key} text", 1, 0, 12, text, 34, theme.ink, "middle", bold=not mono, mono=mono)]
 
 
 class Painting:
@@ -218,8 +216,9 @@ class Painting:
         last = picture.lit or max((cell.index for row in picture.rows for cell in row.log), default=0)
         end = picture.columns.index(last) + 1 if last in picture.columns else len(picture.columns)
         self.columns = picture.columns[max(0, end - places.columns) :][: places.columns]
-        self.row_height, ys = self.places.rows(picture)
-        self.y = {row.name: y for row, y in zip(picture.rows, ys, strict=True)}
+        self.row_height, self.ys = self.places.rows(picture)
+        self.y = {row.name: y for row, y in zip(picture.rows, self.ys, strict=True)}
+        self.rows = {row.name: row for row in picture.rows}
         self.radius = min(52.0, self.row_height * 0.40)
         self.cell_height = min(80.0, self.row_height * 0.66)
 
@@ -227,8 +226,7 @@ class Painting:
         """Draw the whole picture."""
         found = self._columns()
         for place in self.picture.cuts:
-            names = [row.name for row in self.picture.rows]
-            y = (self.y[names[place - 1]] + self.y[names[place]]) / 2
+            y = (self.ys[place - 1] + self.ys[place]) / 2
             # The line leaves out a bar or a crown that it would cross.
             left: float = self.places.margin
             if self.picture.is_asked and not self.places.bars_on_top:
@@ -330,18 +328,18 @@ class Painting:
         width, height, key = places.column - 8, self.cell_height, f"{row.name} entry {cell.index} {term}"
         top = y - height / 2
         if cell.state == "lost":
-            box = Box(key, 1, x + 2, top + 2, width - 4, height - 4, 11, theme.ground, theme.muted, 4, DASHED)
+            box = Box(key, 1, *_inside(x, top, width, height, 2), 11, theme.ground, theme.muted, 4, DASHED)
             strike = Path(f"{key} strike", 1, (x + 8, y, x + width - 8, y), theme.bad, 5)
             return [box, *self._cell_text(key, cell, x, y, width, theme.muted), strike]
         if cell.state == "committed":
             ink = text_on_term(term)
             fill = term_colour(term)
             line = term_line(term, theme) if theme.name == "light" else fill
-            box = Box(key, 1, x + 1.5, top + 1.5, width - 3, height - 3, 11, fill, line, 3)
+            box = Box(key, 1, *_inside(x, top, width, height, 1.5), 11, fill, line, 3)
         else:
             ink = theme.ink
             fill = mix(theme.ground, term_colour(term), 0.2)
-            box = Box(key, 1, x + 2, top + 2, width - 4, height - 4, 11, fill, term_line(term, theme), 4, DASHED)
+            box = Box(key, 1, *_inside(x, top, width, height, 2), 11, fill, term_line(term, theme), 4, DASHED)
         if places.columns > COLUMNS:
             return [box, _label(f"{key} text", x + width / 2, y + 12, str(term), 34, ink)]
         found: list[Shape] = [box]
@@ -378,19 +376,10 @@ class Painting:
     def _older(self, row: Row, y: float) -> list[Shape]:
         """Draw two slivers at the left: older entries exist."""
         term = row.log[0].term if row.log else row.term or 1
-        x, height = self.places.log_x, self.cell_height
+        x, top, height = self.places.log_x, y - self.cell_height / 2, self.cell_height
         return [
-            Box(
-                f"{row.name} older {place}",
-                opacity,
-                x - away,
-                y - height / 2 + cut,
-                5,
-                height - 2 * cut,
-                2,
-                term_colour(term),
-            )
-            for place, (away, cut, opacity) in enumerate(((12, 4, 0.75), (21, 10, 0.45)))
+            Box(f"{row.name} older 0", 0.75, x - 12, top + 4, 5, height - 8, 2, term_colour(term)),
+            Box(f"{row.name} older 1", 0.45, x - 21, top + 10, 5, height - 20, 2, term_colour(term)),
         ]
 
     # -- nodes ----------------------------------------------------------------------------------------------------
@@ -401,22 +390,15 @@ class Painting:
         theme, key, crashed = self.theme, row.name, row.status == "crashed"
         colour, ink = term_colour(row.term or 0), text_on_term(row.term or 0)
         name = short_name(row.name)
-        found: list[Shape] = []
-        if crashed:
-            found.append(Circle(f"{key} disc", 1, x, y, radius - 2, theme.ground, theme.muted, 4))
-            ink = theme.muted
-        elif row.is_learner:
-            found.append(
-                Circle(f"{key} disc", 1, x, y, radius - 2, theme.ground, term_line(row.term or 0, theme), 4, DASHED)
-            )
-            ink = theme.ink
-        else:
-            found.append(Circle(f"{key} disc", 1, x, y, radius, colour, term_line(row.term or 0, theme), 3))
+        rim = theme.muted if crashed else term_line(row.term or 0, theme)
+        disc = Circle(f"{key} disc", 1, x, y, radius, colour, rim, 3)
+        if crashed or row.is_learner:
+            disc = Circle(f"{key} disc", 1, x, y, radius - 2, theme.ground, rim, 4, SOLID if crashed else DASHED)
+            ink = theme.muted if crashed else theme.ink
         size = max(34.0, radius * 0.8)
-        found.append(_label(f"{key} name", x, y + size * 0.35, name, size, ink))
+        found: list[Shape] = [disc, _label(f"{key} name", x, y + size * 0.35, name, size, ink)]
         found += self._ring(row, x, y, radius)
         dot, bx, by = max(19.0, radius * 0.37), x + radius * 0.8, y + radius * 0.74
-        rim = theme.muted if crashed else term_line(row.term or 0, theme)
         number = _label(f"{key} term", bx, by + 11, _number(row.term), 30, theme.muted if crashed else theme.ink)
         found += [Circle(f"{key} dot", 1, bx, by, dot, theme.ground, rim, 3), number]
         return found + self._badge(row, x + radius * 0.74, y - radius * 0.7, radius * 0.35)
@@ -442,7 +424,8 @@ class Painting:
         if self._neighbours(row, above=True):
             y, radius = y + 6, radius * 0.55
         crown = self.theme.crown
-        return Path(f"{row.name} crown", 1, _scaled(x, y, radius / 62), crown, 4, fill=crown)
+        points = tuple((x, y)[place % 2] + value * (radius / 62) for place, value in enumerate(_CROWN))
+        return Path(f"{row.name} crown", 1, points, crown, 4, fill=crown)
 
     def _badge(self, row: Row, x: float, y: float, radius: float) -> list[Shape]:
         """Draw what has happened to a node: a cross if it has crashed, two bars if it pauses."""
@@ -452,16 +435,11 @@ class Painting:
         crashed = row.status == "crashed"
         ground = Circle(key, 1, x, y, radius, theme.bad if crashed else theme.ink, theme.ground, 4)
         k = radius * 0.42
-        lines = (
-            ((-k, -k, k, k), (-k, k, k, -k)) if crashed else ((-k * 0.7, -k, -k * 0.7, k), (k * 0.7, -k, k * 0.7, k))
-        )
-        return [
-            ground,
-            *(
-                Path(f"{key} {place}", 1, (x + a, y + b, x + c, y + d), theme.ground, radius * 0.28)
-                for place, (a, b, c, d) in enumerate(lines)
-            ),
-        ]
+        cross = ((-k, -k, k, k), (-k, k, k, -k))
+        bars = ((-k * 0.7, -k, -k * 0.7, k), (k * 0.7, -k, k * 0.7, k))
+        lines = enumerate(cross if crashed else bars)
+        sign = [Path(f"{key} {place}", 1, line, theme.ground, radius * 0.28) for place, line in lines]
+        return [ground, *moved(sign, x, y)]
 
     def _pill(self, row: Row, x: float, y: float) -> list[Shape]:
         """Draw a node where rows are low: its name at the left, its term in a darker end."""
@@ -492,7 +470,7 @@ class Painting:
         bars, found = self.picture.bars, list[Shape]()
         if self.places.bars_on_top:
             for place, bar in enumerate(bars[:2]):
-                found += self._bar(bar, place, 130 + 200 * place, 84, bar.title, labelled=True)
+                found += self._bar(bar, place, 130 + 200 * place, 84, bar.title)
             return found
         if not self.places.bar_width:
             return found
@@ -506,11 +484,9 @@ class Painting:
         height = 84.0 if apart >= 210 else 56.0
         for rank, place in enumerate(order):
             bar = bars[place]
-            below = middles[order[rank + 1]] if rank + 1 < len(order) else 2000
             above = middles[order[rank - 1]] if rank else -2000
             title = bar.title if middles[place] - above >= 210 else ""
-            shapes = self._bar(bar, place, middles[place], height, title, labelled=below - middles[place] >= 100)
-            found += shapes
+            found += self._bar(bar, place, middles[place], height, title)
         return found
 
     def _bar_y(self, bar: Bar) -> float:
@@ -521,7 +497,7 @@ class Painting:
                 return sum(rows) / len(rows)
         return self.y.get(bar.node, self.places.top + 67)
 
-    def _bar(self, bar: Bar, number: int, y: float, height: float, title: str, *, labelled: bool) -> list[Shape]:
+    def _bar(self, bar: Bar, number: int, y: float, height: float, title: str) -> list[Shape]:
         """Draw a majority bar: it is as long as all voters together, and the line shows what a majority is."""
         theme, places, count = self.theme, self.places, len(bar.voters)
         need, gap, line_gap = count // 2 + 1, 6, 22.4
@@ -535,19 +511,8 @@ class Painting:
             x = places.margin + place * (width + gap) + (line_gap - gap if place >= need else 0)
             on_way = len(bar.counted) <= place < len(bar.counted) + bar.coming
             rim = term_line(bar.term, theme) if on_way else theme.slot
-            slot = Box(
-                f"{key} slot {place}",
-                1,
-                x + 1.5,
-                top + 1.5,
-                width - 3,
-                height - 3,
-                11,
-                theme.lane,
-                rim,
-                4 if on_way else 3,
-            )
-            found.append(slot)
+            slot = _inside(x, top, width, height, 1.5)
+            found.append(Box(f"{key} slot {place}", 1, *slot, 11, theme.lane, rim, 4 if on_way else 3))
             if place < len(bar.counted):
                 name = bar.counted[place]
                 found += self._voice(f"{key} {name}", x, top, width, height, bar, name)
@@ -568,20 +533,10 @@ class Painting:
             x = min(max(places.margin + half, line_x), places.margin + places.bar_width - half)
             ink = colour if bold else theme.muted
             found.append(Text(f"{key} title", 1, x, top - over - 14, title, 36, ink, "middle", bold=bold))
-        if label and labelled:
+        if label:
             size = size_to_fit(label, 40 if height > 60 else _SMALLEST, places.bar_width, bold=True)
-            found.append(
-                Text(
-                    f"{key} label",
-                    1,
-                    places.margin,
-                    top + height + over + size * 0.9,
-                    label,
-                    size,
-                    theme.ink,
-                    bold=True,
-                )
-            )
+            baseline = top + height + over + size * 0.9
+            found.append(Text(f"{key} label", 1, places.margin, baseline, label, size, theme.ink, bold=True))
         return found
 
     def _voice(self, key: str, x: float, y: float, width: float, height: float, bar: Bar, name: str) -> list[Shape]:
@@ -589,7 +544,7 @@ class Painting:
             return _ballot(key, self.theme, x, y, width, height, bar.term, name)
         theme = self.theme
         fill = mix(theme.ground, term_colour(bar.term), 0.2)
-        box = Box(key, 1, x + 2, y + 2, width - 4, height - 4, 11, fill, term_line(bar.term, theme), 4, DASHED)
+        box = Box(key, 1, *_inside(x, y, width, height, 2), 11, fill, term_line(bar.term, theme), 4, DASHED)
         size = size_to_fit(name, 36, width - 8, bold=True)
         return [box, _label(f"{key} text", x + width / 2, y + height / 2 + size * 0.36, name, size, theme.ink)]
 
@@ -598,8 +553,7 @@ class Painting:
     def _client(self, client: Client) -> list[Shape]:
         """Draw a person at the left, with dots to the node that it asks. On a phone, the person stands at the top."""
         theme, places = self.theme, self.places
-        row = self.picture.row(client.node)
-        assert row is not None
+        row = self.rows[client.node]
         x, y = self.x(row), self.y[client.node]
         if places.bars_on_top:
             way = (x, places.top - 100, x, y - self.size(row) - 60)
@@ -618,8 +572,7 @@ class Painting:
     def way(self, source: str, target: str, *, back: bool) -> tuple[float, ...]:
         """Return the curve of a flight. It leaves level and arrives level, so it crosses no node. Requests turn early,
         answers turn late: two lanes."""
-        rows = {row.name: row for row in self.picture.rows}
-        one, other = rows[source], rows[target]
+        one, other = self.rows[source], self.rows[target]
         if source == target:
             y, end = self.y[source], self.x(one) - self.size(one) - 70
             if self.places.bars_on_top:
@@ -644,6 +597,10 @@ def _label(key: str, x: float, y: float, text: str, size: float, colour: str) ->
     return Text(key, 1, x, y, text, size, colour, "middle", bold=True)
 
 
+def _inside(x: float, y: float, width: float, height: float, edge: float) -> tuple[float, float, float, float]:
+    return x + edge, y + edge, width - 2 * edge, height - 2 * edge
+
+
 def _number(term: int | None) -> str:
     return "?" if term is None else str(term)
 
@@ -662,16 +619,9 @@ def _ballot(
 
 def _pressed(key: str, x: float, y: float, height: float) -> list[Shape]:
     """Draw three thin lines: many entries are pressed together here."""
-    return [
-        Path(
-            f"{key} line {place}", 0.32, (x + 12 + place * 9, y + 10, x + 12 + place * 9, y + height - 10), "#000000", 4
-        )
-        for place in range(3)
-    ]
-
-
-def _scaled(x: float, y: float, part: float) -> tuple[float, ...]:
-    return tuple((x, y)[place % 2] + value * part for place, value in enumerate((*_CROWN, *_CROWN[:2])))
+    xs = (x + 12 + place * 9 for place in range(3))
+    top, bottom = y + 10, y + height - 10
+    return [Path(f"{key} line {place}", 0.32, (at, top, at, bottom), "#000000", 4) for place, at in enumerate(xs)]
 
 
 def _point(way: tuple[float, ...], part: float) -> tuple[float, float]:

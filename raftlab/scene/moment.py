@@ -87,7 +87,7 @@ class Moments:
         return Scene(sentence, reason, picture, picture, 1.0, _flying(event, picture), (), 0, 0)
 
 
-def _votes(cluster: Cluster, event: Event | None) -> tuple[Bar, ...]:
+def _votes(cluster: Cluster, event: Event) -> tuple[Bar, ...]:
     """Return a bar for each candidate that can still win, and for each one that the event is about."""
     won = event.node if isinstance(event, e.BecameLeader) else None
     top = max((node.current_term for node in cluster.leaders()), default=0)
@@ -108,7 +108,7 @@ def _vote_bar(cluster: Cluster, node: Node) -> Bar:
     return Bar(node.name, voters, yes, node.current_term, f"{len(yes)} of {len(voters)} {kind}")
 
 
-def _confirmations(cluster: Cluster, event: Event | None) -> tuple[Bar, ...]:
+def _confirmations(cluster: Cluster, event: Event) -> tuple[Bar, ...]:
     """Return a bar with the nodes that have confirmed the entry that the leader wants to commit."""
     leader = cluster.leader()
     if leader is None or leader.role is not LEADER or not leader.progress or leader.log.last_index is UNKNOWN:
@@ -130,22 +130,22 @@ def _confirmations(cluster: Cluster, event: Event | None) -> tuple[Bar, ...]:
     return (Bar(leader.name, voters, have, term, label, blocked=blocked, title=title),)
 
 
-def _parties(event: Event | None) -> set[str]:
+def _parties(event: Event) -> set[str]:
     """Return the nodes that an event is about."""
-    if event is None or event.node is None:
+    if event.node is None:
         return set()
     others = (getattr(event, name, None) for name in ("to", "sender", "peer", "voter", "candidate", "leader"))
     return {event.node, *(name for name in others if isinstance(name, str))}
 
 
-def _entry_of(event: Event | None) -> int:
+def _entry_of(event: Event) -> int:
     """Return the index of the entry that an event is about, or 0."""
     if isinstance(event, e.EntryAppended):
         return event.entry.index
     return event.index if isinstance(event, e.CommitAdvanced | e.EntryApplied) else 0
 
 
-def _flying(event: Event | None, picture: Picture) -> tuple[Flying, ...]:
+def _flying(event: Event, picture: Picture) -> tuple[Flying, ...]:
     """Return the message that an event sends."""
     if not isinstance(event, e.MessageSent):
         return ()

@@ -206,8 +206,6 @@ class Stage:
     def cuts(self, cluster: Cluster) -> tuple[int, ...]:
         """Return the rows above which the network is cut. A crashed node belongs to its neighbour's side."""
         parts = sides(cluster)
-        if len(parts) < 2:
-            return ()
         found, before = [], None
         present = [name for name in self.order if name in members(cluster)]
         for place, name in enumerate(present):
@@ -282,6 +280,3 @@ def side_by_side(names: list[str], groups: Sequence[list[list[str]]]) -> list[st
         return crossed, [names.index(name) for name in order]
 
     return list(min(permutations(names), key=borders))
-
-
-__all__ = ["COLUMNS", "Bar", "Cell", "Client", "Picture", "Row", "Stage", "cell_text", "short_name", "snapshot_text"]

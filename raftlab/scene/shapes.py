@@ -81,11 +81,7 @@ class Text(Shape, frozen=True):
 
 
 def between(before: Sequence[Shape], after: Sequence[Shape], part: float) -> list[Shape]:
-    """Return the shapes on the way from one picture to the next; `part` goes from 0 to 1."""
-    if part <= 0:
-        return list(before)
-    if part >= 1:
-        return list(after)
+    """Return the shapes on the way from one picture to the next; `part` is between 0 and 1."""
     old = {shape.key: shape for shape in before}
     new = {shape.key for shape in after}
     leaving = max(0.0, 1 - 2 * part)

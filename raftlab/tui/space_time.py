@@ -11,9 +11,9 @@ from raftlab.tui.cells import Cells
 from raftlab.tui.clock import short_time
 from raftlab.tui.fitting import top_with
 from raftlab.tui.space_time_art import Diagram, Plan, Words
-from raftlab.view.space_time import lanes_that_fit, relations, taking_part, window_at
-from raftlab.view.space_time.lanes import states_of, stations
-from raftlab.view.space_time.window import REACH, WITHOUT_NOISE
+from raftlab.view.space_time.lanes import lanes_that_fit, states_of, stations
+from raftlab.view.space_time.order import relations
+from raftlab.view.space_time.window import REACH, WITHOUT_NOISE, taking_part, window_at
 
 if TYPE_CHECKING:
     from collections.abc import Callable
@@ -23,7 +23,8 @@ if TYPE_CHECKING:
     from raftlab.core.model import Cluster
     from raftlab.scene.cells import Canvas
     from raftlab.trace import Timeline
-    from raftlab.view.space_time import Arrow, Row, Window
+    from raftlab.view.space_time.arrows import Arrow
+    from raftlab.view.space_time.window import Row, Window
 
 _NARROWEST: Final = 8
 _WIDEST: Final = 24

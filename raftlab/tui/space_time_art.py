@@ -26,13 +26,18 @@ from raftlab.tui.space_time_lines import Places, arrow_way
 from raftlab.view.describe import describe
 from raftlab.view.looks import GLYPHS, Look
 from raftlab.view.message_words import message_label
-from raftlab.view.space_time import Fate, Relation, moment_sign, moment_words, relation_of
+from raftlab.view.space_time.arrows import Fate
 from raftlab.view.space_time.lanes import ABSENT
+from raftlab.view.space_time.order import Relation, relation_of
+from raftlab.view.space_time.words import moment_sign, moment_words
 
 if TYPE_CHECKING:
     from raftlab.scene.cells import Canvas
     from raftlab.view.palette import Theme
-    from raftlab.view.space_time import Arrow, LaneState, Moment, Row
+    from raftlab.view.space_time.arrows import Arrow
+    from raftlab.view.space_time.lanes import LaneState
+    from raftlab.view.space_time.moments import Moment
+    from raftlab.view.space_time.window import Row
 
 RELATION_SIGNS: Final = {
     Relation.HERE: "▸", Relation.CAUSE: "▲", Relation.BEFORE: "△", Relation.AFTER: "▽", Relation.CONSEQUENCE: "▼",

@@ -8,12 +8,13 @@ from typing import TYPE_CHECKING, Final
 
 from msgspec import Struct
 
-from raftlab.view.space_time import Fate
+from raftlab.view.space_time.arrows import Fate
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Mapping, Sequence
 
-    from raftlab.view.space_time import Arrow, Row
+    from raftlab.view.space_time.arrows import Arrow
+    from raftlab.view.space_time.window import Row
 
 _BRAILLE: Final = (0x01, 0x02, 0x04, 0x40), (0x08, 0x10, 0x20, 0x80)
 """The bits of a braille cell's dots: left column from the top, right column from the top."""

@@ -17,8 +17,7 @@ if TYPE_CHECKING:
 
 def describe_command(command: c.Command) -> str:
     """Return a command in words: "crash n1"."""
-    found = _WORDS.get(type(command))
-    return found(command) if found else type(command).__name__
+    return _WORDS[type(command)](command)
 
 
 def groups_text(groups: tuple[tuple[str, ...], ...]) -> str:
@@ -78,12 +77,10 @@ def _set_link(command: c.SetLink) -> str:
     changes = []
     if command.cut is not UNKNOWN:
         changes.append("is cut" if command.cut else "works")
-    for field, word in (("latency_us", "takes"), ("jitter_us", "varies by")):
-        value = getattr(command, field)
+    for value, word in ((command.latency_us, "takes"), (command.jitter_us, "varies by")):
         if value is not UNKNOWN:
             changes.append(f"{word} {format_span(value)}")
-    for field, word in (("loss_ppm", "loses"), ("duplicate_ppm", "repeats")):
-        value = getattr(command, field)
+    for value, word in ((command.loss_ppm, "loses"), (command.duplicate_ppm, "repeats")):
         if value is not UNKNOWN:
             changes.append(f"{word} {value / 10_000:g}% of the messages")
     if command.reorder is not UNKNOWN:
@@ -117,10 +114,6 @@ def _crash(command: c.Crash) -> str:
 def _read(command: c.Read) -> str:
     old = ", even if the answer is old" if command.consistency == "serializable" else ""
     return f"{_client(command, 'read')} {code(command.key)} from {_asked(command)}{old}"
-
-
-def _watch(command: c.Watch) -> str:
-    return f"{_client(command, 'watch')} {keys_text(command.key)} at {_asked(command)}"
 
 
 def _propose(command: c.Propose) -> str:
@@ -160,7 +153,7 @@ _WORDS: dict[type[c.Command], Callable[[Any], str]] = {
     c.SetClock: lambda command: f"the clock of {command.node} runs {clock_text(command.rate_ppm)}",
     c.SetDisk: lambda command: f"the disk of {command.node} {disk_text(command)}",
     c.StallDisk: lambda command: f"the disk of {command.node} hangs for {format_span(command.for_us)}",
-    c.Watch: _watch,
+    c.Watch: lambda command: f"{_client(command, 'watch')} {keys_text(command.key)} at {_asked(command)}",
     c.KeepAlive: lambda command: f"keep lease {command.lease} alive",
     c.TakeSnapshot: lambda command: f"take a snapshot on {command.node}",
 }

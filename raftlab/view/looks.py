@@ -8,23 +8,14 @@ from __future__ import annotations
 from enum import Enum
 from typing import TYPE_CHECKING
 
-from raftlab.core.model import (
-    CANDIDATE,
-    CRASHED,
-    FOLLOWER,
-    LEADER,
-    PAUSED,
-    PRE_CANDIDATE,
-    REMOVED,
-    UNKNOWN,
-)
+from raftlab.core.model import CRASHED, FOLLOWER, LEADER, PAUSED, REMOVED, UNKNOWN
 
 if TYPE_CHECKING:
     from raftlab.core.model import Cluster, Node
 
 
 class Look(Enum):
-    """A look and its name."""
+    """A look and its word. The look of a role or a status has the same name as in `Role` or `Status`."""
 
     LEADER = "leader"
     OLD_LEADER = "old leader"
@@ -52,26 +43,18 @@ GLYPHS: dict[Look, str] = {
 }
 """One character for each look, for a terminal."""
 
-_ROLES = {
-    FOLLOWER: Look.FOLLOWER,
-    CANDIDATE: Look.CANDIDATE,
-    PRE_CANDIDATE: Look.PRE_CANDIDATE,
-    LEADER: Look.LEADER,
-}
-_MISHAPS = {CRASHED: Look.CRASHED, PAUSED: Look.PAUSED, REMOVED: Look.REMOVED}
-
 
 def look_of(cluster: Cluster, node: Node) -> Look:
     """Return how a node looks. An old leader has not yet seen that another node leads a higher term."""
-    if node.status in _MISHAPS:
-        return _MISHAPS[node.status]
+    if node.status in (CRASHED, PAUSED, REMOVED):
+        return Look[node.status.name]
     if node.role is UNKNOWN:
         return Look.UNKNOWN
     if node.role is LEADER:
         newest = cluster.leader()
         behind = newest is not None and _term(newest) > _term(node)
         return Look.OLD_LEADER if behind else Look.LEADER
-    return Look.LEARNER if node.role is FOLLOWER and not _has_vote(cluster, node) else _ROLES[node.role]
+    return Look.LEARNER if node.role is FOLLOWER and not _has_vote(cluster, node) else Look[node.role.name]
 
 
 def word_for(cluster: Cluster, node: Node) -> str:

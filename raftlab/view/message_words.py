@@ -39,10 +39,7 @@ def is_heartbeat(message: m.Message | None) -> bool:
 
 def message_label(message: m.Message | None) -> str:
     """Return a message in at most 14 characters: "vote? 5", "AE 7:x=9", "ok 7"."""
-    if message is None:
-        return "?"
-    found = _LABELS.get(type(message))
-    return found(message) if found else type(message).__name__
+    return "?" if message is None else _LABELS[type(message)](message)
 
 
 def message_parts(message: m.Message | None) -> tuple[str, str]:
@@ -52,8 +49,7 @@ def message_parts(message: m.Message | None) -> tuple[str, str]:
     """
     if message is None:
         return "a message", ""
-    found = _PARTS.get(type(message))
-    said = found(message) if found else type(message).__name__
+    said = _PARTS[type(message)](message)
     return said if isinstance(said, tuple) else ("an answer", said) if is_reply(message) else (said, "")
 
 
@@ -95,11 +91,16 @@ def indices(first: int, last: int) -> str:
     return f"entry {first}" if first == last else f"entries {first} to {last}"
 
 
+def of_term(term: Any, word: str = "of") -> str:
+    """Return " of term 3", or "" when the term isn't known."""
+    return "" if term is UNKNOWN or term is None else f" {word} term {term}"
+
+
 def _place(index: Any, term: Any) -> str:
     """Return "entry 6 of term 2", as far as it is known."""
     if index is UNKNOWN or index is None:
         return "an unknown entry"
-    return f"entry {index}" if term is UNKNOWN or term is None else f"entry {index} of term {term}"
+    return f"entry {index}{of_term(term)}"
 
 
 def _or_mark(value: Any) -> str:
@@ -112,10 +113,6 @@ def _entries_label(entries: tuple[Entry, ...]) -> str:
         return f"{first.index}-{last.index}"
     text = entry_text(first)
     return f"{first.index}:{text}" if text and len(text) <= 8 else str(first.index)
-
-
-def _append_label(message: m.AppendEntries) -> str:
-    return f"AE {_entries_label(message.entries)}" if message.entries else f"AE {HEART}"
 
 
 def _append_reply_label(message: m.AppendEntriesReply) -> str:
@@ -170,21 +167,9 @@ def _read_answer(message: m.ReadIndexReply) -> str:
     return f"apply entry {message.read_index} before the read"
 
 
-def _proposal_parts(message: m.Proposal) -> tuple[str, str]:
-    return "a client's request", entry_words(message.entries[0]) if message.entries else ""
-
-
-def _yes(granted: bool) -> str:
-    return "yes" if granted else "no"
-
-
-def _in_term(message: m.Message) -> str:
-    return "" if message.term is UNKNOWN else f" in term {message.term}"
-
-
 def _vote_parts(message: m.RequestVote | m.PreVote) -> tuple[str, str]:
     # A PreVote is about the next term, but some sources give it the current one. So its name has no term.
-    name = f"RequestVote{_in_term(message)}" if isinstance(message, m.RequestVote) else "PreVote"
+    name = f"RequestVote{of_term(message.term, 'in')}" if isinstance(message, m.RequestVote) else "PreVote"
     if message.last_log_index is UNKNOWN:
         return name, ""
     end = "is empty"
@@ -196,10 +181,10 @@ def _vote_parts(message: m.RequestVote | m.PreVote) -> tuple[str, str]:
 
 _LABELS: dict[type[m.Message], Callable[[Any], str]] = {
     m.RequestVote: lambda message: f"vote? {_or_mark(message.term)}",
-    m.RequestVoteReply: lambda message: f"vote {_yes(message.granted)}",
+    m.RequestVoteReply: lambda message: "vote yes" if message.granted else "vote no",
     m.PreVote: lambda message: f"pre? {_or_mark(message.term)}",
-    m.PreVoteReply: lambda message: f"pre {_yes(message.granted)}",
-    m.AppendEntries: _append_label,
+    m.PreVoteReply: lambda message: "pre yes" if message.granted else "pre no",
+    m.AppendEntries: lambda message: f"AE {_entries_label(message.entries) if message.entries else HEART}",
     m.AppendEntriesReply: _append_reply_label,
     m.InstallSnapshot: _snapshot_label,
     m.InstallSnapshotReply: _snapshot_reply_label,
@@ -214,7 +199,7 @@ _LABELS: dict[type[m.Message], Callable[[Any], str]] = {
 
 _PARTS: dict[type[m.Message], Callable[[Any], str | tuple[str, str]]] = {
     m.RequestVote: _vote_parts,
-    m.RequestVoteReply: lambda message: f"{'yes, a' if message.granted else 'no'} vote{_in_term(message)}",
+    m.RequestVoteReply: lambda message: f"{'yes, a' if message.granted else 'no'} vote{of_term(message.term, 'in')}",
     m.PreVote: _vote_parts,
     m.PreVoteReply: lambda message: "yes, I would vote for you" if message.granted else "no, I would not vote for you",
     m.AppendEntries: _append_parts,
@@ -226,7 +211,7 @@ _PARTS: dict[type[m.Message], Callable[[Any], str | tuple[str, str]]] = {
     m.HeartbeatReply: lambda message: "ok to the heartbeat",
     m.ReadIndex: lambda message: ("ReadIndex", "which entry must be applied before a read?"),
     m.ReadIndexReply: _read_answer,
-    m.Proposal: _proposal_parts,
+    m.Proposal: lambda message: ("a client's request", entry_words(message.entries[0]) if message.entries else ""),
     m.OtherMessage: lambda message: (message.name or "a message", "raftlab does not know this message"),
 }
 """What a message is and what it says. An answer only says something."""

@@ -9,10 +9,10 @@ from typing import TYPE_CHECKING
 
 if TYPE_CHECKING:
     from raftlab.core.model import Cluster
-    from raftlab.view.timeline_like import TimelineLike
+    from raftlab.trace import Timeline
 
 
-def variants_of(timeline: TimelineLike, cluster: Cluster | None = None) -> tuple[str, ...]:
+def variants_of(timeline: Timeline, cluster: Cluster | None = None) -> tuple[str, ...]:
     """Return the broken variants of a run, from its header and its first event.
 
     `cluster` can be any state of the timeline. If there is none at hand, the first one is computed.

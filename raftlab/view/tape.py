@@ -54,7 +54,7 @@ class TermTape:
         self.nodes: dict[str, None] = {}  # all that appear, in the order of their places
         self._closed: list[Span] = []
         self._since_us = 0
-        self._led: tuple[int, str] | None = None
+        self._led: tuple[int | None, str | None] = (None, None)
         self._terms: dict[str, int] = {}
         self._leading: dict[str, int] = {}  # who leads, and in which term
 
@@ -65,6 +65,7 @@ class TermTape:
                 self.start_us = self._since_us = event.at_us
             self.end_us = event.at_us
             led = event.node in self._leading
+            self._mark(event)
             for look in _LOOKS.get(type(event), ()):
                 look(self, event)
             if _is_turn(event, self._leading) or (led and event.node not in self._leading):
@@ -74,11 +75,7 @@ class TermTape:
     @property
     def spans(self) -> list[Span]:
         """Who led when, without gaps, up to the last event."""
-        return [*self._closed, self._open_span()] if self.length else []
-
-    def _open_span(self) -> Span:
-        term, leader = self._led or (None, None)
-        return Span(self._since_us, self.end_us, term, leader)
+        return [*self._closed, Span(self._since_us, self.end_us, *self._led)] if self.length else []
 
     # -- what each kind of event means for the tape -----------------------------------------------
 
@@ -104,10 +101,10 @@ class TermTape:
 
     def _settle(self, event: e.Event) -> None:
         """Close the span when another one leads, or nobody."""
-        led = max(((term, name) for name, term in self._leading.items()), default=None)
+        led = max(((term, name) for name, term in self._leading.items()), default=(None, None))
         if led != self._led:
             if event.at_us > self._since_us:
-                self._closed.append(self._open_span())
+                self._closed.append(Span(self._since_us, self.end_us, *self._led))
             self._led, self._since_us = led, event.at_us
 
     def _observe(self, event: e.NodeObserved) -> None:
@@ -120,15 +117,14 @@ class TermTape:
 
     def _mark(self, event: e.Event) -> None:
         cause = event.command if isinstance(event, e.CommandGiven) else event
-        if kind := _MARKS.get(type(cause)):
+        if (kind := _MARKS.get(type(cause))) and (not isinstance(event, e.LinkChanged) or self._is_new_cut(event)):
             self.marks.append(Mark(event.at_us, kind, self.length))
 
-    def _cut(self, event: e.LinkChanged) -> None:
+    def _is_new_cut(self, event: e.LinkChanged) -> bool:
         """Links that change at the same instant are one mark; a command that did it has its own already."""
         last = self.marks[-1] if self.marks else None
         is_known = last is not None and last.at_us == event.at_us and last.kind in ("partition", "heal", "cut")
-        if event.cut and not is_known:
-            self._mark(event)
+        return event.cut and not is_known
 
 
 def _is_turn(event: e.Event, leading: dict[str, int]) -> bool:
@@ -137,9 +133,7 @@ def _is_turn(event: e.Event, leading: dict[str, int]) -> bool:
         return False  # more than half of all events
     if type(event) is e.CommitAdvanced or type(event) is e.ConfigChanged:
         return event.node in leading
-    if type(event) is e.ClusterCreated:
-        return True
-    return event.importance() >= TURN
+    return type(event) is e.ClusterCreated or event.importance() >= TURN
 
 
 _MARKS: Final[dict[type[Any], str]] = {
@@ -160,13 +154,8 @@ _LOOKS: Final[dict[type[e.Event], tuple[Callable[[TermTape, Any], None], ...]]] 
     e.BecameFollower: (TermTape._learn_term, TermTape._stop),
     e.BecameCandidate: (TermTape._learn_term, TermTape._stop),
     e.BecameLeader: (TermTape._learn_term, TermTape._lead),
-    e.NodeCrashed: (TermTape._mark, TermTape._stop),
-    e.NodeRestarted: (TermTape._mark, TermTape._stop),
-    e.NodeRemoved: (TermTape._mark, TermTape._stop),
-    e.NodePaused: (TermTape._mark,),
-    e.NodeResumed: (TermTape._mark,),
-    e.CommandGiven: (TermTape._mark,),
-    e.LinkChanged: (TermTape._cut,),
+    e.NodeCrashed: (TermTape._stop,),
+    e.NodeRestarted: (TermTape._stop,),
+    e.NodeRemoved: (TermTape._stop,),
     e.NodeObserved: (TermTape._observe,),
-    e.InvariantBroken: (TermTape._mark,),
 }

@@ -8,8 +8,9 @@ from __future__ import annotations
 import os
 import shutil
 import subprocess
+from contextlib import contextmanager
 from pathlib import Path
-from typing import TYPE_CHECKING, Final
+from typing import IO, TYPE_CHECKING, Final
 
 from raftlab.core.errors import RaftlabError
 from raftlab.files import whole_file
@@ -20,11 +21,10 @@ from raftlab.window.paint import Painter
 os.environ.setdefault("SDL_VIDEODRIVER", "dummy")
 
 import pygame
+from PIL import Image
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator, Sequence
-
-    from PIL import Image
 
     from raftlab.scene.colours import Theme
     from raftlab.scene.scene import Show
@@ -78,8 +78,8 @@ class Film:
         self._painter.paint(self._drawing.frame(self.show.scene(beat, at_ms)), self._surface)
         return self._surface
 
-    def frames(self, fps: int) -> Iterator[tuple[float, pygame.Surface]]:
-        """Return all pictures of a film, each with the part of the film that is done."""
+    def frames(self, fps: int, progress: Progress | None = None) -> Iterator[pygame.Surface]:
+        """Return all pictures of a film. `progress` gets the part of the film that is done."""
         lengths = [self.show.duration_ms(number) for number in range(len(self.show.beats))]
         total, before, number = sum(lengths), 0, 0
         for place in range(round(total * fps / 1000)):
@@ -87,7 +87,9 @@ class Film:
             while number + 1 < len(lengths) and at >= before + lengths[number]:
                 before += lengths[number]
                 number += 1
-            yield at / total, self.picture(number, at - before)
+            if progress is not None:
+                progress(at / total)
+            yield self.picture(number, at - before)
 
 
 def export(
@@ -101,61 +103,53 @@ def export(
     check_export(path, ENDINGS)
     film = Film(show, theme, size)
     last = len(show.beats) - 1
-    try:
+    with _new_file(path) as file:
         if path.suffix.lower() == ".png":
-            with whole_file(path) as file:
-                _image(film.picture(last, show.duration_ms(last))).save(file, "PNG")
+            _image(film.picture(last, show.duration_ms(last))).save(file, "PNG")
         elif path.suffix.lower() == ".gif":
-            _write_gif(film, path, min(fps, 20), progress)
+            _write_gif(film, file, min(fps, 20), progress)
         else:
-            _write_mp4(film, path, size, fps, progress)
+            _write_mp4(film.frames(fps, progress), file, path, size, fps)
+
+
+@contextmanager
+def _new_file(path: Path) -> Iterator[IO[bytes]]:
+    try:
+        with whole_file(path) as file:
+            yield file
     except OSError as error:
         raise RaftlabError(f"{path}: this file can't be written: {error.strerror or error}") from None
 
 
-def _write_gif(film: Film, path: Path, fps: int, progress: Progress | None) -> None:
-    from PIL import Image as images
-
-    def pictures() -> Iterator[Image.Image]:
-        for part, surface in film.frames(fps):
-            if progress is not None:
-                progress(part)
-            yield _image(surface).quantize(255, dither=images.Dither.NONE)
-
-    rest = pictures()
-    with whole_file(path) as file:
-        # GIF counts in hundredths of a second.
-        next(rest).save(file, "GIF", save_all=True, append_images=rest, duration=round(100 / fps) * 10, loop=0)
+def _write_gif(film: Film, file: IO[bytes], fps: int, progress: Progress | None) -> None:
+    rest = (_image(surface).quantize(255, dither=Image.Dither.NONE) for surface in film.frames(fps, progress))
+    # GIF counts in hundredths of a second.
+    next(rest).save(file, "GIF", save_all=True, append_images=rest, duration=round(100 / fps) * 10, loop=0)
 
 
-def _write_mp4(film: Film, path: Path, size: tuple[int, int], fps: int, progress: Progress | None) -> None:
+def _write_mp4(frames: Iterator[pygame.Surface], file: IO[bytes], path: Path, size: tuple[int, int], fps: int) -> None:
     width, height = size
-    with whole_file(path) as file:
-        command = [
-            _ffmpeg(), "-loglevel", "error", "-y", "-f", "rawvideo", "-pix_fmt", "bgr0", "-s", f"{width}x{height}",
-            "-r", str(fps), "-i", "-", "-an", "-c:v", "libx264", "-preset", "veryfast", "-crf", "20",
-            "-pix_fmt", "yuv420p", "-vf", "crop=trunc(iw/2)*2:trunc(ih/2)*2", "-movflags", "+faststart", "-f", "mp4",
-            file.name,
-        ]  # fmt: skip
-        process = subprocess.Popen(command, stdin=subprocess.PIPE, stderr=subprocess.PIPE)
-        assert process.stdin is not None
-        assert process.stderr is not None
-        try:
-            for part, surface in film.frames(fps):
-                process.stdin.write(surface.get_buffer())  # type: ignore[call-overload]
-                if progress is not None:
-                    progress(part)
-            process.stdin.close()
-        except BrokenPipeError:
-            pass  # ffmpeg has stopped, and says why
-        except BaseException:
-            process.kill()
-            raise
-        words = process.stderr.read().decode(errors="replace").strip()
-        if process.wait():
-            raise RaftlabError(
-                f"{path}: ffmpeg can't write this film: {words.splitlines()[-1] if words else 'no reason'}"
-            )
+    command = [
+        _ffmpeg(), "-loglevel", "error", "-y", "-f", "rawvideo", "-pix_fmt", "bgr0", "-s", f"{width}x{height}",
+        "-r", str(fps), "-i", "-", "-an", "-c:v", "libx264", "-preset", "veryfast", "-crf", "20",
+        "-pix_fmt", "yuv420p", "-vf", "crop=trunc(iw/2)*2:trunc(ih/2)*2", "-movflags", "+faststart", "-f", "mp4",
+        file.name,
+    ]  # fmt: skip
+    process = subprocess.Popen(command, stdin=subprocess.PIPE, stderr=subprocess.PIPE)
+    assert process.stdin is not None
+    assert process.stderr is not None
+    try:
+        for surface in frames:
+            process.stdin.write(surface.get_buffer())  # type: ignore[call-overload]
+        process.stdin.close()
+    except BrokenPipeError:
+        pass  # ffmpeg has stopped, and says why
+    except BaseException:
+        process.kill()
+        raise
+    words = process.stderr.read().decode(errors="replace").strip()
+    if process.wait():
+        raise RaftlabError(f"{path}: ffmpeg can't write this film: {words.splitlines()[-1] if words else 'no reason'}")
 
 
 def storyboard(shows: Sequence[Show], path: Path, theme: Theme) -> None:
@@ -164,8 +158,6 @@ def storyboard(shows: Sequence[Show], path: Path, theme: Theme) -> None:
     Raises:
         RaftlabError: the file can't be written.
     """
-    from PIL import Image as images
-
     check_export(path, STORYBOARDS)
     width, height, gap = 960, 540, 40
     films = [Film(show, theme, (width, height)) for show in shows]
@@ -174,22 +166,17 @@ def storyboard(shows: Sequence[Show], path: Path, theme: Theme) -> None:
     on_a_page = _ON_A_PAGE if path.suffix.lower() == ".pdf" else count + count % 2
     for first in range(0, count, on_a_page):
         rows = (min(on_a_page, count - first) + 1) // 2 if path.suffix.lower() == ".png" else _ON_A_PAGE // 2
-        page = images.new("RGB", (2 * width + 3 * gap, rows * (height + gap) + gap), "white")
+        page = Image.new("RGB", (2 * width + 3 * gap, rows * (height + gap) + gap), "white")
         for place, (film, number) in enumerate(beats[first : first + on_a_page]):
             picture = _image(film.picture(number, film.show.result_ms(number)))
             page.paste(picture, (gap + place % 2 * (width + gap), gap + place // 2 * (height + gap)))
         pages.append(page)
-    try:
-        with whole_file(path) as file:
-            if path.suffix.lower() == ".png":
-                pages[0].save(file, "PNG")
-            else:
-                pages[0].save(file, "PDF", save_all=True, append_images=pages[1:], resolution=200)
-    except OSError as error:
-        raise RaftlabError(f"{path}: this file can't be written: {error.strerror or error}") from None
+    with _new_file(path) as file:
+        if path.suffix.lower() == ".png":
+            pages[0].save(file, "PNG")
+        else:
+            pages[0].save(file, "PDF", save_all=True, append_images=pages[1:], resolution=200)
 
 
 def _image(surface: pygame.Surface) -> Image.Image:
-    from PIL import Image as images
-
-    return images.frombuffer("RGB", surface.get_size(), pygame.image.tobytes(surface, "RGB"), "raw", "RGB", 0, 1)
+    return Image.frombuffer("RGB", surface.get_size(), pygame.image.tobytes(surface, "RGB"), "raw", "RGB", 0, 1)

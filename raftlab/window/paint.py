@@ -6,13 +6,10 @@ once and kept as a whole, so most frames cost one copy and a few small pieces.
 
 from __future__ import annotations
 
-import os
 from collections import OrderedDict
 from itertools import pairwise
 from math import ceil, hypot
 from typing import TYPE_CHECKING, Any, Final
-
-os.environ.setdefault("PYGAME_HIDE_SUPPORT_PROMPT", "1")
 
 import pygame
 
@@ -32,12 +29,6 @@ if TYPE_CHECKING:
 FINE: Final = 4
 """How many times larger a piece is drawn before it is scaled down."""
 KEPT: Final = 3_000
-_FONTS: Final = {
-    (False, False): "Inter-Regular.ttf",
-    (True, False): "Inter-SemiBold.ttf",
-    (False, True): "JetBrainsMono-Regular.ttf",
-    (True, True): "JetBrainsMono-Regular.ttf",
-}
 
 
 def check_pygame() -> None:
@@ -72,13 +63,12 @@ class Painter:
 
     def paint(self, frame: Frame, surface: pygame.Surface) -> None:
         """Paint a frame."""
-        if frame.still is self._still:
-            surface.blit(self._background, (0, 0))
-        elif frame.still is self._again:
+        if frame.still is self._again and frame.still is not self._still:
             # The same picture for the second time: it stands still, so keep it.
             self._background.fill(rgb(self.ground))
             self._shapes(frame.still, self._background)
             self._still = frame.still
+        if frame.still is self._still:
             surface.blit(self._background, (0, 0))
         else:
             surface.fill(rgb(self.ground))
@@ -163,12 +153,9 @@ class Painter:
                 pygame.draw.circle(big, colour, (middle + spot.x, middle + spot.y), line / 2)
             else:
                 points = [turn.rotate(360 * (place + part / 8 * 0.58) / count) for part in range(9)]
-                outer = [
-                    (middle + p.x * (1 + line / 2 / radius), middle + p.y * (1 + line / 2 / radius)) for p in points
-                ]
-                inner = [
-                    (middle + p.x * (1 - line / 2 / radius), middle + p.y * (1 - line / 2 / radius)) for p in points
-                ]
+                half = line / 2 / radius
+                outer = [(middle + p.x * (1 + half), middle + p.y * (1 + half)) for p in points]
+                inner = [(middle + p.x * (1 - half), middle + p.y * (1 - half)) for p in points]
                 pygame.draw.polygon(big, colour, outer + inner[::-1])
 
     # -- lines ----------------------------------------------------------------------------------------------------
@@ -228,7 +215,8 @@ class Painter:
         pixels = max(FINE * 5, round(size * self.scale * FINE))
         font = self._fonts.get((bold, mono, pixels))
         if font is None:
-            path = data_path("assets", "fonts", _FONTS[bold, mono])
+            name = "JetBrainsMono-Regular" if mono else "Inter-SemiBold" if bold else "Inter-Regular"
+            path = data_path("assets", "fonts", f"{name}.ttf")
             if not path.exists():
                 raise RaftlabError(f"the font {path.name} is missing. Install raftlab again")
             font = self._fonts[bold, mono, pixels] = pygame.font.Font(str(path), pixels)

@@ -11,8 +11,6 @@ import sys
 import time
 from typing import TYPE_CHECKING, Final
 
-os.environ.setdefault("PYGAME_HIDE_SUPPORT_PROMPT", "1")
-
 import pygame
 
 from raftlab.core.errors import RaftlabError
@@ -76,7 +74,6 @@ class Window:
         self.open = True
         self.frames = 0
         self._hall = Hall(theme)
-        self._theme = theme
         self._told = told
         self._part = -1
         pygame.display.init()
@@ -92,7 +89,7 @@ class Window:
         flags = pygame.FULLSCREEN if self._full else pygame.RESIZABLE
         self._surface = pygame.display.set_mode((0, 0) if self._full else self._windowed, flags)
         pygame.mouse.set_visible(not self._full)
-        self._painter = Painter(self._surface.get_size(), self._theme.ground)
+        self._painter = Painter(self._surface.get_size(), self._hall.theme.ground)
 
     def run(self) -> None:
         """Show the lecture until the window is closed."""
@@ -124,7 +121,7 @@ class Window:
     def draw(self) -> None:
         """Paint what the hall sees now."""
         if self._surface.get_size() != self._painter.size:
-            self._painter = Painter(self._surface.get_size(), self._theme.ground)
+            self._painter = Painter(self._surface.get_size(), self._hall.theme.ground)
         view = self.presenter.view()
         if view.black:
             self._surface.fill("#000000")

@@ -27,15 +27,12 @@ def cluster_of(*events: e.Event, size: int = 5) -> Cluster:
 
 @pytest.mark.parametrize("event", every_event(), ids=lambda event: type(event).__name__)
 def test_every_event_is_one_sentence(event: e.Event) -> None:
-    unseen = Cluster.empty()
-    unseen.node("n1")
-    for cluster in (None, unseen, cluster_of()):
-        sentence = describe(event, cluster)
-        assert sentence.endswith((".", "?"))
-        assert type(event).__name__ not in sentence
-        assert "UNSET" not in sentence
-        assert "UNKNOWN" not in sentence
-        assert "None" not in sentence
+    sentence = describe(event)
+    assert sentence.endswith((".", "?"))
+    assert type(event).__name__ not in sentence
+    assert "UNSET" not in sentence
+    assert "UNKNOWN" not in sentence
+    assert "None" not in sentence
 
 
 def test_samples_hold_every_kind() -> None:

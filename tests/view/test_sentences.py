@@ -13,7 +13,6 @@ from raftlab.core.model import Config, DiskModel
 from raftlab.view.describe import describe, mark_section, rule_of, section
 from raftlab.view.message_words import entry_text, message_label
 from tests.view.samples import CONFIG_ENTRY
-from tests.view.test_describe import cluster_of
 
 
 def at(kind: type[e.Event], *fields: object, node: str | None = "n1", rule: str | None = None, **more: object) -> str:
@@ -88,10 +87,7 @@ def test_a_voter_that_hears_its_leader_keeps_to_it() -> None:
     assert rule is not None
     assert rule.id == "keep_to_leader"
     assert section(refused) == "dissertation §4.2.3"
-    assert describe(refused, cluster_of()).endswith(": perhaps there is still a leader.")
-    assert describe(refused, cluster_of(e.BecameLeader(0, "n1", None, None, 3))).endswith(": it is the leader.")
-    follows = e.LeaderLearned(0, "n1", None, None, "n3", 3)
-    assert describe(refused, cluster_of(follows)).endswith(": it still follows n3.")
+    assert describe(refused).endswith(": perhaps there is still a leader.")
 
 
 def test_an_answer_to_a_prevote_follows_its_own_rule() -> None:
@@ -141,10 +137,6 @@ def test_a_read_goes_from_the_follower_to_its_leader_and_back() -> None:
     assert at(e.ReadConfirmed, context, 7, node="n2", rule="follower_read") == (
         "n2 can answer read 3 of client c1 after it has applied entry 7."
     )
-    confirmed, applied = e.ReadConfirmed(40, "n2", None, "follower_read", context, 1), Result("nothing")
-    entry = e.EntryAppended(0, "n2", None, None, Entry(1, 1, "normal", "x=1"))
-    cluster = cluster_of(entry, e.EntryApplied(0, "n2", None, None, 1, applied))
-    assert describe(confirmed, cluster) == "n2 can answer read 3 of client c1: it has applied entry 1."
     assert at(e.ReadAnswered, context, "x", None, "c1", 3, "linearizable", 5, node="n2") == (
         "n2 answers read 3 of client c1: `x` does not exist (revision 5)."
     )
@@ -168,10 +160,7 @@ def test_disks_and_clocks() -> None:
 
 
 def test_a_lease_counts_on_its_leaders_clock() -> None:
-    """A clock that runs twice as fast shows 80 us at 40 us; the lease ends when it shows 90 us."""
-    cluster = cluster_of(e.ClockChanged(0, "n1", None, None, 2_000_000))
     renewed = e.LeaseRenewed(40, "n1", None, None, "L1", 90)
-    assert describe(renewed, cluster) == "n1 keeps lease L1 for another 10 us."
     assert describe(renewed) == "n1 keeps lease L1 until its own clock shows 0.000090 s."
 
 

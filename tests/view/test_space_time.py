@@ -17,21 +17,12 @@ from raftlab.session.lane import header_of
 from raftlab.trace import Timeline, TraceHeader
 from raftlab.trace.codec import VERSION
 from raftlab.view.looks import Look
-from raftlab.view.space_time import (
-    Fate,
-    Relation,
-    Window,
-    lanes_that_fit,
-    moment_sign,
-    moment_words,
-    relation_of,
-    relations,
-    taking_part,
-    window_at,
-    window_between,
-)
+from raftlab.view.space_time.arrows import Fate
+from raftlab.view.space_time.lanes import lanes_that_fit
 from raftlab.view.space_time.moments import lane_of
-from raftlab.view.space_time.window import EVERYTHING, REACH
+from raftlab.view.space_time.order import Relation, relation_of, relations
+from raftlab.view.space_time.window import EVERYTHING, REACH, Window, taking_part, window_at, window_between
+from raftlab.view.space_time.words import moment_sign, moment_words
 from tests.runs import faulted, record
 
 NODES = ("n1", "n2", "n3")
@@ -167,7 +158,6 @@ def test_a_message_sent_before_the_window_is_known_by_what_was_under_way() -> No
     window = window_between(timeline, 3, 5)
 
     assert [(it.fate, it.sent, it.message) for it in window.messages] == [(Fate.ARRIVES, 1, VOTE)]
-    assert window.passing == 1
 
 
 # --- noise -----------------------------------------------------------------------------------------------------------
@@ -384,7 +374,7 @@ def test_of_an_event_outside_nothing_is_told() -> None:
 
 def test_it_loads_neither_textual_nor_networkx_until_it_is_asked_what_came_first() -> None:
     script = (
-        "import sys, raftlab.view.space_time\n"
+        "import sys, raftlab.view.space_time.order, raftlab.view.space_time.window\n"
         "print(*(name for name in ('textual', 'networkx', 'numpy', 'raftlab.trace') if name in sys.modules), sep=',')"
     )
     ran = subprocess.run([sys.executable, "-c", script], capture_output=True, text=True, check=True)

@@ -70,11 +70,8 @@ class CellDrawing:
             painting = self._painting(nearer)
             painting.paint(walking)
         for name in walking:
-            old, new = before.row(name), after.row(name)
-            assert old is not None
-            assert new is not None
-            start, end = painting.x(old), painting.x(new)
-            painting.node(new if part >= 0.5 else old, round(start + (end - start) * part))
+            start, end = (painting.x(row) for row in (*before.rows, *after.rows) if row.name == name)
+            painting.node(painting.rows[name], round(start + (end - start) * part))
         return painting
 
     def _words(self, canvas: Canvas, scene: Scene) -> None:

@@ -36,6 +36,7 @@ class Painting:
     def __init__(self, canvas: Canvas, places: Places, picture: Picture, palette: Palette) -> None:
         self.canvas, self.places, self.picture, self.palette = canvas, places, picture, palette
         self.y = {row.name: y for row, y in zip(picture.rows, places.ys, strict=True)}
+        self.rows = {row.name: row for row in picture.rows}
         self.columns = _shown(picture, places.columns)
         self.client = self._client_with_room()
 
@@ -240,11 +241,10 @@ class Painting:
     def _client_with_room(self) -> Client | None:
         """Return the client with words that end before its node, or None if there is no room at the node's left."""
         client = self.picture.client
-        row = None if client is None else self.picture.row(client.node)
-        if client is None or row is None:
+        if client is None or client.node not in self.rows:
             return None
         name = len(client.name)
-        room = self.x(row) - 1 - (MARGIN + 1) - LEAST_WAY
+        room = self.x(self.rows[client.node]) - 1 - (MARGIN + 1) - LEAST_WAY
         if room <= name + 1:
             return None
         room -= 0 if self.places.high else name + 1
@@ -254,13 +254,11 @@ class Painting:
     def _client(self, client: Client) -> None:
         """Write who asks, with dots to the node."""
         canvas, palette, y = self.canvas, self.palette, self.y[client.node]
-        row = self.picture.row(client.node)
-        assert row is not None
         canvas.text(MARGIN, y, client.name, palette.ink, style=BOLD)
         words_x, words_y = (MARGIN, y + 1) if self.places.high else (MARGIN + len(client.name) + 1, y)
         canvas.text(words_x, words_y, client.words, palette.muted)
         start = client_end(client, high=self.places.high)
-        canvas.text(start, y, "┈" * (self.x(row) - 1 - start), palette.muted)
+        canvas.text(start, y, "┈" * (self.x(self.rows[client.node]) - 1 - start), palette.muted)
 
     def _cuts(self) -> None:
         """Draw a red line through a cut network, and say once what it means."""

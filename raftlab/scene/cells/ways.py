@@ -33,8 +33,7 @@ def way(painting: Painting, flight: Flight) -> list[Point]:
     source, target = painting.y[flight.source], painting.y[flight.target]
     first, last = places.fan
     if flight.source == flight.target:
-        row = picture.row(flight.source)
-        assert row is not None
+        row = painting.rows[flight.source]
         assert painting.client is not None
         points = [(x, source) for x in range(client_end(painting.client, high=places.high), painting.x(row) - 1)]
         return points[::-1] if flight.back else points
@@ -119,11 +118,10 @@ def _paint(painting: Painting, flight: Flight, x: int, y: int, width: int) -> No
     canvas, palette, high, term = painting.canvas, painting.palette, painting.places.high, hue(flight.term)
     if flight.kind == "vote":
         ballot(canvas, x, y, width, short_name(flight.text), term, palette, high=high)
-        return
-    if flight.kind == "snapshot":
+    elif flight.kind == "snapshot":
         painting.snapshot(x, y, width, flight.text, term, palette)
-        return
-    ink = palette.muted if flight.kind in ("no", "value") else palette.lines[term]
-    canvas.fill(x, y, width, 1, palette.ground)
-    canvas.frame(x, y, width, ink, high=high, dashed=flight.kind == "entry")
-    canvas.text(x + (width - len(flight.text)) // 2, y, flight.text, palette.ink, style=BOLD)
+    else:
+        ink = palette.muted if flight.kind in ("no", "value") else palette.lines[term]
+        canvas.fill(x, y, width, 1, palette.ground)
+        canvas.frame(x, y, width, ink, high=high, dashed=flight.kind == "entry")
+        canvas.text(x + (width - len(flight.text)) // 2, y, flight.text, palette.ink, style=BOLD)

@@ -212,29 +212,16 @@ def _lift_causes(found: list[Beat]) -> None:
             continue
         earlier = [it for it in reversed(found) if it.position < beat.position]
         node, nodes = beat.facts.get("node"), set(beat.facts.get("nodes", ()))
-        causes: list[Beat | None] = []
+        causes: list[list[Beat]] = []
         if beat.is_about("entry.wait", "entry.old", "log.", "read.", "snap.send", "conf."):
-            causes.append(
-                next(
-                    (it for it in earlier if it.is_about("elect.win", "elect.many") and it.facts["node"] == node), None
-                )
-            )
+            causes.append([it for it in earlier if it.is_about("elect.win", "elect.many") and it.facts["node"] == node])
         if beat.is_about("log.", "snap.send"):
-            causes.append(
-                next(
-                    (
-                        it
-                        for it in earlier
-                        if it.kind == "fault" and (it.facts["network"] or nodes & set(it.facts["who"]))
-                    ),
-                    None,
-                )
-            )
+            faults = (it for it in earlier if it.kind == "fault")
+            causes.append([it for it in faults if it.facts["network"] or nodes & set(it.facts["who"])])
         if beat.is_about("read.no", "read.answer"):
-            causes.append(next((it for it in earlier if it.kind == "read.ask" and it.facts["node"] == node), None))
-        for cause in causes:
-            if cause is not None:
-                cause.weight = max(cause.weight, beat.weight)
+            causes.append([it for it in earlier if it.kind == "read.ask" and it.facts["node"] == node])
+        for latest, *_ in filter(None, causes):
+            latest.weight = max(latest.weight, beat.weight)
 
 
 def _best(found: list[Beat], most: int) -> list[Beat]:

@@ -11,7 +11,7 @@ from raftlab.core import events as e
 from raftlab.core.log import UNKNOWN
 from raftlab.core.model import LEADER
 from raftlab.scene.reach import config_of, enough, weakest
-from raftlab.scene.story.words import VOTE_REFUSED, listed, one_or_more
+from raftlab.scene.story.words import VOTE_REFUSED, listed, one_or_more, subject
 from raftlab.view.quorum import count_words, majority, need_words, voters_of
 
 if TYPE_CHECKING:
@@ -272,9 +272,7 @@ class Elections:
             yes = enough(election.config, election.yes)
             count = count_words(election.config, yes)
             if yes[1:]:
-                who = yes[1:]
-                s = one_or_more(who, "s", "")
-                self._note("elect.votes", election.won - 1, election, who=listed(who), nodes=who, s=s, count=count)
+                self._note("elect.votes", election.won - 1, election, **subject(yes[1:]), count=count)
             self._note("elect.win", election.won, election, count=count, voters=yes)
         elif not rivals and not no:
             self._lost(max(election.first_vote, election.position + 1), election)

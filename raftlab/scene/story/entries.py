@@ -9,7 +9,7 @@ from raftlab.core import messages as m
 from raftlab.core.log import UNKNOWN
 from raftlab.core.model import LEADER
 from raftlab.scene.reach import config_of, reached, runs, weakest
-from raftlab.scene.story.words import entry_name, listed, one_or_more
+from raftlab.scene.story.words import entry_name, listed, subject
 from raftlab.view.quorum import count_words, is_quorum, need_words, voters_of
 
 if TYPE_CHECKING:
@@ -85,8 +85,7 @@ class Entries:
         leader = walk.cluster.leader()
         if leader is None or leader.log.last_index is UNKNOWN or walk.before.last_index is UNKNOWN:
             return
-        if node.name not in self._missing:
-            self._missing[node.name] = (walk.before.last_index, walk.position - 1)
+        self._missing.setdefault(node.name, (walk.before.last_index, walk.position - 1))
         if node.log.last_index < leader.log.last_index - 1:
             return
         last_index, start = self._missing.pop(node.name)
@@ -139,9 +138,8 @@ class Entries:
         if not walk.has("entry.commit"):
             if is_own and not walk.has("entry.wait", index=entry.index) and others:
                 walk.note("entry.send", stored_at, **facts)
-                s = one_or_more(others, "s", "")
                 itself = f"{leader.name} counts itself, too. " if leader.name in have else ""
-                walk.note("entry.yes", walk.position - 1, **facts, who=listed(others), nodes=others, s=s, itself=itself)
+                walk.note("entry.yes", walk.position - 1, **facts, **subject(others), itself=itself)
             because = f"{facts['copies']} nodes have confirmed this new entry, so it is safe."
             if not is_own:  # copies of an older entry don't count by themselves (5.4.2)
                 because = f"{leader.name} commits an entry of term {leader.current_term}, and all entries before it."
@@ -216,10 +214,9 @@ class Entries:
     def refuse(self, event: e.AppendRefused) -> None:
         """A follower refuses entries, because its log differs before them."""
         walk = self.walk
-        if event.reason == "log" and not walk.has("log.refuse", situation=walk.situation):
-            walk.note(
-                "log.refuse", who=event.node, nodes=[event.node], s="s", node=event.leader, situation=walk.situation
-            )
+        if event.reason == "log":
+            who = subject([str(event.node)])
+            walk.once("log.refuse", "situation", **who, node=event.leader, situation=walk.situation)
 
     def delete(self, event: e.LogTruncated) -> None:
         """A follower deletes entries that conflict with the leader's."""
@@ -252,17 +249,15 @@ class Entries:
     def take_snapshot(self, event: e.SnapshotTaken) -> None:
         """The first snapshot of a run is news."""
         index = event.index if event.compacted_index is UNKNOWN else event.compacted_index
-        if index and not self.walk.has("snap.take"):  # 0: the log keeps all its entries
-            self.walk.note("snap.take", node=event.node, index=index)
+        if index:  # 0: the log keeps all its entries
+            self.walk.once("snap.take", node=event.node, index=index)
 
     def send(self, event: e.MessageSent) -> None:
         """A leader sends a snapshot."""
         walk, message = self.walk, event.message
-        if not isinstance(message, m.InstallSnapshot) or not runs(walk.cluster, event.to):
-            return
-        if not walk.has("snap.send", target=event.to, situation=walk.situation):
+        if isinstance(message, m.InstallSnapshot) and runs(walk.cluster, event.to):
             facts: dict[str, Any] = {"node": event.node, "target": event.to, "index": message.last_index}
-            walk.note("snap.send", **facts, situation=walk.situation)
+            walk.once("snap.send", "target", "situation", **facts, situation=walk.situation)
 
     def install_snapshot(self, event: e.SnapshotInstalled) -> None:
         """A follower goes on from a snapshot."""
@@ -278,4 +273,4 @@ def _add_node(beat: Beat, name: str, position: int) -> None:
     if name not in beat.facts["nodes"]:
         beat.facts["nodes"].append(name)
     beat.position = position
-    beat.facts.update(who=listed(beat.facts["nodes"]), s=one_or_more(beat.facts["nodes"], "s", ""))
+    beat.facts.update(subject(beat.facts["nodes"]))

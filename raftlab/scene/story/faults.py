@@ -15,7 +15,6 @@ from raftlab.view.quorum import configuration, count_words, is_quorum, majority,
 if TYPE_CHECKING:
     from raftlab.core.model import Cluster, Config, Role
     from raftlab.core.settings import LinkModel
-    from raftlab.scene.story.beat import Beat
     from raftlab.scene.story.walk import Walk
 
 _DONE_TO_NODES: Final = (
@@ -111,12 +110,9 @@ class Faults:
             if kind in _BACK:
                 disk = f"{one_or_more(who, 'Its', 'Their')} term, vote and log are on disk."
                 because = because or (disk if kind is e.NodeRestarted else "")
-            elif kind is e.NodeRemoved:
-                needed = [name for name in who if name in self.walk.voters]
-                because = f"{one_or_more(who, 'It has', 'They have')} no vote, so the majority stays the same."
-                if needed:
-                    because = f"{listed(needed)} {one_or_more(needed, 'is still a voter', 'are still voters')}."
-            elif not set(who) & set(voters_of(self._config)):
+            elif kind is e.NodeRemoved and (needed := [name for name in who if name in self.walk.voters]):
+                because = f"{listed(needed)} {one_or_more(needed, 'is still a voter', 'are still voters')}."
+            elif kind is e.NodeRemoved or not set(who) & set(voters_of(self._config)):
                 because = f"{one_or_more(who, 'It has', 'They have')} no vote, so the majority stays the same."
             else:
                 because = _who_is_left(cluster, self._config, any(isinstance(event, _BACK) for event, _ in now))
@@ -200,7 +196,7 @@ class Faults:
             what = f"Messages {{}} take {model.latency_us / 1000:g} ms now."
         else:
             return
-        last: Beat | None = self.walk.beats[-1] if self.walk.beats else None
+        last = self.walk.beats[-1] if self.walk.beats else None
         if last is None or last.at_us != event.at_us or last.facts.get("what") != what:
             last = self.walk.note("link", what=what, links=[])
         last.facts["links"].append((event.source, event.target))

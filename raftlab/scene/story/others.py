@@ -9,7 +9,7 @@ from raftlab.core import messages as m
 from raftlab.core.log import UNKNOWN
 from raftlab.core.model import LEADER, Config
 from raftlab.scene.reach import runs
-from raftlab.scene.story.words import CHANGE_REFUSED, entry_name, listed, one_or_more
+from raftlab.scene.story.words import CHANGE_REFUSED, entry_name, listed, subject
 from raftlab.view.quorum import majority, voters_of
 
 if TYPE_CHECKING:
@@ -92,7 +92,7 @@ class Members:
             if self._half is None:
                 self._half = self._confirm(self._counted[1:], because)
             else:
-                self._half.facts.update(_confirming(self._counted[1:]), because=because)
+                self._half.facts.update(subject(self._counted[1:]), because=because)
                 self._half.position, self._half.at_us = self.walk.position, self.walk.now_us
 
     def _leads_with(self, name: str, config: Config) -> bool:
@@ -103,7 +103,7 @@ class Members:
         index, config = self._joint
         return self.walk.note(
             "conf.yes", node=self._counted[0], index=index, old=config.outgoing, new=config.voters, because=because,
-            counted=counted, too=", too" if counted else "", **_confirming(who),
+            counted=counted, too=", too" if counted else "", **subject(who),
         )  # fmt: skip
 
     def commit(self, event: e.CommitAdvanced) -> None:
@@ -136,11 +136,7 @@ class Members:
         if not new:
             return
         self.walk.returned -= set(new)
-        self.walk.note("conf.learn", node=event.node, who=listed(new), nodes=new, s=one_or_more(new, "s", ""))
-
-
-def _confirming(who: list[str]) -> dict[str, Any]:
-    return {"who": listed(who), "nodes": who, "s": one_or_more(who, "s", "")}
+        self.walk.note("conf.learn", node=event.node, **subject(new))
 
 
 class Clients:
@@ -172,7 +168,7 @@ class Clients:
             what, because = f"`{event.text}`", "The client still has no result."
             if (event.client, event.sequence) not in self._refused:
                 because = f"{_title(event.client)} got no answer and can't know if {what} is done."
-            self._once("client.again", client=_title(event.client), node=event.node, what=what, because=because)
+            self.walk.once("client.again", client=_title(event.client), node=event.node, what=what, because=because)
         self._asked[event.client, event.sequence] = event
 
     def start_read(self, event: e.ReadStarted) -> None:
@@ -180,26 +176,22 @@ class Clients:
         cluster = self.walk.cluster
         node = cluster.nodes[str(event.node)]
         if node.role is not LEADER:
-            if node.leader and not self.walk.has("read.index"):
-                self.walk.note("read.index", node=event.node, leader=node.leader)
+            if node.leader:
+                self.walk.once("read.index", node=event.node, leader=node.leader)
         elif cluster.parameters.read_mode == "read_index":
-            situation = self.walk.situation
-            if not self.walk.has("read.proof", situation=situation):
-                self.walk.note("read.proof", node=event.node, situation=situation)
+            self.walk.once("read.proof", "situation", node=event.node, situation=self.walk.situation)
 
     def store_read(self, event: e.RequestAccepted) -> None:
         """A leader puts a read in its log."""
         asked = self._asked.get((event.client, event.sequence))
         if asked is not None and asked.reads:
-            self._once("read.log", node=event.node, index=event.index, key=asked.text)
+            self.walk.once("read.log", node=event.node, index=event.index, key=asked.text)
 
     def begin_term(self, event: e.EntryAppended) -> None:
         """A new leader needs a committed entry of its own term before it can answer a read (section 8)."""
-        if event.entry.kind == "noop" and isinstance(self._cause(event), e.ReadStarted):
-            self._once("read.noop", node=event.node, index=event.entry.index, term=event.entry.term)
-
-    def _cause(self, event: e.Event) -> e.Event | None:
-        return None if event.cause is None else self.walk.timeline.event(event.cause)
+        cause = event.cause if event.entry.kind == "noop" else None
+        if cause is not None and isinstance(self.walk.timeline.event(cause), e.ReadStarted):
+            self.walk.once("read.noop", node=event.node, index=event.entry.index, term=event.entry.term)
 
     def answer_read(self, event: e.ReadAnswered) -> None:
         """A node answers a read."""
@@ -244,10 +236,10 @@ class Clients:
             )
         elif event.outcome == "refused" and event.leader:
             if not runs(self.walk.cluster, event.leader):
-                self._once("client.wrong", node=event.node, leader=event.leader, client=_title(event.client))
-            self._once("client.hint", node=event.node, leader=event.leader, client=_title(event.client))
+                self.walk.once("client.wrong", node=event.node, leader=event.leader, client=_title(event.client))
+            self.walk.once("client.hint", node=event.node, leader=event.leader, client=_title(event.client))
         elif event.outcome in ("refused", "nobody") and event.node:
-            self._once("client.lost", node=event.node, client=_title(event.client))
+            self.walk.once("client.lost", node=event.node, client=_title(event.client))
 
     def _refuse_read(self, name: str | None, key: str) -> None:
         node = self.walk.cluster.nodes.get(name or "")
@@ -259,11 +251,6 @@ class Clients:
         # The reason comes first: in the same step, the leader steps down.
         last = min(self.walk.position + 1, self.walk.stop - 1)
         self.walk.note("read.no", last, node=name, key=key, because=because)
-
-    def _once(self, kind: str, **facts: Any) -> None:
-        """Note a beat that is news only the first time."""
-        if not self.walk.has(kind):
-            self.walk.note(kind, **facts)
 
     def notify(self, event: e.WatchNotified) -> None:
         """A client that watches a key hears of a change."""
@@ -290,8 +277,8 @@ class Others:
         """A node saves an entry before it confirms it."""
         last = self.walk.cluster.nodes[event.node].log.tail(1)
         is_answer = isinstance(event.message, m.AppendEntriesReply)
-        if is_answer and last and last[0].kind == "normal" and not self.walk.has("disk.wait"):
-            self.walk.note("disk.wait", node=event.node, what=entry_name(last[0]))
+        if is_answer and last and last[0].kind == "normal":
+            self.walk.once("disk.wait", node=event.node, what=entry_name(last[0]))
 
 
 def _title(client: str) -> str:

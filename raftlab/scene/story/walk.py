@@ -109,6 +109,11 @@ class Walk:
         self._kinds[kind].append(beat)
         return beat
 
+    def once(self, kind: str, *same: str, **facts: Any) -> None:
+        """Note a beat that is news only the first time. It is news again if a fact named in `same` is different."""
+        if not self.has(kind, **{name: facts[name] for name in same}):
+            self.note(kind, **facts)
+
     def forget(self, kind: str, beat: Beat) -> None:
         """Take back a beat: it was a matter of a moment, so it is no story."""
         self.beats.remove(beat)

@@ -6,7 +6,7 @@ A sentence says what moves. The result is seen in the picture, and the next sent
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Final
+from typing import TYPE_CHECKING, Any, Final
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
@@ -192,6 +192,11 @@ def listed(names: Sequence[str], most: int = 3) -> str:
 def one_or_more(names: Sequence[object], one: str, more: str) -> str:
     """Return the form for one name or for several."""
     return one if len(names) == 1 else more
+
+
+def subject(names: list[str]) -> dict[str, Any]:
+    """Return the facts for a sentence that begins like "{who} confirm{s}"."""
+    return {"who": listed(names), "nodes": names, "s": one_or_more(names, "s", "")}
 
 
 def entry_name(entry: Entry) -> str:

@@ -13,23 +13,18 @@ from typing import TYPE_CHECKING
 
 from raftlab.core.rulebook import BY_ID, Rule
 from raftlab.view.describe import clients, cluster, elections, logs, network, observed
-from raftlab.view.describe.phrases import capital, of_term
 from raftlab.view.message_words import config_text
 
 if TYPE_CHECKING:
     from raftlab.core.events import Event
-    from raftlab.core.model import Cluster
     from raftlab.view.describe.phrases import Words
 
-__all__ = ["capital", "config_text", "describe", "of_term", "section"]
+__all__ = ["config_text", "describe", "section"]
 
 
-def describe(event: Event, cluster_after: Cluster | None = None) -> str:
-    """Return what happened, in one or two sentences. With the state after the event, they say a little more."""
-    found = _WORDS.get(type(event))
-    if found is None:
-        return f"{event.node or 'The cluster'}: {type(event).__name__}."
-    sentence = found(event, cluster_after)
+def describe(event: Event) -> str:
+    """Return what happened, in one or two sentences."""
+    sentence = _WORDS[type(event)](event)
     if len(event.node or "") == 1 and sentence.startswith(f"{event.node} "):
         sentence = f"Node {sentence}"  # A node "a" looks like the word "a".
     return f"{sentence}." if sentence[-1] not in ".?!" else sentence

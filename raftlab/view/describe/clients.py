@@ -5,21 +5,22 @@ A node must know some things before it can answer a read (dissertation 6.4).
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
-
 from raftlab.core import events as e
 from raftlab.core.log import UNKNOWN
 from raftlab.core.times import format_span, format_us
 from raftlab.view.command_words import keys_text
-from raftlab.view.describe.phrases import capital, change_text, client_name, node_of, read_name, request_of
+from raftlab.view.describe.phrases import (
+    Words,
+    capital,
+    change_text,
+    client_name,
+    read_name,
+    request_of,
+)
 from raftlab.view.message_words import code
 
-if TYPE_CHECKING:
-    from raftlab.core.model import Cluster
-    from raftlab.view.describe.phrases import Words
 
-
-def _asked(event: e.ClientAsked, cluster: Cluster | None) -> str:
+def _asked(event: e.ClientAsked) -> str:
     you = event.client == "you"
     client = "You" if you else f"Client {event.client}"
     request = f"({f'{event.reads} read' if event.reads else 'request'} {event.sequence})"
@@ -31,11 +32,11 @@ def _asked(event: e.ClientAsked, cluster: Cluster | None) -> str:
     return f"{client} send{'s' * (not you)} {code(event.text)} to {event.node} {request}"
 
 
-def _accepted(event: e.RequestAccepted, cluster: Cluster | None) -> str:
+def _accepted(event: e.RequestAccepted) -> str:
     return f"{event.node} accepts {request_of(event.client, event.sequence)} as entry {event.index}"
 
 
-def _answered(event: e.ClientAnswered, cluster: Cluster | None) -> str:
+def _answered(event: e.ClientAnswered) -> str:
     request = request_of(event.client, event.sequence)
     if event.outcome == "ok":
         return f"{event.node} answers {request}: {'done' if event.answer is None else code(event.answer)}"
@@ -55,41 +56,37 @@ def _answered(event: e.ClientAnswered, cluster: Cluster | None) -> str:
     return f"{gets} no answer to request {event.sequence}: {why}"
 
 
-def _retry(event: e.RetryScheduled, cluster: Cluster | None) -> str:
+def _retry(event: e.RetryScheduled) -> str:
     client = capital(client_name(event.client))
     return f"{client} will ask again in {format_span(max(0, event.due_us - event.at_us))} if no answer comes"
 
 
-def _turn_skipped(event: e.TurnSkipped, cluster: Cluster | None) -> str:
+def _turn_skipped(event: e.TurnSkipped) -> str:
     return f"Client {event.client} sends nothing new, because it still waits for an answer"
 
 
-def _retry_due(event: e.RetryDue, cluster: Cluster | None) -> str:
+def _retry_due(event: e.RetryDue) -> str:
     has = "You have" if event.client == "you" else f"Client {event.client} has"
     return f"{has} waited long enough for an answer"
 
 
-def _watch(event: e.WatchStarted, cluster: Cluster | None) -> str:
+def _watch(event: e.WatchStarted) -> str:
     watch = "You watch" if event.client == "you" else f"Client {event.client} watches"
     return f"{watch} {keys_text(event.key)} at {event.node}"
 
 
-def _notified(event: e.WatchNotified, cluster: Cluster | None) -> str:
+def _notified(event: e.WatchNotified) -> str:
     change = change_text(event.key, event.value)
     return f"{event.node} tells {client_name(event.client)} that {change} (revision {event.revision})"
 
 
-def _lease(event: e.LeaseRenewed, cluster: Cluster | None) -> str:
+def _lease(event: e.LeaseRenewed) -> str:
     if event.due_us is None:
         return f"{event.node} no longer counts the time of lease {event.lease}"
-    node = node_of(event, cluster)
-    if node is None:
-        return f"{event.node} keeps lease {event.lease} until its own clock shows {format_us(event.due_us)}"
-    left = max(0, event.due_us - node.clock(event.at_us))
-    return f"{event.node} keeps lease {event.lease} for another {format_span(left)}"
+    return f"{event.node} keeps lease {event.lease} until its own clock shows {format_us(event.due_us)}"
 
 
-def _read_started(event: e.ReadStarted, cluster: Cluster | None) -> str:
+def _read_started(event: e.ReadStarted) -> str:
     key = f" (key {code(event.key)})" if event.key else ""
     origin = f" from {event.origin}" if event.origin else ""
     if event.rule == "follower_read":
@@ -101,29 +98,23 @@ def _read_started(event: e.ReadStarted, cluster: Cluster | None) -> str:
     return f"{event.node} gets {read_name(event.context, event.origin or event.node)}{key}{origin}{then}"
 
 
-def _read_confirmed(event: e.ReadConfirmed, cluster: Cluster | None) -> str:
-    node, after = node_of(event, cluster), ""
-    if event.read_index is not UNKNOWN:
-        applied = node is not None and node.last_applied is not UNKNOWN and node.last_applied >= event.read_index
-        after = f"{':' if applied else ' after'} it has applied entry {event.read_index}"
+def _read_confirmed(event: e.ReadConfirmed) -> str:
+    after = "" if event.read_index is UNKNOWN else f" after it has applied entry {event.read_index}"
     return f"{event.node} can answer {read_name(event.context, event.node)}{after}"
 
 
-def _read_forwarded(event: e.ReadForwarded, cluster: Cluster | None) -> str:
+def _read_forwarded(event: e.ReadForwarded) -> str:
     return f"{event.node} sends the follower the commit index for {read_name(event.context, event.node)}"
 
 
-def _read_abandoned(event: e.ReadAbandoned, cluster: Cluster | None) -> str:
+def _read_abandoned(event: e.ReadAbandoned) -> str:
     name = read_name(event.context, event.node)
     return f"{event.node} gives up {name}, because the answer could be old"
 
 
-def _read_answered(event: e.ReadAnswered, cluster: Cluster | None) -> str:
-    what = (
-        f": {code(event.key)} {'does not exist' if event.value is None else f'is {code(event.value)}'}"
-        if event.key
-        else ""
-    )
+def _read_answered(event: e.ReadAnswered) -> str:
+    value = "does not exist" if event.value is None else f"is {code(event.value)}"
+    what = f": {code(event.key)} {value}" if event.key else ""
     if event.consistency == "serializable":
         whom = client_name(event.client) if event.client else "a client"
         return f"{event.node} answers {whom} without asking other nodes{what}"

@@ -2,20 +2,16 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from raftlab.core import events as e
 from raftlab.core.log import UNKNOWN
 from raftlab.view.command_words import clock_text, describe_command, parameter_name, parameter_value
-from raftlab.view.describe.phrases import capital, listed, short
+from raftlab.view.describe.phrases import Words, capital, listed, short
 from raftlab.view.message_words import config_text
 
-if TYPE_CHECKING:
-    from raftlab.core.model import Cluster
-    from raftlab.view.describe.phrases import Words
 
-
-def _created(event: e.ClusterCreated, cluster: Cluster | None) -> str:
+def _created(event: e.ClusterCreated) -> str:
     count = len(event.nodes)
     if not count:
         return "A recording begins"
@@ -25,15 +21,11 @@ def _created(event: e.ClusterCreated, cluster: Cluster | None) -> str:
     return f"A cluster of {count} node{'s' * (count != 1)} starts: {', '.join(event.nodes)}{learners}{modified}"
 
 
-def _command(event: e.CommandGiven, cluster: Cluster | None) -> str:
-    return f"Action: {describe_command(event.command)}"
-
-
-def _parameter(event: e.ParameterSet, cluster: Cluster | None) -> str:
+def _parameter(event: e.ParameterSet) -> str:
     return f"{capital(parameter_name(event.name))} is now {parameter_value(event.name, event.value)}"
 
 
-def _crashed(event: e.NodeCrashed, cluster: Cluster | None) -> str:
+def _crashed(event: e.NodeCrashed) -> str:
     if event.torn:
         return f"{event.node} crashes. Its disk loses all entries after entry {event.last_index}, even saved ones"
     lost = []
@@ -46,7 +38,7 @@ def _crashed(event: e.NodeCrashed, cluster: Cluster | None) -> str:
     return f"{event.node} crashes and loses unsaved data: {listed(lost)}"
 
 
-def _config(event: e.ConfigChanged, cluster: Cluster | None) -> str:
+def _config(event: e.ConfigChanged) -> str:
     joint = "joint " if event.config.outgoing else ""
     entry = f" of entry {event.index}" if event.index else ""
     return f"{event.node} now uses the {joint}configuration{entry}: {config_text(event.config)}"
@@ -64,7 +56,7 @@ _REFUSALS: Final = {
 }
 
 
-def _change_refused(event: e.ConfigRefused, cluster: Cluster | None) -> str:
+def _change_refused(event: e.ConfigRefused) -> str:
     why = _REFUSALS.get(event.reason, event.reason)
     if event.rule == "leave_joint":
         why = {"same": "there is no such configuration", "pending": "it is not committed yet"}.get(event.reason, why)
@@ -75,31 +67,32 @@ def _change_refused(event: e.ConfigRefused, cluster: Cluster | None) -> str:
     return f"{event.node} refuses {what}: {why}{hint}"
 
 
-def _catch_up(event: e.CatchUpStarted, cluster: Cluster | None) -> str:
+def _catch_up(event: e.CatchUpStarted) -> str:
     nodes = listed(event.new_nodes) if event.new_nodes else "the new nodes"
     wait = f"{event.node} waits until {nodes} can confirm all entries up to entry {event.up_to}"
     return f"Before the membership change, {wait}"
 
 
-def _catch_up_round(event: e.CatchUpRound, cluster: Cluster | None) -> str:
+def _catch_up_round(event: e.CatchUpRound) -> str:
     if event.round == 0:
         return f"{event.new_node} has caught up with {event.node}: the last round took less than an election timeout"
     return f"{event.node} sends {event.new_node} all entries up to entry {event.up_to} (round {event.round})"
 
 
-def _catch_up_ended(event: e.CatchUpEnded, cluster: Cluster | None) -> str:
+def _catch_up_ended(event: e.CatchUpEnded) -> str:
     if event.outcome == "done":
         return f"{event.node} can now change the voters: the catch-up is complete"
     return f"{event.node} gives up the membership change: {event.new_node or 'a new node'} is too slow to catch up"
 
 
 WORDS: Words = {
-    e.ClusterCreated: _created, e.CommandGiven: _command, e.ParameterSet: _parameter, e.NodeCrashed: _crashed,
-    e.ConfigChanged: _config, e.ConfigRefused: _change_refused, e.CatchUpStarted: _catch_up,
-    e.CatchUpRound: _catch_up_round, e.CatchUpEnded: _catch_up_ended,
+    e.ClusterCreated: _created, e.ParameterSet: _parameter, e.NodeCrashed: _crashed, e.ConfigChanged: _config,
+    e.ConfigRefused: _change_refused, e.CatchUpStarted: _catch_up, e.CatchUpRound: _catch_up_round,
+    e.CatchUpEnded: _catch_up_ended,
 }  # fmt: skip
 """By kind of event."""
 WORDS |= (
+    short(e.CommandGiven, lambda event: f"Action: {describe_command(event.command)}"),
     short(e.CommandLeftOut, lambda event: f"This command is left out: {describe_command(event.command)}"),
     short(e.NodeRestarted, lambda event: f"{event.node} starts as a follower, with the data on its disk"),
     short(e.NodePaused, lambda event: f"{event.node} pauses. Messages to {event.node} have to wait"),

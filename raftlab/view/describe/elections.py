@@ -3,16 +3,12 @@
 from __future__ import annotations
 
 import re
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from raftlab.core import events as e
 from raftlab.core.log import UNKNOWN
-from raftlab.core.model import LEADER
-from raftlab.view.describe.phrases import node_of, of_term
-
-if TYPE_CHECKING:
-    from raftlab.core.model import Cluster
-    from raftlab.view.describe.phrases import Words
+from raftlab.view.describe.phrases import Words, short
+from raftlab.view.message_words import of_term
 
 _NEW_TERMS: Final = {
     "take_over": ", because the leader asked it to start an election",
@@ -20,13 +16,13 @@ _NEW_TERMS: Final = {
 }
 
 
-def _term(event: e.TermAdvanced, cluster: Cluster | None) -> str:
+def _term(event: e.TermAdvanced) -> str:
     if event.rule == "adopt_term":
         return f"{event.node} adopts term {event.term} from another node"
     return f"{event.node} is now in term {event.term}{_NEW_TERMS.get(event.rule or '', '')}"
 
 
-def _follower(event: e.BecameFollower, cluster: Cluster | None) -> str:
+def _follower(event: e.BecameFollower) -> str:
     behind = f" of {event.leader}" if event.leader and event.leader is not UNKNOWN else ""
     reason = _STEPS_DOWN.get(event.rule or "", _HIGHER.sub(r"\2 sent \1 with a higher term", event.reason))
     why = f", because {reason}" if reason and event.rule else f": {reason}" if reason else ""
@@ -43,20 +39,12 @@ _STEPS_DOWN: Final = {
 """Why a leader or a candidate gives up, by rule."""
 
 
-def _pre_candidate(event: e.BecamePreCandidate, cluster: Cluster | None) -> str:
-    return f"{event.node} first checks if it could win an election (PreVote)"
-
-
-def _candidate(event: e.BecameCandidate, cluster: Cluster | None) -> str:
+def _candidate(event: e.BecameCandidate) -> str:
     told = ", because the leader asked it to" if event.rule == "take_over" else ""
     return f"{event.node} starts an election{of_term(event.term, 'in')}{told}"
 
 
-def _leader(event: e.BecameLeader, cluster: Cluster | None) -> str:
-    return f"{event.node} becomes the leader{of_term(event.term)}"
-
-
-def _learned(event: e.LeaderLearned, cluster: Cluster | None) -> str:
+def _learned(event: e.LeaderLearned) -> str:
     if event.leader is UNKNOWN:
         return f"{event.node} hears from a leader"
     if event.leader is None:
@@ -64,12 +52,11 @@ def _learned(event: e.LeaderLearned, cluster: Cluster | None) -> str:
     return f"{event.node} follows {event.leader}, the leader{of_term(event.term)}"
 
 
-def _granted(event: e.VoteGranted, cluster: Cluster | None) -> str:
+def _granted(event: e.VoteGranted) -> str:
     if event.pre:
         return f"{event.node} would vote for {event.candidate} in an election"
-    if event.node == event.candidate:
-        return f"{event.node} votes for itself{of_term(event.term, 'in')}"
-    return f"{event.node} votes for {event.candidate}{of_term(event.term, 'in')}"
+    whom = "itself" if event.node == event.candidate else event.candidate
+    return f"{event.node} votes for {whom}{of_term(event.term, 'in')}"
 
 
 _REFUSALS: Final = {
@@ -82,19 +69,13 @@ _REFUSALS: Final = {
 """These are true in every run. A node that has just restarted, for example, doesn't know if there is a leader."""
 
 
-def _refused(event: e.VoteRefused, cluster: Cluster | None) -> str:
+def _refused(event: e.VoteRefused) -> str:
     why = _REFUSALS.get(event.reason, "").format(event.candidate)
-    node = node_of(event, cluster)
-    if event.reason == "voted" and node is not None:
-        vote = "itself" if node.voted_for == node.name else node.voted_for
-        why = f"it has already voted for {vote}" if vote and vote is not UNKNOWN else why
-    elif event.reason == "lease" and node is not None and node.leader and node.leader is not UNKNOWN:
-        why = "it is the leader" if node.role is LEADER else f"it still follows {node.leader}"
     does, term = ("would not", " in an election") if event.pre else ("does not", of_term(event.term, "in"))
     return f"{event.node} {does} vote for {event.candidate}{term}{f': {why}' if why else ''}"
 
 
-def _counted(event: e.VoteCounted, cluster: Cluster | None) -> str:
+def _counted(event: e.VoteCounted) -> str:
     if event.pre:
         return f"{event.node} learns that {event.voter} would {'' if event.granted else 'not '}vote for {event.node}"
     if not event.granted:
@@ -103,15 +84,18 @@ def _counted(event: e.VoteCounted, cluster: Cluster | None) -> str:
     return f"{event.node} counts {counted}{of_term(event.term, 'in')}"
 
 
-def _transfer(event: e.TransferStarted, cluster: Cluster | None) -> str:
+def _transfer(event: e.TransferStarted) -> str:
     if event.target is None:
         return f"{event.node} gives up the leadership transfer and accepts new commands again"
     return f"{event.node} starts to transfer its leadership to {event.target}"
 
 
 WORDS: Words = {
-    e.TermAdvanced: _term, e.BecameFollower: _follower, e.BecamePreCandidate: _pre_candidate,
-    e.BecameCandidate: _candidate, e.BecameLeader: _leader, e.LeaderLearned: _learned, e.VoteGranted: _granted,
-    e.VoteRefused: _refused, e.VoteCounted: _counted, e.TransferStarted: _transfer,
+    e.TermAdvanced: _term, e.BecameFollower: _follower, e.BecameCandidate: _candidate, e.LeaderLearned: _learned,
+    e.VoteGranted: _granted, e.VoteRefused: _refused, e.VoteCounted: _counted, e.TransferStarted: _transfer,
 }  # fmt: skip
 """By kind of event."""
+WORDS |= (
+    short(e.BecamePreCandidate, lambda event: f"{event.node} first checks if it could win an election (PreVote)"),
+    short(e.BecameLeader, lambda event: f"{event.node} becomes the leader{of_term(event.term)}"),
+)

@@ -8,13 +8,12 @@ from raftlab.core import events as e
 from raftlab.core.log import UNKNOWN
 from raftlab.core.times import format_span
 from raftlab.view.command_words import disk_text
-from raftlab.view.describe.phrases import listed, short
+from raftlab.view.describe.phrases import Words, listed, short
 from raftlab.view.message_words import is_reply, message_parts
 
 if TYPE_CHECKING:
     from raftlab.core.messages import Message
-    from raftlab.core.model import Cluster, LinkModel
-    from raftlab.view.describe.phrases import Words
+    from raftlab.core.model import LinkModel
 
 
 _FATES: Final = {"lose": " (this message will be lost)", "cut": " (the link is cut)"}
@@ -27,12 +26,12 @@ def sends(to: str, message: Message | None) -> str:
     return f"{does}: {said}" if said else does
 
 
-def _doubled(event: e.MessageDuplicated, cluster: Cluster | None) -> str:
+def _doubled(event: e.MessageDuplicated) -> str:
     what, said = message_parts(event.message)
     return f"The network sends a second copy of {what} from {event.node} to {event.to}{f': {said}' if said else ''}"
 
 
-def _received(event: e.MessageReceived, cluster: Cluster | None) -> str:
+def _received(event: e.MessageReceived) -> str:
     what, said = message_parts(event.message)
     return f"{event.node} receives {what} from {event.sender}{f': {said}' if said else ''}"
 
@@ -40,14 +39,14 @@ def _received(event: e.MessageReceived, cluster: Cluster | None) -> str:
 _LOSSES: Final = {"cut": ": the link is cut", "down": ": {} does not run", "command": ": a command drops it"}
 
 
-def _dropped(event: e.MessageDropped, cluster: Cluster | None) -> str:
+def _dropped(event: e.MessageDropped) -> str:
     message = f"message from {event.sender} to {event.node}"
     if event.reason == "unseen":
         return f"No log line says if a {message} has arrived"
     return f"A {message} is lost{_LOSSES.get(event.reason, '').format(event.node)}"
 
 
-def _link(event: e.LinkChanged, cluster: Cluster | None) -> str:
+def _link(event: e.LinkChanged) -> str:
     link = f"The link from {event.source} to {event.target}"
     if event.cut:
         return f"{link} is cut"
@@ -74,7 +73,7 @@ def link_text(model: LinkModel) -> str:
     return listed(parts)
 
 
-def _timer_set(event: e.TimerSet, cluster: Cluster | None) -> str:
+def _timer_set(event: e.TimerSet) -> str:
     drawn = ", a random time" if event.drawn else ""
     span = format_span(max(0, event.due_us - event.at_us))
     return f"{event.node} sets its {event.timer} timer to {span}{drawn}"
@@ -90,17 +89,13 @@ def _written(event: e.FsyncStarted | e.FsyncDone) -> str:
     return listed(parts) if parts else "its empty log"
 
 
-def _fsync(event: e.FsyncStarted, cluster: Cluster | None) -> str:
-    return f"{event.node} starts an fsync to save {_written(event)}"
-
-
-def _held(event: e.MessageHeld, cluster: Cluster | None) -> str:
+def _held(event: e.MessageHeld) -> str:
     what, _ = message_parts(event.message)
     does = f"answer {event.to}" if is_reply(event.message) else f"send {what} to {event.to}"
     return f"{event.node} can't {does} yet: it waits for {'the next fsync' if event.next else 'its disk'}"
 
 
-def _disk_changed(event: e.DiskChanged, cluster: Cluster | None) -> str:
+def _disk_changed(event: e.DiskChanged) -> str:
     if event.stalled_us > event.at_us:
         return f"The disk of {event.node} hangs for {format_span(event.stalled_us - event.at_us)}"
     if event.model is None:
@@ -110,10 +105,11 @@ def _disk_changed(event: e.DiskChanged, cluster: Cluster | None) -> str:
 
 WORDS: Words = {
     e.MessageDuplicated: _doubled, e.MessageReceived: _received, e.MessageDropped: _dropped, e.LinkChanged: _link,
-    e.TimerSet: _timer_set, e.FsyncStarted: _fsync, e.MessageHeld: _held, e.DiskChanged: _disk_changed,
+    e.TimerSet: _timer_set, e.MessageHeld: _held, e.DiskChanged: _disk_changed,
 }  # fmt: skip
 """By kind of event."""
 WORDS |= (
+    short(e.FsyncStarted, lambda event: f"{event.node} starts an fsync to save {_written(event)}"),
     short(e.MessageSent, lambda event: f"{event.node} {sends(event.to, event.message)}{_FATES.get(event.fate, '')}"),
     short(e.TimerFired, lambda event: f"{event.node}'s {event.timer} timer runs out"),
     short(e.TimerCancelled, lambda event: f"{event.node} stops its {event.timer} timer"),

@@ -2,18 +2,13 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
-
 from raftlab.core import events as e
 from raftlab.core.log import UNKNOWN
+from raftlab.view.describe.phrases import Words
 from raftlab.view.message_words import config_text
 
-if TYPE_CHECKING:
-    from raftlab.core.model import Cluster
-    from raftlab.view.describe.phrases import Words
 
-
-def _observed(event: e.NodeObserved, cluster: Cluster | None) -> str:
+def _observed(event: e.NodeObserved) -> str:
     said = []
     if event.status is not UNKNOWN:
         said.append(event.status.value)
@@ -36,11 +31,11 @@ def _observed(event: e.NodeObserved, cluster: Cluster | None) -> str:
     return f"The source shows {event.node}{': ' if said else ''}{', '.join(said)}"
 
 
-def _noted(event: e.SourceNoted, cluster: Cluster | None) -> str:
+def _noted(event: e.SourceNoted) -> str:
     return f"{event.node}: {event.text}" if event.node else event.text or "The source says nothing"
 
 
-def _broken(event: e.InvariantBroken, cluster: Cluster | None) -> str:
+def _broken(event: e.InvariantBroken) -> str:
     return f"{event.invariant} is broken: {event.text}"
 
 

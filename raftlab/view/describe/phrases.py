@@ -6,44 +6,32 @@ from collections.abc import Callable, Iterable
 from typing import TYPE_CHECKING, Any, TypeAlias, TypeVar
 
 from raftlab.core.events import Event
-from raftlab.core.log import UNKNOWN
 from raftlab.core.times import format_span
 from raftlab.view.message_words import code
 
 if TYPE_CHECKING:
     from raftlab.core.machine import Result
-    from raftlab.core.model import Cluster, Node
 
 Kind = TypeVar("Kind", bound=Event)
-Tell: TypeAlias = Callable[[Any, "Cluster | None"], str]
+Tell: TypeAlias = Callable[[Any], str]
 Words: TypeAlias = dict[type[Event], Tell]
-"""The function that makes a kind of event's sentence. It gets the event, and the state after it if that is at hand."""
+"""The function that makes a kind of event's sentence."""
 
 
 def short(kind: type[Kind], tell: Callable[[Kind], str]) -> tuple[type[Event], Tell]:
-    """Return the row of a table for a kind of event that needs only one expression, and no state."""
-    return kind, lambda event, _: tell(event)
+    """Return the row of a table for a kind of event that needs only one expression."""
+    return kind, tell
 
 
-def of_term(term: Any, word: str = "of") -> str:
-    """Return " of term 3", or "" when the term isn't known."""
-    return "" if term is UNKNOWN or term is None else f" {word} term {term}"
-
-
-def capital(sentence: str, names: tuple[str, ...] = ()) -> str:
-    """Return the sentence with a capital letter in front, unless it begins with a node's name."""
-    return sentence if sentence.split(" ", 1)[0] in names else sentence[:1].upper() + sentence[1:]
+def capital(sentence: str) -> str:
+    """Return the sentence with a capital letter in front."""
+    return sentence[:1].upper() + sentence[1:]
 
 
 def listed(words: Iterable[str]) -> str:
     """Return "a", "a and b" or "a, b and c"."""
     *first, last = words
     return f"{', '.join(first)} and {last}" if first else last
-
-
-def node_of(event: Event, cluster: Cluster | None) -> Node | None:
-    """Return the event's node after the event, if the state is at hand and has it."""
-    return None if cluster is None else cluster.nodes.get(event.node or "")
 
 
 def client_name(client: str) -> str:

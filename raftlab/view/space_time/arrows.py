@@ -10,6 +10,7 @@ from enum import Enum
 from typing import TYPE_CHECKING
 
 from msgspec import Struct
+from msgspec.structs import replace
 
 from raftlab.core import events as e
 
@@ -19,7 +20,7 @@ if TYPE_CHECKING:
     from raftlab.core.messages import Message
 
 Sending = e.MessageSent | e.MessageDuplicated
-_ENDS = (e.MessageSent, e.MessageReceived, e.MessageDropped, e.MessageDuplicated)
+Ending = e.MessageReceived | e.MessageDropped
 
 
 class Fate(Enum):
@@ -54,26 +55,19 @@ def find_arrows(events: Sequence[e.Event], first: int, before: Mapping[int, Send
         first: the position of the first event.
         before: the messages that are under way when the window begins, by position of sending (`Cluster.flights`).
     """
-    found: list[Arrow] = []
-    leaving: dict[int, int] = {}  # position of sending -> place in `found`
+    found: dict[int, Arrow] = {}  # by the position of the message's first event here
     for position, event in enumerate(events, first):
-        if not isinstance(event, _ENDS):
-            continue
         if isinstance(event, Sending):
-            leaving[position] = len(found)
-            found.append(Arrow(str(event.node), event.to, event.message, Fate.UNDER_WAY, position, None))
-        else:
-            place = leaving.get(-1 if event.cause is None else event.cause)
-            if place is None:
-                found.append(_from_outside(event, position, before))
+            found[position] = Arrow(str(event.node), event.to, event.message, Fate.UNDER_WAY, position, None)
+        elif isinstance(event, Ending):
+            if event.cause in found and found[event.cause].sent == event.cause:
+                found[event.cause] = replace(found[event.cause], fate=_fate(event), ends=position)
             else:
-                known = found[place]
-                ends = position
-                found[place] = Arrow(known.source, known.target, known.message, _fate(event), known.sent, ends)
-    return found
+                found[position] = _from_outside(event, position, before)
+    return list(found.values())
 
 
-def _from_outside(event: e.MessageReceived | e.MessageDropped, position: int, before: Mapping[int, Sending]) -> Arrow:
+def _from_outside(event: Ending, position: int, before: Mapping[int, Sending]) -> Arrow:
     """Return the arrow of a message that ends here but was sent earlier, or at an unknown time."""
     sending = None if event.cause is None else before.get(event.cause)
     told = event.message if isinstance(event, e.MessageReceived) else None
@@ -85,7 +79,7 @@ def _from_outside(event: e.MessageReceived | e.MessageDropped, position: int, be
     return Arrow(event.sender, str(event.node), message, fate, sent, position)
 
 
-def _fate(event: e.MessageReceived | e.MessageDropped) -> Fate:
+def _fate(event: Ending) -> Fate:
     if isinstance(event, e.MessageReceived):
         return Fate.ARRIVES
     return Fate.UNSEEN if event.reason == "unseen" else Fate.LOST

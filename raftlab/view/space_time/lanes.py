@@ -69,8 +69,6 @@ def lanes_that_fit(names: Sequence[str], most: int, taking_part: Iterable[str]) 
         most: how many lanes fit, at least 1.
         taking_part: the nodes that do something in the window, the most important first.
     """
-    if len(names) <= most:
-        return list(names), []
     wanted = [name for name in dict.fromkeys([*taking_part, *names]) if name in set(names)][:most]
     return [name for name in names if name in wanted], [name for name in names if name not in wanted]
 

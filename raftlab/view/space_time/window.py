@@ -6,14 +6,15 @@ The time to compute it depends on the number of events in the part, not on the l
 
 from __future__ import annotations
 
-from bisect import bisect_left, bisect_right
+from bisect import bisect_right
+from collections import Counter
 from typing import TYPE_CHECKING, Final
 
 from msgspec import Struct
 
 from raftlab.core import events as e
 from raftlab.core.messages import AppendEntriesReply
-from raftlab.view.space_time.arrows import Arrow, Fate, find_arrows
+from raftlab.view.space_time.arrows import Arrow, Ending, Fate, Sending, find_arrows
 from raftlab.view.space_time.lanes import LaneState, states_after, states_of
 from raftlab.view.space_time.moments import Moment, begins, group
 from raftlab.view.space_time.words import is_quiet
@@ -21,7 +22,7 @@ from raftlab.view.space_time.words import is_quiet
 if TYPE_CHECKING:
     from collections.abc import Sequence
 
-    from raftlab.view.timeline_like import TimelineLike
+    from raftlab.trace import Timeline
 
 EVERYTHING: Final = 0
 WITHOUT_NOISE: Final = 1
@@ -32,8 +33,6 @@ REACH: Final = 1536
 
 _FIRST_REACH: Final = 96
 _LONGEST_MOMENT: Final = 64
-
-_MESSAGES: Final = frozenset({e.MessageSent, e.MessageDuplicated, e.MessageReceived, e.MessageDropped})
 
 
 class Row(Struct, frozen=True, gc=False):
@@ -48,18 +47,15 @@ class Window(Struct, frozen=True):
 
     `moments` are all rows. `listed` are the places of the rows that the filter leaves, and `shown` their positions.
     `messages` are all messages that are sent or end here. `before` says how the lanes look before the first event.
-    `passing` is the number of messages that are under way all the time.
     """
 
     first: int
     events: list[e.Event]
-    level: int
     moments: list[Row]
     listed: list[int]
     shown: frozenset[int]
     messages: list[Arrow]
     before: dict[str, LaneState]
-    passing: int
 
     @property
     def last(self) -> int:
@@ -68,13 +64,9 @@ class Window(Struct, frozen=True):
 
     def rows(self, keep: int = -1) -> list[Row]:
         """Return the visible rows in order. The moment of the event `keep` is always among them."""
-        moments, places = self.moments, self.listed
-        at = self.place_of(keep)
-        if at is not None:
-            where = bisect_left(places, at)
-            if where == len(places) or places[where] != at:
-                places = [*places[:where], at, *places[where:]]
-        return [moments[place] for place in places]
+        kept = self.place_of(keep)
+        places = self.listed if kept is None else sorted({*self.listed, kept})
+        return [self.moments[place] for place in places]
 
     def place_of(self, position: int) -> int | None:
         """Return the place of an event's moment in `moments`."""
@@ -90,17 +82,12 @@ class Window(Struct, frozen=True):
 
 def taking_part(rows: Sequence[Row], arrows: Sequence[Arrow]) -> list[str]:
     """Return the nodes that do something in these rows, the busiest first."""
-    count: dict[str, int] = {}
-    for row in rows:
-        if row.moment.lane is not None:
-            count[row.moment.lane] = count.get(row.moment.lane, 0) + 2
-    for arrow in arrows:
-        for name in (arrow.source, arrow.target):
-            count[name] = count.get(name, 0) + 1
-    return sorted(count, key=lambda name: -count[name])
+    lanes = [row.moment.lane for row in rows if row.moment.lane is not None]
+    ends = [name for arrow in arrows for name in (arrow.source, arrow.target)]
+    return [name for name, _ in Counter(2 * lanes + ends).most_common()]
 
 
-def window_between(timeline: TimelineLike, start: int, stop: int, level: int = WITHOUT_NOISE) -> Window:
+def window_between(timeline: Timeline, start: int, stop: int, level: int = WITHOUT_NOISE) -> Window:
     """Return the window of the events from `start` to `stop - 1`."""
     start, stop = max(0, start), min(stop, len(timeline))
     events = timeline.events(start, stop)
@@ -108,7 +95,6 @@ def window_between(timeline: TimelineLike, start: int, stop: int, level: int = W
     before, flights = states_of(cluster), dict(cluster.flights)
     moments = group(events, start)
     states = states_after(cluster, moments)
-    passing = sum(position in cluster.flights for position in flights)
     messages = find_arrows(events, start, flights)
     shown = frozenset(range(start, stop) if level == EVERYTHING else _without_noise(events, start, messages))
     rows = [Row(moment, state) for moment, state in zip(moments, states, strict=True)]
@@ -116,11 +102,11 @@ def window_between(timeline: TimelineLike, start: int, stop: int, level: int = W
     # A loss is seen at its message's end: nobody does anything then, so without noise it needs no row of its own.
     dropped = set() if level == EVERYTHING else {at for at in shown if type(events[at - start]) is e.MessageDropped}
     listed = sorted({bisect_right(firsts, position) - 1 for position in shown - dropped})
-    return Window(start, events, level, rows, listed, shown, messages, before, passing)
+    return Window(start, events, rows, listed, shown, messages, before)
 
 
 def window_at(
-    timeline: TimelineLike,
+    timeline: Timeline,
     position: int,
     rows_before: int,
     rows_after: int,
@@ -146,7 +132,7 @@ def window_at(
         back, ahead = min(back * 2, REACH) if short_above else back, min(ahead * 2, REACH) if short_below else ahead
 
 
-def moment_start(timeline: TimelineLike, position: int) -> int:
+def moment_start(timeline: Timeline, position: int) -> int:
     """Return the position at which an event's moment begins."""
     start = max(0, position - _LONGEST_MOMENT)
     nearby = timeline.events(start, position + 1)
@@ -162,12 +148,13 @@ def _without_noise(events: Sequence[e.Event], first: int, messages: Sequence[Arr
         at for at, event in enumerate(events, first) if not is_quiet(event) and type(event) is not e.MessageDropped
     }
     for at, event in enumerate(events, first):
-        if at in shown and type(event) not in _MESSAGES:
+        if at in shown and not isinstance(event, Sending | Ending):
             _show_causes(events, first, event.cause, shown)
     for arrow in messages:
         refused = isinstance(arrow.message, AppendEntriesReply) and not arrow.message.success
-        if refused or arrow.sent in shown or arrow.ends in shown or _is_lost_and_matters(arrow, events, first):
-            _show_ends(arrow, first, shown)
+        if refused or arrow.sent in shown or arrow.ends in shown or _is_lost_and_matters(arrow, first):
+            ends = (arrow.sent, None if arrow.fate is Fate.UNSEEN else arrow.ends)
+            shown.update(at for at in ends if at is not None and at >= first)
     return shown
 
 
@@ -180,14 +167,7 @@ def _show_causes(events: Sequence[e.Event], first: int, cause: int | None, shown
         cause = None if isinstance(event, e.TimerFired) else event.cause
 
 
-def _show_ends(arrow: Arrow, first: int, shown: set[int]) -> None:
-    if arrow.sent is not None and arrow.sent >= first:
-        shown.add(arrow.sent)
-    if arrow.ends is not None and arrow.fate is not Fate.UNSEEN:
-        shown.add(arrow.ends)
-
-
-def _is_lost_and_matters(arrow: Arrow, events: Sequence[e.Event], first: int) -> bool:
+def _is_lost_and_matters(arrow: Arrow, first: int) -> bool:
     """Return whether a lost message from before the window is visible: it is, unless it is known to be noise."""
     if arrow.fate is not Fate.LOST or (arrow.sent is not None and arrow.sent >= first):
         return False

@@ -28,9 +28,8 @@ _SIGNS: Final[dict[type[e.Event], str]] = {
 def moment_sign(moment: Moment) -> str:
     """Return the character of a mark: for a new role, a crash or a commit, else a point (a small one for noise)."""
     for event in sorted(moment.events, key=lambda event: event.importance(), reverse=True):
-        sign = _SIGNS.get(type(event))
-        if sign is not None:
-            return sign
+        if type(event) in _SIGNS:
+            return _SIGNS[type(event)]
     return "●" if any(event.importance() > NOISE for event in moment.events) else "•"
 
 
@@ -56,8 +55,7 @@ def moment_words(moment: Moment, *, received: bool = True) -> list[str]:
 
 
 def _vote(event: e.VoteGranted) -> str:
-    who = "itself" if event.candidate == event.node else event.candidate
-    return f"{'pre-vote' if event.pre else 'vote'} → {who}" if event.candidate != event.node else f"votes {who}"
+    return "votes itself" if event.candidate == event.node else f"{'pre-' * event.pre}vote → {event.candidate}"
 
 
 def _commanded(event: e.CommandGiven) -> str:
