@@ -89,7 +89,7 @@ def test_an_unknown_command_is_a_usage_error() -> None:
     result = CliRunner().invoke(main, ["elect"])
 
     assert result.exit_code == 2
-    assert "No such command 'elect'" in result.stderr
+    assert "no command 'elect'. `raftlab --help` lists all commands" in result.stderr
 
 
 def test_the_version() -> None:
