@@ -91,6 +91,7 @@ class Show:
         else:
             story = tell(timeline, topic, teaches, lines, start=start, stop=stop)
         self.timeline = timeline
+        self._first_us = timeline.time_of(0)
         self._hidden = tuple(hidden)
         self.beats = story.beats
         self._director = Director(Stage(timeline, story.commits))
@@ -227,7 +228,7 @@ class Show:
             reason = question.because if is_revealed else "" if lit is None else f"Hands up for {LETTERS[lit]}!"
         return Scene(
             beat.sentence, reason, *pictures, change, flying, self.terms, number,
-            beat.at_us - self.timeline.time_of(0), question, lit, bool(is_revealed),
+            beat.at_us - self._first_us, question, lit, bool(is_revealed),
         )  # fmt: skip
 
 

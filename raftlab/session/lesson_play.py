@@ -22,8 +22,9 @@ from raftlab.tutor.progress import StepRecord
 from raftlab.tutor.script import Script
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable
+    from collections.abc import Iterable, Sequence
 
+    from raftlab.boards.board import Board, Key
     from raftlab.core.commands import AnyCommand
     from raftlab.tutor.judge import Verdict
     from raftlab.tutor.lesson import Action, Lesson
@@ -49,6 +50,7 @@ class LessonPlay:
         self._played: list[PlayedStep] = []
         self._index = 0
         self._living: dict[str, tuple[Lane, int]] = {}
+        self._boards = dict(lesson.boards)
         self._silent = True
         first = lesson.steps[0]
         self.session = Session([self._lane(name) for name in first.show])
@@ -152,6 +154,21 @@ class LessonPlay:
         return frozenset(self.step.allow)
 
     @property
+    def boards(self) -> Sequence[Board]:
+        """The states that the step's board has had in this try. Empty: the step has no board."""
+        return self._current.boards
+
+    @property
+    def board_keys(self) -> list[Key]:
+        """The keys of the board that the learner can use now."""
+        if not self.boards:
+            return []
+        board = self.boards[-1]
+        acts = self.step.focus == self.step.board and self.verdict is None
+        words = (*board.looks, *(self.step.allow if acts else ()))
+        return [key for key in board.controls() if key.move.partition(" ")[0] in words]
+
+    @property
     def passed(self) -> bool:
         """Whether the step is done, so that `next` goes on."""
         return self._current.passed
@@ -236,6 +253,15 @@ class LessonPlay:
         played.script, played.showing = Script(), False  # whoever acts while the solution is shown goes on alone
         self._settle()
 
+    def move(self, text: str) -> None:
+        """Make a move on the step's board.
+
+        Raises:
+            CommandError: it isn't for this step, this try is over, or it can't be made.
+        """
+        self._runner.move(self._current, text, by_learner=True)
+        self._settle()
+
     def hint(self) -> str | None:
         """The next hint; None when there are no more."""
         return self._current.judge.hint()
@@ -300,9 +326,11 @@ class LessonPlay:
             now_us = self.session.now_us
             for name, lane in self._current.hand_over().items():
                 self._living[name] = (lane, max(now_us, lane.timeline.end_us))
+            if self.boards:
+                self._boards[self.step.board] = self.boards[-1]
         lanes = {name: self._lane(name) for name in step.show}
-        now_us = max(self._living[name][1] for name in step.show)
-        played = PlayedStep(step, self.words.steps[step.id], lanes, now_us)
+        now_us = max((self._living[name][1] for name in step.show), default=0)
+        played = PlayedStep(step, self.words.steps[step.id], lanes, now_us, self._boards.get(step.board))
         self._played.append(played)
         self._index = self.reached
         played.show(self.session)

@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING
 
 from raftlab.core.errors import CommandError
 from raftlab.documents.commands import word_of
-from raftlab.tutor.lesson import Give
+from raftlab.tutor.lesson import Give, Move
 
 if TYPE_CHECKING:
     from raftlab.core.commands import AnyCommand
@@ -37,12 +37,12 @@ class LessonRunner:
         was_decided = played.judge.verdict is not None
         self.give_due(played)
         while session.now_us < until_us and not (script_only and played.script.finished):
+            if played.judge.verdict is not None and not was_decided:
+                return
             due_us = played.next_due_us()
             session.move_to(until_us if due_us is None else min(until_us, max(due_us, session.now_us + 1)))
             played.look(session.now_us)
             self.give_due(played)
-            if played.judge.verdict is not None and not was_decided:
-                return
 
     def finish_script(self, played: PlayedStep) -> None:
         """Follow the script to its end at once, unless something is decided before."""
@@ -62,9 +62,11 @@ class LessonRunner:
         if played.in_past:
             return
         while (action := played.script.next_action(played.clusters, self._session.now_us)) is not None:
+            by_learner = played.begun and bool(played.step.allow)
             try:
-                if isinstance(action, Give):
-                    by_learner = played.begun and bool(played.step.allow)
+                if isinstance(action, Move):
+                    self.move(played, action.text, by_learner=by_learner)
+                elif isinstance(action, Give):
                     self.do(played, action.command, played.names.index(action.cluster), by_learner=by_learner)
                 else:
                     self.answer(played, action.text)
@@ -72,6 +74,22 @@ class LessonRunner:
                 self.problems.append(f"{self._file}:{played.step.line}: {played.step.id}: {error}")
         if played.judge.revealing and played.script.finished and not played.judge.open:
             played.judge.begin_reveal(played.clusters, self._session.now_us)
+            played.look_at_board(self._session.now_us)
+
+    def move(self, played: PlayedStep, text: str, *, by_learner: bool) -> None:
+        """Make a move on the board. The judge sees only its last state.
+
+        Raises:
+            CommandError: it isn't for this step, this try is over, or it can't be made.
+        """
+        board = played.boards[-1]
+        word, _, rest = text.partition(" ")
+        if word not in (*board.moves, *board.looks):
+            raise CommandError(f"there is no move {word!r}. This board has {', '.join(board.moves) or 'no moves'}")
+        if by_learner and word not in board.looks:
+            _may(played, word)
+        played.boards += board.move(word, rest)
+        played.look_at_board(self._session.now_us)
 
     def answer(self, played: PlayedStep, text: str) -> None:
         """Answer the question. After a prediction, the clusters begin to show the result.
@@ -93,7 +111,7 @@ class LessonRunner:
         """
         session = self._session
         if by_learner:
-            _may(played, command)
+            _may(played, word_of(command))
         played.look(session.now_us)
         lane = played.lanes[number]
         timeline, position = lane.timeline, lane.position
@@ -103,11 +121,10 @@ class LessonRunner:
         played.look(session.now_us)
 
 
-def _may(played: PlayedStep, command: AnyCommand) -> None:
+def _may(played: PlayedStep, word: str) -> None:
     """Refuse what isn't for the learner now."""
-    word = word_of(command)
     if word not in played.step.allow:
         words = ", ".join(played.step.allow) or "no commands"
-        raise CommandError(f"this step allows {words}, not {word or type(command).__name__}")
+        raise CommandError(f"this step allows {words}, not {word}")
     if played.judge.verdict is not None and not played.judge.verdict.right:
         raise CommandError("this try is over: start the step again")

@@ -14,6 +14,7 @@ from raftlab.core.errors import ScenarioError
 from raftlab.core.scenario import StoryLine
 from raftlab.scene.scene import Show
 from raftlab.scene.story import status
+from raftlab.session.board_show import BoardShow
 from raftlab.session.lane import Lane
 from raftlab.session.player import Player
 from raftlab.tutor.goals import WatchedGoal
@@ -31,16 +32,15 @@ AFTER_US: Final = 1_500_000
 
 
 class LessonShow:
-    """The picture beside a lesson's text: one player for each cluster of the step.
+    """The picture beside a lesson's text: one player for each cluster of the step, and its board.
 
-    `telling`: beats are still to come. Then the verdict waits, so that the text never tells what the picture will show.
     `stands_still`: the story has stopped, because the learner must act now.
     """
 
     def __init__(self, play: LessonPlay) -> None:
         self.play = play
         self.players: list[Player] = []
-        self.telling = False
+        self.board: BoardShow | None = None
         self.paused = False
         self.stands_still = False
         self._queue: list[tuple[int, int, int]] = []  # (time, cluster, beat)
@@ -51,6 +51,16 @@ class LessonShow:
         self.rest()
 
     @property
+    def telling(self) -> bool:
+        """Whether beats are still to come. The verdict waits for them, so the text never tells them too early."""
+        return self._now is not None or self.board_tells
+
+    @property
+    def board_tells(self) -> bool:
+        """Whether the board has beats to show. They come before those of a cluster."""
+        return self.board is not None and self.board.telling
+
+    @property
     def front(self) -> int:
         """The number of the cluster whose story is told now."""
         return self.play.session.focus if self._now is None else self._now[1]
@@ -59,11 +69,28 @@ class LessonShow:
 
     def rest(self) -> None:
         """Show the clusters of the step as they are now."""
-        self.telling = self.paused = self.stands_still = self._in_step = False
+        self.paused = self.stands_still = self._in_step = False
         self._queue, self._now = [], None
         self.players = [self._still(lane) for lane in self.play.session.lanes]
         self._from = [lane.position for lane in self.play.session.lanes]
         self._since_us = self.play.session.now_us
+        self._tell_board(-1)
+
+    def _tell_board(self, seen: int) -> None:
+        """Tell the states of the board that come after the one with this number."""
+        states = self.play.boards[seen:]
+        self.board = BoardShow(states, self.play.words.clusters[self.play.step.board]) if states else None
+
+    def move(self, text: str) -> None:
+        """Make a move on the board, and tell what follows.
+
+        Raises:
+            CommandError: it isn't for this step, or it can't be made now.
+        """
+        seen = len(self.play.boards) - 1
+        self.play.move(text)
+        self.paused = False
+        self._tell_board(-1 if text.partition(" ")[0] in self.play.boards[-1].looks else seen)
 
     def _still(self, lane: Lane) -> Player:
         timeline = lane.timeline
@@ -75,8 +102,9 @@ class LessonShow:
 
     def watch(self) -> None:
         """Let the clusters do what this step is about, and tell it."""
+        seen = len(self.play.boards) - 1
         self.play.conclude()
-        self._tell()
+        self._tell(seen)
 
     def answer(self, text: str) -> None:
         """Give an answer. After a prediction, the clusters show what happens.
@@ -84,16 +112,17 @@ class LessonShow:
         Raises:
             CommandError: nothing is asked, or this can't be an answer.
         """
+        seen = len(self.play.boards) - 1
         self.play.answer(text)
-        if self.play.revealing:
+        if self.play.step.goal is not None:
             self.play.conclude()
-            self._tell()
+            self._tell(seen)
 
     def solve(self) -> None:
         """Show how the step is solved."""
         self.play.show_solution()
         self.play.conclude()
-        self._tell()
+        self._tell(0)
 
     def hold(self) -> None:
         """Stop while the learner chooses what to do. The clusters live until the beat that is shown, and no further."""
@@ -128,8 +157,9 @@ class LessonShow:
 
     # -- the story ------------------------------------------------------------------------------------------------
 
-    def _tell(self) -> None:
-        """Tell what has happened since the picture stood still."""
+    def _tell(self, seen: int) -> None:
+        """Tell what has happened since the picture stood still. The board was then in its state number `seen`."""
+        self._tell_board(seen)
         lanes = self.play.session.lanes
         self._in_step = False
         self._begin(
@@ -206,7 +236,7 @@ class LessonShow:
         self.stands_still = lost_us is not None and bool(in_time)
         if self.stands_still:
             self._queue = in_time
-        self.telling, self.paused = True, False
+        self.paused = False
         self._next()
 
     def _next(self) -> None:
@@ -235,7 +265,7 @@ class LessonShow:
         """The story is told: the clusters stand where the learner last saw them."""
         if self._in_step and self._now is not None and self.play.verdict is None and not self.stands_still:
             self.play.let_pass(AFTER_US)
-        self.telling, self._now = False, None
+        self._now = None
         self._from = [lane.position for lane in self.play.session.lanes]
 
     # -- time -----------------------------------------------------------------------------------------------------
@@ -247,6 +277,9 @@ class LessonShow:
 
     def tick(self, elapsed_ms: float) -> None:
         """Let time pass: a beat moves, rests, and makes room for the next one."""
+        if self.moving and self.board is not None and self.board.telling:
+            self.board.tick(elapsed_ms)
+            return
         if not self.moving or self._now is None:
             return
         _, number, place = self._now
@@ -259,7 +292,9 @@ class LessonShow:
 
     def skip(self) -> None:
         """Show the result of this beat at once, or go to the next one."""
-        if self._now is not None:
+        if self.board is not None and self.board.telling:
+            self.board.skip()
+        elif self._now is not None:
             _, number, place = self._now
             player = self.players[number]
             if player.at_ms < player.show.result_ms(place):
@@ -269,8 +304,9 @@ class LessonShow:
 
     def finish(self) -> None:
         """Tell the rest of the story at once."""
-        while self.telling:
-            if self._now is not None:
-                _, number, place = self._now
-                self.players[number].go(place)
+        if self.board is not None:
+            self.board.finish()
+        while self._now is not None:
+            _, number, place = self._now
+            self.players[number].go(place)
             self._next()

@@ -115,7 +115,7 @@ def lesson_parts(name: str) -> list[Part]:
     found = []
     while True:
         play.let_pass(1_000)  # so that the question comes before the first event of the answer
-        first = play.session.position
+        first = play.session.position if play.session.lanes else 0
         play.follow(play.step.solution)
         play.conclude()
         one_cluster = len(play.session.lanes) == 1  # the window has no room for two

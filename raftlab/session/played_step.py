@@ -12,6 +12,7 @@ from raftlab.tutor.judge import Judge
 from raftlab.tutor.script import Script
 
 if TYPE_CHECKING:
+    from raftlab.boards.board import Board
     from raftlab.core.events import Event
     from raftlab.core.model import Cluster
     from raftlab.session.session import Session
@@ -24,18 +25,20 @@ class PlayedStep:
     """One step and its clusters.
 
     - `clusters`: their states, as far as the judge has seen them.
+    - `boards`: the states of the step's board in this try, if it has a board.
     - `passed`: the learner can go on from here.
     - `begun`: the step is set up.
     - `showing`: the clusters show something, and the learner watches.
     - `kept`: the result is in the progress.
     """
 
-    def __init__(self, step: Step, words: StepWords, lanes: dict[str, Lane], now_us: int) -> None:
+    def __init__(self, step: Step, words: StepWords, lanes: dict[str, Lane], now_us: int, board: Board | None) -> None:
         self.step = step
         self.names = list(lanes)
         self.lanes = list(lanes.values())
         self.now_us = now_us
-        self.focus = self.names.index(step.focus)
+        self.focus = self.names.index(step.focus) if step.focus in lanes else 0
+        self.boards = [] if board is None else [board]
         self.judge = Judge(step, words)
         self.script = Script()
         self.passed = self.begun = self.showing = self.kept = False
@@ -72,6 +75,7 @@ class PlayedStep:
         """The first try begins here."""
         self._start = [(lane.timeline, lane.position) for lane in self.lanes]
         self._start_us = now_us
+        del self.boards[:-1]
         self.begun = True
         self._begin_try(now_us)
 
@@ -84,6 +88,7 @@ class PlayedStep:
             again.fork()
             fresh.append(again)
         self.lanes = fresh
+        self.boards = [self.boards[-1].again(start) for start in self.boards[:1]]
         self.keep(session)
         self.now_us = self._start_us
         self.show(session)
@@ -93,7 +98,13 @@ class PlayedStep:
         self.remember()
         self.script = Script(() if self.step.answer else self.step.script)
         self.judge.begin(self.clusters, now_us)
+        self.look_at_board(now_us)
         self.showing = self.judge.open and not self.step.allow
+
+    def look_at_board(self, now_us: int) -> None:
+        """Let the judge see the newest state of the board."""
+        if self.boards:
+            self.judge.see_board(self.boards[-1], now_us)
 
     def remember(self) -> None:
         """Begin to look from here: what happened before is known."""

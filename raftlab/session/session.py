@@ -32,12 +32,13 @@ class Session:
     """
 
     def __init__(self, lanes: Sequence[Lane], *, speed: float = 1 / 4) -> None:
-        assert lanes, "a session has at least one lane"
         self.lanes = list(lanes)
         self.focus = 0
         self.playing = False
         self.speed = speed
-        self.now_us = max(lane.now_us for lane in lanes) if lanes[0].live else lanes[0].timeline.time_of(0)
+        self.now_us = 0  # a step of a lesson can have no cluster
+        if lanes:
+            self.now_us = max(lane.now_us for lane in lanes) if lanes[0].live else lanes[0].timeline.time_of(0)
         self.end_us: int | None = None
 
     # -- looking ---------------------------------------------------------------------------------------------

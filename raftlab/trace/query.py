@@ -36,7 +36,7 @@ from raftlab.trace.query_keys import required_keys
 from raftlab.trace.scope import CLUSTER_NAMES, EVENT_NAMES, FUNCTIONS, METHODS, Scope
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Collection
+    from collections.abc import Callable, Collection, Mapping
 
     from raftlab.core.events import Event
     from raftlab.core.model import Cluster
@@ -87,7 +87,8 @@ class Query:
         bound = {
             found.id for found in ast.walk(tree) if isinstance(found, ast.Name) and isinstance(found.ctx, ast.Store)
         }
-        self._free = self._names - bound - EVENT_NAMES - CLUSTER_NAMES - set(FUNCTIONS)
+        self.asks_for = self._names - bound - set(FUNCTIONS)
+        """The names whose values it needs."""
         self.about_event = bool(self._names & EVENT_NAMES)
         """Whether it asks for the event: then it holds at events, not for as long as a state lasts."""
         self.about_state_alone = self.needs_state and not self._names & (EVENT_NAMES | {"seconds", "at"})
@@ -98,7 +99,7 @@ class Query:
 
     def unknown_names(self, nodes: Collection[str]) -> list[str]:
         """The names that mean nothing in a cluster of these nodes."""
-        return sorted(self._free.difference(nodes))
+        return sorted(self.asks_for.difference(nodes, EVENT_NAMES, CLUSTER_NAMES))
 
     def matches(self, source: Source, position: int) -> bool:
         """Whether the predicate holds at a position."""
@@ -111,6 +112,13 @@ class Query:
             QueryError: it asks for something that isn't there.
         """
         return self.asker()(event, cluster)
+
+    def holds_with(self, facts: Mapping[str, object]) -> bool:
+        """Whether it holds if its names have these values."""
+        try:
+            return bool(eval(self._code, {"__builtins__": {}, **FUNCTIONS, **facts}))
+        except (TypeError, AttributeError):
+            return False
 
     def asker(self) -> Callable[[Event | None, Cluster | None], bool]:
         """What says whether it holds for an event and the state after it, for whoever asks about many of them.

@@ -84,6 +84,7 @@ class KeyLine(Cells):
 
     def hints(self) -> Iterable[Binding]:
         """Yield the keys to show: those of the screen and the application that do something now."""
+        yield from getattr(self.screen, "changing_keys", list)()
         for owner in (self.screen, self.app):
             for binding in bindings_of(owner):
                 if binding.show and owner.check_action(*_parsed(binding.action)):

@@ -4,26 +4,32 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, ClassVar, Final
 
-from textual.binding import BindingType
+from textual.binding import Binding, BindingType
 from textual.containers import Container, Vertical
+from textual.content import Content
 
 from raftlab.core.errors import CommandError
 from raftlab.session.lesson_show import LessonShow
 from raftlab.tui.acting import Acting
 from raftlab.tui.bars import TitleLine
+from raftlab.tui.chooser import Chooser, Option
 from raftlab.tui.deeds import DEEDS
 from raftlab.tui.keys import KeyLine, hidden, shown
 from raftlab.tui.playing import Clock
+from raftlab.tui.prompt import Prompt
 from raftlab.tui.prose import ProsePane
 from raftlab.tui.scene_view import SceneView
+from raftlab.tui.sheet_view import SheetView
 from raftlab.tui.task import reply_lines, step_lines
 from raftlab.tutor.library import lesson_names
 from raftlab.view.command_words import describe_command
 from raftlab.view.modified import modified_label, variants_of
 
 if TYPE_CHECKING:
+    from textual import events
     from textual.app import ComposeResult
 
+    from raftlab.boards.board import Key
     from raftlab.core.commands import AnyCommand
     from raftlab.core.model import Cluster
     from raftlab.session.lesson_play import LessonPlay
@@ -75,13 +81,15 @@ class LearnScreen(Acting):
         self.show = LessonShow(play)
         self._typed, self._said, self._choice = "", "", -1
         self._reads = self._moved = True
-        self._front = 0
+        self._front = ""
+        self._turned = False
         self._clock = Clock(self, lambda: self.show.moving, self._move)
 
     def compose(self) -> ComposeResult:
         yield TitleLine(id="title")
         with Container(id="lesson"):
             with Vertical(id="clusters"):
+                yield SheetView(id="board")
                 yield SceneView(id="cluster0")
                 yield SceneView(id="cluster1")
             yield ProsePane(id="text", margin=2)
@@ -133,7 +141,7 @@ class LearnScreen(Acting):
         reply = reply_lines(self.play, self._said or still, telling=telling)
         self.query_one("#lesson").set_class(self.beside, "beside")
         height, width = self.size.height - 2, TEXT_WIDTH if self.beside else self.size.width
-        most = height - LEAST_PICTURE - (len(self.play.session.lanes) > 1)  # one of two clusters has a title
+        most = height - LEAST_PICTURE - (len(self._pictures()) > 1)  # one of two pictures has a title
         if not self.beside and pane.height_of(step + reply, width) > most:
             step, reply = [line for line in step if line], [line for line in reply if line]
         before, needed = pane.height_of(step, width), pane.height_of(step + reply, width)
@@ -150,21 +158,41 @@ class LearnScreen(Acting):
             self._moved = False
         pane.show_lines(step + reply)
 
+    def _pictures(self) -> dict[str, str]:
+        """Return the names of the step's board and clusters, by the id of the widget that shows each."""
+        step = self.play.step
+        return ({"board": step.board} if step.board else {}) | {f"cluster{n}": it for n, it in enumerate(step.show)}
+
+    @property
+    def _on_board(self) -> bool:
+        """Whether the learner's keys act on the board, and not on a cluster."""
+        return self.play.step.focus == self.play.step.board
+
+    def _in_front(self) -> str:
+        """Return the id of the picture that is seen if there is room for only one."""
+        step, show = self.play.step, self.show
+        board = show.board_tells if show.telling else step.board and (not step.show or self._on_board != self._turned)
+        return "board" if board else f"cluster{show.front}"
+
     def _show_clusters(self) -> None:
-        lanes, focus = self.play.session.lanes, self.play.session.focus
+        pictures = self._pictures()
         both = self.beside and self.size.height >= 2 * LEAST_PICTURE + 4
-        self._front = self.show.front
-        for number in range(2):
-            view = self.query_one(f"#cluster{number}", SceneView)
-            view.display = number < len(lanes) and (both or number == self._front)
-            if len(lanes) > 1:
-                view.border_title = f"{'▸ ' if number == focus else ''}{lanes[number].title}"
-            view.set_class(len(lanes) > 1, "one-of-two")
+        focus = "board" if self._on_board else f"cluster{self.play.session.focus}"
+        self._front = self._in_front()
+        for name in ("board", "cluster0", "cluster1"):
+            view = self.query_one(f"#{name}")
+            view.display = name in pictures and (both or name == self._front)
+            if name in pictures:
+                title = self.play.words.clusters[pictures[name]].replace("`", "")
+                view.border_title = Content(f"{'▸ ' if name == focus else ''}{title}")
+            view.set_class(len(pictures) > 1, "one-of-two")
         self._show_scenes()
 
     def _show_scenes(self) -> None:
         """Draw the clusters as they are now. Both share one clock."""
-        players = self.show.players
+        players, board = self.show.players, self.show.board
+        if board is not None:
+            self.query_one("#board", SheetView).show(board.sheet, board.scene())
         for number, view in enumerate(self.query(SceneView)):
             if view.display:
                 view.show(players[min(number, len(players) - 1)].scene())
@@ -174,7 +202,7 @@ class LearnScreen(Acting):
         self.show.tick(elapsed_ms)
         if not self.show.telling:
             self._changed()  # the picture has told everything, and the tutor speaks
-        elif self.show.front != self._front:
+        elif self._in_front() != self._front:
             self._show_clusters()
         else:
             self._show_scenes()
@@ -233,6 +261,7 @@ class LearnScreen(Acting):
 
     def _enter_step(self) -> None:
         self._typed, self._said, self._choice, self._reads = "", "", -1, True
+        self._turned = False
         self.show.rest()
 
     def _end(self) -> None:
@@ -323,6 +352,45 @@ class LearnScreen(Acting):
             self._said = str(error)
         self._typed = ""
 
+    # -- the board ----------------------------------------------------------------------------------------
+
+    def _board_keys(self) -> dict[str, Key]:
+        """Return the board's keys that work now. A question needs the digits, and a moving picture needs enter."""
+        taken = (*"0123456789", "enter") if self._asks else ("enter", "space") if self.show.telling else ()
+        return {key.key: key for key in self.play.board_keys if key.key not in taken}
+
+    def changing_keys(self) -> list[Binding]:
+        """Return the board's keys for the foot of the screen."""
+        names = {"down": "↑↓", "right": "←→"}
+        keys = [key for key in self._board_keys().values() if key.label]
+        return [shown(it.key, f"board({it.key!r})", it.label, display=names.get(it.key)) for it in keys]
+
+    def on_key(self, event: events.Key) -> None:
+        name = next((it for it in (event.key, event.character) if it in self._board_keys()), None)
+        if name is not None and self.is_active:
+            event.stop()
+            self.action_board(name)
+
+    def action_board(self, name: str) -> None:
+        """Make the move of a key. First ask for what the move needs."""
+        key = self._board_keys().get(name)
+        if key is None:
+            return
+        if not key.question:
+            self._make(key.move)
+            return
+        options = [Option(*option) for option in key.options]
+        window = Chooser(key.question, options) if options else Prompt(key.question, value=key.text, select=False)
+        window.ask(self, lambda answer: self._make(f"{key.move} {answer}"))
+
+    def _make(self, move: str) -> None:
+        self._said, self._reads, self._turned = "", False, False
+        try:
+            self.show.move(move)
+        except CommandError as error:
+            self._said = str(error)
+        self._changed()
+
     # -- acting ------------------------------------------------------------------------------------------
 
     def hold(self) -> None:
@@ -356,20 +424,21 @@ class LearnScreen(Acting):
         """Offer only the keys that do something now."""
         play = self.play
         if action in _WORDS:
-            return play.verdict is None and not play.allowed.isdisjoint(_WORDS[action])
+            return play.verdict is None and not self._on_board and not play.allowed.isdisjoint(_WORDS[action])
         if action == "hint":
             return play.hints_left > 0 and not play.passed
         if action == "reset":
             return play.kind == "act" or (play.kind == "watch" and play.passed)
         if action == "space":
-            return self.show.telling or (play.kind in ("watch", "act") and play.verdict is None)
+            waits = play.kind == "act" and not self._on_board
+            return self.show.telling or (play.verdict is None and (play.kind == "watch" or waits))
         return True
 
     def key_words(self, action: str) -> str | None:
         """Say what a key does now, where that changes. None: it needs no place at the foot."""
         play = self.play
         if action.startswith("choice"):
-            return "" if self._asks and play.choices else None
+            return "" if self._asks and play.choices and "down" not in self._board_keys() else None
         if action == "space":
             return "stop" if self.show.moving else "go on" if self.show.telling or play.kind == "watch" else "wait"
         if action != "enter" or self.show.telling:
@@ -396,6 +465,7 @@ class LearnScreen(Acting):
         session = self.play.session
         if len(session.lanes) > 1 and not self.show.telling:
             session.focus = 1 - session.focus
+        self._turned = not self._turned
         if not self.beside:
             self._reads = not self._reads
         self._changed()

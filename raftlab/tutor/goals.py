@@ -11,6 +11,7 @@ from typing import TYPE_CHECKING
 if TYPE_CHECKING:
     from collections.abc import Mapping
 
+    from raftlab.boards.board import Board
     from raftlab.core.events import Event
     from raftlab.core.model import Cluster
     from raftlab.tutor.lesson import Goal
@@ -31,6 +32,12 @@ class WatchedGoal:
         self.met = False
         self._since_us: int | None = None
         self._holding = {name: query.holds(clusters[name]) for name, query in goal.queries}
+        self._board_holds = goal.on_board is None
+        self._weigh(now_us)
+
+    def see_board(self, board: Board, now_us: int) -> None:
+        """The step's board is in this state now."""
+        self._board_holds = self.goal.on_board is None or self.goal.on_board.holds_with(board.facts())
         self._weigh(now_us)
 
     def see(self, name: str, event: Event, cluster: Cluster) -> None:
@@ -61,7 +68,7 @@ class WatchedGoal:
         return None if self.met else min((due for due in (held_us, self.deadline_us) if due is not None), default=None)
 
     def _weigh(self, now_us: int) -> None:
-        if not all(self._holding.values()):
+        if not (self._board_holds and all(self._holding.values())):
             self._since_us = None
         elif self._since_us is None or self._since_us > now_us:  # the learner can go back and act in the past
             self._since_us = now_us

@@ -21,6 +21,7 @@ from raftlab.tutor.text_file import wrong_words
 if TYPE_CHECKING:
     from collections.abc import Mapping
 
+    from raftlab.boards.board import Board
     from raftlab.core.events import Event
     from raftlab.core.model import Cluster
     from raftlab.tutor.steps import Step
@@ -95,6 +96,13 @@ class Judge:
             for expected in self._expected():
                 expected.see(name, event, cluster)
             self._judge(event.at_us)
+
+    def see_board(self, board: Board, now_us: int) -> None:
+        """The step's board is in this state now."""
+        if self.open:
+            for expected in self._expected():
+                expected.see_board(board, now_us)
+            self._judge(now_us)
 
     def pass_time(self, now_us: int) -> None:
         """It is `now_us`, and nothing else has happened."""

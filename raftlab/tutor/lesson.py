@@ -11,6 +11,7 @@ from typing import TYPE_CHECKING
 
 from msgspec import Struct
 
+from raftlab.boards.board import Board
 from raftlab.core.commands import AnyCommand
 from raftlab.core.scenario import Scenario
 from raftlab.trace.query import Query
@@ -27,11 +28,15 @@ NOT_YET = "not-yet"
 
 
 class Goal(Struct, frozen=True):
-    """Queries that hold together, each of its own cluster; for a while; within a time from when it was set."""
+    """Queries that hold together, each of its own cluster; for a while; within a time from when it was set.
+
+    `on_board` must hold for the step's board at the same time.
+    """
 
     queries: tuple[tuple[str, Query], ...]
     holds_for_us: int = 0
     within_us: int | None = None
+    on_board: Query | None = None
 
 
 class Give(Struct, frozen=True):
@@ -59,7 +64,13 @@ class Answer(Struct, frozen=True):
     text: str
 
 
-Action = Give | Wait | Until | Answer
+class Move(Struct, frozen=True):
+    """An action: a move on the step's board, such as "prepare anna"."""
+
+    text: str
+
+
+Action = Give | Wait | Until | Answer | Move
 
 
 class Fail(Struct, frozen=True):
@@ -77,13 +88,14 @@ class WrongPath(Struct, frozen=True):
 
 
 class Lesson(Struct, frozen=True):
-    """A lesson. `name` is its slug; `clusters` what its steps may show, one or two at a time."""
+    """A lesson. `name` is its slug; its steps show `clusters` and `boards`, one or two at a time."""
 
     name: str
     minutes: int
     clusters: dict[str, Scenario]
     steps: tuple[Step, ...]
     file: str = "lesson.yaml"
+    boards: dict[str, Board] = {}
 
     def step(self, identifier: str) -> Step | None:
         """The step of that id."""

@@ -1,45 +1,15 @@
-"""lesson.yaml into a Lesson. Every mistake is reported with its line and column, and what would be right.
-
-    minutes: 10
-    clusters:
-      three: {nodes: 3, seed: 4}              # an inline scenario, or a shipped one's name: `three: split-vote`
-    steps:
-      - read: welcome
-        show: [three]                         # one or two clusters; stays so for the steps that follow
-      - watch: first-leader
-        until: leader is not None
-        within: 2s
-      - ask: how-many
-        answer: 2
-        wrong: [1, 3]                         # numbers that have words of their own
-      - predict: crash-one
-        options: [stops, goes-on]
-        answer: goes-on
-        then: [{crash: follower-1}, {propose: "x=1"}]
-        shows: commit >= 1
-        within: 2s
-      - act: stop-it
-        allow: [crash, propose]
-        goal: max(n.last_index for n in up) > commit
-        holds-for: 3s
-        within: 60s
-        fail: {too-many: len(up) < quorum - 1}
-        hints: 2
-        solution: [{crash: follower-1}, {propose: "x=2"}, {wait: 4s}]
-        wrong: [{path: [{propose: "x=2"}, {wait: 61s}], leads-to: late}]
-
-`beats` of a step name what the picture must tell: `beats: [snap.take, {at: 50ms, say: "The message is late."}]`. Times
-count from the step's start.
-
-An action is a command (`in: CLUSTER` when it isn't the step's focus), `{wait: 2s}` or `{until: QUERY, within: 2s}`.
-A goal of two clusters is a mapping: `{three: commit >= 1, four: commit >= 1}`.
-"""
+"""Read lesson.yaml, and report every mistake with its line and column. docs/writing-lessons.md explains the format."""
 
 from __future__ import annotations
 
 import re
+from pathlib import Path
+from pkgutil import resolve_name
 from typing import TYPE_CHECKING
 
+from msgspec.structs import replace
+
+from raftlab.boards import KINDS as BOARDS
 from raftlab.content import data_path
 from raftlab.core.errors import LessonError, QueryError, ScenarioError
 from raftlab.core.model import Scheduled
@@ -49,10 +19,11 @@ from raftlab.documents.commands import COMMANDS, read_commands
 from raftlab.documents.scenario import check_names, read_fields
 from raftlab.documents.story import read_story
 from raftlab.trace.query import Query
-from raftlab.tutor.lesson import LATE, NOT_YET, Fail, Give, Goal, Lesson, Until, Wait, WrongPath
+from raftlab.tutor.lesson import LATE, NOT_YET, Fail, Give, Goal, Lesson, Move, Until, Wait, WrongPath
 from raftlab.tutor.steps import KINDS
 
 if TYPE_CHECKING:
+    from raftlab.boards.board import Board
     from raftlab.tutor.lesson import Action
     from raftlab.tutor.steps import Step
 
@@ -62,19 +33,34 @@ _DEFAULT_WITHIN_US = 30_000_000
 _NOTHING = Query("False")  # what a mistaken query is read as, so that reading goes on
 
 
-def read_lesson(text: str, name: str, file: str) -> Lesson:
-    """A lesson from its file's text.
+def read_lesson(text: str, name: str, file: str, folder: Path = Path()) -> Lesson:
+    """Return a lesson from its file's text. `folder` has the files of its boards.
 
     Raises:
         LessonError: with file:line:column for every mistake, and what would be right.
     """
     document = Document(text, file, LessonError)
-    fields = document.reader().fields(("minutes", "clusters", "steps"))
+    fields = document.reader().fields(("minutes", "clusters", "steps"), ("boards",))
     minutes = fields["minutes"].integer(1, 120) if "minutes" in fields else 1
     clusters = _clusters(fields["clusters"]) if "clusters" in fields else {}
-    steps = _steps(fields["steps"], clusters) if "steps" in fields and clusters else ()
+    boards = _boards(fields["boards"], clusters, folder) if "boards" in fields else {}
+    steps = _steps(fields["steps"], clusters, boards) if "steps" in fields and clusters else ()
     document.finish()
-    return Lesson(name, minutes, clusters, steps, file)
+    return Lesson(name, minutes, clusters, steps, file, boards)
+
+
+def _boards(reader: Reader, clusters: dict[str, Scenario], folder: Path) -> dict[str, Board]:
+    found = {}
+    for name, value in reader.pairs().items():
+        kinds = value.fields((), BOARDS)
+        if name in clusters:
+            value.wrong(f"a cluster has the name {name!r}, too: change one")
+        elif len(kinds) != 1:
+            value.wrong(f"a board needs exactly one of these keys: {', '.join(BOARDS)}")
+        else:
+            kind, described = kinds.popitem()
+            found[name] = resolve_name(BOARDS[kind]).read(described, folder)
+    return found
 
 
 def _clusters(reader: Reader) -> dict[str, Scenario]:
@@ -100,7 +86,7 @@ def _cluster(name: str, reader: Reader) -> Scenario:
         return Scenario(name=name)
 
 
-def _steps(reader: Reader, clusters: dict[str, Scenario]) -> tuple[Step, ...]:
+def _steps(reader: Reader, clusters: dict[str, Scenario], boards: dict[str, Board]) -> tuple[Step, ...]:
     """All steps. A step with a mistake is noted and left out."""
     steps: list[Step] = []
     show: tuple[str, ...] = (next(iter(clusters)),)
@@ -112,7 +98,7 @@ def _steps(reader: Reader, clusters: dict[str, Scenario]) -> tuple[Step, ...]:
             continue
         kind = KINDS[kinds[0]]
         found = item.fields((kind.kind, *kind.required), (*kind.optional, *_COMMON))
-        fields = StepFields(found, clusters, show, focus)
+        fields = StepFields(found, clusters, boards, show, focus)
         show, focus = fields.show, fields.focus  # the next step shows the same, unless it says otherwise
         identifier = found[kind.kind].text()
         if not _SLUG.fullmatch(identifier):
@@ -123,7 +109,8 @@ def _steps(reader: Reader, clusters: dict[str, Scenario]) -> tuple[Step, ...]:
         beats = read_story(found["beats"]) if "beats" in found else ()
         if all(name in found for name in kind.required):
             own = kind.read(fields)
-            steps.append(kind(id=identifier, line=item.line, show=show, focus=focus, setup=setup, beats=beats, **own))
+            own.update(show=fields.clusters, board=fields.board)
+            steps.append(kind(id=identifier, line=item.line, focus=focus, setup=setup, beats=beats, **own))
     if not steps and reader.is_list:
         reader.wrong("a lesson needs at least one step")
     return tuple(steps)
@@ -132,23 +119,37 @@ def _steps(reader: Reader, clusters: dict[str, Scenario]) -> tuple[Step, ...]:
 class StepFields:
     """The values of one step, and ways to read them. Each kind of step reads its own.
 
-    `show` and `focus` are the clusters of this step: its own, or those of the step before it.
+    `show` and `focus` name the clusters and the board of this step: its own, or those of the step before it.
     """
 
     def __init__(
-        self, fields: dict[str, Reader], clusters: dict[str, Scenario], show: tuple[str, ...], focus: str
+        self,
+        fields: dict[str, Reader],
+        clusters: dict[str, Scenario],
+        boards: dict[str, Board],
+        show: tuple[str, ...],
+        focus: str,
     ) -> None:
         self._fields = fields
-        self._clusters = clusters
+        self._clusters, self._boards = clusters, boards
         self.show, self.focus = show, focus
         if "show" in fields:
-            names = tuple(each.choice(clusters) for each in fields["show"].items())
+            names = tuple(each.choice([*clusters, *boards]) for each in fields["show"].items())
             if not 1 <= len(set(names)) == len(names) <= 2:
                 fields["show"].wrong("a step can show one or two clusters, not more")
+            elif len(names) == 2 and set(names) <= set(boards):
+                fields["show"].wrong("a step can show only one board: leave one out")
             self.show = names or show
             self.focus = self.show[0]
         if "focus" in fields:
             self.focus = fields["focus"].choice(self.show)
+        self.clusters = tuple(name for name in self.show if name in clusters)
+        self.board = next((name for name in self.show if name in boards), "")
+
+    @property
+    def commands(self) -> tuple[str, ...]:
+        """The words that a task can allow: the moves of the board in focus, or else the commands of clusters."""
+        return (self._boards[self.focus].moves if self.focus in self._boards else ()) or tuple(COMMANDS)
 
     def __contains__(self, name: str) -> bool:
         return name in self._fields
@@ -181,7 +182,7 @@ class StepFields:
         for fail, value in found.items():
             if not _SLUG.fullmatch(fail) or fail in (LATE, NOT_YET):
                 (value.key or value).wrong(f"a failure's name must be lower-case words with hyphens, not {fail!r}")
-        return tuple(Fail(fail, Goal(self._queries(value, self.focus))) for fail, value in found.items())
+        return tuple(Fail(fail, self._condition(value, self.focus)) for fail, value in found.items())
 
     def wrong_paths(self, name: str, ends: tuple[str, ...]) -> tuple[WrongPath, ...]:
         """Actions that don't solve the step, and which of `ends` they lead to."""
@@ -199,7 +200,12 @@ class StepFields:
         within = fields["within"].duration() if "within" in fields else _DEFAULT_WITHIN_US
         if within <= holds_for:
             fields.get("within", reader).wrong("'within' must be longer than 'holds-for'")
-        return Goal(self._queries(reader, self._cluster(fields)), holds_for, within)
+        return replace(self._condition(reader, self._cluster(fields)), holds_for_us=holds_for, within_us=within)
+
+    def _condition(self, reader: Reader, focus: str) -> Goal:
+        queries = dict(self._queries(reader, focus))
+        on_board = queries.pop(self.board, None)
+        return Goal(tuple(queries.items()), on_board=on_board)
 
     def _cluster(self, fields: dict[str, Reader]) -> str:
         return fields["in"].choice(self.show) if "in" in fields else self.focus
@@ -221,8 +227,11 @@ class StepFields:
         except QueryError as error:
             reader.wrong(str(error))
             return _NOTHING
-        unknown = query.unknown_names(self._clusters[cluster].nodes)
-        if unknown:
+        if cluster in self._boards:
+            facts = self._boards[cluster].facts()
+            if unknown := sorted(query.asks_for.difference(facts)):
+                reader.wrong(f"a query can't use {', '.join(unknown)}. This board has {', '.join(facts) or 'no names'}")
+        elif unknown := query.unknown_names(self._clusters[cluster].nodes):
             nodes = ", ".join(self._clusters[cluster].nodes)
             reader.wrong(f"a query can't use {', '.join(unknown)}. The nodes of {cluster!r} are {nodes}")
         return query
@@ -234,6 +243,10 @@ class StepFields:
             if "wait" in words:
                 fields = item.fields(("wait",))
                 found.append(Wait(fields["wait"].duration()))
+            elif "move" in words:
+                found.append(Move(item.fields(("move",))["move"].text()))
+                if not self.board:
+                    item.wrong("a move needs a board: name one in 'show'")
             elif "until" in words:
                 fields = item.fields(("until",), ("in", "within", "holds-for"))
                 found.append(Until(self._goal(fields["until"], fields)))
@@ -244,6 +257,9 @@ class StepFields:
     def _commands(self, item: Reader) -> list[Action]:
         fields = item.fields((), (*COMMANDS, "in", "wait", "until"))
         cluster = self._cluster(fields)
+        if cluster in self._boards:
+            item.wrong(f"{cluster!r} is a board. Write {{move: ...}}, or name a cluster with 'in'")
+            return []
         given = read_commands(fields, item)
         for command in given:
             check_names(item, Scheduled(0, command), self._clusters[cluster].nodes)

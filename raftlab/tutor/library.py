@@ -43,7 +43,7 @@ def open_lesson(name: str, language: str = "en") -> tuple[Lesson, Words]:
             close = get_close_matches(name, folders, 1)
             hint = f"Did you mean {close[0]!r}?" if close else f"The lessons are {', '.join(folders)}"
             raise LessonError(f"there is no lesson {name!r}. {hint}")
-    lesson = read_lesson(_text(folder / STRUCTURE), _name_of(folder), _shown(folder / STRUCTURE))
+    lesson = read_lesson(_text(folder / STRUCTURE), _name_of(folder), _shown(folder / STRUCTURE), folder)
     path = folder / f"text.{language}.md"
     if not path.exists():
         path = folder / "text.en.md"

@@ -6,7 +6,7 @@ from collections import deque
 from typing import TYPE_CHECKING
 
 from raftlab.tutor.goals import WatchedGoal
-from raftlab.tutor.lesson import Answer, Give, Until, Wait
+from raftlab.tutor.lesson import Answer, Give, Move, Until, Wait
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Mapping
@@ -33,11 +33,11 @@ class Script:
         """Whether nothing is left."""
         return not self._left
 
-    def next_action(self, clusters: Mapping[str, Cluster], now_us: int) -> Give | Answer | None:
+    def next_action(self, clusters: Mapping[str, Cluster], now_us: int) -> Give | Answer | Move | None:
         """What is to be carried out now; None: it is waiting, or finished."""
         while self._left:
             action = self._left[0]
-            if isinstance(action, Give | Answer):
+            if isinstance(action, Give | Answer | Move):
                 self._left.popleft()
                 return action
             if not self._is_over(action, clusters, now_us):

@@ -12,7 +12,6 @@ from typing import TYPE_CHECKING, Any, ClassVar
 from msgspec import Struct
 
 from raftlab.core.errors import CommandError
-from raftlab.documents.commands import COMMANDS
 from raftlab.tutor.lesson import LATE, NOT_YET, Answer, Fail, WrongPath
 
 if TYPE_CHECKING:
@@ -25,7 +24,8 @@ class Step(Struct, frozen=True, kw_only=True):
     """What all kinds of steps have. Each kind fills in what it needs.
 
     `line` is the step's line in lesson.yaml. `show` names the clusters beside the text, and `focus` the one that gets
-    the commands. `setup` happens before the learner sees the step.
+    the commands. `board` names the step's board, if it has one. The board can have the focus, too.
+    `setup` happens before the learner sees the step.
 
     With an `answer`, the step asks a question. Without `options`, the learner types the answer. `script` is what
     happens to the clusters, at the start of the step or after the answer. They must reach the `goal`, and none of
@@ -40,6 +40,7 @@ class Step(Struct, frozen=True, kw_only=True):
     line: int
     show: tuple[str, ...]
     focus: str
+    board: str = ""
     setup: tuple[Action, ...] = ()
     answer: str = ""
     options: tuple[str, ...] = ()
@@ -199,7 +200,7 @@ class ActStep(Step, frozen=True, kw_only=True):
         fails = fields.fails("fail")
         wrong = fields.wrong_paths("wrong", (*(fail.name for fail in fails), LATE, NOT_YET))
         return {
-            "allow": tuple(item.choice(COMMANDS) for item in fields["allow"].items()),
+            "allow": tuple(item.choice(fields.commands) for item in fields["allow"].items()),
             "goal": fields.goal("goal"),
             "fails": fails,
             "hints": fields["hints"].integer(1, 9),

@@ -49,7 +49,7 @@ class StepWords(Struct):
 
 
 class Words(Struct):
-    """The words of a lesson, in one language. `clusters` are titles for its clusters."""
+    """The words of a lesson, in one language. `clusters` are titles for its clusters and boards."""
 
     title: str = ""
     summary: str = ""
@@ -145,7 +145,7 @@ class _Check:
         return found
 
     def _clusters(self, section: _Section | None) -> dict[str, str]:
-        names = list(self._lesson.clusters)
+        names = [*self._lesson.clusters, *self._lesson.boards]
         if section is None:
             self._wrong(1, f"add a section '## {_CLUSTERS}' with a title for each of {', '.join(names)}")
             return {}

@@ -12,7 +12,7 @@ from raftlab.tui.choosing import present
 from raftlab.tui.learn import LearnScreen
 from raftlab.tui.scene_view import SceneView
 from raftlab.tui.starting import learn_screen
-from raftlab.tutor.lesson import Action, Answer, Give
+from raftlab.tutor.lesson import Action, Answer, Give, Move
 from raftlab.tutor.library import lesson_names
 from tests.tui.screens import SMALL, WIDE, showing
 
@@ -52,6 +52,12 @@ async def act(pilot: Pilot[None], screen: LearnScreen, action: Action) -> None:
         await pilot.press(*keys)
         if not keys:
             screen.show.do(command)
+    elif isinstance(action, Move):
+        screen.show.finish()
+        keys = [key.key for key in play.board_keys if key.move == action.text and not key.question]
+        await pilot.press(*keys[:1])
+        if not keys:
+            screen.show.move(action.text)
     elif isinstance(action, Answer):
         names = [choice.name for choice in play.choices]
         keys = [f"{names.index(action.text) + 1}"] if names else [*action.text]

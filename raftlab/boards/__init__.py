@@ -1,0 +1,13 @@
+"""Boards: what a lesson can show beside its text, apart from a simulated cluster.
+
+To add a kind of board, write a module here with a subclass of `Board`, and add its line to KINDS.
+"""
+
+from __future__ import annotations
+
+from typing import Final
+
+KINDS: Final = {
+    "logs": "raftlab.boards.log_table:LogTable",
+}
+"""The word in lesson.yaml for each kind of board, and its class. A class is imported when a lesson uses it."""

@@ -1,0 +1,82 @@
+"""Draw a sheet with character cells."""
+
+from __future__ import annotations
+
+from textwrap import wrap
+from typing import TYPE_CHECKING, Final
+
+from raftlab.scene.cells.canvas import BOLD, Canvas
+from raftlab.scene.cells.palette import hue
+from raftlab.scene.cells.places import MARGIN
+
+if TYPE_CHECKING:
+    from raftlab.scene.cells.palette import Palette
+    from raftlab.scene.sheet import Box, Rows, Sheet
+
+_ENTRIES: Final = ("filled", "dashed")
+
+
+def draw_sheet(sheet: Sheet, width: int, height: int, palette: Palette, *, flat: bool = False) -> Canvas:
+    """Return the words and the table of a sheet. `flat`: all shapes are one line high."""
+    canvas = Canvas(width, height, palette)
+    top = 0
+    for text, ink, style in ((sheet.sentence, palette.ink, BOLD), (sheet.reason, palette.muted, 0)):
+        for line in wrap(text.replace("`", ""), max(1, width - 2 * MARGIN), break_on_hyphens=False):
+            canvas.text(MARGIN, top, line, ink, style=style)
+            top += 1
+    if top:
+        top = max(top, 4 if height >= 18 or sheet.cursor is not None else 3)  # the table stays when the words change
+    _Table(canvas, palette, sheet.rows).draw(top, sheet.cursor, flat=flat)
+    return canvas
+
+
+class _Table:
+    """Paints rows of boxes in columns."""
+
+    def __init__(self, canvas: Canvas, palette: Palette, rows: Rows) -> None:
+        self.canvas, self.palette, self.rows = canvas, palette, rows
+        self.widths = [0] * max(map(len, rows), default=0)
+        for row in rows:
+            for column, box in enumerate(row):
+                if box.look in _ENTRIES or column + 1 < len(row):
+                    self.widths[column] = max(self.widths[column], len(box.text) + (4 if box.look in _ENTRIES else 1))
+        self.bar_words = max((len(box.text) for row in rows for box in row if box.look == "bar"), default=0)
+
+    def draw(self, top: int, cursor: int | None, *, flat: bool) -> None:
+        """Paint the rows that there is room for, around the cursor."""
+        canvas, room = self.canvas, self.canvas.height - top
+        heights = [3 if any(box.look in (*_ENTRIES, "bar") for box in row) else 1 for row in self.rows]
+        if flat or sum(heights) > room:
+            heights = [1] * len(heights)
+        if len(heights) > room:
+            room = max(1, room - 1)
+        first = max(0, min((cursor or 0) - room // 2, len(heights) - room))
+        for number, row in enumerate(self.rows[first : first + room], first):
+            x, y = MARGIN, top + heights[number] // 2
+            if number == cursor:
+                canvas.fill(0, y, canvas.width, 1, self.palette.lit)
+                canvas.text(0, y, "▸", self.palette.ink, style=BOLD)
+            for box, width in zip(row, self.widths, strict=False):
+                self._box(box, x, y, width, high=heights[number] > 1, style=BOLD if number == cursor else 0)
+                x += width + 1
+            top += heights[number]
+        hidden = (("↑", first), ("↓", len(heights) - first - room))
+        words = "   ".join(f"{arrow} {count} more" for arrow, count in hidden if count > 0)
+        canvas.text(canvas.width - MARGIN - len(words), top, words, self.palette.muted)
+
+    def _box(self, box: Box, x: int, y: int, width: int, *, high: bool, style: int) -> None:
+        canvas, palette, colour = self.canvas, self.palette, hue(box.colour)
+        room = canvas.width - 1 - x
+        ink = {"muted": palette.muted, "bad": palette.bad, "filled": palette.on_fills[colour]}.get(box.look)
+        if box.look == "filled":
+            canvas.block(x, y, width, palette.fills[colour], high=high)
+        elif box.look == "dashed":
+            canvas.frame(x, y, width, palette.lines[colour], high=high, dashed=True)
+        elif box.look == "bar" and box.part > 0:
+            length = max(1, round(min(1.0, box.part) * (room - self.bar_words - 2)))
+            canvas.block(x, y, length, palette.fills[colour], high=high)
+            x += length + 1
+        if box.look in _ENTRIES:
+            x += (width - len(box.text)) // 2
+        text = box.text if len(box.text) <= room else box.text[: max(0, room - 1)] + "…"
+        canvas.text(x, y, text, ink or palette.ink, style=BOLD if box.look == "strong" else style)

@@ -1,0 +1,44 @@
+"""A widget that shows a sheet: its nodes, and its table below them."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, Final
+
+from raftlab.scene.cells import CellDrawing
+from raftlab.scene.cells.sheet import draw_sheet
+from raftlab.scene.sheet import Sheet
+from raftlab.tui.cells import Cells
+from raftlab.tui.scene_view import LEAST
+
+if TYPE_CHECKING:
+    from raftlab.scene.cells import Canvas
+    from raftlab.scene.scene import Scene
+
+LEAST_TABLE: Final = 7
+"""A long table needs so many lines."""
+
+
+class SheetView(Cells):
+    """Shows a sheet. If nodes and table don't both fit, the table is shown only if the learner points at a row."""
+
+    _sheet = Sheet()
+    _scene: Scene | None = None
+
+    def show(self, sheet: Sheet, scene: Scene | None = None) -> None:
+        """Show a sheet, with its nodes as they are in `scene`."""
+        if self.canvas is None or (sheet, scene) != (self._sheet, self._scene):
+            self._sheet, self._scene = sheet, scene
+            self.redraw()
+
+    def draw(self) -> Canvas:
+        (width, height), sheet = self.size, self._sheet
+        below = min(len(sheet.rows), height - LEAST[1], height // 2)
+        if below < min(len(sheet.rows), LEAST_TABLE):
+            below = 0 if sheet.cursor is None else height
+        if self._scene is None or width < LEAST[0] or height - below < LEAST[1]:
+            return draw_sheet(sheet, width, height, self.palette, flat=self.ascii)
+        nodes = CellDrawing(width, height - below, self.theme_colours, self.colours, ascii=self.ascii)
+        table = draw_sheet(Sheet(rows=sheet.rows, cursor=sheet.cursor), width, below, self.palette, flat=True)
+        canvas = self.blank()
+        canvas.rows = nodes.draw(self._scene).rows + table.rows
+        return canvas
