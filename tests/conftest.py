@@ -24,5 +24,7 @@ os.environ["PYGAME_HIDE_SUPPORT_PROMPT"] = "1"
 @pytest.fixture(autouse=True)
 def nobody_at_home(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     """Progress and recordings go to a folder of the test's own, never to the person's who runs the tests."""
+    for name in ("RAFTLAB_STATE_DIR", "RAFTLAB_LESSONS"):
+        monkeypatch.setenv(name, "")
     for kind in ("DATA", "STATE", "CONFIG", "CACHE"):
         monkeypatch.setenv(f"XDG_{kind}_HOME", str(tmp_path / "home" / kind.lower()))

@@ -114,6 +114,7 @@ def test_help_loads_nothing_heavy_and_no_command() -> None:
         "try: raftlab.cli.main(['--help'])\n"
         "except SystemExit as end: assert end.code == 0, end.code\n"
         "allowed = {'raftlab', 'raftlab.cli', 'raftlab.cli.errors', 'raftlab.core', 'raftlab.core.errors'}\n"
+        "allowed.add('raftlab.cli.options')\n"
         f"heavy = [name for name in {HEAVY!r} if name in sys.modules]\n"
         "ours = [name for name in sys.modules if name.partition('.')[0] == 'raftlab' and name not in allowed]\n"
         "print('loaded:', *heavy, *ours)\n"

@@ -14,10 +14,12 @@ import click
 
 from raftlab import __version__
 from raftlab.cli.errors import in_one_message
+from raftlab.cli.options import lessons_option
 
 COMMANDS: Final[dict[str, str]] = {
     "learn": "Learn Raft on a live cluster, in short lessons.",
-    "lessons": "List the lessons, or check that each lesson can be solved.",
+    "lessons": "List the lessons, check them, or begin a new one.",
+    "progress": "Export, import or reset your progress in the course.",
     "show": "Show a cluster in a large window for a classroom.",
     "debug": "Step through a trace, or through the logs of a real cluster.",
     "diagnose": "Read the logs of a cluster, and say what went wrong.",
@@ -75,6 +77,7 @@ class LazyGroup(click.Group):
     context_settings={"help_option_names": ["-h", "--help"], "max_content_width": 100},
 )
 @click.version_option(__version__, prog_name="raftlab")
+@lessons_option
 @click.pass_context
 def main(context: click.Context) -> None:
     """Learn, teach and debug the Raft consensus algorithm.

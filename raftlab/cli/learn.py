@@ -4,12 +4,14 @@ from __future__ import annotations
 
 import click
 
+from raftlab.cli.options import lessons_option
 from raftlab.cli.output import say
 from raftlab.core.errors import RaftlabError
 
 
 @click.command(epilog="\b\nExample:\n  raftlab learn quorum-math")
 @click.argument("lesson", required=False)
+@lessons_option
 def command(lesson: str | None) -> None:
     """Learn Raft on a live cluster. Without LESSON, raftlab lists all lessons and your progress."""
     from raftlab.tutor.library import open_lesson
@@ -33,6 +35,7 @@ def command(lesson: str | None) -> None:
 def _list() -> None:
     """Print the course in its groups, with the learner's progress, and how to begin."""
     from raftlab.tutor.course import course
+    from raftlab.tutor.library import course_option
     from raftlab.tutor.progress import Progress
 
     progress = Progress.open()
@@ -44,7 +47,9 @@ def _list() -> None:
         say(group.title)
         for lesson in group.lessons:
             state = lesson.progress(progress.lesson(lesson.name))
-            say(f"  {lesson.number:>2}  {lesson.name:<{width}}  {state:<12} {lesson.summary}".rstrip())
+            say(
+                f"  {lesson.number:>2}  {lesson.name:<{width}}  {state:<12} {lesson.problem or lesson.summary}".rstrip()
+            )
     if lessons:
         following = next((lesson for lesson in lessons if not progress.lesson(lesson.name).done), lessons[0])
-        say("", f"The next lesson: raftlab learn {following.name}")
+        say("", f"The next lesson: raftlab learn {course_option()}{following.name}")

@@ -6,19 +6,29 @@ from time import perf_counter
 
 import click
 
-from raftlab.cli.options import format_option
+from raftlab.cli.options import format_option, lessons_option
 from raftlab.cli.output import print_json, say
 from raftlab.core.errors import LessonError
 
 
-@click.command(epilog="\b\nExamples:\n  raftlab lessons\n  raftlab lessons --check quorum-math")
+@click.command(
+    epilog="\b\nExamples:\n  raftlab lessons\n  raftlab lessons --check quorum-math\n"
+    "  raftlab lessons --lessons my-course --new one-crash"
+)
 @click.option("--check", is_flag=True, help="Check that each solution works, and that wrong answers are noticed.")
+@click.option("--new", metavar="NAME", help="Write a small lesson that you can change into your own.")
+@lessons_option
 @click.argument("names", nargs=-1, metavar="[LESSON...]")
 @format_option
-def command(check: bool, names: tuple[str, ...], form: str) -> None:
+def command(check: bool, new: str | None, names: tuple[str, ...], form: str) -> None:
     """List the lessons with your progress, or check them. LESSON is a name, or the folder of your own lesson."""
-    from raftlab.tutor import lesson_names
+    from raftlab.tutor.library import course_option, lesson_names, new_lesson
 
+    if new is not None:
+        folder = new_lesson(new)
+        say(f"Your lesson is in {folder}. Change lesson.yaml and text.en.md there.")
+        say(f"To see each change at once: raftlab learn {course_option()}{new if course_option() else folder}")
+        return
     chosen = names or tuple(lesson_names())
     if check:
         _check(chosen, form)

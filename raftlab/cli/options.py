@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import os
 from collections.abc import Callable
 from typing import Any
 
@@ -41,6 +42,21 @@ kind_option = click.option(
     default=None,
     metavar="KIND",
     help="The log format, if raftlab detects the wrong one. For other formats, give a YAML file with patterns.",
+)
+
+
+def _use_lessons(context: click.Context, option: click.Parameter, folder: str | None) -> None:
+    if folder:
+        os.environ["RAFTLAB_LESSONS"] = folder
+
+
+lessons_option = click.option(
+    "--lessons",
+    "course",
+    metavar="DIR",
+    callback=_use_lessons,
+    expose_value=False,
+    help="Use your own folder of lessons.",
 )
 
 

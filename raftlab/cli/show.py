@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING
 
 import click
 
-from raftlab.cli.options import Number, from_option, kind_option, to_option
+from raftlab.cli.options import Number, from_option, kind_option, lessons_option, to_option
 from raftlab.cli.output import progress_bar, say
 from raftlab.content import data_path
 from raftlab.core.errors import RaftlabError, ScenarioError
@@ -36,6 +36,7 @@ if TYPE_CHECKING:
 @click.option("--fullscreen", is_flag=True, help="Fill the screen (F5 does the same).")
 @click.option("--short", is_flag=True, help="Show the short version of a lecture, with fewer scenes.")
 @kind_option
+@lessons_option
 def command(
     what: str | None,
     target: str | None,
@@ -99,11 +100,13 @@ def find_parts(what: str | None, kind: str | None, first: str | None, last: str 
     """
     from raftlab.session import parts
     from raftlab.session.opening import scenario_names
-    from raftlab.tutor.library import lesson_names
+    from raftlab.tutor.library import STRUCTURE, lesson_names, own_course
 
     if what is None:
         return [parts.scenario_part(name) for name in parts.FAMOUS]
     path = Path(what)
+    if (path / STRUCTURE).is_file() or (own_course() and what in lesson_names()):
+        return parts.lesson_parts(what)
     if path.exists():
         if path.suffix not in (".yaml", ".yml"):
             return [parts.trace_part([what], kind, first, last)]

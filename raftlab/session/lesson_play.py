@@ -41,9 +41,9 @@ class Choice(Struct, frozen=True):
 
 
 class LessonPlay:
-    """One learner in one lesson."""
+    """One learner in one lesson. It begins at the step with the id `at`, or else where the learner was."""
 
-    def __init__(self, lesson: Lesson, words: Words, progress: Progress) -> None:
+    def __init__(self, lesson: Lesson, words: Words, progress: Progress, at: str | None = None) -> None:
         self.lesson = lesson
         self.words = words
         self.progress = progress
@@ -56,7 +56,7 @@ class LessonPlay:
         self.session = Session([self._lane(name) for name in first.show])
         self._runner = LessonRunner(self.session, lesson.file)
         self._enter(first)
-        self._resume()
+        self._resume(at)
         self._silent = False
         self._settle()
 
@@ -343,13 +343,13 @@ class LessonPlay:
         if not self._silent:
             self.progress.move_to(self.lesson.name, step.id)
 
-    def _resume(self) -> None:
+    def _resume(self, wanted: str | None) -> None:
         """Go to where the learner was: the steps before are solved as the lesson solves them, unseen."""
         record = self.progress.lesson(self.lesson.name)
         ids = [step.id for step in self.lesson.steps]
         last = len(ids) - 1
-        at = ids.index(record.at) if record.at in ids else 0
-        if record.done and at == last:
+        at = next((ids.index(it) for it in (wanted, record.at) if it in ids), 0)
+        if record.done and at == last and wanted is None:
             return  # it is played again, from its beginning
         furthest = max(at, min(last, sum(1 for _ in takewhile(record.steps.__contains__, ids))))
         while self._index < furthest:

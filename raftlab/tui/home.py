@@ -3,43 +3,43 @@
 from __future__ import annotations
 
 import os
+from contextlib import suppress
 from pathlib import Path
 from typing import TYPE_CHECKING, ClassVar, Final
 
 from textual.binding import BindingType
-from textual.containers import Container
+from textual.containers import Container, Vertical
 from textual.screen import Screen
 
 from raftlab.core.errors import RaftlabError
 from raftlab.scene.cells import BOLD
+from raftlab.scene.sheet import Sheet
 from raftlab.tui.bars import TitleLine
 from raftlab.tui.cells import REVERSE
 from raftlab.tui.chooser import Chooser, Option
-from raftlab.tui.fitting import join
+from raftlab.tui.fitting import fit, join
 from raftlab.tui.keys import KeyLine, hidden, shown
 from raftlab.tui.pane import Line, Pane, Said
 from raftlab.tui.prompt import Prompt
 from raftlab.tui.prose import ProsePane, prose
 from raftlab.tui.recent import remember, remembered
+from raftlab.tui.sheet_view import SheetView
 from raftlab.tutor.course import course
+from raftlab.tutor.library import open_lesson
 from raftlab.tutor.progress import Progress
 
 if TYPE_CHECKING:
     from textual import events
     from textual.app import ComposeResult
+    from textual.timer import Timer
 
     from raftlab.tutor.course import Entry
 
 _WIDE: Final = 100
 """From so many columns on, the chosen lesson is described beside the list, else below it."""
-_LIST: Final = 46
 _RAFT: Final = (
     "**Raft** lets several computers agree on the same data, even if some of them crash. "
     "You learn it here on a small cluster that you can break."
-)
-_OTHER: Final = (
-    ("w", "Watch a cluster. Crash nodes and cut the network as you like."),
-    ("d", "Debug: step through a trace, or through the log files of a real cluster."),
 )
 
 
@@ -54,8 +54,8 @@ class HomeScreen(Screen[None]):
 
     BINDINGS: ClassVar[list[BindingType]] = [
         shown("enter,l", "learn", "learn", "open the lesson", display="enter"),
-        shown("w", "watch", "watch", "watch a cluster, and act on it"),
-        shown("d", "debug", "debug", "step through a trace or log files"),
+        shown("w", "watch", "watch a cluster", "watch a cluster, and act on it"),
+        shown("d", "debug", "debug log files", "step through a trace or log files"),
         hidden("up", "move(-1)", "the lesson above"),
         hidden("down", "move(1)", "the lesson below"),
         hidden("pageup", "move(-8)", "8 lessons up"),
@@ -71,6 +71,9 @@ class HomeScreen(Screen[None]):
         super().__init__()
         self._progress = Progress()
         self._lessons: list[Entry] = []
+        self._groups = course()
+        self._cluster = SheetView(id="cluster")
+        self._soon: Timer | None = None
         self._current = 0
         self._typed = 0
         self._rows: list[int | None] = []
@@ -79,13 +82,19 @@ class HomeScreen(Screen[None]):
         yield TitleLine(id="title")
         with Container(id="home", classes="row"):
             yield Pane(id="lessons")
-            yield ProsePane(id="about")
+            with Vertical(id="chosen"):
+                yield ProsePane(id="about", margin=2)
+                yield self._cluster
         yield KeyLine(id="keys")
 
     def on_screen_resume(self) -> None:
         """Show what is done by now, and go to the next lesson."""
         self._progress = Progress.open()
-        self._lessons = [lesson for group in course() for lesson in group.lessons]
+        try:
+            self._groups = course()
+        except RaftlabError as error:
+            self.notify(str(error), severity="error", timeout=10)
+        self._lessons = [lesson for group in self._groups for lesson in group.lessons]
         done = [self._progress.lesson(lesson.name).done for lesson in self._lessons]
         self._current = done.index(False) if False in done else 0
         self.call_after_refresh(self.show_all)
@@ -96,10 +105,12 @@ class HomeScreen(Screen[None]):
     def show_all(self) -> None:
         """Show the list around the cursor, and what the chosen lesson is about."""
         wide = self.size.width >= _WIDE
-        lessons, about = self.query_one("#lessons", Pane), self.query_one("#about", Pane)
-        home = self.query_one("#home")
-        home.styles.layout, home.styles.padding = ("horizontal", (1, 0, 0, 0)) if wide else ("vertical", 0)
-        lessons.styles.width, about.styles.height = (_LIST, "1fr") if wide else ("1fr", 4)
+        self.query_one("#home").set_class(wide, "beside")
+        self._cluster.show(Sheet())
+        if self._soon is not None:
+            self._soon.stop()
+        if wide and self._lessons:
+            self._soon = self.set_timer(0.12, self.show_cluster)  # later, so that a held key stays fast
         self.call_after_refresh(self._show_lines)
         done = sum(self._progress.lesson(lesson.name).done for lesson in self._lessons)
         words = f"{done} of {len(self._lessons)} lessons done"
@@ -119,24 +130,26 @@ class HomeScreen(Screen[None]):
         """Return the list; `_rows` keeps which lesson a row shows (None: a heading or a free row)."""
         lines: list[Line] = []
         self._rows = []
-        for group in course():
-            lines += [*([()] if lines else []), (Said(group.title, "gold_text", BOLD),)]
+        for term, group in enumerate(self._groups, 1):
+            lines += [*([()] if lines else []), (Said(group.title, "ink", BOLD),)]
             self._rows += [None] * (len(lines) - len(self._rows))
             for lesson in group.lessons:
+                # The course is a log: a finished lesson is a committed entry, and one that was begun waits.
                 record = self._progress.lesson(lesson.name)
-                mark = "●" if record.done else "◐" if record.steps else "○"
-                words = f" {mark} {lesson.number:>2}  {lesson.title}"
+                edge = "┆" if record.steps and not record.done else " "
+                style = BOLD | REVERSE if lesson is self._lessons[self._current] else 0
+                ink = "ink" if style or record.steps or record.done else "muted"
                 state = lesson.progress(record)
-                here = lesson is self._lessons[self._current]
-                text = f"{words:<{max(0, width - len(state) - 1)}}{state} "
-                lines.append((Said(text, "ink", BOLD | REVERSE if here else 0),))
+                room = max(1, width - len(state) - 7)
+                entry = Said(f"{edge}{lesson.number:>2}{edge}", ink, style, term if record.done else 0)
+                lines.append((entry, Said(f" {fit(lesson.title, room):<{room}} {state} ", ink, style)))
                 self._rows.append(lesson.number - 1)
         return lines
 
     def _about(self) -> list[Line]:
         """Return what the chosen lesson is about. A wide screen also has room for what else there is to do."""
         if not self._lessons:
-            return [(Said("No lessons are installed."),)]
+            return []
         lesson = self._lessons[self._current]
         state = lesson.progress(self._progress.lesson(lesson.name)) or f"{lesson.minutes} minutes"
         lines: list[Line] = [
@@ -145,12 +158,23 @@ class HomeScreen(Screen[None]):
         ]
         if self.size.width < _WIDE:
             return [(), *lines]
-        lines = [*prose(_RAFT), (), (), *lines]
-        lines += [(), (), *((Said(f"{key}  ", "gold_text", BOLD), Said(words)) for key, words in _OTHER)]
-        recent = remembered().recent
-        if recent:
-            lines += [(), (Said("You opened lately:", "muted"),), *((Said(recent_words(it)),) for it in recent)]
-        return lines
+        return [*prose(_RAFT), (), *lines]
+
+    def show_cluster(self) -> None:
+        """Show the cluster of the step at which the chosen lesson goes on."""
+        from raftlab.session.lesson_play import LessonPlay
+        from raftlab.session.lesson_show import LessonShow
+
+        name = self._lessons[self._current].name
+        with suppress(RaftlabError):  # the lesson reports its mistakes when somebody opens it
+            play = LessonPlay(*open_lesson(name), Progress(), self._progress.lesson(name).at)
+            if play.kind == "watch":
+                play.conclude()
+            show = LessonShow(play)
+            if show.board is None:
+                self._cluster.show(Sheet(), show.players[0].scene())
+            else:
+                self._cluster.show(show.board.sheet, show.board.scene())
 
     # -- keys --------------------------------------------------------------------------------------------------------
 

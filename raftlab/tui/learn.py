@@ -8,7 +8,8 @@ from textual.binding import Binding, BindingType
 from textual.containers import Container, Vertical
 from textual.content import Content
 
-from raftlab.core.errors import CommandError
+from raftlab.core.errors import CommandError, RaftlabError
+from raftlab.session.lesson_play import LessonPlay
 from raftlab.session.lesson_show import LessonShow
 from raftlab.tui.acting import Acting
 from raftlab.tui.bars import TitleLine
@@ -21,7 +22,8 @@ from raftlab.tui.prose import ProsePane
 from raftlab.tui.scene_view import SceneView
 from raftlab.tui.sheet_view import SheetView
 from raftlab.tui.task import reply_lines, step_lines
-from raftlab.tutor.library import lesson_names
+from raftlab.tutor.course import lesson_after
+from raftlab.tutor.library import last_change, open_lesson
 from raftlab.view.command_words import describe_command
 from raftlab.view.modified import modified_label, variants_of
 
@@ -32,7 +34,6 @@ if TYPE_CHECKING:
     from raftlab.boards.board import Key
     from raftlab.core.commands import AnyCommand
     from raftlab.core.model import Cluster
-    from raftlab.session.lesson_play import LessonPlay
     from raftlab.trace import Timeline
 
 BESIDE: Final = (124, 28)
@@ -82,6 +83,7 @@ class LearnScreen(Acting):
         self._typed, self._said, self._choice = "", "", -1
         self._reads = self._moved = True
         self._front = ""
+        self._saved = last_change(play.lesson)
         self._turned = False
         self._clock = Clock(self, lambda: self.show.moving, self._move)
 
@@ -269,12 +271,33 @@ class LearnScreen(Acting):
         from raftlab.tui.starting import learn_screen
 
         self.play.progress.save()
-        names = lesson_names()
-        place = names.index(self.play.lesson.name) + 1 if self.play.lesson.name in names else len(names)
-        if place < len(names):
-            self.app.switch_screen(learn_screen(names[place]))
-        else:
-            self.action_quit()
+        try:
+            following = lesson_after(self.play.lesson.name)
+            if following is None:
+                self.action_quit()
+            else:
+                self.app.switch_screen(learn_screen(following.name))
+        except RaftlabError as error:
+            self._said = str(error)
+
+    def on_mount(self) -> None:
+        if self._saved is not None:
+            self.set_interval(0.5, self.reload)
+
+    def reload(self) -> None:
+        """Show this step anew if the author has saved the lesson. After a mistake, the old lesson stays."""
+        old, saved = self.play, last_change(self.play.lesson)
+        if saved == self._saved or not self.is_active:
+            return
+        self._saved = saved
+        try:
+            play = LessonPlay(*open_lesson(str(old.lesson.folder)), old.progress, old.step.id)
+            self.play, self.show = play, LessonShow(play)
+            self._enter_step()
+            self._said = "\n\n".join(play.problems) or "raftlab has loaded your change."
+        except RaftlabError as error:
+            self._said = str(error).replace("\n", "\n\n")
+        self._changed()
 
     def action_previous(self) -> None:
         if self.play.back():
@@ -446,7 +469,7 @@ class LearnScreen(Acting):
         if play.kind == "act" and play.verdict is None:
             return None
         if play.passed:
-            return "next step" if play.index + 1 < play.steps else "next lesson"
+            return "next step" if play.index + 1 < play.steps else "finish the lesson"
         return {"watch": "watch", "act": "try again", "read": "go on"}.get(play.kind, "check my answer")
 
     def action_space(self) -> None:

@@ -6,6 +6,7 @@ from typing import TYPE_CHECKING
 
 from msgspec import Struct
 
+from raftlab.scene.cells.palette import hue
 from raftlab.tui.cells import Cells
 from raftlab.tui.fitting import fit, wrap
 
@@ -14,11 +15,15 @@ if TYPE_CHECKING:
 
 
 class Said(Struct, frozen=True):
-    """A piece of a line: `ink` names one of the theme's inks ("ink", "muted", "gold_text", "bad_text")."""
+    """A piece of a line: `ink` names one of the theme's inks ("ink", "muted", "gold_text", "bad_text").
+
+    With a `term`, the piece looks like a committed entry of that term.
+    """
 
     text: str
     ink: str = "ink"
     attributes: int = 0
+    term: int = 0
 
 
 Line = tuple[Said, ...]
@@ -61,6 +66,8 @@ class Pane(Cells):
                 left = width - self._margin - x
                 text = said.text[: max(0, left)] if said.text.startswith("──") else fit(said.text, left)
                 canvas.text(x, y, text, getattr(theme, said.ink), "", said.attributes)
+                if said.term:
+                    canvas.text(x, y, text, self.palette.on_fills[hue(said.term)], self.palette.fills[hue(said.term)])
                 x += len(text)
                 if text != said.text:
                     break  # what follows has no room either

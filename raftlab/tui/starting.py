@@ -60,7 +60,8 @@ def home_screen() -> None:
     from raftlab.tui.home import HomeScreen
 
     require_size("raftlab")
-    _run(HomeScreen)
+    screen = HomeScreen()  # a mistake in a teacher's course is reported before the screen opens
+    _run(lambda: screen)
 
 
 def learn_screen(name: str) -> LearnScreen:

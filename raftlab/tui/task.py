@@ -2,12 +2,15 @@
 
 from __future__ import annotations
 
+from contextlib import suppress
 from typing import TYPE_CHECKING
 
+from raftlab.core.errors import LessonError
 from raftlab.scene.cells import BOLD
 from raftlab.tui.cells import REVERSE
 from raftlab.tui.pane import Line, Said
 from raftlab.tui.prose import prose
+from raftlab.tutor.course import lesson_after
 
 if TYPE_CHECKING:
     from raftlab.session.lesson_play import LessonPlay
@@ -38,9 +41,19 @@ def reply_lines(play: LessonPlay, said: str, *, telling: bool) -> list[Line]:
         title = play.step.verdicts[not verdict.right]
         lines += [(), *([(Said(title, "ink" if verdict.right else "bad_text", BOLD),)] if title else [])]
         lines += prose(verdict.words)
+    if play.done and play.index + 1 == play.steps and not telling:
+        lines += [(), *prose(_last_words(play))]
     if said:
         lines += [(), *prose(said, "gold_text")]
     return lines
+
+
+def _last_words(play: LessonPlay) -> str:
+    """Return what comes after a lesson."""
+    with suppress(LessonError):  # the key that leads on reports a mistake in the course
+        if following := lesson_after(play.lesson.name):
+            return f"**This lesson is done.** `enter` opens lesson {following.number}: {following.title}"
+    return "**This lesson is done.**"
 
 
 def _answers(play: LessonPlay, typed: str, choice: int, *, telling: bool) -> list[Line]:

@@ -3,13 +3,14 @@
 from __future__ import annotations
 
 from functools import cache
+from itertools import count, pairwise
 
-import yaml
 from msgspec import Struct
 
-from raftlab.content import data_path
 from raftlab.core.errors import LessonError
-from raftlab.tutor.library import lesson_names, open_lesson
+from raftlab.documents import Document
+from raftlab.files import read_text_file
+from raftlab.tutor.library import course_folder, lesson_names, open_lesson, own_course
 from raftlab.tutor.progress import LessonRecord
 
 
@@ -40,13 +41,40 @@ class Group(Struct, frozen=True):
     lessons: tuple[Entry, ...]
 
 
-@cache
 def course() -> tuple[Group, ...]:
-    """Return the groups in their order. A lesson that `lessons/course.yaml` does not name comes last."""
-    named: dict[str, list[str]] = yaml.safe_load(data_path("lessons", "course.yaml").read_text("utf-8"))
-    entries = {name: _entry(number, name) for number, name in enumerate(lesson_names(), 1)}
-    groups = [Group(title, tuple(entries.pop(name) for name in names)) for title, names in named.items()]
-    return (*groups, Group("More lessons", tuple(entries.values()))) if entries else tuple(groups)
+    """Return the groups in their order. A lesson that `course.yaml` does not name comes last.
+
+    Raises:
+        LessonError: there are no lessons, or `course.yaml` has mistakes.
+    """
+    return _read_course() if own_course() else _our_course()
+
+
+def _read_course() -> tuple[Group, ...]:
+    left, path, groups = lesson_names(), course_folder() / "course.yaml", dict[str, list[str]]()
+    if path.exists():
+        document = Document(read_text_file(path, LessonError), str(path), LessonError)
+        for title, names in document.reader().pairs().items():
+            for item in names.items():
+                if item.text() in left:
+                    left.remove(item.text())
+                    groups.setdefault(title, []).append(item.text())
+                else:
+                    item.wrong(f"name each of these lessons at most once, and no other: {', '.join(lesson_names())}")
+        document.finish()
+    if left:
+        groups.setdefault("More lessons" if groups else "Lessons", []).extend(left)
+    numbers = count(1)
+    return tuple(Group(title, tuple(_entry(next(numbers), it) for it in names)) for title, names in groups.items())
+
+
+_our_course = cache(_read_course)
+
+
+def lesson_after(name: str) -> Entry | None:
+    """Return the lesson that follows another one in the course, if there is one."""
+    lessons = [lesson for group in course() for lesson in group.lessons]
+    return next((after for before, after in pairwise(lessons) if before.name == name), None)
 
 
 def _entry(number: int, name: str) -> Entry:

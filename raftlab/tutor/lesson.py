@@ -7,6 +7,7 @@ simulated time. Times are in microseconds. Clusters have the names that lesson.y
 
 from __future__ import annotations
 
+from pathlib import Path
 from typing import TYPE_CHECKING
 
 from msgspec import Struct
@@ -96,6 +97,7 @@ class Lesson(Struct, frozen=True):
     steps: tuple[Step, ...]
     file: str = "lesson.yaml"
     boards: dict[str, Board] = {}
+    folder: Path | None = None
 
     def step(self, identifier: str) -> Step | None:
         """The step of that id."""

@@ -33,7 +33,7 @@ _DEFAULT_WITHIN_US = 30_000_000
 _NOTHING = Query("False")  # what a mistaken query is read as, so that reading goes on
 
 
-def read_lesson(text: str, name: str, file: str, folder: Path = Path()) -> Lesson:
+def read_lesson(text: str, name: str, file: str, folder: Path | None = None) -> Lesson:
     """Return a lesson from its file's text. `folder` has the files of its boards.
 
     Raises:
@@ -43,10 +43,10 @@ def read_lesson(text: str, name: str, file: str, folder: Path = Path()) -> Lesso
     fields = document.reader().fields(("minutes", "clusters", "steps"), ("boards",))
     minutes = fields["minutes"].integer(1, 120) if "minutes" in fields else 1
     clusters = _clusters(fields["clusters"]) if "clusters" in fields else {}
-    boards = _boards(fields["boards"], clusters, folder) if "boards" in fields else {}
+    boards = _boards(fields["boards"], clusters, folder or Path()) if "boards" in fields else {}
     steps = _steps(fields["steps"], clusters, boards) if "steps" in fields and clusters else ()
     document.finish()
-    return Lesson(name, minutes, clusters, steps, file, boards)
+    return Lesson(name, minutes, clusters, steps, file, boards, folder)
 
 
 def _boards(reader: Reader, clusters: dict[str, Scenario], folder: Path) -> dict[str, Board]:

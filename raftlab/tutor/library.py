@@ -2,12 +2,15 @@
 
 from __future__ import annotations
 
+import os
 import re
+import shlex
 from difflib import get_close_matches
 from pathlib import Path
 
 from raftlab.content import data_path
 from raftlab.core.errors import LessonError
+from raftlab.files import read_text_file
 from raftlab.tutor.lesson import Lesson
 from raftlab.tutor.lesson_file import read_lesson
 from raftlab.tutor.text_file import Words, read_words
@@ -16,10 +19,74 @@ STRUCTURE = "lesson.yaml"
 _FOLDER = re.compile(r"\d+-(.+)")
 
 
+def own_course() -> Path | None:
+    """Return the folder that `--lessons` or RAFTLAB_LESSONS names. None: the lessons are raftlab's own."""
+    chosen = os.environ.get("RAFTLAB_LESSONS")
+    return Path(chosen) if chosen else None
+
+
+def course_option() -> str:
+    """Return what a command needs to find this course, with a space after it."""
+    return f"--lessons {shlex.quote(str(own_course()))} " if own_course() else ""
+
+
+def course_folder() -> Path:
+    """Return the folder that has the lessons."""
+    return own_course() or data_path("lessons")
+
+
 def lesson_folders() -> dict[str, Path]:
-    """The folders of the lessons that ship, by name, in the order of the course."""
-    folders = sorted(path.parent for path in data_path("lessons").glob(f"*/{STRUCTURE}"))
-    return {_name_of(folder): folder for folder in folders}
+    """Return the folders of the lessons by name, in the order of the course.
+
+    Raises:
+        LessonError: there are none, or two have the same name.
+    """
+    found: dict[str, Path] = {}
+    for folder in _folders_in(course_folder()):
+        if (other := found.setdefault(_name_of(folder), folder)) != folder:
+            raise LessonError(f"the lessons {other} and {folder} have the same name: rename one")
+    if not found:
+        raise LessonError(
+            f"there are no lessons in {course_folder()}. To write one: raftlab lessons {course_option()}--new NAME"
+        )
+    return found
+
+
+def _folders_in(course: Path) -> list[Path]:
+    return sorted((path.parent for path in course.glob(f"*/{STRUCTURE}")), key=lambda it: (_number_of(it), it))
+
+
+def _number_of(folder: Path) -> int:
+    return int(folder.name.partition("-")[0]) if _FOLDER.fullmatch(folder.name) else 0
+
+
+def new_lesson(name: str) -> Path:
+    """Write a small lesson into the teacher's course, or into the current folder. Return the lesson's folder.
+
+    Raises:
+        LessonError: this can't be a name, or a lesson has it already.
+    """
+    course = own_course() or Path()
+    others = _folders_in(course)
+    if not re.fullmatch(r"[a-z0-9]+(-[a-z0-9]+)*", name):
+        raise LessonError(f"a lesson's name must be lower-case words with hyphens, such as one-crash, not {name!r}")
+    if name in map(_name_of, others):
+        raise LessonError(f"there is a lesson {name!r} already: choose another name")
+    folder = course / f"{max(map(_number_of, others), default=0) + 1:02}-{name}"
+    folder.mkdir(parents=True)
+    for file in data_path("assets", "new-lesson").iterdir():
+        (folder / file.name).write_bytes(file.read_bytes())
+    return folder
+
+
+def last_change(lesson: Lesson) -> int | None:
+    """Return when somebody last saved a file of a lesson, in nanoseconds. None: the lesson comes with raftlab."""
+    if lesson.folder is None or data_path("lessons") in lesson.folder.parents:
+        return None
+    try:
+        return max((file.stat().st_ctime_ns for file in lesson.folder.glob("[!.]*")), default=0)
+    except OSError:
+        return 0  # an editor is replacing a file
 
 
 def lesson_names() -> list[str]:
@@ -64,8 +131,6 @@ def _shown(path: Path) -> str:
 
 def _text(path: Path) -> str:
     try:
-        return path.read_text("utf-8")
-    except UnicodeDecodeError as error:
-        raise LessonError(f"this isn't UTF-8 text (byte {error.start})", file=_shown(path)) from None
+        return read_text_file(path, LessonError)
     except OSError as error:
         raise LessonError(f"this can't be read: {error.strerror}", file=_shown(path)) from None

@@ -2,20 +2,23 @@
 
 The only place in the tutor that reads and writes. The file is under the platform's state directory, or in
 RAFTLAB_STATE_DIR. No crash leaves half a file. A file that can't be read is moved aside and said so (`notice`), never
-overwritten. Export and import are a copy of the file.
+overwritten.
 """
 
 from __future__ import annotations
 
 import os
-from collections.abc import Callable
+from collections.abc import Callable, Iterable
+from functools import partial
 from pathlib import Path
 
 import msgspec
 from msgspec import Struct
 from msgspec.structs import replace
 
-from raftlab.files import change_file, set_aside
+from raftlab.core.errors import LessonError
+from raftlab.files import change_file, read_text_file, set_aside, whole_file
+from raftlab.tutor.library import own_course
 
 FILE = "progress.json"
 _VERSION = 1
@@ -41,6 +44,18 @@ class LessonRecord(Struct):
     def credit(self) -> int:
         """All that was earned."""
         return sum(step.credit for step in self.steps.values())
+
+    def add(self, other: LessonRecord) -> None:
+        """Keep the best of both records."""
+        if len(other.steps) > len(self.steps):
+            self.at = other.at
+        self.done = self.done or other.done
+        for name, step in other.steps.items():
+            self.steps[name] = max(self.steps.get(name, step), step, key=lambda it: it.credit)
+
+    def clear(self) -> None:
+        """Forget everything."""
+        self.steps, self.at, self.done = {}, None, False
 
 
 Change = Callable[[LessonRecord], object]
@@ -79,8 +94,9 @@ class Progress:
 
     @classmethod
     def open(cls) -> Progress:
-        """The learner's own."""
-        return cls(state_directory() / FILE)
+        """Return the learner's progress. A teacher's course has a file of its own."""
+        course = own_course()
+        return cls(state_directory() / (FILE if course is None else f"progress-{course.resolve().name}.json"))
 
     def lesson(self, name: str) -> LessonRecord:
         """A lesson's record; a blank one for a lesson not begun."""
@@ -103,6 +119,32 @@ class Progress:
         """The last step is done."""
         self._change(lesson, lambda it: setattr(it, "done", True))
 
+    def export(self, path: Path) -> None:
+        """Write all records to a file, and keep those that it has.
+
+        Raises:
+            LessonError: the file exists, and has something else in it.
+        """
+        lessons = _exported(path) if path.is_file() and path.stat().st_size else {}
+        for name, record in self.lessons.items():
+            lessons.setdefault(name, LessonRecord(at=record.at)).add(record)
+        with whole_file(path) as file:
+            file.write(_document(lessons))
+
+    def add(self, path: Path) -> None:
+        """Add the records of an exported file.
+
+        Raises:
+            LessonError: this is no such file.
+        """
+        for name, record in _exported(path).items():
+            self._change(name, partial(LessonRecord.add, other=record))
+
+    def reset(self, lessons: Iterable[str]) -> None:
+        """Forget what was done in these lessons."""
+        for name in lessons:
+            self._change(name, LessonRecord.clear)
+
     def save(self) -> None:
         """Write what has changed; what goes wrong is said in `notice`, since a lesson goes on without it."""
         path = self.path
@@ -114,7 +156,7 @@ class Progress:
                 self._take(path, document)
             for lesson, change in self._unsaved:
                 change(self.lesson(lesson))
-            return msgspec.json.format(msgspec.json.encode(_Kept(_VERSION, self.lessons)), indent=1) + b"\n"
+            return _document(self.lessons)
 
         try:
             change_file(path, merge)
@@ -145,6 +187,22 @@ class Progress:
         if kept.raftlab_progress > _VERSION:
             raise OSError(None, "it was written by a newer raftlab")
         self.lessons = kept.lessons
+
+
+def _document(lessons: dict[str, LessonRecord]) -> bytes:
+    return msgspec.json.format(msgspec.json.encode(_Kept(_VERSION, lessons)), indent=1) + b"\n"
+
+
+def _exported(path: Path) -> dict[str, LessonRecord]:
+    try:
+        kept = msgspec.json.decode(read_text_file(path, LessonError), type=_Kept)
+    except (msgspec.MsgspecError, RecursionError):
+        raise LessonError(
+            "this file is not from `raftlab progress export`. Name another file", file=str(path)
+        ) from None
+    if kept.raftlab_progress > _VERSION:
+        raise LessonError("a newer raftlab wrote this file. Update raftlab first", file=str(path))
+    return kept.lessons
 
 
 def state_directory() -> Path:

@@ -57,7 +57,9 @@ async def test_the_next_lesson_to_do_is_chosen_under_its_group(size: tuple[int, 
     async with showing(HomeScreen, size) as (app, pilot):
         shown = words_on(app)
         assert "8 of 25 lessons done" in shown
-        assert "● 8" in shown.replace("●  8", "● 8")
+        canvas = app.screen.query_one("#lessons").canvas
+        grounds = {line[2:4]: row[2][2] for line, row in zip(canvas.lines(), canvas.rows, strict=True)}
+        assert grounds[" 4"] == grounds[" 8"] not in (grounds[" 3"], grounds["10"])
         assert "When things go wrong" in shown
         await pilot.press("enter")
         await pilot.pause()
@@ -84,6 +86,8 @@ async def test_two_digits_choose_a_lesson() -> None:
         await pilot.pause()
 
         assert "Lesson 12" in words_in(app, "#about")
+        app.screen.show_cluster()
+        assert "n3" in words_in(app, "#cluster")
 
 
 async def test_a_click_opens_a_lesson() -> None:

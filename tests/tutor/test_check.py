@@ -128,7 +128,7 @@ def test_a_folder_of_ones_own_is_checked(folder: Path) -> None:
     (folder / "lesson.yaml").write_bytes(b"\xff\xfe")
     code, output = run("--check", str(folder))
     assert code == 1
-    assert "isn't UTF-8 text" in output
+    assert "isn't text in UTF-8" in output
 
 
 def test_a_lesson_that_is_not_there() -> None:

@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-import pytest
-
 from raftlab.tutor.course import course
 from raftlab.tutor.library import lesson_names
 from raftlab.tutor.progress import LessonRecord, StepRecord
@@ -23,12 +21,3 @@ def test_a_lesson_says_how_far_the_learner_is() -> None:
     assert lesson.progress(LessonRecord({first: StepRecord()}, "renamed")) == ""
     assert lesson.progress(LessonRecord({first: StepRecord()}, second)) == f"step 2 of {len(lesson.steps)}"
     assert lesson.progress(LessonRecord({first: StepRecord()}, second, done=True)) == "done"
-
-
-def test_a_lesson_in_no_group_comes_last(monkeypatch: pytest.MonkeyPatch) -> None:
-    names = [*lesson_names(), "brand-new"]
-    monkeypatch.setattr("raftlab.tutor.course.lesson_names", lambda: names)
-
-    last = course.__wrapped__()[-1]
-
-    assert (last.title, [lesson.name for lesson in last.lessons]) == ("More lessons", ["brand-new"])

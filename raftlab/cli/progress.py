@@ -1,0 +1,64 @@
+"""`raftlab progress`: take your progress to another computer, or begin again."""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+import click
+
+from raftlab.cli.options import lessons_option
+from raftlab.cli.output import say
+from raftlab.core.errors import RaftlabError
+from raftlab.tutor import Progress, open_lesson
+
+
+@click.group(
+    epilog="\b\nExamples:\n  raftlab progress export mine.json\n  raftlab progress import mine.json\n"
+    "  raftlab progress reset quorum-math"
+)
+def command() -> None:
+    """Export, import or reset your progress in the course. `raftlab learn` shows your progress."""
+
+
+@command.command(epilog="Example: raftlab progress export mine.json")
+@click.argument("file", type=click.Path(path_type=Path))
+@lessons_option
+def export(file: Path) -> None:
+    """Write your progress to FILE. If FILE has progress already, that stays, too."""
+    _checked(Progress.open()).export(file)
+    say(f"Your progress is in {file} now.")
+
+
+@command.command("import", epilog="Example: raftlab progress import mine.json")
+@click.argument("file", type=click.Path(path_type=Path))
+@lessons_option
+def import_(file: Path) -> None:
+    """Add the progress in FILE to yours. You lose nothing."""
+    progress = Progress.open()
+    progress.add(file)
+    _checked(progress)
+    say(f"Your progress now includes {file}. `raftlab learn` shows it.")
+
+
+@command.command(epilog="Example: raftlab progress reset quorum-math")
+@click.argument("lessons", nargs=-1, metavar="[LESSON...]")
+@lessons_option
+def reset(lessons: tuple[str, ...]) -> None:
+    """Begin some lessons again, or the whole course. raftlab keeps a copy of your progress."""
+    progress = _checked(Progress.open())
+    names = [open_lesson(name)[0].name for name in lessons] or list(progress.lessons)
+    if progress.path is None or progress.lessons.keys().isdisjoint(names):
+        say("There is no progress to reset.")
+        return
+    copy = progress.path.with_suffix(".before-reset.json")
+    progress.export(copy)
+    progress.reset(names)
+    _checked(progress)
+    say(f"You can begin {', '.join(lessons) or 'the course'} again.", f"To undo this: raftlab progress import '{copy}'")
+
+
+def _checked(progress: Progress) -> Progress:
+    """Return the progress, or raise what is wrong with its file."""
+    if progress.notice:
+        raise RaftlabError(progress.notice)
+    return progress

@@ -1,0 +1,103 @@
+"""A teacher's own course, and progress that moves between computers."""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+import pytest
+from click.testing import CliRunner
+
+from raftlab.cli import main
+from raftlab.tui.starting import learn_screen
+from raftlab.tutor.course import course, lesson_after
+from raftlab.tutor.progress import Progress, StepRecord
+from tests.tui.screens import showing, words_in
+
+
+@pytest.fixture(autouse=True)
+def in_an_empty_folder(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.chdir(tmp_path)
+
+
+def run(line: str, code: int = 0) -> str:
+    result = CliRunner().invoke(main, line.split(), catch_exceptions=False)
+    assert result.exit_code == code, result.output
+    return result.output
+
+
+def test_a_new_lesson_is_the_example_of_the_guide_and_passes_the_check() -> None:
+    assert "raftlab learn --lessons mine first" in run("lessons --lessons mine --new first")
+
+    assert run("lessons --lessons mine --check").startswith("ok   first")
+    guide = (Path(__file__).parents[2] / "docs/writing-lessons.md").read_text("utf-8")
+    assert [file.read_text("utf-8") in guide for file in Path("mine/01-first").iterdir()] == [True, True]
+    assert "choose another name" in run("lessons --lessons mine --new first", 2)
+    assert "lower-case" in run("lessons --lessons mine --new ../up", 2)
+    assert "no lessons in nowhere" in run("learn --lessons nowhere", 2)
+
+
+def test_a_course_has_its_own_groups_order_and_progress() -> None:
+    Progress.open().finish_lesson("commit")
+    for name in ("reads", "commit", "third"):
+        run(f"lessons --lessons mine --new {name}")
+    Path("mine/course.yaml").write_text("Week 1: [third]")
+
+    groups = [(group.title, [(it.number, it.name) for it in group.lessons]) for group in course()]
+
+    assert groups == [("Week 1", [(1, "third")]), ("More lessons", [(2, "reads"), (3, "commit")])]
+    assert (lesson_after("third").name, lesson_after("commit")) == ("reads", None)
+    assert not Progress.open().lesson("commit").done
+    Path("mine/course.yaml").write_text("Week 1: [third, fourth]")
+    assert "course.yaml:1:17" in run("learn --lessons mine", 2)
+
+
+async def test_a_saved_lesson_loads_again_at_the_same_step_and_a_mistake_is_shown() -> None:
+    run("lessons --lessons mine --new first")
+    text = Path("mine/01-first/text.en.md")
+    async with showing(lambda: learn_screen("first")) as (app, pilot):
+        await pilot.press("n", "n")
+        for old, new, seen in (("a follower", "a friend", "a friend"), ("### question", "### quest", "text.en.md:")):
+            text.write_text(text.read_text().replace(old, new))
+            app.screen.reload()
+            await pilot.pause()
+
+            assert seen in words_in(app, "#text")
+            assert app.screen.play.step.id == "one-crash"
+
+
+def test_progress_that_is_imported_keeps_the_best_of_both() -> None:
+    for step, credit in (("a", 3), ("b", 1), ("c", 2)):
+        Progress.open().finish_step("commit", step, StepRecord(credit=credit))
+    Progress.open().move_to("commit", "d")
+    Progress.open().finish_lesson("reads")
+    run("progress export mine.json")
+    run("progress reset")
+    for step in "ab":
+        Progress.open().finish_step("commit", step, StepRecord(credit=2))
+    assert Progress.open().lesson("commit").credit == 4
+
+    run("progress import mine.json")
+
+    progress = Progress.open()
+    assert (progress.lesson("commit").credit, progress.lesson("commit").at) == (7, "d")
+    assert progress.lesson("reads").done
+
+
+def test_a_reset_takes_only_the_named_lessons_and_can_be_undone_after_a_second_one() -> None:
+    for name in ("commit", "reads"):
+        Progress.open().finish_lesson(name)
+
+    run("progress reset commit")
+    assert [it.done for it in Progress.open().lessons.values()] == [False, True]
+    copy = run("progress reset").split("'")[1]
+    run(f"progress import {copy}")
+
+    assert [it.done for it in Progress.open().lessons.values()] == [True, True]
+
+
+@pytest.mark.parametrize("verb", ["export", "import"])
+def test_another_kind_of_file_is_refused_and_stays(verb: str) -> None:
+    Path("thesis.txt").write_text("mine")
+
+    assert "Name another file" in run(f"progress {verb} thesis.txt", 2)
+    assert Path("thesis.txt").read_text() == "mine"
