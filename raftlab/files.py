@@ -16,8 +16,12 @@ from pathlib import Path
 from time import sleep
 from typing import IO, Final
 
+from msgspec import MsgspecError
+
 from raftlab.core.errors import Located, RaftlabError, TraceError
 
+JSON_ERRORS = (MsgspecError, RecursionError, UnicodeDecodeError)
+"""The errors that damaged JSON can cause."""
 STANDARD_OUTPUT: Final = ("-", "/dev/stdout", "/dev/fd/1", "/proc/self/fd/1")
 MOST_TEXT_BYTES: Final = 16 << 20
 """How long a text file may be that people write by hand, such as a scenario. Real ones have some kilobytes."""
@@ -90,13 +94,15 @@ def refuse_input(output: Path | str | None, inputs: Iterable[Path | str | None])
     Raises:
         RaftlabError: the output is one of the inputs, or is in a directory that is one.
     """
+    if output == "":
+        raise RaftlabError("the output needs the name of a file, but the name is empty")
     if output is None or str(output) in STANDARD_OUTPUT:
         return
     target = Path(os.path.realpath(output))
     for name in inputs:
-        if name is None or str(name) == "-":
+        if name is None:
             continue
-        source = Path(name)
+        source = Path("/dev/stdin" if name == "-" else name)
         with suppress(OSError, ValueError):  # the file doesn't exist: nothing can be lost
             if not target.is_file():
                 return
@@ -130,9 +136,9 @@ def whole_file(path: Path | str) -> Iterator[IO[bytes]]:
         raise IsADirectoryError(errno.EISDIR, "this is a folder. Name a file to write to", str(path))
     if not target.parent.is_dir():
         raise FileNotFoundError(errno.ENOENT, f"there is no folder {target.parent}. Create it first", str(path))
-    is_old = target.exists()
-    if is_old and not target.is_file():
-        with target.open("wb") as file:
+    is_old = Path(path).exists()
+    if is_old and not Path(path).is_file():
+        with open(path, "wb") as file:
             yield file
         return
     if is_old and not os.access(target, os.W_OK):

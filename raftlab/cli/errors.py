@@ -31,6 +31,7 @@ def in_one_message() -> Iterator[None]:
     """Turn a user's mistake inside the block into one message and an exit code."""
     if sys.stdout is None:  # the shell has closed it: `raftlab lessons >&-`
         sys.stdout = open(os.devnull, "w", encoding="utf-8")  # noqa: SIM115 (the interpreter closes it)
+    sys.stdin = sys.stdin or open(os.devnull, encoding="utf-8")  # noqa: SIM115
     _accept_every_letter()
     try:
         with _terminated_as_interrupted():
@@ -43,6 +44,10 @@ def in_one_message() -> Iterator[None]:
         raise SystemExit(INTERRUPTED) from None
     except RaftlabError as error:
         _say(str(error))
+        raise SystemExit(MISTAKE) from None
+    except UnicodeEncodeError as error:  # only a name from the system can have bytes that are no letters
+        near = error.object[max(0, error.start - 30) : error.end + 10]
+        _say(f"a name is not in UTF-8: {near}. Rename the file, or type the name again")
         raise SystemExit(MISTAKE) from None
     except OSError as error:
         _forget_output()

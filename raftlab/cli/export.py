@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterable
 from functools import partial
 from pathlib import Path
@@ -66,6 +67,12 @@ def command(traces: tuple[str, ...], output: str, first: str | None, last: str |
             f"{output}: raftlab chooses the format by the file's ending, and {what}. The endings are {there}"
         )
     refuse_input(path, (*traces, kind))
+    if ending == ".json" and path.is_file():  # `-o *.json` names a log first
+        with path.open("rb") as old:
+            if not re.match(rb'\Z|\{"source":"[^"]*","unit":', old.read(500)):
+                raise RaftlabError(
+                    f"{path}: this file isn't an export, so raftlab doesn't replace it. Choose another name"
+                )
     opened, scenario = _open(traces, kind)
     timeline = opened.timeline
     warn_of_source(timeline, "json")
@@ -120,6 +127,7 @@ def _page(opened: Opened, asked: range, scenario: Scenario | None) -> str:
     else:
         show = Show(timeline, scenario.topic, scenario.teaches, scenario.beats)
     notes = [modified_label(variants_of(timeline)), *(it.text for it in opened.broken_until(asked.stop - 1)[:3])]
+    notes += [f"Note: {timeline.cut_short}."] if timeline.cut_short else []
     title = (
         (scenario and scenario.title)
         or timeline.header.scenario

@@ -5,6 +5,7 @@ from __future__ import annotations
 import sys
 
 import click
+from msgspec.structs import replace
 
 from raftlab.cli.options import format_option, kind_option, named, trace_option
 from raftlab.cli.output import beside_trace, print_json, progress_bar, say
@@ -30,7 +31,7 @@ def command(files: tuple[str, ...], trace: str, kind: str | None, form: str) -> 
     if timeline.cut_short:
         say(f"note: {timeline.cut_short}", err=True)
     summary = Summary()
-    with TraceWriter(trace, timeline.header) as writer:
+    with TraceWriter(trace, replace(timeline.header, cut_short=timeline.cut_short)) as writer:
         for position, event in enumerate(timeline):
             writer.append(event, timeline.origin(position))
             summary.observe(event)

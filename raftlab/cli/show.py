@@ -76,6 +76,8 @@ def command(
         return
     from raftlab.window.film import ENDINGS, STORYBOARDS, check_export, export, storyboard
 
+    if target and board and Path(target).absolute() == Path(board).absolute():
+        raise click.UsageError("--export and --storyboard need two different files")
     for path, endings in ((target, ENDINGS), (board, STORYBOARDS)):
         if path is not None:
             check_export(Path(path), endings)
@@ -83,6 +85,8 @@ def command(
     shows = [
         part.begin().whole_show() for part in find_parts(what or "healthy-cluster", kind, first, last, short=short)
     ]
+    if shows[0].timeline.cut_short:
+        say(f"note: {shows[0].timeline.cut_short}", err=True)
     if target is not None:
         with progress_bar("drawing") as progress:
             export(shows[0], Path(target), THEMES[theme], pixels, fps, progress)

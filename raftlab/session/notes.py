@@ -224,7 +224,7 @@ def apart_of(trace: Path) -> Path:
     chosen = os.environ.get("RAFTLAB_STATE_DIR")
     directory = Path(chosen) if chosen else Path(user_data_dir("raftlab", appauthor=False))
     whole = trace.resolve()
-    digest = hashlib.sha256(str(whole).encode()).hexdigest()[:10]
+    digest = hashlib.sha256(os.fsencode(whole)).hexdigest()[:10]
     return directory / "notes" / f"{whole.name}-{digest}{ENDING}"
 
 
@@ -245,7 +245,11 @@ def _read(file: Path) -> dict[int, Note]:
     listed = fields.get("notes")
     found = [_note(reader) for reader in listed.items()] if listed is not None and not listed.is_null else []
     document.finish()
-    return {note.position: note for note in found}
+    notes: dict[int, Note] = {}
+    for note in found:  # a file that was merged by hand can have two notes for one event
+        texts = dict.fromkeys(it for it in (notes.get(note.position, note).text, note.text) if it)
+        notes[note.position] = replace(note, text=" / ".join(texts))
+    return notes
 
 
 def _note(reader: Reader) -> Note:
@@ -253,7 +257,7 @@ def _note(reader: Reader) -> Note:
     position = fields["event"].integer(0) if "event" in fields else 0
     at_us = fields["at"].integer() if "at" in fields else 0
     text, what = (fields[key].text() if key in fields else "" for key in ("text", "what"))
-    return Note(position, at_us, text, what)
+    return Note(position, at_us, _plain(text), what)
 
 
 def _written(notes: list[Note]) -> bytes:
@@ -265,7 +269,7 @@ def _written(notes: list[Note]) -> bytes:
     for note in notes:
         # Every JSON string is also a YAML string.
         text = f", text: {json.dumps(note.text, ensure_ascii=False)}" if note.text else ""
-        what = f", what: {json.dumps(note.what, ensure_ascii=False)}" if note.what else ""
+        what = f", what: {json.dumps(_plain(note.what), ensure_ascii=False)}" if note.what else ""
         lines.append(f"  - {{event: {note.position}, at: {note.at_us}{text}{what}}}")
     return "\n".join([*lines, ""]).encode()
 

@@ -14,6 +14,7 @@ from raftlab.files import check_readable, read_text_file
 from raftlab.session.notes import ENDING
 from raftlab.trace import Timeline, TraceHeader
 from raftlab.trace.codec import VERSION
+from raftlab.trace.writer import is_ours
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator, Sequence
@@ -25,7 +26,6 @@ if TYPE_CHECKING:
 _FIRST_STEPS: Final = ("healthy-cluster", "leader-crash", "split-vote", "symmetric-partition", "lagging-follower")
 """The scenarios to begin with, in their order; in all other topics the titles give it."""
 
-_OURS = b'{"raftlab_trace"'
 MOST_INPUT_BYTES: Final = 4 << 30
 """How much standard input can have. An endless one would fill the disk."""
 
@@ -103,22 +103,6 @@ def open_traces(
         timeline.append(event, origin)
         checker.observe(position, event)
     return Opened(timeline, imported.files, checker.broken)
-
-
-def is_ours(path: str) -> bool:
-    """Whether a file begins like a trace of ours (packed or not)."""
-    import gzip
-    import zlib
-
-    try:
-        with open(path, "rb") as file:
-            start = file.read(len(_OURS))
-        if start.startswith(b"\x1f\x8b"):
-            with gzip.open(path) as packed:
-                start = packed.read(len(_OURS))
-    except (OSError, EOFError, zlib.error):
-        return False
-    return start == _OURS
 
 
 @contextmanager

@@ -20,6 +20,7 @@ from msgspec.structs import replace
 from raftlab.core.errors import TraceError
 from raftlab.core.events import KINDS, Event
 from raftlab.core.origin import Origin
+from raftlab.files import JSON_ERRORS
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
@@ -42,7 +43,8 @@ class TraceHeader(Struct, frozen=True, omit_defaults=True):
     at_us counts events). `modified` are the broken variants in force: such a run is modified Raft, and says so for
     good. `clocks`: by how many microseconds the clocks of some nodes of a real cluster were ahead, before their stamps
     were put right. `events`: how many events a whole trace has, so that one that was cut short is noticed; None where
-    nobody could tell (a packed trace has gzip's own end, a trace written to a pipe has none).
+    nobody could tell (a packed trace has gzip's own end, a trace written to a pipe has none). `cut_short`: this trace
+    is a copy of one that was cut short.
     """
 
     raftlab_trace: int
@@ -56,6 +58,7 @@ class TraceHeader(Struct, frozen=True, omit_defaults=True):
     skipped: dict[str, int] = {}
     clocks: dict[str, int] = {}
     events: int | None = None
+    cut_short: str = ""
 
 
 class _WithOrigin(Struct, frozen=True):
@@ -88,7 +91,7 @@ def decode_header(line: bytes, file: str) -> TraceHeader:
     """
     try:
         header = _header.decode(line)
-    except msgspec.MsgspecError as error:
+    except JSON_ERRORS as error:
         raise TraceError(
             f"this isn't a raftlab trace: its first line isn't a header ({error})", file=file, line=1
         ) from None

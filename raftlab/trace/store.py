@@ -11,10 +11,10 @@ from collections import OrderedDict
 from pathlib import Path
 from typing import TYPE_CHECKING, Protocol
 
-import msgspec
 from msgspec.structs import replace
 
 from raftlab.core.errors import TraceError
+from raftlab.files import JSON_ERRORS
 from raftlab.trace.codec import BLOCK, decode_block, decode_event, decode_header, decode_origin
 from raftlab.trace.trace_file import TraceFile
 
@@ -205,7 +205,7 @@ class FileStore:
         """Whether the last line, which has no end of line, is whole all the same; or only half written."""
         try:
             decode_event(self._file.read(offset, self._file.size))
-        except msgspec.MsgspecError:
+        except JSON_ERRORS:
             return False
         return True
 
@@ -233,7 +233,7 @@ class FileStore:
             return f"the trace was cut short: {self._file.damage}"
         if self._length < self._whole_length:
             return f"the trace was cut short: {self._length} of {self._whole_length} events are there"
-        return ""
+        return self.header.cut_short
 
     def grow(self) -> bool:
         """Look at the file again (two questions to the system); whether there is something for `index_some`.
@@ -282,14 +282,14 @@ class FileStore:
             events = decode_block(data)  # it passes over empty lines
             if len(events) >= count:
                 return events
-        except msgspec.MsgspecError:
+        except JSON_ERRORS:
             pass
         first = 1 + sum(self._file.read(at, min(start, at + _CHUNK)).count(b"\n") for at in range(0, start, _CHUNK))
         for number, text in enumerate(data.split(b"\n"), first):
             try:
                 if text:
                     decode_event(text)
-            except msgspec.MsgspecError as error:
+            except JSON_ERRORS as error:
                 raise TraceError(f"this line isn't an event: {error}", file=str(self.path), line=number) from None
         raise self._changed()
 
@@ -303,7 +303,7 @@ class FileStore:
         lines = self._file.read(*self._span(number)).split(b"\n")
         try:
             return decode_origin([line for line in lines if line][place])
-        except (IndexError, msgspec.MsgspecError):
+        except (IndexError, *JSON_ERRORS):
             raise self._changed() from None
 
     def close(self) -> None:

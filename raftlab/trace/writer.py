@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import gzip
+import zlib
 from contextlib import ExitStack
 from pathlib import Path
 from typing import IO, TYPE_CHECKING, cast
@@ -20,13 +21,23 @@ if TYPE_CHECKING:
     from raftlab.core.origin import Origin
 
 
+def is_ours(path: str) -> bool:
+    """Whether a file begins like a trace of ours (packed or not)."""
+    try:
+        with open(path, "rb") as file:
+            start = file.read(len(_BEGINNING))
+        if start.startswith(b"\x1f\x8b"):
+            with gzip.open(path) as packed:
+                start = packed.read(len(_BEGINNING))
+    except (OSError, EOFError, zlib.error):
+        return False
+    return start == _BEGINNING
+
+
 def _keep_others(path: Path) -> None:
     """Refuse to write a trace over another kind of file: `-o *.log` names a log first."""
-    if path.is_file() and path.stat().st_size:
-        with path.open("rb") as file:
-            start = file.read(len(_BEGINNING))
-        if not (start == _BEGINNING or start.startswith(b"\x1f\x8b")):
-            raise RaftlabError(f"{path}: this file isn't a trace, so raftlab doesn't replace it. Choose another name")
+    if path.is_file() and path.stat().st_size and not is_ours(str(path)):
+        raise RaftlabError(f"{path}: this file isn't a trace, so raftlab doesn't replace it. Choose another name")
 
 
 class TraceWriter:

@@ -14,7 +14,7 @@ import msgspec
 from msgspec import Struct
 from msgspec.structs import replace
 
-from raftlab.files import change_file
+from raftlab.files import JSON_ERRORS, change_file
 
 _MOST: Final = 8
 
@@ -46,7 +46,7 @@ def _decoded(document: bytes) -> Remembered:
 
     try:
         found = msgspec.json.decode(document, type=Remembered)
-    except msgspec.MsgspecError:
+    except JSON_ERRORS:
         return Remembered()
     return found if found.theme in THEMES else replace(found, theme="dark")
 
@@ -60,5 +60,5 @@ def remember(*, theme: str | None = None, opened: tuple[str, ...] = ()) -> None:
         recent = (paths, *(it for it in found.recent if it != paths))[:_MOST] if paths else found.recent
         return msgspec.json.encode(Remembered(theme or found.theme, recent))
 
-    with suppress(OSError):  # a convenience: a read-only home directory is no reason to stop
+    with suppress(OSError, UnicodeError):  # a convenience: a read-only home directory is no reason to stop
         change_file(state_file(), change)

@@ -17,7 +17,7 @@ from msgspec import Struct
 from msgspec.structs import replace
 
 from raftlab.core.errors import LessonError
-from raftlab.files import change_file, read_text_file, set_aside, whole_file
+from raftlab.files import JSON_ERRORS, change_file, read_text_file, set_aside, whole_file
 from raftlab.tutor.library import own_course
 
 FILE = "progress.json"
@@ -62,10 +62,15 @@ Change = Callable[[LessonRecord], object]
 """Changes a lesson's record. To do it twice is the same as once."""
 
 
-class _Kept(Struct):
-    """The file."""
+class _Version(Struct):
+    """The part of the file that all versions have."""
 
     raftlab_progress: int
+
+
+class _Kept(_Version):
+    """The file."""
+
     lessons: dict[str, LessonRecord] = {}
 
 
@@ -179,13 +184,13 @@ class Progress:
             OSError: the file is damaged and can't be renamed, or only a newer raftlab understands it.
         """
         try:
+            if msgspec.json.decode(document, type=_Version).raftlab_progress > _VERSION:
+                raise OSError(None, "it was written by a newer raftlab")
             kept = msgspec.json.decode(document, type=_Kept)
-        except msgspec.MsgspecError as error:
+        except JSON_ERRORS as error:
             aside = set_aside(path)
             self.notice = f"{path} was damaged ({error}). It is kept as {aside.name}, and raftlab begins a new file"
             return
-        if kept.raftlab_progress > _VERSION:
-            raise OSError(None, "it was written by a newer raftlab")
         self.lessons = kept.lessons
 
 
@@ -196,7 +201,7 @@ def _document(lessons: dict[str, LessonRecord]) -> bytes:
 def _exported(path: Path) -> dict[str, LessonRecord]:
     try:
         kept = msgspec.json.decode(read_text_file(path, LessonError), type=_Kept)
-    except (msgspec.MsgspecError, RecursionError):
+    except JSON_ERRORS:
         raise LessonError(
             "this file is not from `raftlab progress export`. Name another file", file=str(path)
         ) from None

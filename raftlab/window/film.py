@@ -21,7 +21,7 @@ from raftlab.window.paint import Painter
 os.environ.setdefault("SDL_VIDEODRIVER", "dummy")
 
 import pygame
-from PIL import Image
+from PIL import GifImagePlugin, Image, ImageChops
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator, Sequence
@@ -122,9 +122,17 @@ def _new_file(path: Path) -> Iterator[IO[bytes]]:
 
 
 def _write_gif(film: Film, file: IO[bytes], fps: int, progress: Progress | None) -> None:
-    rest = (_image(surface).quantize(255, dither=Image.Dither.NONE) for surface in film.frames(fps, progress))
-    # GIF counts in hundredths of a second.
-    next(rest).save(file, "GIF", save_all=True, append_images=rest, duration=round(100 / fps) * 10, loop=0)
+    """Write the part of each picture that has changed. Pillow's own writer keeps all pictures in memory."""
+    before = None
+    for image in map(_image, film.frames(fps, progress)):
+        box = (0, 0, *image.size) if before is None else ImageChops.difference(before, image).getbbox() or (0, 0, 1, 1)
+        part = image.crop(box).quantize(255, dither=Image.Dither.NONE)
+        if before is None:
+            file.writelines(GifImagePlugin.getheader(part, info={"loop": 0})[0])
+        duration_ms = round(100 / fps) * 10  # GIF counts in hundredths of a second
+        file.writelines(GifImagePlugin.getdata(part, box[:2], duration=duration_ms, include_color_table=True))
+        before = image
+    file.write(b";")
 
 
 def _write_mp4(frames: Iterator[pygame.Surface], file: IO[bytes], path: Path, size: tuple[int, int], fps: int) -> None:
@@ -148,8 +156,9 @@ def _write_mp4(frames: Iterator[pygame.Surface], file: IO[bytes], path: Path, si
         process.kill()
         raise
     words = process.stderr.read().decode(errors="replace").strip()
-    if process.wait():
-        raise RaftlabError(f"{path}: ffmpeg can't write this film: {words.splitlines()[-1] if words else 'no reason'}")
+    if code := process.wait():
+        reason = words.splitlines()[-1] if words else f"it ended with code {code}. Check the free space on the disk"
+        raise RaftlabError(f"{path}: ffmpeg can't write this film: {reason}")
 
 
 def storyboard(shows: Sequence[Show], path: Path, theme: Theme) -> None:

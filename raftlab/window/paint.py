@@ -15,6 +15,7 @@ import pygame
 
 from raftlab.content import data_path
 from raftlab.core.errors import RaftlabError
+from raftlab.core.screen_text import screen_text
 from raftlab.scene.colours import mix, rgb
 from raftlab.scene.measure import CODE_SIZE
 from raftlab.scene.places import HEIGHT, WIDTH
@@ -241,7 +242,7 @@ class Painter:
 
 
 def _word(font: pygame.font.Font, text: str, colour: str) -> pygame.Surface:
-    big = font.render(text, True, rgb(colour))
+    big = font.render(screen_text(text), True, rgb(colour))
     width, height = big.get_size()
     return pygame.transform.smoothscale(big, (max(1, round(width / FINE)), max(1, round(height / FINE))))
 

@@ -175,3 +175,41 @@ def test_no_command_waits_for_a_pipe(arguments: list[str], tmp_path: Path) -> No
 
     assert (ran.returncode, ran.stderr.count("\n")) == (2, 1)
     assert "this is a pipe or a device, not a file" in ran.stderr
+
+
+@pytest.mark.parametrize(
+    ("line", "code", "said"),
+    [
+        ("import n1.json -o n1.gz", 2, "doesn't replace it"),
+        ("export n1.gz -o n1.json", 2, "doesn't replace it"),
+        ("export - -o n1.svg < n1.svg", 2, "raftlab reads this file"),
+        ("export n1.gz -o new.json; raftlab export n1.gz -o new.json", 0, "written"),
+        ("import caf* -o new.trace", 2, "Rename"),
+        ("events - <&-", 2, "raftlab: "),
+        ("events deep", 2, "isn't a header"),
+        ("run figure-8 -o ''", 2, "needs the name of a file"),
+        ("run figure-8 --until 1ms -o >(cat)", 0, "raftlab_trace"),
+        ("import cut -o new.trace 2>/dev/null; raftlab state new.trace --event 1", 0, "cut short"),
+        ("export cut -o new.html 2>/dev/null; grep -o 'cut short' new.html", 0, "cut short"),
+        ("show cut --export new.png", 0, "cut short"),
+        ("show cut --export new.png --storyboard new.png", 2, "two different files"),
+        ("show zero.yaml --storyboard new.png", 0, "written"),
+    ],
+)
+def test_a_slip_in_the_shell_loses_nothing(line: str, code: int, said: str, trace: Path, tmp_path: Path) -> None:
+    log = Path(LOGS[0]).read_bytes()
+    files = {
+        **dict.fromkeys(("n1.json", "n1.svg", "caf\udce9.log"), log),
+        "n1.gz": gzip.compress(log),
+        "cut": trace.read_bytes()[:9000],
+        "deep": b'{"raftlab_trace":1,"x":' + b"[" * 100_000 + b"\n",
+        "zero.yaml": b'{nodes: 3, teaches: "a\\0b."}',
+    }
+    for name, content in files.items():
+        (tmp_path / name).write_bytes(content)
+    script = f"raftlab() {{ '{sys.executable}' -c 'from raftlab.cli import main; main()' \"$@\"; }}; raftlab {line}"
+
+    ran = subprocess.run(["bash", "-c", script], cwd=tmp_path, capture_output=True, text=True)
+
+    assert (ran.returncode, said in ran.stdout + ran.stderr) == (code, True), ran.stderr
+    assert {name: (tmp_path / name).read_bytes() for name in files} == files

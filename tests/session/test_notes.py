@@ -276,3 +276,12 @@ def test_a_note_finds_its_event_among_those_of_the_same_moment(trace: Path) -> N
 
     assert notes.settle(timeline) == 1
     assert [(note.position, note.text) for note in notes] == [(at, "the reply")]
+
+
+def test_notes_that_were_merged_by_hand_stay_and_can_be_read_again(tmp_path: Path) -> None:
+    trace = tmp_path / "run.trace"
+    beside_of(trace).write_text('notes: [{event: 1, at: 0, text: alice}, {event: 1, at: 0, text: "bob\\x9b"}]')
+
+    Notes(trace).put(5, 0, "")
+
+    assert '"alice / bob"' in beside_of(trace).read_text()

@@ -153,3 +153,14 @@ def test_the_state_directory_can_be_chosen(tmp_path: Path, monkeypatch: pytest.M
 
     monkeypatch.delenv("RAFTLAB_STATE_DIR")
     assert state_directory().name == "raftlab"
+
+
+def test_a_newer_file_can_have_any_shape_and_a_very_deep_one_is_damaged(tmp_path: Path) -> None:
+    path = tmp_path / "progress.json"
+    for text, notice in (
+        ('{"raftlab_progress": 2, "lessons": []}', "newer raftlab"),
+        ('{"x":' + "[" * 99_999, "was damaged"),
+    ):
+        path.write_text(text)
+
+        assert notice in Progress(path).notice
