@@ -8,6 +8,7 @@ from __future__ import annotations
 from typing import Final
 
 KINDS: Final = {
+    "table": "raftlab.boards.table:WordTable",
     "logs": "raftlab.boards.log_table:LogTable",
 }
 """The word in lesson.yaml for each kind of board, and its class. A class is imported when a lesson uses it."""

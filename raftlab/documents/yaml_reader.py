@@ -53,7 +53,7 @@ class Document:
         """Raise one error that lists all mistakes in the order of the file. Do nothing if there are none."""
         if not self.problems:
             return
-        problems = sorted(self.problems)
+        problems = sorted(set(self.problems))
         line, column, message = problems[0]
         rest = [f"{self.file}:{line}:{column}: {message}" for line, column, message in problems[1:]]
         raise self._error("\n".join([message, *rest]), file=self.file, line=line, column=column)
@@ -134,6 +134,21 @@ class Reader:
                 if name not in found:
                     self.wrong(f"{self._name()} needs the key {name!r}")
         return found
+
+    def extended(self, key: str, others: Mapping[str, Reader]) -> Reader:
+        """Return this value. If it names one of the `others` under `key`, add the keys that only the other one has."""
+        own = self.pairs(("off",)) if self.is_mapping else {}
+        if key not in own:
+            return self
+        pairs = [pair for pair in self._node.value if pair[0].value != key]
+        other = others.get(own[key].text())
+        if other is None or not other.is_mapping:
+            own[key].wrong(f"{own[key].text()!r} has no keys and values above this line. Write them first")
+        else:
+            pairs += [pair for pair in other._node.value if str(pair[0].value) not in own]
+        return Reader(
+            self._document, yaml.MappingNode(self._node.tag, pairs, self._node.start_mark), self.path, self.key
+        )
 
     def items(self) -> list[Reader]:
         """Return the values of a list."""

@@ -23,6 +23,7 @@ if TYPE_CHECKING:
     from collections.abc import Sequence
 
     from raftlab.core.commands import AnyCommand
+    from raftlab.scene.sheet import Rows
     from raftlab.session.lesson_play import LessonPlay
 
 LEAST_AHEAD_US: Final = 1_500_000
@@ -48,6 +49,7 @@ class LessonShow:
         self._in_step = False
         self._from: list[int] = []
         self._since_us = 0
+        self._tables: tuple[object, Rows] = (None, ())
         self.rest()
 
     @property
@@ -64,6 +66,23 @@ class LessonShow:
     def front(self) -> int:
         """The number of the cluster whose story is told now."""
         return self.play.session.focus if self._now is None else self._now[1]
+
+    def tables(self, *, headings: bool = False) -> Rows:
+        """Return the step's tables for the cluster in front. They change when the movement of a beat is over."""
+        tables = self.play.step.tables
+        if not tables:
+            return ()
+        lane, player = self.play.session.lanes[self.front], self.players[self.front]
+        timeline, position = lane.timeline, lane.position
+        if self._now is not None:
+            seen = player.beat - (player.at_ms < player.show.result_ms(player.beat))
+            timeline = player.show.timeline
+            position = player.show.last_of(seen) if seen >= 0 else self._first_positions()[self.front]
+            position = position if self._in_step else min(position, lane.position)
+        wanted = (tables, timeline, position, headings)
+        if self._tables[0] != wanted:  # the screen asks for each frame
+            self._tables = wanted, tuple(row for it in tables for row in it.rows(timeline, position, heading=headings))
+        return self._tables[1]
 
     # -- what the learner does ------------------------------------------------------------------------------------
 

@@ -8,7 +8,9 @@ from textual.binding import Binding, BindingType
 from textual.containers import Container, Vertical
 from textual.content import Content
 
+from raftlab.core.commands import Propose
 from raftlab.core.errors import CommandError, RaftlabError
+from raftlab.scene.sheet import Sheet
 from raftlab.session.lesson_play import LessonPlay
 from raftlab.session.lesson_show import LessonShow
 from raftlab.tui.acting import Acting
@@ -81,7 +83,7 @@ class LearnScreen(Acting):
         self.play = play
         self.show = LessonShow(play)
         self._typed, self._said, self._choice = "", "", -1
-        self._reads = self._moved = True
+        self._reads = self._moved = self._with_picture = True
         self._front = ""
         self._saved = last_change(play.lesson)
         self._turned = False
@@ -94,6 +96,7 @@ class LearnScreen(Acting):
                 yield SheetView(id="board")
                 yield SceneView(id="cluster0")
                 yield SceneView(id="cluster1")
+                yield SheetView(id="tables")
             yield ProsePane(id="text", margin=2)
         yield KeyLine(id="keys")
 
@@ -143,6 +146,7 @@ class LearnScreen(Acting):
         reply = reply_lines(self.play, self._said or still, telling=telling)
         self.query_one("#lesson").set_class(self.beside, "beside")
         height, width = self.size.height - 2, TEXT_WIDTH if self.beside else self.size.width
+        height -= 0 if self.beside else len(self._tables().rows)
         most = height - LEAST_PICTURE - (len(self._pictures()) > 1)  # one of two pictures has a title
         if not self.beside and pane.height_of(step + reply, width) > most:
             step, reply = [line for line in step if line], [line for line in reply if line]
@@ -153,12 +157,17 @@ class LearnScreen(Acting):
         is_ruled = with_picture and not self.beside and room < most
         self.query_one("#lesson").set_class(is_ruled, "ruled")
         pane.styles.height = room + is_ruled
-        self.query_one("#clusters").display = with_picture
+        self.query_one("#clusters").display = with_picture or bool(self.play.step.tables)
+        self._with_picture = with_picture
         if self._moved:
             # The newest lines must be seen: the reply from its beginning, or else the question.
             pane.top = 0 if not with_picture else max(0, min(needed - room, before if reply else needed))
             self._moved = False
         pane.show_lines(step + reply)
+
+    def _tables(self) -> Sheet:
+        """Return the tables below the cluster. They stay when a long text takes the place of the picture."""
+        return Sheet(rows=self.show.tables(headings=self.size.height >= 32))
 
     def _pictures(self) -> dict[str, str]:
         """Return the names of the step's board and clusters, by the id of the widget that shows each."""
@@ -178,12 +187,14 @@ class LearnScreen(Acting):
 
     def _show_clusters(self) -> None:
         pictures = self._pictures()
-        both = self.beside and self.size.height >= 2 * LEAST_PICTURE + 4
+        tables, below = self.query_one("#tables"), len(self._tables().rows)
+        tables.display, tables.styles.height = below > 0, below
+        both = self.beside and self.size.height - below >= 2 * LEAST_PICTURE + 4
         focus = "board" if self._on_board else f"cluster{self.play.session.focus}"
         self._front = self._in_front()
         for name in ("board", "cluster0", "cluster1"):
             view = self.query_one(f"#{name}")
-            view.display = name in pictures and (both or name == self._front)
+            view.display = self._with_picture and name in pictures and (both or name == self._front)
             if name in pictures:
                 title = self.play.words.clusters[pictures[name]].replace("`", "")
                 view.border_title = Content(f"{'▸ ' if name == focus else ''}{title}")
@@ -193,6 +204,7 @@ class LearnScreen(Acting):
     def _show_scenes(self) -> None:
         """Draw the clusters as they are now. Both share one clock."""
         players, board = self.show.players, self.show.board
+        self.query_one("#tables", SheetView).show(self._tables())
         if board is not None:
             self.query_one("#board", SheetView).show(board.sheet, board.scene())
         for number, view in enumerate(self.query(SceneView)):
@@ -435,6 +447,17 @@ class LearnScreen(Acting):
         except CommandError as error:
             self._said = str(error)
         self._changed()
+
+    def action_propose(self) -> None:
+        """Let the learner choose one of the step's commands, or type one."""
+        offer, type_one = self.play.step.offer, super().action_propose
+        if not offer:
+            type_one()
+            return
+        self.hold()
+        options = [*(Option(text, text) for text in offer), Option("", "type another command")]
+        window = Chooser("Which command do you send?", options)
+        window.ask(self, lambda text: self._propose(Propose(text)) if text else type_one())
 
     def refused(self, words: str) -> None:
         self._said = words

@@ -18,6 +18,8 @@ from raftlab.documents import Document, Reader, read_scenario
 from raftlab.documents.commands import COMMANDS, read_commands
 from raftlab.documents.scenario import check_names, read_fields
 from raftlab.documents.story import read_story
+from raftlab.scene.tables import KINDS as TABLES
+from raftlab.scene.tables import Table
 from raftlab.trace.query import Query
 from raftlab.tutor.lesson import LATE, NOT_YET, Fail, Give, Goal, Lesson, Move, Until, Wait, WrongPath
 from raftlab.tutor.steps import KINDS
@@ -28,7 +30,7 @@ if TYPE_CHECKING:
     from raftlab.tutor.steps import Step
 
 _SLUG = re.compile(r"[a-z0-9]+(-[a-z0-9]+)*")
-_COMMON = ("show", "focus", "do", "beats")
+_COMMON = ("show", "focus", "do", "tables", "beats")
 _DEFAULT_WITHIN_US = 30_000_000
 _NOTHING = Query("False")  # what a mistaken query is read as, so that reading goes on
 
@@ -64,7 +66,10 @@ def _boards(reader: Reader, clusters: dict[str, Scenario], folder: Path) -> dict
 
 
 def _clusters(reader: Reader) -> dict[str, Scenario]:
-    found = {name: _cluster(name, value) for name, value in reader.pairs().items()}
+    described: dict[str, Reader] = {}
+    for name, value in reader.pairs().items():
+        described[name] = value.extended("like", described)
+    found = {name: _cluster(name, value) for name, value in described.items()}
     for name, value in reader.pairs().items():
         if not _SLUG.fullmatch(name):
             (value.key or value).wrong(f"a cluster's name must be lower-case words with hyphens, not {name!r}")
@@ -109,7 +114,7 @@ def _steps(reader: Reader, clusters: dict[str, Scenario], boards: dict[str, Boar
         beats = read_story(found["beats"]) if "beats" in found else ()
         if all(name in found for name in kind.required):
             own = kind.read(fields)
-            own.update(show=fields.clusters, board=fields.board)
+            own.update(show=fields.clusters, board=fields.board, tables=fields.tables())
             steps.append(kind(id=identifier, line=item.line, focus=focus, setup=setup, beats=beats, **own))
     if not steps and reader.is_list:
         reader.wrong("a lesson needs at least one step")
@@ -164,6 +169,14 @@ class StepFields:
     def actions(self, name: str) -> tuple[Action, ...]:
         """A list of actions; none if the step doesn't have this key."""
         return self._actions(self._fields[name]) if name in self._fields else ()
+
+    def tables(self) -> tuple[Table, ...]:
+        """The tables below the cluster."""
+        found = self["tables"].fields((), (*TABLES, "timeout")) if "tables" in self else {}
+        if found and not self.clusters:
+            self["tables"].wrong("tables need a cluster: name one in 'show'")
+        timeout_us = found.pop("timeout").duration(1000) if "timeout" in found else None
+        return tuple(Table(kind, names.texts(), timeout_us) for kind, names in found.items())
 
     def names(self, name: str) -> tuple[str, ...]:
         """A list of different names."""

@@ -16,6 +16,7 @@ from raftlab.tutor.lesson import LATE, NOT_YET, Answer, Fail, WrongPath
 
 if TYPE_CHECKING:
     from raftlab.core.scenario import StoryLine
+    from raftlab.scene.tables import Table
     from raftlab.tutor.lesson import Action, Goal
     from raftlab.tutor.lesson_file import StepFields
 
@@ -33,6 +34,8 @@ class Step(Struct, frozen=True, kw_only=True):
     `allow` lists the command words that the learner can use. `beats` are moments that the picture must tell, in their
     order. Their times count from the start of the step.
 
+    `tables` are shown below the cluster. `offer` has commands that the learner can send without typing them.
+
     `lessons --check` plays the `solution` and the `wrong` paths.
     """
 
@@ -49,6 +52,8 @@ class Step(Struct, frozen=True, kw_only=True):
     fails: tuple[Fail, ...] = ()
     allow: tuple[str, ...] = ()
     beats: tuple[StoryLine, ...] = ()
+    tables: tuple[Table, ...] = ()
+    offer: tuple[str, ...] = ()
     hints: int = 0
     solution: tuple[Action, ...] = ()
     wrong: tuple[WrongPath, ...] = ()
@@ -193,7 +198,7 @@ class ActStep(Step, frozen=True, kw_only=True):
     wanted = "First do your task. h gives you a hint."
     verdicts = ("Done.", "Not yet.")
     required = ("allow", "goal", "hints", "solution", "wrong")
-    optional = ("holds-for", "within", "fail")
+    optional = ("holds-for", "within", "offer", "fail")
 
     @staticmethod
     def read(fields: StepFields) -> dict[str, Any]:
@@ -203,6 +208,7 @@ class ActStep(Step, frozen=True, kw_only=True):
             "allow": tuple(item.choice(fields.commands) for item in fields["allow"].items()),
             "goal": fields.goal("goal"),
             "fails": fails,
+            "offer": fields["offer"].texts() if "offer" in fields else (),
             "hints": fields["hints"].integer(1, 9),
             "solution": fields.actions("solution"),
             "wrong": wrong,

@@ -1,0 +1,57 @@
+"""A table of words that the lesson's author writes. It can have several pages."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, Final, Self
+
+from msgspec.structs import replace
+
+from raftlab.boards.board import Board
+from raftlab.core.errors import CommandError
+from raftlab.scene.sheet import Box, Look, Rows, Sheet
+
+if TYPE_CHECKING:
+    from pathlib import Path
+
+    from raftlab.documents import Reader
+
+_LOOKS: Final[dict[str, Look]] = {"muted": "muted", "strong": "strong", "bad": "bad", "filled": "filled"}
+
+
+class WordTable(Board, frozen=True):
+    """Pages, and the number of the one that is shown, from 1. A page without `rows` keeps those of the page before."""
+
+    pages: tuple[Sheet, ...]
+    page: int = 1
+    moves = ("page",)
+
+    @classmethod
+    def read(cls, reader: Reader, folder: Path) -> Self:
+        pages = []
+        rows: Rows = ()
+        for item in reader.items() if reader.is_list else [reader]:
+            fields = item.fields((), ("say", "why", "rows", "point"))
+            if "rows" in fields:
+                rows = tuple(tuple(map(_box, row.items())) for row in fields["rows"].items())
+            say, why = (fields[name].text() if name in fields else "" for name in ("say", "why"))
+            pages.append(
+                Sheet(say, why, rows, fields["point"].integer(1, len(rows)) - 1 if "point" in fields else None)
+            )
+        return cls(tuple(pages) or (Sheet(),))
+
+    def sheet(self) -> Sheet:
+        return self.pages[self.page - 1]
+
+    def facts(self) -> dict[str, object]:
+        return {"page": self.page}
+
+    def move(self, word: str, rest: str) -> list[Self]:
+        if not rest.isdecimal() or not 1 <= int(rest) <= len(self.pages):
+            raise CommandError(f"there is no page {rest!r}. Choose one from 1 to {len(self.pages)}")
+        return [replace(self, page=page) for page in (*range(self.page + 1, int(rest)), int(rest))]
+
+
+def _box(reader: Reader) -> Box:
+    if not reader.is_mapping:
+        return Box(reader.text())
+    return next((Box(text.text(), _LOOKS[look], 1) for look, text in reader.fields((), _LOOKS).items()), Box())

@@ -1,0 +1,150 @@
+"""Tables below a lesson's cluster: what the state machines have, and what the clients know.
+
+A table has one row for each name that the lesson gives it. So its height never changes, and the picture stays in place.
+Each row is clear without the heading, because a small screen has no room for headings.
+"""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, Final
+
+from msgspec import Struct
+
+from raftlab.core import events as e
+from raftlab.core.model import CRASHED, REMOVED
+from raftlab.scene.sheet import Box, Rows
+
+if TYPE_CHECKING:
+    from collections.abc import Callable, Iterator
+
+    from raftlab.core.machine import Machine
+    from raftlab.core.model import Cluster
+    from raftlab.trace import Timeline
+
+
+class Table(Struct, frozen=True):
+    """One of KINDS, for some keys or clients. After `timeout_us` without an answer, a client stops listening."""
+
+    kind: str
+    names: tuple[str, ...]
+    timeout_us: int | None = None
+
+    def rows(self, timeline: Timeline, position: int, *, heading: bool = False) -> Rows:
+        """Return the table as it is after an event."""
+        title, make = KINDS[self.kind]
+        rows = [(Box(name), *row) for name, row in zip(self.names, make(self, timeline, position), strict=True)]
+        return ((Box(title, "muted"),), *rows, ()) if heading else tuple(rows)
+
+
+def _values(table: Table, timeline: Timeline, position: int) -> Iterator[tuple[Box, ...]]:
+    for key in table.names:
+        yield _on_each_node(timeline.state(position), key, lambda machine, key: machine.value(key))
+
+
+def _sessions(table: Table, timeline: Timeline, position: int) -> Iterator[tuple[Box, ...]]:
+    def last_request(machine: Machine, client: str) -> str | None:
+        last = machine.last_result(client)
+        return None if last is None else f"request {last.sequence}"
+
+    for client in table.names:
+        yield _on_each_node(timeline.state(position), client, last_request)
+
+
+def _on_each_node(cluster: Cluster, name: str, read: Callable[[Machine, str], str | None]) -> tuple[Box, ...]:
+    nodes = [node for node in cluster.nodes.values() if node.status is not REMOVED]
+    found = [f"{it.name}: {'down' if it.status is CRASHED else read(it.machine, name) or '-'}" for it in nodes]
+    return (Box("  ".join(text.ljust(14 if len(nodes) < 5 else 8) for text in found).rstrip(), "strong"),)
+
+
+def _keys(table: Table, timeline: Timeline, position: int) -> Iterator[tuple[Box, ...]]:
+    cluster = timeline.state(position)
+    newest = max(cluster.nodes.values(), key=lambda node: node.machine.revision).machine
+    for key in table.names:
+        found = newest.get(key)
+        if found is None:
+            yield (Box("no such key", "muted"),)
+        else:
+            lease = f", lease {found.lease}: {_time_left(cluster, found.lease)}" if found.lease else ""
+            yield Box(f"= {found.value}", "strong"), Box(f"revision {found.mod_revision}{lease}")
+
+
+def _time_left(cluster: Cluster, lease: str) -> str:
+    leader = cluster.leader()
+    if leader is None or lease not in leader.leases:
+        return "no leader counts the time"
+    waiting = leader.log.between(leader.last_applied + 1, leader.log.last_index)
+    if any(entry.text == f"lease revoke {lease}" for entry in waiting):
+        return "it ends now"
+    return f"{max(0, leader.leases[lease] - leader.clock(cluster.now_us)) / 1e6:.1f} s left"
+
+
+class _Request(Struct):
+    """A request, its last try, and the answer to this try."""
+
+    first: e.ClientAsked
+    last: e.ClientAsked
+    answer: Box | None = None
+    answered_us: int = 0
+
+
+_NOT_DONE: Final = {"unknown": "result unknown", "nobody": "reached no node"}
+_DONE: Final = {"else": "check failed", "error": "error"}
+
+
+def _requests(timeline: Timeline, position: int) -> list[_Request]:
+    """Return all requests up to an event, the oldest first."""
+    found: dict[tuple[str, int], _Request] = {}
+    outcomes: dict[int, str] = {}
+    for event in timeline.events(0, position + 1):
+        match event:
+            case e.ClientAsked():
+                before = found.get((event.client, event.sequence))
+                found[event.client, event.sequence] = _Request(before.first if before else event, event)
+            case e.EntryApplied():
+                outcomes[event.index] = event.result.outcome
+            case e.EntriesApplied():
+                outcomes.update(enumerate((result.outcome for result in event.results), event.first))
+            case e.ClientAnswered() | e.ReadAnswered() if request := found.get((event.client, event.sequence)):
+                # An old leader can give up a try after the new one has answered the next try.
+                if request.answer is None or request.answer.look == "bad":
+                    request.answer, request.answered_us = _answer(event, outcomes), event.at_us
+    return list(found.values())
+
+
+def _answer(event: e.ClientAnswered | e.ReadAnswered, outcomes: dict[int, str]) -> Box:
+    if isinstance(event, e.ReadAnswered):
+        return Box("no such key" if event.value is None else f"got {event.value}", "strong")
+    if event.outcome != "ok":
+        return Box(_NOT_DONE.get(event.outcome, "refused"), "bad")
+    return Box(_DONE.get(outcomes.get(event.index, ""), f"got {event.answer}" if event.answer else "done"), "strong")
+
+
+def _clients(table: Table, timeline: Timeline, position: int) -> Iterator[tuple[Box, ...]]:
+    requests = _requests(timeline, position)
+    newest = {
+        name: [it for it in requests if it.first.client == name][-table.names.count(name) :] for name in table.names
+    }
+    for name in table.names:
+        if not newest[name]:
+            yield (Box("-", "muted"),)
+            continue
+        request = newest[name].pop(0)
+        first, last, answer = request.first, request.last, request.answer
+        took_us = (request.answered_us if answer else timeline.time_of(position)) - first.at_us
+        if table.timeout_us is not None and took_us >= table.timeout_us:
+            answer, took_us = Box("timeout", "bad"), table.timeout_us
+        if answer is None:
+            answer = Box(f"has waited {took_us // 1000} ms" if took_us >= 1000 else "waits")
+        else:
+            answer = Box(answer.text + (f" after {took_us // 1000} ms" if took_us >= 1000 else " at once"), answer.look)
+        again = " again" if last.at_us > first.at_us else ""
+        yield Box(f"{'read ' if last.reads else ''}{last.text}{again} → {last.node or 'no node'}"), answer
+
+
+KINDS: Final = {
+    "values": ("The value on each node", _values),
+    "keys": ("The keys in the store", _keys),
+    "sessions": ("The last request that each node has applied", _sessions),
+    "clients": ("What the clients know", _clients),
+}
+"""The word in lesson.yaml for each table, its heading, and the function that makes its rows."""

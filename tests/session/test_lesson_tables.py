@@ -1,0 +1,74 @@
+"""The tables below a lesson's cluster, the board `table`, and clusters that are like others."""
+
+from __future__ import annotations
+
+import pytest
+
+from raftlab.core.errors import LessonError
+from raftlab.session.lesson_play import LessonPlay
+from raftlab.session.lesson_show import LessonShow
+from raftlab.tui.learn import LearnScreen
+from raftlab.tutor.progress import Progress
+from tests.tui.screens import SMALL, showing, words_in
+from tests.tutor.small import small
+
+STRUCTURE = """
+minutes: 1
+clusters:
+  five: {nodes: 5, link: {latency: 10ms, jitter: 0ms}, script: [{at: 0s, timer: {node: n1, after: 1ms}}]}
+  three: {like: five, nodes: 3}
+boards: {words: {table: [{rows: [[a], [{bad: b}]]}, {say: Two}, {say: Three, point: 2}]}}
+steps:
+  - watch: look
+    show: [three, words]
+    tables: {TABLES}
+    do: [{wait: 100ms}]
+    then: [{wait: 1ms}, ACTIONS]
+    until: seconds > 0.3
+"""
+TEXT = "# T\nWhy?\n## clusters\n### five\n5\n### three\n3\n### words\nW\n## look\n" + "Look. " * 200 + "\n### goal\nG\n"
+
+
+def play(tables: str, actions: str, structure: str = STRUCTURE) -> LessonPlay:
+    return LessonPlay(*small(structure.replace("TABLES", tables).replace("ACTIONS", actions), TEXT), Progress())
+
+
+def words(show: LessonShow) -> str:
+    return " ".join(word for row in show.tables() for box in row for word in box.text.split())
+
+
+@pytest.mark.parametrize(
+    ("tables", "actions", "expected"),
+    [
+        ("values: [x]", "{crash: n3}, {propose: x=1}", "x n1: 1 n2: 1 n3: down"),
+        ("keys: [x]", "{propose: lease grant L 2s}, {propose: x=1 @L}", "x = 1 revision 2, lease L: 1.8 s left"),
+        ("sessions: [you]", "{propose: {text: x=1, retry: 1s}}", "n3: request 1"),
+        ("clients: [you]", "{propose: if x==1 then x=2}", "check failed after 20 ms"),
+        ("clients: [you]", "{propose: {text: x=1, node: n2}}", "x=1 → n2 refused at once"),
+        ("clients: [you, you]", "{propose: x=1}, {wait: 50ms}, {read: {key: x}}", "20 ms you read x → n1 got 1"),
+        ("clients: [you], timeout: 15ms", "{propose: x=1}", "timeout after 15 ms"),
+    ],
+)
+def test_a_table_shows_the_result_only_after_the_picture(tables: str, actions: str, expected: str) -> None:
+    show = LessonShow(play(tables, actions))
+    before = words(show)
+    show.watch()
+    assert words(show) == before
+    show.finish()
+    assert expected in words(show)
+
+
+async def test_a_table_stays_when_a_long_text_fills_a_small_screen() -> None:
+    async with showing(lambda: LearnScreen(play("keys: [x]", "{propose: x=1}")), SMALL) as (app, pilot):
+        await pilot.pause()
+        assert "no such key" in words_in(app, "#tables")
+
+
+def test_a_table_of_words_shows_each_page_and_keeps_its_rows() -> None:
+    two, three = (it.sheet() for it in play("", "{wait: 1s}").boards[0].move("page", "3"))
+    assert (two.sentence, three.cursor, three.rows[1][0].look) == ("Two", 1, "bad")
+
+
+def test_a_cluster_can_only_be_like_one_above_it() -> None:
+    with pytest.raises(LessonError, match="'three' has no keys and values above"):
+        play("", "{wait: 1s}", STRUCTURE.replace("like: five", "like: three"))
