@@ -9,6 +9,8 @@ from typing import Final
 
 KINDS: Final = {
     "table": "raftlab.boards.table:WordTable",
+    "code": "raftlab.boards.code:Code",
+    "result": "raftlab.boards.result:Result",
     "logs": "raftlab.boards.log_table:LogTable",
 }
 """The word in lesson.yaml for each kind of board, and its class. A class is imported when a lesson uses it."""

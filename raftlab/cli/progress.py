@@ -1,4 +1,4 @@
-"""`raftlab progress`: take your progress to another computer, or begin again."""
+"""`raftlab progress`: take your progress to another computer, show it to a teacher, or begin again."""
 
 from __future__ import annotations
 
@@ -10,6 +10,8 @@ from raftlab.cli.options import lessons_option
 from raftlab.cli.output import say
 from raftlab.core.errors import RaftlabError
 from raftlab.tutor import Progress, open_lesson
+from raftlab.tutor.course import course
+from raftlab.tutor.report import write_report
 
 
 @click.group(
@@ -17,7 +19,7 @@ from raftlab.tutor import Progress, open_lesson
     "  raftlab progress reset quorum-math"
 )
 def command() -> None:
-    """Export, import or reset your progress in the course. `raftlab learn` shows your progress."""
+    """Export, import, report or reset your progress in the course. `raftlab learn` shows your progress."""
 
 
 @command.command(epilog="Example: raftlab progress export mine.json")
@@ -38,6 +40,19 @@ def import_(file: Path) -> None:
     progress.add(file)
     _checked(progress)
     say(f"Your progress now includes {file}. `raftlab learn` shows it.")
+
+
+@command.command(epilog='Example: raftlab progress report ada.html --name "Ada Okafor"')
+@click.argument("file", type=click.Path(path_type=Path), metavar="FILE.html")
+@click.option("--name", default="", help="Your name, for the top of the page.")
+@lessons_option
+def report(file: Path, name: str) -> None:
+    """Write one web page for your teacher, with your lessons and your result in the exam."""
+    if file.suffix.lower() not in (".html", ".htm"):
+        raise RaftlabError(f"the report is a web page. Choose a name that ends with .html, not {str(file)!r}")
+    exams = [open_lesson(lesson.name) for group in course() for lesson in group.lessons if lesson.is_exam]
+    write_report(file, _checked(Progress.open()), name, exams)
+    say(f"Your report is in {file} now.")
 
 
 @command.command(epilog="Example: raftlab progress reset quorum-math")

@@ -11,6 +11,7 @@ from typing import TYPE_CHECKING
 
 from raftlab.session.lesson_play import LessonPlay
 from raftlab.tutor.lesson import LATE, NOT_YET
+from raftlab.tutor.library import lesson_names
 from raftlab.tutor.progress import Progress
 
 if TYPE_CHECKING:
@@ -41,6 +42,8 @@ def _problems(play: LessonPlay) -> Iterator[str]:
 def _step_problems(play: LessonPlay) -> Iterator[str]:
     """Yield the problems of the step that is shown, and leave it solved, if possible."""
     step = play.step
+    if step.taught_in and step.taught_in not in lesson_names():
+        yield f"there is no lesson {step.taught_in!r}. For 'taught-in', choose one of {', '.join(lesson_names())}"
     if play.already_met:
         yield "its goal is met before anything happens"
     if step.allow:

@@ -14,12 +14,15 @@ from typing import TYPE_CHECKING
 
 from msgspec import Struct
 
+from raftlab.boards.result import Result
 from raftlab.session.lane import Lane
 from raftlab.session.lesson_runner import LessonRunner
 from raftlab.session.played_step import PlayedStep
 from raftlab.session.session import Session
-from raftlab.tutor.progress import StepRecord
+from raftlab.tutor.exam import result_sheet
+from raftlab.tutor.progress import FirstTry, StepRecord
 from raftlab.tutor.script import Script
+from raftlab.view.modified import modified_label, variants_of
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Sequence
@@ -50,7 +53,8 @@ class LessonPlay:
         self._played: list[PlayedStep] = []
         self._index = 0
         self._living: dict[str, tuple[Lane, int]] = {}
-        self._boards = dict(lesson.boards)
+        result = Result(lambda: result_sheet(lesson, progress.lesson(lesson.name)))
+        self._boards = {name: result if isinstance(it, Result) else it for name, it in lesson.boards.items()}
         self._silent = True
         first = lesson.steps[0]
         self.session = Session([self._lane(name) for name in first.show])
@@ -69,7 +73,7 @@ class LessonPlay:
 
     @property
     def kind(self) -> str:
-        """read, watch, ask, predict or act."""
+        """The kind of the step, such as read or ask."""
         return self.step.kind
 
     @property
@@ -104,8 +108,26 @@ class LessonPlay:
 
     @property
     def asks_number(self) -> bool:
-        """Whether the answer is a number to type."""
+        """Whether the answer is typed: one number, or several."""
         return bool(self.step.answer) and not self.step.options
+
+    def form(self, typed: str) -> list[str]:
+        """Return the lines for an answer that is typed, in Markdown. Until a key comes, they show the last answer."""
+        if self.chosen and (self.passed or not typed):
+            return self.step.form(self.chosen, self._words.options, "")
+        return self.step.form(typed, self._words.options, "`▏`")
+
+    @property
+    def label(self) -> str:
+        """Which rules are off in the step's clusters. An exam names them only after the answer."""
+        passed = {played.step.id for played in self._played if played.passed}
+        secret = {name for step in self.lesson.exam if step.id not in passed for name in step.show}
+        labels = [
+            modified_label(("which rule?",) if name in secret else off)
+            for name, lane in zip(self.step.show, self.session.lanes, strict=True)
+            if (off := variants_of(lane.timeline, lane.state()))
+        ]
+        return " · ".join(dict.fromkeys(labels))
 
     @property
     def chosen(self) -> str | None:
@@ -263,8 +285,11 @@ class LessonPlay:
         self._settle()
 
     def hint(self) -> str | None:
-        """The next hint; None when there are no more."""
-        return self._current.judge.hint()
+        """Return the next hint; None when there are no more. A hint is free when the step is done."""
+        hint = self._current.judge.hint()
+        if hint and self.step.taught_in:
+            self.progress.note_hint(self.lesson.name, self.step.id)
+        return hint
 
     def show_solution(self) -> None:
         """Show the learner how the step is solved. It earns no credit then, unless it was done before."""
@@ -385,6 +410,9 @@ class LessonPlay:
         played.passed = played.passed or played.judge.done
         if self._silent:
             return
+        if played.step.taught_in and played.judge.chosen is not None and not played.kept:
+            answer = "" if played.judge.solution_shown else played.judge.chosen
+            self.progress.note_try(self.lesson.name, played.step.id, FirstTry(answer, answer == played.step.answer))
         if played.judge.done and not played.kept:
             played.kept = True
             tutor = played.judge

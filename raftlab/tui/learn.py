@@ -26,8 +26,8 @@ from raftlab.tui.sheet_view import SheetView
 from raftlab.tui.task import reply_lines, step_lines
 from raftlab.tutor.course import lesson_after
 from raftlab.tutor.library import last_change, open_lesson
+from raftlab.tutor.report import free_path, write_report
 from raftlab.view.command_words import describe_command
-from raftlab.view.modified import modified_label, variants_of
 
 if TYPE_CHECKING:
     from textual import events
@@ -64,7 +64,8 @@ class LearnScreen(Acting):
         hidden("up", "choice(-1)"),
         *Acting.BINDINGS,
         shown("space", "space", "play", "stop the picture, or let time go on"),
-        shown("h", "hint", "hint", "get a hint (each one costs a point)"),
+        shown("h", "hint", "hint", "get a hint (it costs a point until the step is done)"),
+        shown("e", "report", "report", "after an exam: write a report for your teacher"),
         shown("t", "reset", "try again", "start this step again"),
         shown("b", "previous", "back", "go back to the step before"),
         hidden("n", "next", "go to the next step, without waiting for the picture"),
@@ -121,19 +122,13 @@ class LearnScreen(Acting):
             return
         self._show_text()
         self._show_clusters()
-        label = " · ".join(
-            dict.fromkeys(
-                words for lane in self.play.session.lanes
-                if (words := modified_label(variants_of(lane.timeline, lane.state())))
-            )
-        )  # fmt: skip
         marks = " ".join("■" if at <= self.play.index else "□" for at in range(self.play.steps))
         self.query_one(TitleLine).show(
             self.play.words.title,
             "",
             f"step {self.play.index + 1} of {self.play.steps}  {marks}",
             self.play.notice,
-            label,
+            self.play.label,
         )
         self.query_one(KeyLine).redraw()
         self._clock.follow()
@@ -242,10 +237,7 @@ class LearnScreen(Acting):
             else:
                 self._answer(play.choices[self._choice].name)
         elif play.asks_number:
-            if self._typed:
-                self._answer(self._typed)
-            else:
-                self._said = "Type a number first."
+            self._end_number()
         elif play.kind == "watch":
             show.watch()
         elif play.verdict is not None:
@@ -333,6 +325,20 @@ class LearnScreen(Acting):
             self._said = "There are no more hints." if self.play.hints_shown else "This step has no hints."
         self._changed()
 
+    def action_report(self) -> None:
+        Prompt("Your name for the report:", empty=True).ask(self, self._write_report)
+
+    def _write_report(self, name: str) -> None:
+        try:
+            path = free_path()
+            write_report(path, self.play.progress, name, [(self.play.lesson, self.play.words)])
+            self._said = f"Your report is in `{path}`"
+        except OSError as error:
+            self._said = f"raftlab can't write here: {error.strerror}. Use `raftlab progress report FILE.html`."
+        except RaftlabError as error:
+            self._said = str(error)
+        self._changed()
+
     def action_solution(self) -> None:
         self._said = ""
         try:
@@ -352,10 +358,20 @@ class LearnScreen(Acting):
         if not self._asks:
             return
         if self.play.asks_number:
-            self._typed = (self._typed + str(digit))[-6:]
+            self._said = ""
+            self._typed = self.play.step.type_key(self._typed, str(digit))
         elif 1 <= digit <= len(self.play.choices):
             self._mark(digit - 1)
         self.update_views()
+
+    def _end_number(self) -> None:
+        """Give the typed answer if it is complete, or else go to its next number."""
+        step, typed = self.play.step, self._typed
+        self._typed = step.type_key(typed, " ")
+        if not step.missing(typed):
+            self._answer(typed)
+        elif self._typed == typed:
+            self._said = step.missing(typed)
 
     def action_erase(self) -> None:
         self._typed = self._typed[:-1]
@@ -401,6 +417,9 @@ class LearnScreen(Acting):
         return [shown(it.key, f"board({it.key!r})", it.label, display=names.get(it.key)) for it in keys]
 
     def on_key(self, event: events.Key) -> None:
+        if event.character in (" ", ",") and self._typed and self.is_active:
+            self._typed = self.play.step.type_key(self._typed, " ")
+            self.update_views()
         name = next((it for it in (event.key, event.character) if it in self._board_keys()), None)
         if name is not None and self.is_active:
             event.stop()
@@ -472,7 +491,9 @@ class LearnScreen(Acting):
         if action in _WORDS:
             return play.verdict is None and not self._on_board and not play.allowed.isdisjoint(_WORDS[action])
         if action == "hint":
-            return play.hints_left > 0 and not play.passed
+            return play.hints_left > 0
+        if action == "report":
+            return bool(play.lesson.exam) and play.done
         if action == "reset":
             return play.kind == "act" or (play.kind == "watch" and play.passed)
         if action == "space":
@@ -487,6 +508,10 @@ class LearnScreen(Acting):
             return "" if self._asks and play.choices and "down" not in self._board_keys() else None
         if action == "space":
             return "stop" if self.show.moving else "go on" if self.show.telling or play.kind == "watch" else "wait"
+        if action == "hint" and play.passed:
+            return "free hint"
+        if action == "enter" and self._asks and play.step.type_key(self._typed, " ").endswith(" "):
+            return "next number"
         if action != "enter" or self.show.telling:
             return ""
         if play.kind == "act" and play.verdict is None:

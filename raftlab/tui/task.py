@@ -11,6 +11,7 @@ from raftlab.tui.cells import REVERSE
 from raftlab.tui.pane import Line, Said
 from raftlab.tui.prose import prose
 from raftlab.tutor.course import lesson_after
+from raftlab.tutor.exam import lesson_title
 
 if TYPE_CHECKING:
     from raftlab.session.lesson_play import LessonPlay
@@ -41,6 +42,8 @@ def reply_lines(play: LessonPlay, said: str, *, telling: bool) -> list[Line]:
         title = play.step.verdicts[not verdict.right]
         lines += [(), *([(Said(title, "ink" if verdict.right else "bad_text", BOLD),)] if title else [])]
         lines += prose(verdict.words)
+        if play.step.taught_in:
+            lines += [(), *prose(f"You learn this in {lesson_title(play.step.taught_in)}", "muted")]
     if play.done and play.index + 1 == play.steps and not telling:
         lines += [(), *prose(_last_words(play))]
     if said:
@@ -50,6 +53,8 @@ def reply_lines(play: LessonPlay, said: str, *, telling: bool) -> list[Line]:
 
 def _last_words(play: LessonPlay) -> str:
     """Return what comes after a lesson."""
+    if play.lesson.exam:
+        return "**The exam is done.** `e` writes a report for your teacher."
     with suppress(LessonError):  # the key that leads on reports a mistake in the course
         if following := lesson_after(play.lesson.name):
             return f"**This lesson is done.** `enter` opens lesson {following.number}: {following.title}"
@@ -59,8 +64,7 @@ def _last_words(play: LessonPlay) -> str:
 def _answers(play: LessonPlay, typed: str, choice: int, *, telling: bool) -> list[Line]:
     """Return the options, or the number that is typed. After a prediction, the right option is marked, too."""
     if play.asks_number:
-        value = typed or (play.chosen or "" if play.verdict is not None else "")
-        return [(), (Said("Your answer: "), Said(value, "ink", BOLD), Said("" if play.passed else "▏", "gold_text"))]
+        return [(), *(row for line in play.form(typed) for row in prose(line) or [()])]
     found: list[Line] = [()] if play.choices else []
     over = play.verdict is not None and not telling
     for place, option in enumerate(play.choices):

@@ -24,6 +24,7 @@ class Entry(Struct, frozen=True):
     minutes: int = 0
     steps: tuple[str, ...] = ()
     problem: str = ""
+    is_exam: bool = False
 
     def progress(self, record: LessonRecord) -> str:
         """Return how far a learner is: "done", "step 4 of 10", or "" before the first step is done."""
@@ -82,4 +83,5 @@ def _entry(number: int, name: str) -> Entry:
         lesson, words = open_lesson(name)
     except LessonError as error:
         return Entry(number, name, name, problem=str(error))
-    return Entry(number, name, words.title, words.summary, lesson.minutes, tuple(step.id for step in lesson.steps))
+    steps = tuple(step.id for step in lesson.steps)
+    return Entry(number, name, words.title, words.summary, lesson.minutes, steps, is_exam=bool(lesson.exam))

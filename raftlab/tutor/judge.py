@@ -134,7 +134,8 @@ class Judge:
         right = failure == GENERAL
         if self.chosen is not None:
             right = self.chosen == self.step.answer
-            failure = failure if right else self.chosen  # right and LATE: `lessons --check` has to find this
+            # A right answer can be LATE: `lessons --check` has to find this.
+            failure = failure if right else self.step.mistake(self.chosen)
         self.tries += not right
         self.verdict = Verdict(right, self.words.right if right else wrong_words(self.words, failure), failure)
         self.open = False

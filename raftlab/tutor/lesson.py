@@ -99,6 +99,11 @@ class Lesson(Struct, frozen=True):
     boards: dict[str, Board] = {}
     folder: Path | None = None
 
+    @property
+    def exam(self) -> tuple[Step, ...]:
+        """The questions whose first try counts. Most lessons have none."""
+        return tuple(step for step in self.steps if step.taught_in)
+
     def step(self, identifier: str) -> Step | None:
         """The step of that id."""
         return next((step for step in self.steps if step.id == identifier), None)

@@ -33,12 +33,26 @@ class StepRecord(Struct):
     credit: int = 0
 
 
+class FirstTry(Struct, frozen=True):
+    """The first answer to a question of an exam. It is "" if the learner asked for the solution."""
+
+    answer: str
+    right: bool
+
+
 class LessonRecord(Struct):
-    """What became of one lesson: its finished steps by id, and the id of the one where the learner was last."""
+    """What became of one lesson: its finished steps by id, and the id of the one where the learner was last.
+
+    An exam also has `first_tries`, and `hinted`: the questions with a hint before the first try. `was_reset` means that
+    a reset has deleted some of these.
+    """
 
     steps: dict[str, StepRecord] = {}
     at: str | None = None
     done: bool = False
+    first_tries: dict[str, FirstTry] = {}
+    hinted: set[str] = set()
+    was_reset: bool = False
 
     @property
     def credit(self) -> int:
@@ -46,7 +60,11 @@ class LessonRecord(Struct):
         return sum(step.credit for step in self.steps.values())
 
     def add(self, other: LessonRecord) -> None:
-        """Keep the best of both records."""
+        """Keep the best of both records. But a wrong first try stays wrong."""
+        for name, first in other.first_tries.items():
+            self.first_tries[name] = min(self.first_tries.get(name, first), first, key=lambda it: it.right)
+        self.hinted |= other.hinted
+        self.was_reset |= other.was_reset
         if len(other.steps) > len(self.steps):
             self.at = other.at
         self.done = self.done or other.done
@@ -54,7 +72,9 @@ class LessonRecord(Struct):
             self.steps[name] = max(self.steps.get(name, step), step, key=lambda it: it.credit)
 
     def clear(self) -> None:
-        """Forget everything."""
+        """Forget everything, except that the learner has tried an exam before."""
+        self.was_reset |= bool(self.first_tries or self.hinted)
+        self.first_tries, self.hinted = {}, set()
         self.steps, self.at, self.done = {}, None, False
 
 
@@ -115,6 +135,14 @@ class Progress:
             it.steps[step] = replace(record, credit=credit)
 
         self._change(lesson, change)
+
+    def note_try(self, lesson: str, step: str, answer: FirstTry) -> None:
+        """Keep an answer in an exam, if it is the first one to its question."""
+        self._change(lesson, lambda it: it.first_tries.setdefault(step, answer))
+
+    def note_hint(self, lesson: str, step: str) -> None:
+        """Remember a hint in an exam, if it comes before the first try."""
+        self._change(lesson, lambda it: it.hinted.update({step} - it.first_tries.keys()))
 
     def move_to(self, lesson: str, step: str) -> None:
         """The learner has come to a step."""

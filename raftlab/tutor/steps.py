@@ -1,4 +1,4 @@
-"""The kinds of steps that a lesson has: read, watch, ask, predict and act.
+"""The kinds of steps that a lesson has: read, watch, ask, predict, order, numbers and act.
 
 Each kind is one class. It says which keys it has in lesson.yaml, which sections it needs in the text, what counts as an
 answer, and when the learner can go on. The rest of raftlab looks at the data that all steps have. Only the screen asks
@@ -7,6 +7,7 @@ for the kind, to choose its keys. To add a kind, write a class here and put it i
 
 from __future__ import annotations
 
+from itertools import zip_longest
 from typing import TYPE_CHECKING, Any, ClassVar
 
 from msgspec import Struct
@@ -15,6 +16,8 @@ from raftlab.core.errors import CommandError
 from raftlab.tutor.lesson import LATE, NOT_YET, Answer, Fail, WrongPath
 
 if TYPE_CHECKING:
+    from collections.abc import Mapping
+
     from raftlab.core.scenario import StoryLine
     from raftlab.scene.tables import Table
     from raftlab.tutor.lesson import Action, Goal
@@ -36,6 +39,8 @@ class Step(Struct, frozen=True, kw_only=True):
 
     `tables` are shown below the cluster. `offer` has commands that the learner can send without typing them.
 
+    A question with `taught_in` belongs to an exam. The lesson of that name teaches the answer.
+
     `lessons --check` plays the `solution` and the `wrong` paths.
     """
 
@@ -55,6 +60,7 @@ class Step(Struct, frozen=True, kw_only=True):
     tables: tuple[Table, ...] = ()
     offer: tuple[str, ...] = ()
     hints: int = 0
+    taught_in: str = ""
     solution: tuple[Action, ...] = ()
     wrong: tuple[WrongPath, ...] = ()
 
@@ -86,9 +92,29 @@ class Step(Struct, frozen=True, kw_only=True):
         """
         raise CommandError("this step asks no question")
 
+    def type_key(self, typed: str, key: str) -> str:
+        """Return the typed answer after one more key: a digit, or " " at the end of a number."""
+        return (typed + key).strip()[-6:]
+
+    def missing(self, typed: str) -> str:
+        """Return what the learner must still type. "": the answer is complete."""
+        return "" if typed else "Type a number first."
+
+    def form(self, typed: str, labels: Mapping[str, str], cursor: str) -> list[str]:
+        """Return the lines that show a typed answer, in Markdown. `labels` are the words of the options."""
+        return [f"Your answer: {_bold(typed)}{cursor}"]
+
+    def mistake(self, answer: str) -> str:
+        """Return the name of the words for a wrong answer."""
+        return answer
+
     def is_done(self, right: bool | None) -> bool:
         """Return whether the learner can go on. `right` is the verdict, None before there is one."""
         return bool(right)
+
+
+def _bold(text: str) -> str:
+    return f"**{text}**" if text else ""
 
 
 class ReadStep(Step, frozen=True, kw_only=True):
@@ -127,7 +153,7 @@ class AskStep(Step, frozen=True, kw_only=True):
     wanted = "First answer the question."
     verdicts = ("Right.", "Not yet.")
     required: ClassVar[tuple[str, ...]] = ("answer",)
-    optional: ClassVar[tuple[str, ...]] = ("options", "wrong", "hints")
+    optional: ClassVar[tuple[str, ...]] = ("options", "wrong", "hints", "taught-in")
 
     @staticmethod
     def read(fields: StepFields) -> dict[str, Any]:
@@ -147,19 +173,11 @@ class AskStep(Step, frozen=True, kw_only=True):
                 fields["answer"].wrong("this question also needs 'wrong': a list of wrong numbers, such as [2, 5]")
             elif answer in wrong or not wrong:
                 fields["wrong"].wrong(f"'wrong' lists at least one number, and not the right one ({answer})")
-        return {
-            "answer": answer,
-            "options": options,
-            "hints": fields["hints"].integer(0, 9) if "hints" in fields else 0,
-            "solution": (Answer(answer),),
-            "wrong": tuple(WrongPath((Answer(text),), text) for text in wrong),
-        }
+        return {"options": options, **_question(fields, answer, {text: text for text in wrong})}
 
     @property
     def sections(self) -> tuple[str, ...]:
-        options = [f"option {option}" for option in self.options]
-        general = [] if self.options else ["wrong"]
-        return ("question", *options, "right", *general, *(f"wrong {path.leads_to}" for path in self.wrong))
+        return _sections(self.options, self.wrong)
 
     def read_answer(self, text: str) -> str:
         if not self.options:
@@ -181,7 +199,7 @@ class PredictStep(AskStep, frozen=True, kw_only=True):
     wanted = "First say what you expect."
     verdicts = ("Right.", "It went differently.")
     required = ("options", "answer", "shows")
-    optional = ("then", "hints", "within", "holds-for")
+    optional = ("then", "hints", "within", "holds-for", "taught-in")
 
     @staticmethod
     def read(fields: StepFields) -> dict[str, Any]:
@@ -189,6 +207,117 @@ class PredictStep(AskStep, frozen=True, kw_only=True):
 
     def is_done(self, right: bool | None) -> bool:
         return right is not None
+
+
+class OrderStep(AskStep, frozen=True, kw_only=True):
+    """Sentences to put in order. `cards` names them as they are shown. An answer has their numbers, such as "312"."""
+
+    cards: tuple[str, ...]
+
+    kind = "order"
+    required = ("options", "answer")
+    optional = ("hints", "taught-in")
+
+    @staticmethod
+    def read(fields: StepFields) -> dict[str, Any]:
+        cards, order = fields.names("options"), fields.names("answer")
+        if not 2 <= len(cards) <= 9:
+            fields["options"].wrong("name 2 to 9 sentences to put in order")
+        elif sorted(cards) != sorted(order) or cards == order:
+            fields["answer"].wrong("the answer must name each option once, in another order than 'options'")
+        digits = {name: str(cards.index(name) + 1) for name in order if name in cards}
+        answer = "".join(digits.values())
+        wrong = {name: digit + answer.replace(digit, "") for name, digit in list(digits.items())[1:]}
+        return {"cards": cards, **_question(fields, answer, wrong)}
+
+    @property
+    def sections(self) -> tuple[str, ...]:
+        return _sections(self.cards, self.wrong)
+
+    def read_answer(self, text: str) -> str:
+        if sorted(text) != sorted(self.answer):
+            raise CommandError(f"the answer must have each number from 1 to {len(self.cards)} once")
+        return text
+
+    def type_key(self, typed: str, key: str) -> str:
+        return typed + key if key in self.answer and key not in typed else typed
+
+    def missing(self, typed: str) -> str:
+        return "" if len(typed) == len(self.cards) else f"Type the numbers of all {len(self.cards)} sentences first."
+
+    def form(self, typed: str, labels: Mapping[str, str], cursor: str) -> list[str]:
+        """Return the chosen sentences in the learner's order, and the others below them."""
+        left = {str(number): f"**{number}**  {labels[name]}" for number, name in enumerate(self.cards, 1)}
+        chosen = [left.pop(digit) for digit in typed]
+        rest = ["", "Type the number of the next sentence:", *left.values()] if left else []
+        return [f"Your order: {_bold(' '.join(typed))}{cursor}", *chosen, *rest]
+
+    def mistake(self, answer: str) -> str:
+        """Return the name of the first sentence that comes too early."""
+        return next(self.cards[int(it) - 1] for it, right in zip(answer, self.answer, strict=True) if it != right)
+
+
+class NumbersStep(AskStep, frozen=True, kw_only=True):
+    """A question with a number for each of its `parts`. An answer has spaces between them, such as "3 12"."""
+
+    parts: tuple[str, ...]
+
+    kind = "numbers"
+    required = ("answer",)
+    optional = ("hints", "taught-in")
+
+    @staticmethod
+    def read(fields: StepFields) -> dict[str, Any]:
+        numbers = {name: value.integer(0, 99_999) for name, value in fields["answer"].pairs().items()}
+        if len(numbers) < 2:
+            fields["answer"].wrong("name at least two numbers, such as {voters: 5, majority: 3}")
+        wrong = {name: " ".join(str(it + (part == name)) for part, it in numbers.items()) for name in numbers}
+        return {"parts": tuple(numbers), **_question(fields, " ".join(map(str, numbers.values())), wrong)}
+
+    @property
+    def sections(self) -> tuple[str, ...]:
+        return _sections(self.parts, self.wrong)
+
+    def read_answer(self, text: str) -> str:
+        if self.missing(text):
+            raise CommandError(f"the answer must have {len(self.parts)} numbers, with spaces between them")
+        return " ".join(AskStep.read_answer(self, number) for number in text.split())
+
+    def type_key(self, typed: str, key: str) -> str:
+        before, space, last = typed.rpartition(" ")
+        if key == " " and last and self.missing(typed):
+            return typed + key
+        return before + space + Step.type_key(self, last, key)
+
+    def missing(self, typed: str) -> str:
+        return "" if len(typed.split()) == len(self.parts) else "Type a number first."
+
+    def form(self, typed: str, labels: Mapping[str, str], cursor: str) -> list[str]:
+        values = [_bold(number) for number in typed.split(" ")]
+        values[-1] += cursor
+        return [f"- {labels[name]} {value}" for name, value in zip_longest(self.parts, values, fillvalue="")]
+
+    def mistake(self, answer: str) -> str:
+        """Return the name of the first wrong number."""
+        numbers = zip(self.parts, answer.split(), self.answer.split(), strict=True)
+        return next(name for name, number, right in numbers if number != right)
+
+
+def _question(fields: StepFields, answer: str, wrong: Mapping[str, str]) -> dict[str, Any]:
+    """Return the data that all questions have. `wrong` has an answer for the name of each mistake."""
+    return {
+        "answer": answer,
+        "hints": fields["hints"].integer(0, 9) if "hints" in fields else 0,
+        "taught_in": fields["taught-in"].text() if "taught-in" in fields else "",
+        "solution": (Answer(answer),),
+        "wrong": tuple(WrongPath((Answer(text),), name) for name, text in wrong.items()),
+    }
+
+
+def _sections(options: tuple[str, ...], wrong: tuple[WrongPath, ...]) -> tuple[str, ...]:
+    general = [] if options else ["wrong"]
+    own = [f"wrong {path.leads_to}" for path in wrong]
+    return ("question", *(f"option {name}" for name in options), "right", *general, *own)
 
 
 class ActStep(Step, frozen=True, kw_only=True):
@@ -219,4 +348,6 @@ class ActStep(Step, frozen=True, kw_only=True):
         return ("goal", "right", "wrong", *(f"wrong {fail.name}" for fail in self.fails))
 
 
-KINDS: dict[str, type[Step]] = {kind.kind: kind for kind in (ReadStep, WatchStep, AskStep, PredictStep, ActStep)}
+KINDS: dict[str, type[Step]] = {
+    kind.kind: kind for kind in (ReadStep, WatchStep, AskStep, PredictStep, OrderStep, NumbersStep, ActStep)
+}

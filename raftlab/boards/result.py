@@ -1,0 +1,28 @@
+"""The place for the result of an exam."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, Self
+
+from raftlab.boards.board import Board
+from raftlab.scene.sheet import Sheet
+
+if TYPE_CHECKING:
+    from collections.abc import Callable
+    from pathlib import Path
+
+    from raftlab.documents import Reader
+
+
+class Result(Board, frozen=True):
+    """A lesson's file knows no learner. So `LessonPlay` sets `source`, which returns this learner's result."""
+
+    source: Callable[[], Sheet] = Sheet
+
+    @classmethod
+    def read(cls, reader: Reader, folder: Path) -> Self:
+        reader.fields(())
+        return cls()
+
+    def sheet(self) -> Sheet:
+        return self.source()

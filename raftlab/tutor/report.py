@@ -1,0 +1,101 @@
+"""A report for a teacher: one HTML page with a learner's exams and lessons. It has no script and needs no network."""
+
+from __future__ import annotations
+
+import re
+import time
+from html import escape
+from itertools import count
+from pathlib import Path
+from string import Template
+from typing import TYPE_CHECKING
+
+from raftlab.content import data_path
+from raftlab.files import whole_file
+from raftlab.scene.colours import term_colour, text_on_term
+from raftlab.tutor.course import course
+from raftlab.tutor.exam import MARKS, by_lesson, questions, score
+
+if TYPE_CHECKING:
+    from collections.abc import Iterator, Sequence
+
+    from raftlab.tutor.exam import Question
+    from raftlab.tutor.lesson import Lesson
+    from raftlab.tutor.progress import LessonRecord, Progress
+    from raftlab.tutor.text_file import StepWords, Words
+
+
+def write_report(path: Path, progress: Progress, name: str, exams: Sequence[tuple[Lesson, Words]]) -> None:
+    """Write the report of the learner with this name.
+
+    Raises:
+        OSError: the file can't be written.
+        LessonError: the course has mistakes.
+    """
+    parts = [part for lesson, words in exams for part in _exam(lesson, words, progress.lesson(lesson.name))]
+    page = Template(data_path("assets", "report.html").read_text("utf-8")).substitute(
+        name=escape(name.strip() or "My Raft course"),
+        day=time.strftime("%Y-%m-%d"),
+        body="\n".join([*parts, *_course(progress)]),
+    )
+    with whole_file(path) as file:
+        file.write(page.encode(errors="replace"))
+
+
+def free_path() -> Path:
+    """Return a place for a report in the current folder, where it replaces no file."""
+    paths = (Path.cwd() / f"raftlab-report{f'-{number}' if number > 1 else ''}.html" for number in count(1))
+    return next(path for path in paths if not path.exists())
+
+
+def _exam(lesson: Lesson, words: Words, record: LessonRecord) -> Iterator[str]:
+    asked = questions(lesson, record)
+    left = sum(it.mark == "open" for it in asked)
+    yield f'<section><div class="top"><h2>{_text(words.title)}</h2>'
+    if record.was_reset:
+        yield "<p>The learner has reset this exam, and so has seen some questions before.</p>"
+    if left == len(asked):
+        yield "<p>No question is answered yet.</p></div></section>"
+        return
+    yield f"<p><strong>{score(asked)}</strong> questions right at the first try, without a hint</p>"
+    if left:
+        yield f"<p>Not answered yet: {left} of {len(asked)} questions.</p>"
+    yield f'<div class="log">{"".join(map(_box, asked))}</div></div>'
+    for title, own in by_lesson(asked).items():
+        yield f'<div class="row"><h3>{_text(title)}<small>{score(own)} right</small></h3><div>'
+        yield from (_question(it, words.steps[it.step.id]) for it in own)
+        yield "</div></div>"
+    yield "</section>"
+
+
+def _box(question: Question) -> str:
+    return f'<b class="box {question.mark}" title="{MARKS[question.mark]}">{question.number}</b>'
+
+
+def _question(question: Question, words: StepWords) -> str:
+    text = _text(words.goal)
+    if question.mark == "wrong":
+        for label, answer in (("First answer", question.answer), ("Right answer", question.step.answer)):
+            text += f"<small>{label}: {_text(words.options.get(answer, answer))}</small>"
+    return f'<div class="question">{_box(question)}<span>{text}</span><small>{MARKS[question.mark]}</small></div>'
+
+
+def _course(progress: Progress) -> Iterator[str]:
+    groups = course()
+    done = [progress.lesson(lesson.name).done for group in groups for lesson in group.lessons]
+    yield '<section class="course"><div class="top"><h2>The course</h2>'
+    yield f"<p><strong>{sum(done)} of {len(done)}</strong> lessons done</p></div>"
+    for term, group in enumerate(groups, 1):
+        yield f'<div class="row" style="--fill: {term_colour(term)}; --on: {text_on_term(term)}">'
+        yield f'<h3>{_text(group.title)}</h3><div class="lessons">'
+        for lesson in group.lessons:
+            state = lesson.progress(progress.lesson(lesson.name))
+            look = {"done": "right", "": "open"}.get(state, "hint")
+            yield f'<div class="box {look}"><b>{lesson.number}</b>'
+            yield f"<span>{_text(lesson.title)}<small>{state}</small></span></div>"
+        yield "</div></div>"
+    yield "</section>"
+
+
+def _text(markdown: str) -> str:
+    return re.sub(r"`(.+?)`", r"<code>\1</code>", escape(markdown.replace("**", "")))

@@ -1,0 +1,127 @@
+"""An exam: its kinds of questions, its first tries, and the report."""
+
+from __future__ import annotations
+
+from functools import cache
+from itertools import permutations
+from pathlib import Path
+
+import pytest
+from click.testing import CliRunner
+
+from raftlab.cli.progress import command
+from raftlab.core.errors import CommandError, LessonError
+from raftlab.session.lesson_check import check_lesson
+from raftlab.session.lesson_play import LessonPlay
+from raftlab.tui.learn import LearnScreen
+from raftlab.tutor import Progress, open_lesson
+from raftlab.tutor.exam import questions
+from tests.tui.screens import SMALL, showing
+from tests.tutor.small import STRUCTURE, play, small
+
+EXAM = STRUCTURE.replace("    answer:", "    taught-in: elections\n    answer:")
+opened = cache(open_lesson)
+
+
+def final_exam(at: str, progress: Progress | None = None) -> LessonPlay:
+    return LessonPlay(*opened("final-exam"), progress or Progress(), at)
+
+
+def marks(it: LessonPlay) -> list[str]:
+    return [question.mark for question in questions(it.lesson, it.progress.lesson(it.lesson.name))]
+
+
+@pytest.mark.parametrize(
+    ("keys", "mark"), [("", "right"), ("1", "wrong"), ("12", "wrong"), ("h", "hint"), ("s", "shown"), ("2h", "right")]
+)
+def test_the_first_try_stays_when_the_learner_leaves_and_plays_again(tmp_path: Path, keys: str, mark: str) -> None:
+    for pressed in (keys, "2"):
+        it = play(Progress(tmp_path / "progress.json"), at="quorum", structure=EXAM)
+        it.reset()
+        for key in pressed:
+            if key.isdigit():
+                it.answer(key)
+            else:
+                {"h": it.hint, "s": it.show_solution}[key]()
+
+    assert marks(it) == [mark, "open"]
+
+
+def test_a_prediction_counts_before_the_cluster_shows_the_result() -> None:
+    it = play(at="crash-one", structure=EXAM)
+    it.answer("stops")
+
+    assert marks(it) == ["open", "wrong"]
+
+
+@pytest.mark.parametrize("answers", ["12", "21"])
+def test_an_import_keeps_a_wrong_first_try_and_a_reset_is_noted(tmp_path: Path, answers: str) -> None:
+    here, there = (play(at="quorum", structure=EXAM) for _ in answers)
+    here.answer(answers[0])
+    there.answer(answers[1])
+    there.progress.export(tmp_path / "there.json")
+
+    here.progress.add(tmp_path / "there.json")
+    assert marks(here)[0] == "wrong"
+    here.progress.reset(["small"])
+    assert (marks(here)[0], here.progress.lesson("small").was_reset) == ("open", True)
+
+
+def test_the_broken_rule_has_no_name_until_the_right_answer() -> None:
+    it = final_exam("who-made-them")
+    it.answer("forgot")
+    assert it.label == final_exam("two-leaders").label == "modified Raft: which rule?"
+
+    it.answer("counted-twice")
+    assert it.label == "modified Raft: count-vote-twice"
+
+
+def test_each_wrong_order_has_words() -> None:
+    it = final_exam("proof")
+    for order in {"".join(digits) for digits in permutations("12345")} - {it.step.answer}:
+        verdict = it.answer(order)
+        assert verdict is not None
+        assert verdict.words.startswith("Sentence")
+
+
+@pytest.mark.parametrize(("step", "text"), [("proof", "11234"), ("lock", "3423"), ("lock", "3 4 2 x")])
+def test_an_answer_of_the_wrong_form_is_no_try(step: str, text: str) -> None:
+    it = final_exam(step)
+    with pytest.raises(CommandError):
+        it.answer(text)
+
+    assert set(marks(it)) == {"open"}
+
+
+@pytest.mark.parametrize("step", ["order: a, options: [a, b], answer: [b, c]", "numbers: a, answer: [1, 2]"])
+def test_an_author_learns_of_an_impossible_answer(step: str) -> None:
+    with pytest.raises(LessonError, match=r"lesson\.yaml:\d+:\d+"):
+        small(f"{STRUCTURE}  - {{{step}}}\n")
+
+
+def test_the_check_finds_a_lesson_that_does_not_exist() -> None:
+    assert "no lesson 'votes'" in check_lesson(*small(EXAM.replace("elections", "votes")))[0]
+
+
+def test_the_report_shows_the_first_answer_and_gives_no_other_answer_away(tmp_path: Path) -> None:
+    final_exam("who-made-them", Progress.open()).answer("forgot")
+
+    CliRunner().invoke(command, ["report", str(tmp_path / "a.html"), "--name", "<Ada>"], catch_exceptions=False)
+
+    page = (tmp_path / "a.html").read_text("utf-8")
+    assert "<h1>&lt;Ada&gt;</h1>" in page
+    assert "First answer: A node restarted" in page
+    assert page.count("Right answer") == 1
+
+
+async def test_keys_lead_from_the_proof_to_a_report(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.chdir(tmp_path)
+    (tmp_path / "raftlab-report.html").write_text("older")
+    it = final_exam("proof")
+    async with showing(lambda: LearnScreen(it), SMALL) as (_, pilot):
+        await pilot.press(*"2293", "enter", "backspace", *"4153", "enter", "h")
+        assert (len(it.hints_shown), it.credit) == (1, 3)
+        await pilot.press("enter", "3", "enter", "enter", *"4,2 3 ", "enter", *"nnneAda", "enter")
+
+    assert "2 of 13" in it.boards[-1].sheet().sentence
+    assert "<h1>Ada</h1>" in (tmp_path / "raftlab-report-2.html").read_text("utf-8")
