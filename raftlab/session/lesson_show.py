@@ -208,6 +208,9 @@ class LessonShow:
 
     def _follow(self) -> None:
         """Look ahead at what the clusters will do, without letting the lesson know it yet."""
+        if self.play.step.experiment:
+            self.watch()  # the learner can't act again, so the clusters need not wait for the picture
+            return
         now_us = self.play.session.now_us
         self._in_step = True
         shows, aheads = [], []

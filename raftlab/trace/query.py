@@ -20,7 +20,7 @@ of its state machine value(key), keys (how many) and revision; of the configurat
 outgoing (of a joint one, the old half), learners and config_index (its entry; 0: none); of a leader match_index(peer),
 next_index(peer), progress(peer) ("probe", "replicate", "snapshot"; None: not its peer), transfer_to and catch_up (the
 new servers that it brings up to date); reads (how many it hasn't answered). Functions: any, all, count, len, max, min,
-sum, sorted, abs.
+sum, sorted, abs. About the links of a node: hears and reaches (lists of names).
 
 The text is parsed and checked against a list of what is allowed before anything of it is run: a lesson or a trace is
 data, and can't do more than ask.

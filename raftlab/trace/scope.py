@@ -69,7 +69,7 @@ class Scope(dict[str, Any]):
         if name in CLUSTER_NAMES:
             return _of_cluster(name, cluster)
         if name in cluster.nodes:
-            return NodeView(cluster.nodes[name])
+            return NodeView(cluster.nodes[name], cluster)
         raise KeyError(name)
 
     def _of_event(self, name: str) -> Any:
@@ -90,9 +90,9 @@ class Scope(dict[str, Any]):
 def _of_cluster(name: str, cluster: Cluster) -> Any:
     nodes = cluster.nodes.values()
     if name == "nodes":
-        return [NodeView(node) for node in nodes]
+        return [NodeView(node, cluster) for node in nodes]
     if name == "up":
-        return [NodeView(node) for node in nodes if node.status is UP]
+        return [NodeView(node, cluster) for node in nodes if node.status is UP]
     if name == "leaders":
         return [node.name for node in nodes if node.role is LEADER and node.status not in (CRASHED, REMOVED)]
     if name == "leader":
@@ -133,10 +133,20 @@ def _same_log(one: Log, other: Log) -> bool:
 class NodeView:
     """A node as a query sees it: plain words and numbers, read only."""
 
-    __slots__ = ("_node",)
+    __slots__ = ("_cluster", "_node")
 
-    def __init__(self, node: Node) -> None:
-        self._node = node
+    def __init__(self, node: Node, cluster: Cluster) -> None:
+        self._node, self._cluster = node, cluster
+
+    @property
+    def hears(self) -> list[str]:
+        """The other nodes whose link to this node is not cut."""
+        return [it for it in self._cluster.nodes if it != self.name and not self._cluster.is_cut(it, self.name)]
+
+    @property
+    def reaches(self) -> list[str]:
+        """The other nodes to which the link of this node is not cut."""
+        return [it for it in self._cluster.nodes if it != self.name and not self._cluster.is_cut(self.name, it)]
 
     def __getattr__(self, name: str) -> Any:
         node = self._node
@@ -153,7 +163,7 @@ class NodeView:
             return _COUNTED[name](node)
         attribute = _NODE_FIELDS.get(name)
         if attribute is None:
-            there = sorted({*_NODE_FIELDS, *_COUNTED, "role", "status", "up", "leads", *METHODS})
+            there = sorted({*_NODE_FIELDS, *_COUNTED, "role", "status", "up", "leads", "hears", "reaches", *METHODS})
             raise QueryError(f"a node has no {name!r}. It has {', '.join(there)}")
         if attribute.startswith("log."):
             return getattr(node.log, attribute[4:])

@@ -31,6 +31,9 @@ class Acting(Screen[None]):
         shown("p", "propose", "write", "write a value"),
         shown("slash", "cut", "cut", "cut the network in two", display="/"),
         shown("x", "heal", "repair", "repair the network"),
+        shown("e", "deed('timer')", "election", "start an election on a node"),
+        shown("l", "deed('link')", "one link", "cut or repair one link, or one direction of it"),
+        shown("o", "deed('set')", "parameters", "change the timeouts or another parameter"),
         shown("m", "more", "more", "do more, such as read a key or slow a disk"),
         shown("z", "freeze", "pause node", "pause a node, or let a paused node run again"),
     ]
@@ -58,6 +61,10 @@ class Acting(Screen[None]):
     def offers(self, word: str) -> bool:
         """Whether commands of this kind are offered here. Their words are those of scenarios."""
         return True
+
+    def parameters(self) -> tuple[str, ...]:
+        """Return the parameters that can be changed here. Empty: the usual ones."""
+        return ()
 
     # -- keys -------------------------------------------------------------------------------------------------------
 
@@ -100,6 +107,10 @@ class Acting(Screen[None]):
     def action_more(self) -> None:
         self.hold()
         More(self).begin()
+
+    def action_deed(self, name: str) -> None:
+        self.hold()
+        More(self).ask(name)
 
     def action_histories(self) -> None:
         """Check what clients were told. The debugger opens at an answer that is wrong."""

@@ -7,6 +7,7 @@ that would be carried out and change nothing, since somebody who chooses them wo
 from __future__ import annotations
 
 import re
+from functools import partial
 from typing import TYPE_CHECKING, Final
 
 from msgspec import Struct
@@ -20,13 +21,16 @@ from raftlab.core.commands import (
     Remove,
     SetClock,
     SetDisk,
+    SetTimer,
     StallDisk,
     TakeSnapshot,
     TransferLeadership,
     Watch,
 )
 from raftlab.core.errors import CommandError
+from raftlab.core.model import LEADER, UP
 from raftlab.core.times import parse_duration
+from raftlab.session.changes import OFFERED, link_changes, link_state, parameter_change, parameter_text
 from raftlab.sim.commands import check, resolve
 from raftlab.tui.chooser import Chooser, Option
 from raftlab.tui.choosing import node_label, node_options, present, written
@@ -108,6 +112,12 @@ DEEDS: Final = {
         lambda node, text: StallDisk(node, _duration(text)), "Which disk should stop for a while?",
         ("stop for", "500ms", "how long the disk of {} writes nothing, such as 500ms"),
     ),
+    "timer": Deed(
+        "start an election", "the timer of a node runs out now", "timer",
+        lambda node, _: SetTimer(node, 0), "Which node should start an election?",
+    ),
+    "link": Deed("cut or repair one link", "both directions, or only one", "link"),
+    "set": Deed("change a parameter", "timeouts, PreVote, CheckQuorum and others", "set"),
     "clock": Deed(
         "change a clock", "a node's clock runs fast or slow", "clock",
         lambda node, text: SetClock(node, _rate_ppm(text)), "Which clock should run fast or slow?",
@@ -124,6 +134,8 @@ DEEDS: Final = {
     "histories": Deed("check the answers", "are the clients' answers linearizable?", "histories"),
 }  # fmt: skip
 """In the order in which they are offered."""
+WITH_KEY: Final = ("timer", "link", "set")
+"""These deeds also have a key of their own."""
 
 
 def refusal(cluster: Cluster, command: AnyCommand) -> str:
@@ -151,6 +163,10 @@ def why_not(cluster: Cluster, name: str) -> str:
 
 def node_refusal(cluster: Cluster, name: str, node: str) -> str:
     """Why a deed can't be done to a node now; "" when it can."""
+    if name == "timer" and cluster.nodes[node].status is not UP:
+        return "doesn't run"
+    if name == "timer" and cluster.nodes[node].role is LEADER:
+        return "is a leader already"
     if name == "transfer":
         leader = cluster.leader()
         if leader is not None and leader.name == node:
@@ -189,13 +205,19 @@ class More:
             if self._screen.offers(deed.word):
                 reason = why_not(self._cluster, name)
                 options.append(Option(name, deed.label, reason or deed.note, not reason))
-        Chooser("What do you want to do?", options).ask(self._screen, self._chosen)
+        Chooser("What do you want to do?", options).ask(self._screen, self.ask)
 
-    def _chosen(self, name: str) -> None:
+    def ask(self, name: str) -> None:
+        """Ask for all that this deed needs, and give its command."""
         if name == "histories":
             self._screen.action_histories()
         elif name == "members":
             MembersScreen(self._cluster, members_now(self._cluster), self._refusal).ask(self._screen, self._screen.give)
+        elif name == "link":
+            options = node_options(self._cluster, lambda node: True)
+            Chooser("Which node is at one end of the link?", options).ask(self._screen, self._ask_other_end)
+        elif name == "set":
+            self._ask_parameter()
         elif DEEDS[name].question:
             self._ask_node(name)
         else:
@@ -229,6 +251,38 @@ class More:
             value = leases(self._cluster)[0] if name == "keep-alive" else last_key(self._cluster)
         window = Prompt(label, value=value, hint=hint.format(node or "The leader"), check=possible)
         window.ask(self._screen, lambda text: self._screen.give(make(node, text)))
+
+    def _ask_other_end(self, one: str) -> None:
+        cluster = self._cluster
+        options = [
+            Option(it, node_label(cluster, it), "" if it == one else link_state(cluster, one, it), it != one)
+            for it in present(cluster)
+        ]
+        window = Chooser(f"The link between {one} and which node?", options)
+        window.ask(self._screen, lambda other: self._ask_link_change(one, other))
+
+    def _ask_link_change(self, one: str, other: str) -> None:
+        changes = link_changes(self._cluster, one, other)
+        window = Chooser(f"The link between {one} and {other}", [Option(it, it) for it in changes])
+        window.ask(self._screen, lambda words: self._screen.give(changes[words]))
+
+    def _ask_parameter(self) -> None:
+        words, now = self._screen.parameters() or tuple(OFFERED), self._cluster.parameters
+        if len(words) == 1:
+            self._ask_value(words[0])
+        else:
+            options = [Option(it, f"{it}: {parameter_text(now, it)}", OFFERED.get(it, "")) for it in words]
+            Chooser("Which parameter should change?", options).ask(self._screen, self._ask_value)
+
+    def _ask_value(self, word: str) -> None:
+        """Ask for the new value of a parameter. A switch needs no question."""
+        change = partial(parameter_change, self._cluster.parameters, word)
+        value = parameter_text(self._cluster.parameters, word)
+        if value in ("true", "false"):
+            self._screen.give(change("false" if value == "true" else "true"))
+        else:
+            window = Prompt(word, value=value, hint=OFFERED.get(word, "the new value"), check=change)
+            window.ask(self._screen, lambda text: self._screen.give(change(text)))
 
     def _refusal(self, command: AnyCommand) -> str:
         return refusal(self._cluster, command)

@@ -16,7 +16,7 @@ from raftlab.session.lesson_show import LessonShow
 from raftlab.tui.acting import Acting
 from raftlab.tui.bars import TitleLine
 from raftlab.tui.chooser import Chooser, Option
-from raftlab.tui.deeds import DEEDS
+from raftlab.tui.deeds import DEEDS, WITH_KEY
 from raftlab.tui.keys import KeyLine, hidden, shown
 from raftlab.tui.playing import Clock
 from raftlab.tui.prompt import Prompt
@@ -47,10 +47,10 @@ _WORDS: Final[dict[str, tuple[str, ...]]] = {
     "crash": ("crash",),
     "restart": ("restart",),
     "propose": ("propose",),
-    "cut": ("partition", "link"),
+    "cut": ("partition",),
     "heal": ("heal",),
     "freeze": ("pause", "resume"),
-    "more": tuple(dict.fromkeys(deed.word for deed in DEEDS.values())),
+    "more": tuple(dict.fromkeys(deed.word for deed in DEEDS.values() if deed.word not in WITH_KEY)),
 }
 """For each key that acts: the commands that it can give. A step must allow one of them."""
 
@@ -485,11 +485,14 @@ class LearnScreen(Acting):
     def offers(self, word: str) -> bool:
         return word in self.play.allowed
 
+    def parameters(self) -> tuple[str, ...]:
+        return self.play.step.parameters
+
     def check_action(self, action: str, parameters: tuple[object, ...]) -> bool | None:
         """Offer only the keys that do something now."""
         play = self.play
-        if action in _WORDS:
-            return play.verdict is None and not self._on_board and not play.allowed.isdisjoint(_WORDS[action])
+        if words := parameters if action == "deed" else _WORDS.get(action):
+            return play.verdict is None and not self._on_board and not play.allowed.isdisjoint(words)
         if action == "hint":
             return play.hints_left > 0
         if action == "report":
@@ -504,6 +507,10 @@ class LearnScreen(Acting):
     def key_words(self, action: str) -> str | None:
         """Say what a key does now, where that changes. None: it needs no place at the foot."""
         play = self.play
+        if action == "more" and len(words := play.allowed.intersection(_WORDS[action])) == 1:
+            return next(deed.label for deed in DEEDS.values() if deed.word in words)
+        if action == "deed('set')" and len(play.step.parameters) == 1:
+            return f"set {play.step.parameters[0]}"
         if action.startswith("choice"):
             return "" if self._asks and play.choices and "down" not in self._board_keys() else None
         if action == "space":

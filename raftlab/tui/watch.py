@@ -125,4 +125,6 @@ class WatchScreen(Acting):
 
     def key_words(self, action: str) -> str | None:
         """Say what a key does now, where that changes."""
+        if action.startswith("deed"):
+            return None  # the foot is full, and `m` lists them
         return "stop" if action == "play" and self.player.playing else ""

@@ -13,6 +13,7 @@ from typing import TYPE_CHECKING, Any, ClassVar
 from msgspec import Struct
 
 from raftlab.core.errors import CommandError
+from raftlab.documents.settings import PARAMETERS
 from raftlab.tutor.lesson import LATE, NOT_YET, Answer, Fail, WrongPath
 
 if TYPE_CHECKING:
@@ -36,6 +37,7 @@ class Step(Struct, frozen=True, kw_only=True):
     `fails`.
     `allow` lists the command words that the learner can use. `beats` are moments that the picture must tell, in their
     order. Their times count from the start of the step.
+    `parameters` are offered for the command `set`. An `experiment` runs to its verdict after one command.
 
     `tables` are shown below the cluster. `offer` has commands that the learner can send without typing them.
 
@@ -56,6 +58,8 @@ class Step(Struct, frozen=True, kw_only=True):
     goal: Goal | None = None
     fails: tuple[Fail, ...] = ()
     allow: tuple[str, ...] = ()
+    parameters: tuple[str, ...] = ()
+    experiment: bool = False
     beats: tuple[StoryLine, ...] = ()
     tables: tuple[Table, ...] = ()
     offer: tuple[str, ...] = ()
@@ -327,17 +331,20 @@ class ActStep(Step, frozen=True, kw_only=True):
     wanted = "First do your task. h gives you a hint."
     verdicts = ("Done.", "Not yet.")
     required = ("allow", "goal", "hints", "solution", "wrong")
-    optional = ("holds-for", "within", "offer", "fail")
+    optional = ("holds-for", "within", "offer", "parameters", "experiment", "fail")
 
     @staticmethod
     def read(fields: StepFields) -> dict[str, Any]:
         fails = fields.fails("fail")
         wrong = fields.wrong_paths("wrong", (*(fail.name for fail in fails), LATE, NOT_YET))
+        parameters = fields["parameters"].items() if "parameters" in fields else ()
         return {
             "allow": tuple(item.choice(fields.commands) for item in fields["allow"].items()),
             "goal": fields.goal("goal"),
             "fails": fails,
             "offer": fields["offer"].texts() if "offer" in fields else (),
+            "parameters": tuple(item.choice(PARAMETERS) for item in parameters),
+            "experiment": "experiment" in fields and fields["experiment"].boolean(),
             "hints": fields["hints"].integer(1, 9),
             "solution": fields.actions("solution"),
             "wrong": wrong,

@@ -189,7 +189,7 @@ def _asked(query: Query, state: object, name: str) -> list[object]:
     from raftlab.core.model import Cluster
 
     assert isinstance(state, Cluster)
-    node = NodeView(state.nodes[name])
+    node = NodeView(state.nodes[name], state)
     found: list[object] = []
     for word in query.text.strip("[]").replace(" ", "").replace("n.", "").split(","):
         try:

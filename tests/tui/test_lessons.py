@@ -5,7 +5,8 @@ from __future__ import annotations
 import pytest
 from textual.pilot import Pilot
 
-from raftlab.core.commands import AnyCommand, Crash, Heal, Partition, Propose, Restart
+from raftlab.core.commands import AnyCommand, Crash, Heal, Partition, Propose, Restart, SetLink, SetTimer
+from raftlab.session.changes import link_changes
 from raftlab.session.lesson_play import LessonPlay
 from raftlab.sim.commands import resolve
 from raftlab.tui.choosing import present
@@ -39,6 +40,10 @@ def keys_for(command: AnyCommand, play: LessonPlay) -> list[str]:
                 *(f"{nodes.index(node) + 1}" for node in nodes if (node in away) != (node in one)),
                 "enter",
             ]
+        case SetTimer(node, 0, "election"):
+            return ["e", f"{nodes.index(node) + 1}"]
+        case SetLink(source, target) if command in (changes := [*link_changes(cluster, source, target).values()]):
+            return ["l", *(f"{at + 1}" for at in (nodes.index(source), nodes.index(target), changes.index(command)))]
         case Heal():
             return ["x"]
     return []

@@ -8,6 +8,7 @@ from typing import TYPE_CHECKING, Any, Final
 from raftlab.core import events as e
 from raftlab.core.log import UNKNOWN
 from raftlab.core.model import LEADER
+from raftlab.core.times import format_span
 from raftlab.scene.reach import config_of, members, reached, runs, sides, weakest
 from raftlab.scene.story.words import listed, one_or_more
 from raftlab.view.quorum import configuration, count_words, is_quorum, majority, voters_of
@@ -181,6 +182,11 @@ class Faults:
                 said.append(f"{event.node}'s clock runs {event.rate_ppm / 1e6:g} times as fast")
             elif isinstance(event, e.DiskChanged) and event.stalled_us > event.at_us:
                 said.append(f"{event.node}'s disk hangs for {(event.stalled_us - event.at_us) / 1e6:g} s")
+            elif isinstance(event, e.ParameterSet) and event.name.startswith("election_timeout"):
+                parameters = self.walk.cluster.parameters
+                ends = sorted({parameters.election_timeout_min_us, parameters.election_timeout_max_us})
+                text = f"The election timeout is {' to '.join(map(format_span, ends))} now"
+                said += [] if text in said else [text]
             elif isinstance(event, e.ParameterSet) and event.value is not True:
                 name = event.name.removesuffix("_us").replace("_", "-")
                 value = f"{int(event.value) / 1000:g} ms" if event.name.endswith("_us") else event.value

@@ -1,0 +1,76 @@
+"""The changes to links and parameters that a person can choose, and the commands for them."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, Final
+
+from msgspec.structs import replace
+
+from raftlab.core.commands import SetLink, SetParameters
+from raftlab.core.errors import CommandError, ScenarioError
+from raftlab.documents import Document
+from raftlab.documents.settings import PARAMETERS, conflicts, read_words
+
+if TYPE_CHECKING:
+    from raftlab.core.model import Cluster, Parameters
+
+OFFERED: Final = {
+    "election-timeout": "a range, such as 1s-2s. Each timer takes a random time in it",
+    "heartbeat-interval": "the time between two heartbeats, such as 100ms",
+    "pre-vote": "a node asks the others before it raises its term",
+    "check-quorum": "a leader without a majority steps down",
+    "noop-on-election": "a new leader adds an empty entry",
+    "read-mode": "log, read-index or lease",
+    "snapshot-count": "a node takes a snapshot after so many entries (0: never)",
+}
+"""The parameters that are offered if a lesson names no others, with a hint for each."""
+
+# A screen simulates several election timeouts at once. Without limits, their heartbeats could take minutes.
+LEAST_HEARTBEAT_US: Final = 10_000
+MOST_HEARTBEATS: Final = 500
+
+
+def link_changes(cluster: Cluster, one: str, other: str) -> dict[str, SetLink]:
+    """Return what can change on the link between two nodes, by its words. A repair of both directions is first."""
+    ways = {way: cluster.is_cut(*way) for way in ((one, other), (other, one))}
+    verbs = {True: "repair", False: "cut"}
+    both = {
+        f"{verb} both directions": SetLink(one, other, both=True, cut=not is_cut)
+        for is_cut, verb in verbs.items()
+        if is_cut in ways.values()
+    }
+    return both | {f"{verbs[is_cut]} only {a} → {b}": SetLink(a, b, cut=not is_cut) for (a, b), is_cut in ways.items()}
+
+
+def link_state(cluster: Cluster, one: str, other: str) -> str:
+    """Return whether the link between two nodes works, in words."""
+    cut = [f"{a} → {b} is cut" for a, b in ((one, other), (other, one)) if cluster.is_cut(a, b)]
+    return "the link is cut" if len(cut) == 2 else cut[0] if cut else "the link works"
+
+
+def parameter_text(parameters: Parameters, word: str) -> str:
+    """Return the value of a parameter as a scenario writes it, such as "150ms-300ms"."""
+    return PARAMETERS[word].write([getattr(parameters, field) for field in PARAMETERS[word].fields])
+
+
+def parameter_change(parameters: Parameters, word: str, text: str) -> SetParameters:
+    """Return the command that gives a parameter a typed value.
+
+    Raises:
+        CommandError: the parameter can't have this value, or the value doesn't fit the other parameters.
+    """
+    try:
+        document = Document(f"{word}: {text}", word, ScenarioError)
+        values = read_words(document.reader().fields((word,), ()), PARAMETERS)
+        document.finish()
+    except ScenarioError as error:
+        raise CommandError(error.message) from None
+    changed = replace(parameters, **values)
+    if wrong := conflicts(changed):
+        raise CommandError(wrong[0][1])
+    if word == "heartbeat-interval" and changed.heartbeat_interval_us < LEAST_HEARTBEAT_US:
+        raise CommandError(f"raftlab can't show so many heartbeats. Choose at least {LEAST_HEARTBEAT_US // 1000}ms")
+    longest_us = MOST_HEARTBEATS * changed.heartbeat_interval_us
+    if word in ("election-timeout", "heartbeat-interval") and changed.election_timeout_max_us > longest_us:
+        raise CommandError(f"raftlab can show timeouts of up to {MOST_HEARTBEATS} heartbeats ({longest_us / 1e6:g}s)")
+    return SetParameters(values)

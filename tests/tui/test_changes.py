@@ -1,0 +1,65 @@
+"""`e`, `l` and `o`: start an election, change one link, and change a parameter."""
+
+from __future__ import annotations
+
+import pytest
+
+from raftlab.core.commands import SetLink, SetParameters, SetTimer
+from raftlab.core.errors import CommandError
+from raftlab.core.model import Parameters
+from raftlab.session.changes import parameter_change
+from raftlab.tui.learn import LearnScreen
+from tests.tui.screens import SMALL, given, showing, watching, words_in
+from tests.tutor.small import STRUCTURE, play
+
+TIMEOUTS = SetParameters({"election_timeout_min_us": 1_000_000, "election_timeout_max_us": 2_000_000})
+
+
+def task(allow: str) -> LearnScreen:
+    return LearnScreen(play(at="stop-it", structure=STRUCTURE.replace("[crash, propose]", allow)))
+
+
+@pytest.mark.parametrize(
+    ("keys", "commands"),
+    [
+        ("e 3", [SetTimer("n3", 0)]),
+        ("l 2 3 1 l 3 2 2", [SetLink("n2", "n3", both=True, cut=True), SetLink("n3", "n2", cut=False)]),
+        ("l 2 2 3 3 l 2 3 1", [SetLink("n3", "n2", cut=True), SetLink("n2", "n3", both=True, cut=False)]),
+        ("o 1 1 s enter", [TIMEOUTS]),
+        ("o 3 o 3", [SetParameters({"pre_vote": True}), SetParameters({"pre_vote": False})]),
+    ],
+)
+async def test_keys_end_in_their_commands(keys: str, commands: list[object]) -> None:
+    async with showing(watching) as (app, pilot):
+        await pilot.press(*keys.split())
+
+        assert given(app) == commands
+
+
+@pytest.mark.parametrize("word", ["election-timeout", "heartbeat-interval"])
+@pytest.mark.parametrize("text", ["soon", "[", "#", "*a", "0s", "1us", "2s-1s", "9999s"])
+def test_an_impossible_time_is_refused(word: str, text: str) -> None:
+    with pytest.raises(CommandError):
+        parameter_change(Parameters(), word, text)
+
+
+@pytest.mark.parametrize(
+    ("allow", "foot"),
+    [
+        ("[timer, link, set]", "e election   l one link   o parameters   space"),
+        ("[set]\n    parameters: [election-timeout]", "o set election-timeout"),
+        ("[transfer]", "m hand over"),
+    ],
+)
+async def test_the_foot_of_a_task_names_its_commands(allow: str, foot: str) -> None:
+    async with showing(lambda: task(allow), SMALL) as (app, _):
+        assert words_in(app, "#keys").strip().startswith(foot)
+
+
+async def test_an_experiment_runs_to_its_verdict_after_one_command() -> None:
+    screen = task("[set]\n    parameters: [election-timeout]\n    experiment: true")
+    async with showing(lambda: screen) as (app, pilot):
+        await pilot.press("o", "1", "s", "enter")
+
+        assert given(app)[-1] == TIMEOUTS
+        assert screen.play.verdict is not None
