@@ -21,7 +21,7 @@ beats:
   - {skip: entry.send}
   - {see: entry.can, say: "n1 commits `x=31` without n5.", why: "n5 misses this entry and the next ones."}
   - {see: fault, at: 2120ms, say: "n5 reaches n2, n3 and n4 again, but not n1.", why: "Only leader n1 could send n5 the missing entries."}
-  - {see: fault, at: 2121ms, why: "n2, n3 and n4 each reach only n5. With itself, each has 2 of 5 nodes."}
+  - {see: fault, at: 2121ms, why: "n2 reaches only n5, so it can get only 2 of 5 votes. The same is true for n3 and n4."}
   - {skip: pre.again, at: 2290ms}
   - {skip: pre.again, at: 2290ms}
   - {skip: pre.again, at: 2290ms}

@@ -19,7 +19,7 @@ class FinalChecks:
     def __init__(self, scenario: Scenario) -> None:
         self._history = History()
         self._note = self._history.handlers.get
-        # Life is only asked for where a variant is said to take it: other scenarios may end in the midst of a fault.
+        # Check liveness only if a variant breaks it: other scenarios can end during a fault.
         self._writes = LateWrites(scenario.end_us or 0) if costs_life(scenario.off) else None
         self._position = -1
 
@@ -33,7 +33,7 @@ class FinalChecks:
                 self._writes.observe(event)
 
     def broken(self) -> list[dict[str, Any]]:
-        """What doesn't hold, as a summary lists it; a cluster that doesn't live is found so at the last event."""
+        """Return the broken properties for a summary. Broken liveness belongs to the last event."""
         found = [
             {"invariant": LINEARIZABILITY, "event": it.offender.complete, "text": it.words}
             for it in self._verdicts
@@ -44,14 +44,14 @@ class FinalChecks:
         return found
 
     def lines(self) -> list[str]:
-        """What was found and isn't broken, for people."""
+        """Return the other results as lines of text."""
         said = [histories_line(self._verdicts, self._history.left_out())]
         if self._writes is not None and self._writes.lives:
             said.append(f"{LIVENESS}: {self._writes.words()}")
         return [*said, *self.doubts()]
 
     def doubts(self) -> list[str]:
-        """What couldn't be found out, and why."""
+        """Return a line for each check that has no result."""
         return [f"unknown: {it.words}" for it in self._verdicts if it.outcome is Outcome.UNKNOWN]
 
     @cached_property

@@ -91,6 +91,12 @@ def command(
         with progress_bar("drawing") as progress:
             export(shows[0], Path(target), THEMES[theme], pixels, fps, progress)
         say(f"written to {target}")
+        if len(shows) > 1:
+            say(
+                f"This file has only the first of {len(shows)} scenes.",
+                "For pictures of all scenes, use `--storyboard FILE.pdf`.",
+                "For a film of one scenario, use `raftlab show SCENARIO --export FILE.mp4`.",
+            )
     if board is not None:
         storyboard(shows, Path(board), THEMES[theme])
         say(f"written to {board}")

@@ -112,7 +112,9 @@ def read_fields(reader: Reader, name: str) -> Scenario:
 
 def _nodes(reader: Reader) -> tuple[str, ...]:
     if not reader.is_list:
-        return tuple(f"n{number}" for number in range(1, reader.integer(1, MOST_NODES) + 1))
+        count = reader.integer(1, MOST_NODES)
+        reader.stop_if_wrong()  # without the nodes, every name in the file would look like a mistake
+        return tuple(f"n{number}" for number in range(1, count + 1))
     names = reader.texts()
     for item in reader.items():
         if not _NAME.fullmatch(item.text()) or is_alias(item.text()):

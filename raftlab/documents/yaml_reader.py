@@ -85,6 +85,11 @@ class Reader:
         """Note a mistake at this place."""
         self._document.problems.append((self.line, self.column, message))
 
+    def stop_if_wrong(self) -> None:
+        """Raise the mistakes so far, if one of them is at this place."""
+        if any(problem[:2] == (self.line, self.column) for problem in self._document.problems):
+            self._document.finish()
+
     @property
     def is_list(self) -> bool:
         """Whether the value is a list."""

@@ -604,7 +604,7 @@ def _is_forward(picture: Picture, name: str) -> bool:
 _CLIENT_WORDS: Final = {
     "read.ask": ("asks for {key}", "{key}?", False),
     "read.answer": ("has the answer", "{value}", True),
-    "read.no": ("has no answer", "", False),
+    "read.no": ("gets no value", "", False),
     "client.again": ("asks again", "{what}", False),
     "client.told": ("has the answer", "{answer}", True),
     "client.hint": ("must ask {leader}", "{leader}", True),

@@ -68,6 +68,11 @@ def open_traces(
     paths = [path for path in paths if not path.endswith(ENDING)] or paths  # `logs/*` also names the notes
     for path in paths:
         check_readable(path, TraceError)
+        if path in scenario_names() and not Path(path).exists():
+            raise TraceError(
+                f"{path} is a scenario, not a trace. Record it with `raftlab run {path} -o {path}.trace`. "
+                f"Then open {path}.trace"
+            )
     if "-" in paths:
         with _standard_input() as file:
             return open_traces([file if path == "-" else path for path in paths], kind, progress, whole=whole)

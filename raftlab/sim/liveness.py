@@ -64,9 +64,9 @@ class LateWrites:
     def words(self) -> str:
         """Return the result as a sentence without its full stop."""
         if not self.asked:
-            return "nobody asked for a write in the last third of the run, so nothing is known of life"
-        counted = f"of {self.asked} writes asked for in the last third of the run, {self.done or 'none'}"
-        return f"{counted} {'was' if self.done <= 1 else 'were'} carried out"
+            return "no client sent a command in the last third of the run, so raftlab can't tell if the cluster works"
+        sent = f"clients sent {self.asked} command{'s' * (self.asked != 1)} in the last third of the run"
+        return f"{sent}. The cluster confirmed {self.done or 'none'}"
 
 
 def costs_life(variants: Iterable[str]) -> bool:

@@ -213,3 +213,17 @@ def test_a_slip_in_the_shell_loses_nothing(line: str, code: int, said: str, trac
 
     assert (ran.returncode, said in ran.stdout + ran.stderr) == (code, True), ran.stderr
     assert {name: (tmp_path / name).read_bytes() for name in files} == files
+
+
+def test_a_scenario_in_place_of_a_trace_says_how_to_record_it() -> None:
+    assert "raftlab run figure-8 -o figure-8.trace" in raftlab("events", "figure-8", code=2).output
+
+
+def test_a_refused_number_of_nodes_causes_no_errors_about_their_names(tmp_path: Path) -> None:
+    path = tmp_path / "many.yaml"
+    path.write_text("nodes: 1000\nscript: [{at: 1s, crash: n2}]\n")
+
+    said = raftlab("run", str(path), code=2).output
+
+    assert "not 1000" in said
+    assert "n2" not in said.replace(str(path), "")

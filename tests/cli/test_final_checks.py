@@ -33,7 +33,7 @@ def test_a_stale_answer_is_a_finding_at_its_event() -> None:
 
     assert set(found) == {"invariant", "event", "text"}
     assert found["event"] == 489
-    assert found["text"].startswith("reader read x = 1 (asked at 1.600 s, answered at 1.600 s), though x = 2 had been")
+    assert found["text"].startswith("reader read x = 1 (asked at 1.600 s, answered at 1.600 s). But before this read")
     said = run("stale-read", "--off", "read-at-once", code=1).stdout
     assert "client histories: NOT linearizable (key x)" in said
     assert f"BROKEN at event 489: Linearizability: {found['text']}" in said
@@ -74,7 +74,7 @@ def test_a_cluster_that_doesnt_live_is_a_finding() -> None:
         {
             "invariant": "Liveness",
             "event": found["events"] - 1,
-            "text": "of 54 writes asked for in the last third of the run, 34 were carried out",
+            "text": "clients sent 54 commands in the last third of the run. The cluster confirmed 34",
         }
     ]
 
@@ -82,7 +82,7 @@ def test_a_cluster_that_doesnt_live_is_a_finding() -> None:
 def test_a_cluster_that_lives_though_the_rule_is_out_is_none() -> None:
     said = run("leader-crash", "--off", "no-pre-vote").stdout
 
-    assert "Liveness: of" in said
+    assert "Liveness: clients sent" in said
     assert "BROKEN" not in said
 
 

@@ -152,7 +152,7 @@ def test_sentences_tell_times() -> None:
 
     (verdict,) = check(history.operations(), when=history.when)
 
-    assert verdict.words == ("c1 read x = 3 (asked at 0.001 s, answered at 0.002500 s), though nobody ever wrote that")
+    assert verdict.words == ("c1 read x = 3 (asked at 0.001 s, answered at 0.002500 s). But no client wrote this value")
 
 
 # --- whole runs ------------------------------------------------------------------------------------------------------
@@ -223,7 +223,7 @@ def test_a_deposed_leader_that_answers_reads_at_once_is_found() -> None:
     assert outcomes(honest) == {Outcome.LINEARIZABLE}
     (verdict,) = check(lying.operations(), when=lying.when)
     assert verdict.outcome is Outcome.VIOLATED
-    assert verdict.words.startswith("c2 read x = 1 (asked at 2.500 s, answered at 2.500 s), though x = 2 had been")
+    assert verdict.words.startswith("c2 read x = 1 (asked at 2.500 s, answered at 2.500 s). But before this read")
     (stale,) = honest.serializable
     found = overwritten(stale, honest.operations())
     assert found is not None

@@ -67,7 +67,7 @@ def test_leader_append_only() -> None:
 
 def test_log_matching() -> None:
     assert broken(appends("n1", 1, 1, "a"), appends("n2", 1, 1, "b")) == ["Log Matching"]
-    # The same index and term, but something else before it.
+    # The same index and term. but something else before it.
     elsewhere = [appends("n1", 1, 1), appends("n1", 2, 3), appends("n2", 1, 2)]
     assert broken(*elsewhere, appends("n2", 2, 3)) == ["Log Matching"]
     assert broken(*elsewhere, appends("n2", 2, 4)) == []
@@ -232,17 +232,17 @@ SAID: list[tuple[list[Event | list[Event]], str]] = [
     ([appends("n3", 1, 1), leads("n1", 1)], "n1 wins term 1, but a log already had an entry of this term"),
     (
         [configures("n1", "n3", "n4", "n5", outgoing=("n1", "n2", "n3")), leads("n1", 1, "n2", "n3")],
-        "n1 leads term 1 with the votes of n1, n2 and n3. That is no majority of n3, n4 and n5",
+        "n1 leads term 1, but it has votes only from n1, n2 and n3. It needs a majority of n3, n4 and n5",
     ),
     (
         [leads("n1", 1), appends("n1", 1, 1), LogTruncated(0, "n1", None, None, 1)],
-        "n1 leads and deletes its entries from 1 on",
+        "leader n1 deletes its entry 1 and all later entries",
     ),
-    ([leads("n1", 2), appends("n1", 1, 1), appends("n1", 1, 2)], "n1 leads and overwrites its entry 1"),
+    ([leads("n1", 2), appends("n1", 1, 1), appends("n1", 1, 2)], "leader n1 overwrites its entry 1"),
     (
         [appends("n1", 1, 1, "a"), appends("n2", 1, 1, "b")],
-        "n2 stores entry 1 of term 1. Another log has an entry with this index and term, but the two logs differ there "
-        "or before",
+        "n2 stores entry 1 of term 1. Another log has an entry with this index and term. But the two logs are not the same "
+        "up to this entry",
     ),
     (
         [IMPORTED, leads("n1", 2), appends("n1", 1, 2), commits("n1", 1), leads("n3", 3)],
@@ -250,7 +250,7 @@ SAID: list[tuple[list[Event | list[Event]], str]] = [
     ),
     (
         [appends("n1", 1, 1, "a"), appends("n2", 1, 2, "b"), applies("n1", 1), applies("n2", 1)],
-        "n2 applies 'b' (term 2) as entry 1, but another node has applied 'a' (term 1) there",
+        "n2 applies `b` (term 2) as entry 1. But another node has applied `a` (term 1) there",
     ),
     (
         [*BOTH, applies("n1", 1, put(2)), applies("n2", 1, put(2, "2"))],
@@ -263,21 +263,22 @@ SAID: list[tuple[list[Event | list[Event]], str]] = [
     ),
     (
         [*BOTH, applies("n1", 1, put(2)), SnapshotInstalled(0, "n3", None, None, 1, 1, machine=dump(3, "1"))],
-        "n3 installs a snapshot up to entry 1, but its store has revision 3, and the other nodes had revision 2 there",
+        "n3 installs a snapshot up to entry 1. But the snapshot has revision 3, and the other nodes had revision 2 there",
     ),
     (
         [*BOTH, applies("n1", 1, put(2)), SnapshotInstalled(0, "n3", None, None, 1, 1, machine=dump(2, "5"))],
-        "n3 installs a snapshot up to entry 1, but 'x' is '5' in it, and '1' on the other nodes",
+        "n3 installs a snapshot up to entry 1. But `x` is `5` in the snapshot, and `1` on the other nodes",
     ),
     ([commits("n2", 2), commits("n2", 1)], "n2 lowers its commit index from 2 to 1"),
     (
         [leads("n1", 1), acknowledges("n2", 2), acknowledges("n2", 1)],
-        "n1 leads and lowers its match index for n2 from 2 to 1",
+        "leader n1 lowers its match index for n2 from 2 to 1",
     ),
     (
         [leads("n1", 1), *BOTH, acknowledges("n3", 1), PeerForgotten(0, "n1", None, None, "n3"), acknowledges("n4", 1),
          commits("n1", 1)],
-        "n1 commits entry 1 in term 1, which was confirmed by n1: no majority of n1, n2 and n3",
+        "n1 commits entry 1 in term 1. It needs a majority of n1, n2 and n3. "
+"Of these voters, only n1 has confirmed it",
     ),
     (
         [appends("n1", 1, 1, "x=1"), applies("n1", 1, put(2)), applies("n1", 1, put(2))],

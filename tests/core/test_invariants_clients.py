@@ -33,7 +33,7 @@ def test_linearizable_read_sees_what_a_write_was_told() -> None:
     assert broken(*WRITTEN, asks(), writes(2), reads(2)) == []
     assert broken(*WRITTEN, writes(2, "unknown"), asks(), reads(2)) == []
     found = check(*WRITTEN, writes(2), asks(), reads(2))[0]
-    assert found.text.startswith("n1 answers a read of 'x' from revision 2 of its store, but a client already knew")
+    assert found.text.startswith("n1 answers a read of `x` with old data (revision 2). Before the read, a client")
 
 
 def test_linearizable_read_sees_what_another_read_has_seen() -> None:
@@ -88,7 +88,7 @@ def test_at_most_once() -> None:
     assert broken(*twice, applies("n1", 1, put(2)), applies("n1", 2, repeated)) == []
     assert broken(*told_apart, applies_all("n1", 1, put(2), put(3), put(4))) == []
     found = check(*twice, applies_all("n1", 1, put(2), put(3)))[0]
-    assert found.text == "n1 carries out request 1 of c as entry 2, but it has already taken effect as entry 1"
+    assert found.text == "n1 applies request 1 of client `c` twice: as entry 1 and as entry 2"
 
 
 def test_at_most_once_counts_effects_of_any_kind() -> None:

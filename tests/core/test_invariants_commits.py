@@ -45,7 +45,10 @@ def test_own_term() -> None:
 
     assert broken(*old, commits("n1", 1)) == ["Own Term"]
     found = check(*old, commits("n1", 1))[0]
-    assert found.text == "n1 leads term 2 and commits up to entry 1, which is from term 1"
+    assert (
+        found.text
+        == "n1 leads term 2 and commits entry 1 of term 1. That is safe only together with an entry of its own term"
+    )
     # With an entry of its own term, what stands before it is committed too.
     assert broken(*old, appends("n1", 2, 2), appends("n2", 2, 2), commits("n1", 2)) == []
     # A follower repeats what a leader has committed.
@@ -58,7 +61,10 @@ def test_quorum_commit_wants_a_majority_of_logs() -> None:
     assert broken(leads("n1", 1), stored("n1"), commits("n1", 1)) == ["Quorum Commit"]
     assert broken(IMPORTED, leads("n1", 1), stored("n1"), commits("n1", 1)) == []
     found = check(leads("n1", 1), stored("n1"), commits("n1", 1))[0]
-    assert found.text == "n1 commits entry 1 in term 1, which is on the disks of n1: no majority of n1, n2 and n3"
+    assert found.text == (
+        "n1 commits entry 1 in term 1. It needs a majority of n1, n2 and n3. "
+        "Of these voters, only n1 has saved it on disk"
+    )
 
 
 def test_quorum_commit_wants_the_leaders_own_log() -> None:

@@ -154,8 +154,8 @@ def test_a_stale_read_in_words() -> None:
     verdict = only(wrote("1", 5, 9, "c0"), wrote("2", 12, 20), read("1", 40, 45), read("2", 50, 51))
 
     assert verdict.words == (
-        "c2 read x = 1 (asked at 40, answered at 45), though x = 2 had been confirmed to c1 before the read began "
-        "(asked at 12, answered at 20); c0 wrote x = 1 before that, until 9"
+        "c2 read x = 1 (asked at 40, answered at 45). But before this read, the cluster confirmed x = 2 to c1 "
+        "(asked at 12, answered at 20). Even earlier, c0 wrote x = 1 (answered at 9)"
     )
     assert verdict.offender == read("1", 40, 45)
     assert verdict.evidence == (wrote("2", 12, 20), wrote("1", 5, 9, "c0"))
@@ -165,14 +165,14 @@ def test_a_stale_read_in_words() -> None:
 def test_a_write_says_more_about_a_stale_read_than_a_later_read() -> None:
     verdict = only(wrote("1", 0, 1), wrote("2", 2, 3), read("2", 4, 5), read("1", 6, 7))
 
-    assert "though x = 2 had been confirmed to c1 before the read began (asked at 2, answered at 3)" in verdict.words
+    assert "But before this read, the cluster confirmed x = 2 to c1 (asked at 2, answered at 3)" in verdict.words
 
 
 def test_a_value_of_nobody_in_words() -> None:
-    assert only(wrote("1", 0, 1), read("7", 2, 3)).words.endswith("though nobody ever wrote that")
-    assert only(read("1", 2, 3), wrote("1", 6, 7)).words.endswith("though c1 asked for that only at 6")
+    assert only(wrote("1", 0, 1), read("7", 2, 3)).words.endswith("But no client wrote this value")
+    assert only(read("1", 2, 3), wrote("1", 6, 7)).words.endswith("But c1 sent this value later, at 6")
     twice = wrote("1", 8, 9, "c8"), wrote("1", 6, 7, "c6")
-    assert only(read("1", 2, 3), *twice).words.endswith("though c6 asked for that only at 6")
+    assert only(read("1", 2, 3), *twice).words.endswith("But c6 sent this value later, at 6")
 
 
 def test_readers_that_disagree_in_words() -> None:
@@ -180,12 +180,12 @@ def test_readers_that_disagree_in_words() -> None:
     crossed = only(wrote("1", 0, 99), wrote("2", 0, 99, "c4"), read("1", 1, 2), read("2", 3, 4, "c3"), read("1", 5, 6))
 
     assert seen.words == (
-        "c2 read x = 1 (asked at 8, answered at 9), though before the read began c4 wrote x = 2 (asked at 5, answered "
-        "at 6); c3 read x = 1 until 4, before that"
+        "c2 read x = 1 (asked at 8, answered at 9). But before this read, c4 wrote x = 2 (asked at 5, answered "
+        "at 6). Even earlier, c3 read x = 1 (answered at 4)"
     )
     assert crossed.words == (
-        "c2 read x = 1 (asked at 5, answered at 6), though before the read began c3 read x = 2 (asked at 3, answered "
-        "at 4); c2 read x = 1 until 2, before that"
+        "c2 read x = 1 (asked at 5, answered at 6). But before this read, c3 read x = 2 (asked at 3, answered "
+        "at 4). Even earlier, c2 read x = 1 (answered at 2)"
     )
 
 
@@ -195,7 +195,7 @@ def test_values_that_were_possible_in_words() -> None:
     assert verdict.values == ("1", "2")
     assert (
         verdict.words
-        == "c3 added 1 to x and was told 9 (asked at 4, answered at 5), though x could only hold 1 or 2 by then"
+        == "c3 added 1 to x and got the answer 9 (asked at 4, answered at 5). But x could only be 1 or 2 at that time"
     )
 
 
@@ -213,19 +213,19 @@ def test_values_of_what_was_in_flight_or_lost_were_possible_too() -> None:
         (read(None, 0, 1), "c2 read x = nothing"),
         (deleted(True, 0, 1), "c4 deleted x"),
         (deleted(None, 0, None), "c4 deleted x"),
-        (deleted(False, 0, 1), "c4 deleted x and was told that it held nothing"),
-        (added(2, "3", 0, 1), "c3 added 2 to x and was told 3"),
+        (deleted(False, 0, 1), "c4 deleted x and heard that the key didn't exist"),
+        (added(2, "3", 0, 1), "c3 added 2 to x and got the answer 3"),
         (replace(added(2, "3", 0, None), output=UNSET), "c3 added 2 to x"),
         (replace(added(2, "3", 0, 1), succeeded=False), "c3 tried to add 2 to x, but x was not an integer"),
         (swapped(None, "2", True, 0, 1), "c5 swapped x from nothing to 2"),
         (swapped("1", "2", False, 0, 1), "c5 failed to swap x from 1 to 2"),
         (swapped("1", "2", None, 0, None), "c5 tried to swap x from 1 to 2"),
-        (transacted("x=1; get x", 0, 1, "1"), "c6 asked `x=1; get x` and was told 1"),
+        (transacted("x=1; get x", 0, 1, "1"), "c6 asked `x=1; get x` and got the answer 1"),
         (
             transacted("if x==1 then x=2", 0, 1, None, True),
-            "c6 asked `if x==1 then x=2`, which held, and was told nothing",
+            "c6 asked `if x==1 then x=2` (the condition was true) and got no value",
         ),
-        (transacted("if x==1 then x=2", 0, 1, UNSET, False), "c6 asked `if x==1 then x=2`, which did not hold,"),
+        (transacted("if x==1 then x=2", 0, 1, UNSET, False), "c6 asked `if x==1 then x=2` (the condition was false)"),
     ],
 )
 def test_what_a_client_did_in_words(operation: Operation, words: str) -> None:
@@ -240,7 +240,7 @@ def test_many_possible_values_are_cut_short(lost: int, words: str) -> None:
 
     found = only(wrote("1", 0, 1), *unanswered, added(1, "9", 4, 5))
 
-    assert found.words.endswith(f"though x could only hold {words} by then")
+    assert found.words.endswith(f"But x could only be {words} at that time")
 
 
 def test_a_linearizable_history_in_words() -> None:
@@ -253,7 +253,7 @@ def test_a_search_that_gives_up_in_words() -> None:
 
     assert only(added(1, "1", 0, 1), *swaps, added(1, "2", 3, 4), steps=1).words == (
         "x: no result after 1 steps. The first 0 answers fit one order. It is not known if the next one does: "
-        "c3 added 1 to x and was told 1 (asked at 0, answered at 1)"
+        "c3 added 1 to x and got the answer 1 (asked at 0, answered at 1)"
     )
 
 
@@ -425,7 +425,7 @@ def test_an_old_value_read_after_a_newer_one_was_acknowledged_is_found(name: str
 
         assert verdict.outcome is VIOLATED
         assert verdict.offender == stale[2]
-        assert "x = new had been confirmed to c1 before the read began" in verdict.words
+        assert "before this read, the cluster confirmed x = new to c1" in verdict.words
 
 
 def test_a_budget_that_is_used_up_proves_nothing() -> None:

@@ -43,4 +43,4 @@ def test_serializable_reads_promise_no_order() -> None:
     rule = BY_ID["serializable_read"]
 
     assert "order" not in rule.property.lower()
-    assert "older than the client's last answer" in rule.sentence
+    assert "a new value first, and then an older one" in rule.sentence

@@ -155,12 +155,12 @@ def test_an_old_leader_steps_down_before_it_leaves_a_client_without_an_answer() 
         (
             "several-at-once",
             "n2 and n3 are cut off from the others.",
-            "The others have 1 of 3 voters. That is no majority.",
+            "On the other side, 1 of 3 voters runs. That is no majority.",
         ),
         (
             "one-change-at-a-time",
             "n2 and n3 are cut off from the others.",
-            "The others have 1 of 3 voters. That is no majority.",
+            "On the other side, 1 of 3 voters runs. That is no majority.",
         ),
         ("vote-arrives-twice", "The network works again.", ""),
         ("symmetric-partition", "All nodes reach each other again.", ""),
@@ -361,7 +361,7 @@ def test_a_leader_whose_disk_hangs_does_not_count_itself() -> None:
             "n1 sends `x=2`, but only n3 and n2 can answer.",
             "1 of 3 new voters is no majority, so n1 can't commit it.",
         ),
-        ("joint-growth", "Now a majority of the new voters is enough.", "3 of 5 voters are a majority now."),
+        ("joint-growth", "A second entry lists only the new voters.", "3 of 5 voters are a majority now."),
         (
             "joint-votes",
             "n2 asks the others for their votes.",
@@ -370,7 +370,7 @@ def test_a_leader_whose_disk_hangs_does_not_count_itself() -> None:
         (
             "joint-votes",
             "n2 has only 1 of 3 old voters' votes.",
-            "It needs 2 of these 3 votes. After a timeout, it can ask again in a new term.",
+            "It needs 2 old voters' votes. After a timeout, it can ask again in a new term.",
         ),
         (
             "late-candidate-term-1",
@@ -379,7 +379,7 @@ def test_a_leader_whose_disk_hangs_does_not_count_itself() -> None:
         ),
         (
             "leader-crashes-during-read",
-            "n3 gives the client no answer.",
+            "n3 refuses the read.",
             "No leader has confirmed the value, so it could be old.",
         ),
         ("leader-becomes-learner", "n1 steps down. It isn't a voter any more.", ""),
@@ -406,7 +406,7 @@ def test_a_leader_whose_disk_hangs_does_not_count_itself() -> None:
         ),
         (
             "read-without-leader",
-            "n3 gives the client no answer.",
+            "n3 refuses the read.",
             "No leader has confirmed the value, so it could be old.",
         ),
     ],
@@ -483,7 +483,7 @@ script:
         ("clock-drift", "elect.again", ["n3 asks for votes again and again."] * 2),
         ("one-way-partition", "elect.again", ["n3 asks for votes again and again."]),
         ("one-way-partition", "elect.many", ["In 2 s, the nodes elect 3 more leaders."]),
-        ("flapping-link", "link", ["10% of the messages from n1 and n2 to n3 arrive now."]),
+        ("flapping-link", "link", ["Now 90% of the messages from n1 and n2 to n3 get lost."]),
         ("transfer-aborted", "log.catchup", ["n3 gets its 18 missing entries."]),
         ("figure-7", "log.refuse", ["Node a refuses the message of leader1."]),
         ("promoted-learner", "conf.learn", []),
@@ -499,4 +499,12 @@ def test_a_sentence_tells_what_is_new_since_the_last_one(name: str, kind: str, s
 def test_nodes_with_an_older_list_of_voters_can_still_be_a_majority() -> None:
     crash = next(beat for beat in show("one-change-at-a-time").beats if beat.sentence == "Leader n1 crashes.")
 
-    assert crash.reason == "n2 and n3 count only n1, n2 and n3 as voters. 2 of 3 nodes are a majority."
+    assert crash.reason == "n2 and n3 use another list of voters: n1, n2 and n3. 2 of 3 nodes are a majority."
+
+
+@pytest.mark.parametrize(
+    ("name", "sentence"),
+    [("removed-leader", "A second entry lists only the new voters."), ("stale-read", "n1 refuses the read.")],
+)
+def test_a_story_names_the_step_that_ends_a_change_or_a_read(name: str, sentence: str) -> None:
+    assert sentence in [beat.sentence for beat in show(name).beats]

@@ -48,14 +48,14 @@ def test_where_nobody_asks_nothing_is_claimed() -> None:
 
     assert found.lives
     assert found.part_done is None
-    assert "nothing is known of life" in found.words()
+    assert "can't tell if the cluster works" in found.words()
 
 
-@pytest.mark.parametrize(("answered", "words"), [(0, "none was"), (1, "1 was"), (3, "3 were")])
+@pytest.mark.parametrize(("answered", "words"), [(0, "none"), (3, "3")])
 def test_words(answered: int, words: str) -> None:
     said = late_writes(5, answered).words()
 
-    assert said == f"of 5 writes asked for in the last third of the run, {words} carried out"
+    assert said == f"clients sent 5 commands in the last third of the run. The cluster confirmed {words}"
 
 
 def test_only_what_breaks_nothing_else_costs_life() -> None:

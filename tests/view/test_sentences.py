@@ -87,7 +87,7 @@ def test_a_voter_that_hears_its_leader_keeps_to_it() -> None:
     assert rule is not None
     assert rule.id == "keep_to_leader"
     assert section(refused) == "dissertation §4.2.3"
-    assert describe(refused).endswith(": perhaps there is still a leader.")
+    assert describe(refused).endswith(": it sees no need for a new leader yet.")
 
 
 def test_an_answer_to_a_prevote_follows_its_own_rule() -> None:
@@ -132,7 +132,7 @@ def test_a_read_goes_from_the_follower_to_its_leader_and_back() -> None:
         "n2 gets read 3 of client c1 (key `x`). It first asks for the leader's commit index."
     )
     assert at(e.ReadStarted, context, "", "", 0, 7, 30, "n2", rule="read_index") == (
-        "n1 gets read 3 of client c1 from n2. The answer must contain all changes up to entry 7."
+        "n1 hears that n2 wants to answer read 3 of client c1. The answer must contain all changes up to entry 7."
     )
     assert at(e.ReadConfirmed, context, 7, node="n2", rule="follower_read") == (
         "n2 can answer read 3 of client c1 after it has applied entry 7."

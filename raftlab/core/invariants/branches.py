@@ -131,6 +131,6 @@ class Forest:
         if not matches:
             self._report(
                 "Log Matching",
-                f"{name} stores entry {index} of term {term}. Another log has an entry with this index and term, "
-                "but the two logs differ there or before",
+                f"{name} stores entry {index} of term {term}. Another log has an entry with this index and term. "
+                "But the two logs are not the same up to this entry",
             )

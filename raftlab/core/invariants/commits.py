@@ -107,7 +107,8 @@ class Commits:
         if term != mirror.term:
             self._report(
                 "Own Term",
-                f"{mirror.name} leads term {mirror.term} and commits up to entry {index}, which is from term {term}",
+                f"{mirror.name} leads term {mirror.term} and commits entry {index} of term {term}. "
+                "That is safe only together with an entry of its own term",
             )
 
     def _quorum(self, mirror: Mirror, index: int) -> None:
@@ -122,18 +123,19 @@ class Commits:
         for half in halves:
             durable = [voter for voter in half if self._nodes[voter].has_on_disk(index, branch)]
             if not is_majority(durable, half):
-                what, whom = "which is on the disks of", durable
+                what, whom = "saved it on disk", durable
             else:
                 whom = [voter for voter in half if match.get(voter, 0) >= index]
                 if mirror.name in durable:
                     whom.append(mirror.name)
                 if not match or is_majority(whom, half):
                     continue
-                what = "which was confirmed by"
+                what = "confirmed it"
+            who = f"only {listed(whom)}" if whom else "none"
             self._report(
                 name,
-                f"{mirror.name} commits entry {index} in term {mirror.term}, {what} {listed(whom)}: "
-                f"no majority of {listed(half)}",
+                f"{mirror.name} commits entry {index} in term {mirror.term}. It needs a majority of {listed(half)}. "
+                f"Of these voters, {who} {'have' if len(whom) > 1 else 'has'} {what}",
             )
             return
 
@@ -149,7 +151,7 @@ class Commits:
             if now < before:
                 self._report(
                     "Monotonic Match",
-                    f"{event.node} leads and lowers its match index for {event.peer} from {before} to {now}",
+                    f"leader {event.node} lowers its match index for {event.peer} from {before} to {now}",
                 )
 
     def peer_forgotten(self, event: PeerForgotten) -> None:

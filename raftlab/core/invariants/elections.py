@@ -79,12 +79,12 @@ class Elections:
         """Election Quorum: check that a majority has really voted for the leader (two, in a joint configuration)."""
         name = mirror.name
         backed = [voter for voter in mirror.granted if self._voted(voter, term) == name]
+        votes = f"votes only from {listed(backed)}" if backed else "no votes"
         for half in halves:
             if not is_majority(backed, half):
                 self._report(
                     "Election Quorum" if len(halves) == 1 else "Joint Quorum",
-                    f"{name} leads term {term} with the votes of {listed(backed)}. "
-                    f"That is no majority of {listed(half)}",
+                    f"{name} leads term {term}, but it has {votes}. It needs a majority of {listed(half)}",
                 )
                 return
 

@@ -55,14 +55,16 @@ class Logs:
         """Take a deletion. A leader must never delete entries."""
         mirror = self._nodes[event.node]
         if mirror.leads:
-            self._report("Leader Append-Only", f"{event.node} leads and deletes its entries from {event.from_index} on")
+            self._report(
+                "Leader Append-Only", f"leader {event.node} deletes its entry {event.from_index} and all later entries"
+            )
         self.cut(mirror, event.from_index)
 
     def append(self, mirror: Mirror, entry: Entry) -> None:
         """Put an entry into a log, at its end or in place of others."""
         if entry.index <= mirror.last:
             if mirror.leads:
-                self._report("Leader Append-Only", f"{mirror.name} leads and overwrites its entry {entry.index}")
+                self._report("Leader Append-Only", f"leader {mirror.name} overwrites its entry {entry.index}")
             self.cut(mirror, entry.index)
         elif entry.index > mirror.last + 1:
             self.start_anew(mirror, entry.index - 1)

@@ -94,7 +94,7 @@ class Machines:
         if difference is not None:
             self._report(
                 "State Machine Safety",
-                f"{mirror.name} installs a snapshot up to entry {event.index}, but {difference}",
+                f"{mirror.name} installs a snapshot up to entry {event.index}. But {difference}",
             )
 
     def _apply(self, mirror: Mirror, first: int, results: Sequence[Result]) -> None:
@@ -146,8 +146,8 @@ class Machines:
         if (first.term, first.kind, first.text) != (entry.term, entry.kind, entry.text):
             self._report(
                 "State Machine Safety",
-                f"{mirror.name} applies {entry.text!r} (term {entry.term}) as entry {index}, "
-                f"but another node has applied {first.text!r} (term {first.term}) there",
+                f"{mirror.name} applies {_command(entry)} (term {entry.term}) as entry {index}. "
+                f"But another node has applied {_command(first)} (term {first.term}) there",
             )
 
     def _differs(self, mirror: Mirror, index: int, result: Result) -> None:
@@ -178,8 +178,8 @@ class Machines:
         if first != entry.index:
             self._report(
                 "At Most Once",
-                f"{mirror.name} carries out request {entry.sequence} of {entry.client} as entry {entry.index}, "
-                f"but it has already taken effect as entry {first}",
+                f"{mirror.name} applies request {entry.sequence} of client `{entry.client}` twice: "
+                f"as entry {first} and as entry {entry.index}",
             )
         if len(done) > MOST_REQUESTS:
             self._effects[entry.client] = dict(list(done.items())[MOST_REQUESTS // 2 :])
@@ -214,13 +214,18 @@ class _Store:
             content: dict[str, Any] = msgspec.json.decode(text)
             revision, keys = content["revision"], {key: found[0] for key, found in content["keys"]}
         except (msgspec.MsgspecError, KeyError, TypeError, ValueError, IndexError):
-            return "its store can't be read"
+            return "raftlab can't read the snapshot"
         if revision != self.revision:
-            return f"its store has revision {revision}, and the other nodes had revision {self.revision} there"
+            return f"the snapshot has revision {revision}, and the other nodes had revision {self.revision} there"
         for key in sorted({*keys, *self.values}):
             if keys.get(key) != self.values.get(key):
-                return f"{key!r} is {keys.get(key)!r} in it, and {self.values.get(key)!r} on the other nodes"
+                here, there = (f"`{it[key]}`" if key in it else "missing" for it in (keys, self.values))
+                return f"`{key}` is {here} in the snapshot, and {there} on the other nodes"
         return None
+
+
+def _command(entry: Entry) -> str:
+    return f"`{entry.text}`" if entry.text else "an empty entry"
 
 
 def _words(result: Result) -> str:

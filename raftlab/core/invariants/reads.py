@@ -48,7 +48,7 @@ class Reads:
         if event.revision < known:
             self._report(
                 "Linearizable Read",
-                f"{event.node} answers a read of {event.key!r} from revision {event.revision} of its store, "
-                f"but a client already knew revision {known} when the read began",
+                f"{event.node} answers a read of `{event.key}` with old data (revision {event.revision}). "
+                f"Before the read, a client already knew revision {known}",
             )
         self._known = max(self._known, event.revision)

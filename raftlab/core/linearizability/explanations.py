@@ -47,10 +47,10 @@ def explain(
             return _too_old(old, when)
         if contradiction is not None:
             return _gave_way(contradiction, when)
-    text = f"{deed(offender)} {_span(offender, when)}, though "
+    text = f"{deed(offender)} {_span(offender, when)}. But "
     if values:
-        return Reason(f"{text}{offender.keys[0]} could only hold {_either(values)} by then")
-    return Reason(f"{text}no order of what was asked until then explains that")
+        return Reason(f"{text}{offender.keys[0]} could only be {_either(values)} at that time")
+    return Reason(f"{text}no order of the requests so far gives this answer")
 
 
 def deed(operation: Operation) -> str:
@@ -62,7 +62,7 @@ def deed(operation: Operation) -> str:
         return f"{client} read {_equation(key, operation.output)}"
     if operation.kind == DELETE:
         return f"{client} deleted {key}" + (
-            " and was told that it held nothing" if operation.succeeded is False else ""
+            " and heard that the key didn't exist" if operation.succeeded is False else ""
         )
     if operation.kind == ADD:
         if operation.succeeded is False:
@@ -72,7 +72,7 @@ def deed(operation: Operation) -> str:
         ended = {True: "swapped", False: "failed to swap", None: "tried to swap"}[operation.succeeded]
         return f"{client} {ended} {key} from {_shown(operation.expected)} to {_shown(value)}"
     assert operation.kind == TRANSACTION, operation.kind
-    branch = {True: ", which held,", False: ", which did not hold,", None: ""}[operation.succeeded]
+    branch = {True: " (the condition was true)", False: " (the condition was false)", None: ""}[operation.succeeded]
     return f"{client} asked `{operation.text}`{branch}{_told(operation)}"
 
 
@@ -95,47 +95,46 @@ def _never_written(
     sources = [it for it in members if {read.output, UNSET} & set(left(it, read.key))]
     if initial.get(read.key) == read.output or any(it.invoke <= answered_at(read) for it in sources):
         return None
-    text = f"{deed(read)} {_span(read, when)}, though "
+    text = f"{deed(read)} {_span(read, when)}. But "
     if not sources:
-        return Reason(f"{text}nobody ever wrote that")
+        return Reason(f"{text}no client wrote this value")
     source = min(sources, key=_asked)
-    return Reason(f"{text}{source.client} asked for that only at {when(source.invoke)}", (source,))
+    return Reason(f"{text}{source.client} sent this value later, at {when(source.invoke)}", (source,))
 
 
 def _too_old(found: Overwritten, when: When) -> Reason:
     read, source, newer = found.read, found.source, found.newer
     best = max(newer, key=lambda it: (it.kind != READ, answered_at(it)))
-    said = f"{deed(best)} before the read began"
+    said = deed(best)
     if best.kind != READ:
-        said = f"{_equation(read.key, held(best, read.key))} had been confirmed to {best.client} before the read began"
-    text = (
-        f"{deed(read)} {_span(read, when)}, though {said} (asked at {when(best.invoke)}, answered at "
-        f"{when(answered_at(best))})"
-    )
+        said = f"the cluster confirmed {_equation(read.key, held(best, read.key))} to {best.client}"
+    text = f"{deed(read)} {_span(read, when)}. But before this read, {said} {_span(best, when)}"
     if source is None:
         return Reason(text, (best,))
-    return Reason(f"{text}; {deed(source)} before that, until {when(answered_at(source))}", (best, source))
+    return Reason(f"{text}. Even earlier, {deed(source)} (answered at {when(answered_at(source))})", (best, source))
 
 
 def _gave_way(found: Contradiction, when: When) -> Reason:
     read, before, first, last = found.offender, found.before, found.other_first, found.other_last
     assert first is not None
     assert last is not None
-    text = f"{deed(read)} {_span(read, when)}, though before the read began"
+    text = f"{deed(read)} {_span(read, when)}. But before this read,"
     told = f"{deed(first)} {_span(first, when)}"
-    earlier = f"{_equation(read.key, read.output)} was there at first"
+    earlier = f"the run began with {_equation(read.key, read.output)}"
     if before is not None:
-        earlier = f"{deed(before)} until {when(answered_at(before))}"
+        earlier = f"{deed(before)} (answered at {when(answered_at(before))})"
     if first is last:
-        return Reason(f"{text} {told}; {earlier}, before that", _present(first, before))
+        return Reason(f"{text} {told}. Even earlier, {earlier}", _present(first, before))
     return Reason(
-        f"{text} {told}; and that value is the newer one: {deed(last)} from {when(last.invoke)} on, while {earlier}",
+        f"{text} {told}. That value is newer. First {earlier}. Then {deed(last)} (asked at {when(last.invoke)})",
         _present(first, last, before),
     )
 
 
 def _told(operation: Operation) -> str:
-    return "" if operation.output is UNSET else f" and was told {_shown(operation.output)}"
+    if operation.output is None:
+        return " and got no value"
+    return "" if operation.output is UNSET else f" and got the answer {_shown(operation.output)}"
 
 
 def _span(operation: Operation, when: When) -> str:

@@ -32,8 +32,8 @@ ELECTIONS: tuple[Rule, ...] = (
     Rule(
         "adopt_term",
         "5.1",
-        "A node adopts a higher term when it receives a message with this term. Then the node is a follower. For vote "
-        "requests, the rule `keep_to_leader` comes first.",
+        "A node adopts a higher term when it receives a message with this term. Then the node is a follower. But "
+        "if the node ignores a vote request (rule `keep_to_leader`), it keeps its term.",
         "Election Safety",
         (
             Variant(
@@ -138,8 +138,8 @@ ELECTIONS: tuple[Rule, ...] = (
             ),
             Variant(
                 "vote-by-commit-index",
-                "A node votes for a candidate if the candidate's log reaches the node's commit index. This commit "
-                "index can be too low.",
+                "A voter compares the candidate's log only with its own commit index. But more entries can be "
+                "committed than the voter knows.",
                 "outdated-candidate",
                 ("Leader Completeness", "State Machine Safety"),
                 "paper 5.4.1",

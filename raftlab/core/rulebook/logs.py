@@ -195,14 +195,15 @@ LOGS: tuple[Rule, ...] = (
                 "A node sends votes and confirms entries before an fsync has saved them.",
                 "acknowledge-before-fsync",
                 ("Quorum Commit", "Leader Completeness", "State Machine Safety"),
-                "etcd #14370",
+                "dissertation 3.8, similar to etcd #14370",
             ),
         ),
     ),
     Rule(
         "refuse_torn_disk",
         "dissertation 3.8",
-        "A node does not start if its disk has lost saved data. Other nodes can rely on this data.",
+        "A node does not start if its disk has lost saved data. Perhaps the node has confirmed entries that it "
+        "doesn't have any more.",
         "Leader Completeness",
         (
             Variant(

@@ -8,8 +8,8 @@ READING: tuple[Rule, ...] = (
     Rule(
         "read_index",
         "dissertation 6.4",
-        "A leader remembers its commit index when a client sends a read. Then it checks that it still leads a "
-        "majority. It answers after applying its log up to this index.",
+        "When a read arrives, the leader notes its commit index. Then a majority must confirm that it is still the "
+        "leader. It applies its log up to the noted index, and answers.",
         "Linearizable Read",
         (
             Variant(
@@ -71,8 +71,8 @@ READING: tuple[Rule, ...] = (
     Rule(
         "serializable_read",
         "etcd",
-        "A node answers a serializable read immediately from its own state. The value can be old, even older than the "
-        "client's last answer.",
+        "A node answers a serializable read immediately from its own state. The value can be old. A client can "
+        "even read a new value first, and then an older one.",
         "Only committed values",
     ),
     Rule(

@@ -109,7 +109,7 @@ class Faults:
             title = "Leader " if led and len(who) == 1 and "leader" not in who[0] else ""
             said.append(f"{title}{listed(who)} {one_or_more(who, one, more)}")
             if kind in _BACK:
-                disk = f"{one_or_more(who, 'Its', 'Their')} term, vote and log are on disk."
+                disk = f"{one_or_more(who, 'It reads its', 'Each reads its')} term, vote and log from its disk."
                 because = because or (disk if kind is e.NodeRestarted else "")
             elif kind is e.NodeRemoved and (needed := [name for name in who if name in self.walk.voters]):
                 because = f"{listed(needed)} {one_or_more(needed, 'is still a voter', 'are still voters')}."
@@ -150,7 +150,8 @@ class Faults:
         good = [name for name in voters if name in rest and runs(cluster, name)]
         end = _is_enough(len(good) >= majority(len(voters)))
         joint = any(node.config is not UNKNOWN and node.config.outgoing for node in cluster.nodes.values())
-        return text, "" if joint else f"The others have {len(good)} of {len(voters)} voters. {end}"
+        verb = one_or_more(good, "runs", "run")
+        return text, "" if joint else f"On the other side, {len(good)} of {len(voters)} voters {verb}. {end}"
 
     def _some_links(self, links: list[e.LinkChanged]) -> tuple[str, str]:
         """Some links are cut, but all nodes still reach each other through others."""
@@ -197,7 +198,8 @@ class Faults:
         """Links that change in the same way at one time are one beat."""
         model = event.model or before
         if model.loss_ppm != before.loss_ppm:
-            what = f"{100 - model.loss_ppm / 10_000:g}% of the messages {{}} arrive now."
+            what = f"Now {model.loss_ppm / 10_000:g}% of the messages {{}} get lost."
+            what = what if model.loss_ppm else "Messages {} no longer get lost."
         elif model.latency_us != before.latency_us:
             what = f"Messages {{}} take {model.latency_us / 1000:g} ms now."
         else:
@@ -260,7 +262,7 @@ def _who_is_left(cluster: Cluster, config: Config, more: bool) -> str:
         own = configuration(cluster, part)  # a part can have missed a membership change
         if not works and part and is_quorum(own, part):
             who = [name for name in part if name in voters_of(own)]
-            known = f"{listed(who)} {one_or_more(who, 'counts', 'count')} only {listed(voters_of(own))} as voters."
+            known = f"{listed(who)} {one_or_more(who, 'uses', 'use')} another list of voters: {listed(voters_of(own))}."
             return f"{known} {count_words(own, who)} nodes are a majority."
     left, n, group = weakest(config, live)
     noun = f"{group}voters" if group else "nodes"

@@ -63,10 +63,16 @@ class Members:
                 return
             text = f"Only {listed(config.voters)} can vote now."
             if not less:
-                text = f"{listed(more)} can vote now, too." if more else "Now a majority of the new voters is enough."
+                text = f"{listed(more)} can vote now, too." if more else ""
             elif not more:
                 text = f"{listed(less)} can't vote any more."
-            walk.note("conf.new", node=event.node, text=text, voters=config.voters, n=n, need=need, index=event.index)
+            result = ""
+            if walk.before.config is not UNKNOWN and walk.before.config.outgoing:
+                text, result = "A second entry lists only the new voters.", f"{text} ".lstrip()
+            walk.note(
+                "conf.new", node=event.node, text=text, result=result, voters=config.voters, n=n, need=need,
+                index=event.index,
+            )  # fmt: skip
         walk.situation += 1
 
     def progress(self, event: e.ProgressChanged) -> None:
@@ -228,7 +234,7 @@ class Clients:
                 because = f"A majority has stored the entry `get {asked.text}`, so the value can't be old."
                 self._tell_answer(event, asked.text, event.answer, because)
             else:
-                self._refuse_read(asked.node or event.node, asked.text)
+                self._refuse_read(asked.node or event.node, asked.text, event.outcome)
         elif event.outcome == "ok" and event.answer and " " in asked.text:
             answer = event.answer[:24]
             self.walk.note(
@@ -241,7 +247,7 @@ class Clients:
         elif event.outcome in ("refused", "nobody") and event.node:
             self.walk.once("client.lost", node=event.node, client=_title(event.client))
 
-    def _refuse_read(self, name: str | None, key: str) -> None:
+    def _refuse_read(self, name: str | None, key: str, outcome: str) -> None:
         node = self.walk.cluster.nodes.get(name or "")
         because = "No leader has confirmed the value, so it could be old."
         if node is not None and not runs(self.walk.cluster, node.name):
@@ -250,7 +256,8 @@ class Clients:
             because = f"{name} can't prove that it leads, so its value could be old."
         # The reason comes first: in the same step, the leader steps down.
         last = min(self.walk.position + 1, self.walk.stop - 1)
-        self.walk.note("read.no", last, node=name, key=key, because=because)
+        text = "The client gets no answer." if outcome == "nobody" else f"{name} refuses the read."
+        self.walk.note("read.no", last, node=name, text=text, key=key, because=because)
 
     def notify(self, event: e.WatchNotified) -> None:
         """A client that watches a key hears of a change."""
@@ -265,13 +272,17 @@ class Others:
         self.handlers: dict[type[e.Event], Any] = {
             e.MessageHeld: self.hold,
             e.DiskFoundTorn: lambda event: walk.note("disk.torn", node=event.node),
-            e.InvariantBroken: lambda event: walk.note(
-                "broken",
-                node=event.node,
-                text=event.text,
-                because="A rule of Raft is off in this run." if walk.cluster.off else "",
-            ),
+            e.InvariantBroken: self.broken,
         }
+
+    def broken(self, event: e.InvariantBroken) -> None:
+        """Note a broken invariant, and what makes this run unsafe."""
+        cluster, because = self.walk.cluster, ""
+        if cluster.off:
+            because = "A rule of Raft is off in this run."
+        elif event.invariant == "Linearizable Read" and cluster.parameters.read_mode == "lease":
+            because = "A lease is safe only if all clocks run at about the same speed."
+        self.walk.note("broken", node=event.node, text=event.text, because=because)
 
     def hold(self, event: e.MessageHeld) -> None:
         """A node saves an entry before it confirms it."""

@@ -31,7 +31,7 @@ TEXTS: Final[dict[str, tuple[int, str, str]]] = {
     ),
     "elect.lost": (
         6, "{node} has only {yes} of {n} {group}votes.",
-        "It needs {need} of these {n} votes. After a timeout, it can ask again in a new term."
+        "It needs {need} {group}votes. After a timeout, it can ask again in a new term."
     ),
     "elect.again": (
         7, "{node} asks for votes {times}.", "Each election needs a higher term. {node} is in term {term} now."
@@ -56,10 +56,10 @@ TEXTS: Final[dict[str, tuple[int, str, str]]] = {
     "down.left": (7, "{node} steps down. It isn't a voter any more.", ""),
     "down.seen": (6, "{node} isn't the leader any more.", ""),
     "transfer": (
-        8, "{node} wants {target} to lead.", "{node} sends {target} all missing entries and accepts no requests now."
+        8, "{node} wants {target} to lead.", "{node} sends {target} all missing entries and accepts no new commands."
     ),
     "transfer.end": (
-        8, "{node} accepts requests again.", "{node} has heard of no new leader within an election timeout."
+        8, "{node} accepts new commands again.", "{node} has heard of no new leader within an election timeout."
     ),
     # Entries
     "entry.send": (
@@ -105,7 +105,7 @@ TEXTS: Final[dict[str, tuple[int, str, str]]] = {
         "{need} of {n} old voters and {need2} of {n2} new voters must confirm it.",
     ),
     "conf.yes": (8, "{who} confirm{s} the new list{too}.", "{because}"),
-    "conf.new": (9, "{text}", "{need} of {n} voters are a majority now."),
+    "conf.new": (9, "{text}", "{result}{need} of {n} voters are a majority now."),
     "conf.no": (8, "{node} refuses the membership change.", "{because}"),
     # Reads, clients, disks
     "read.ask": (6, "A client asks {node} for `{key}`.", ""),
@@ -126,9 +126,7 @@ TEXTS: Final[dict[str, tuple[int, str, str]]] = {
         "When a majority has it, {node} knows which older entries are committed.",
     ),
     "read.answer": (7, "{node} answers the client: {value}.", "{because}"),
-    "read.no": (
-        9, "{node} gives the client no answer.", "{because}"
-    ),
+    "read.no": (9, "{text}", "{because}"),
     "client.again": (7, "{client} sends {what} again.", "{because}"),
     "client.told": (4, "{node} answers {client}: `{answer}`.", ""),
     "client.hint": (5, "{node} isn't the leader. It says that {leader} leads.", ""),
@@ -141,7 +139,10 @@ TEXTS: Final[dict[str, tuple[int, str, str]]] = {
         5, "{node} writes {what} to its disk before it answers.",
         "If {node} crashes after the answer, the entry must still be on its disk."
     ),
-    "disk.torn": (9, "{node} does not start. Its disk has lost data.", "Other nodes can rely on this data."),
+    "disk.torn": (
+        9, "{node} does not start. Its disk has lost data.",
+        "Perhaps {node} has confirmed entries that it doesn't have any more.",
+    ),
     "watch": (6, "{client} hears that `{key}` has changed.", ""),
     # What is done to the cluster
     "fault": (11, "{text}", "{because}"),

@@ -19,7 +19,7 @@ DEBUG_KEYS: list[BindingType] = [
         hidden("s,f10", "over(1)", "go past the immediate effects of this event", display="s"),
         hidden("S,shift+f10", "over(-1)", "step back to where this step began", display="S"),
         hidden("u,f11", "into", "go to the event that caused this one", display="u"),
-        hidden("U,shift+f11", "out", "go back to where you pressed u, or to the first effect", display="U"),
+        hidden("U,shift+f11", "out", "undo u. Otherwise go to this event's first effect", display="U"),
         hidden("apostrophe", "return", "go back to where you were before the last jump", display="'"),
         hidden("pageup", "page(-1)", "one page up"),
         hidden("pagedown", "page(1)", "one page down"),

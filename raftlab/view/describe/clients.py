@@ -88,14 +88,16 @@ def _lease(event: e.LeaseRenewed) -> str:
 
 def _read_started(event: e.ReadStarted) -> str:
     key = f" (key {code(event.key)})" if event.key else ""
-    origin = f" from {event.origin}" if event.origin else ""
+    read = read_name(event.context, event.origin or event.node) + key
     if event.rule == "follower_read":
         then = ". It first asks for the leader's commit index"
     elif event.read_index is UNKNOWN:
         then = f". {event.node} must first commit an entry of its own term" if event.rule else ""
     else:
         then = f". The answer must contain all changes up to entry {event.read_index}"
-    return f"{event.node} gets {read_name(event.context, event.origin or event.node)}{key}{origin}{then}"
+    if event.origin:
+        return f"{event.node} hears that {event.origin} wants to answer {read}{then}"
+    return f"{event.node} gets {read}{then}"
 
 
 def _read_confirmed(event: e.ReadConfirmed) -> str:
@@ -104,7 +106,9 @@ def _read_confirmed(event: e.ReadConfirmed) -> str:
 
 
 def _read_forwarded(event: e.ReadForwarded) -> str:
-    return f"{event.node} sends the follower the commit index for {read_name(event.context, event.node)}"
+    follower = event.context.partition("@")[2] or "the follower"
+    read = read_name(event.context, follower)
+    return f"{event.node} sends the commit index to {follower}, which needs it to answer {read}"
 
 
 def _read_abandoned(event: e.ReadAbandoned) -> str:

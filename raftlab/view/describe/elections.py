@@ -54,7 +54,8 @@ def _learned(event: e.LeaderLearned) -> str:
 
 def _granted(event: e.VoteGranted) -> str:
     if event.pre:
-        return f"{event.node} would vote for {event.candidate} in an election"
+        candidate = "itself" if event.node == event.candidate else event.candidate
+        return f"{event.node} would vote for {candidate} in an election"
     whom = "itself" if event.node == event.candidate else event.candidate
     return f"{event.node} votes for {whom}{of_term(event.term, 'in')}"
 
@@ -63,7 +64,7 @@ _REFUSALS: Final = {
     "voted": "it has already voted for another node",
     "log": "the log of {} is behind",
     "term": "the request has an old term",
-    "lease": "perhaps there is still a leader",
+    "lease": "it sees no need for a new leader yet",
     "learner": "it believes that it is a learner",
 }
 """These are true in every run. A node that has just restarted, for example, doesn't know if there is a leader."""
@@ -76,6 +77,8 @@ def _refused(event: e.VoteRefused) -> str:
 
 
 def _counted(event: e.VoteCounted) -> str:
+    if event.pre and event.granted and event.voter == event.node:
+        return f"{event.node} counts its own yes (PreVote)"
     if event.pre:
         return f"{event.node} learns that {event.voter} would {'' if event.granted else 'not '}vote for {event.node}"
     if not event.granted:

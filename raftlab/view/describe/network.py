@@ -76,7 +76,11 @@ def link_text(model: LinkModel) -> str:
 def _timer_set(event: e.TimerSet) -> str:
     drawn = ", a random time" if event.drawn else ""
     span = format_span(max(0, event.due_us - event.at_us))
-    return f"{event.node} sets its {event.timer} timer to {span}{drawn}"
+    return f"{event.node} sets its {_timer_name(event.timer)} to {span}{drawn}"
+
+
+def _timer_name(timer: str) -> str:
+    return "timer for the majority check" if timer == "quorum" else f"{timer} timer"
 
 
 def _written(event: e.FsyncStarted | e.FsyncDone) -> str:
@@ -111,8 +115,8 @@ WORDS: Words = {
 WORDS |= (
     short(e.FsyncStarted, lambda event: f"{event.node} starts an fsync to save {_written(event)}"),
     short(e.MessageSent, lambda event: f"{event.node} {sends(event.to, event.message)}{_FATES.get(event.fate, '')}"),
-    short(e.TimerFired, lambda event: f"{event.node}'s {event.timer} timer runs out"),
-    short(e.TimerCancelled, lambda event: f"{event.node} stops its {event.timer} timer"),
+    short(e.TimerFired, lambda event: f"{event.node}'s {_timer_name(event.timer)} runs out"),
+    short(e.TimerCancelled, lambda event: f"{event.node} stops its {_timer_name(event.timer)}"),
     short(e.FsyncDone, lambda event: f"{event.node} now has {_written(event)} on disk"),
     short(e.DiskFoundTorn, lambda event: f"{event.node} does not start, because its disk has lost saved data"),
     short(e.HeldReleased, lambda event: f"{event.node} can now send the messages that waited for its disk"),

@@ -54,7 +54,7 @@ def read_name(context: str, node: str | None = None) -> str:
     if not (client and sequence.isdecimal() and name):
         return f"read {context}"
     at = "" if name == node else f" at {name}"
-    return f"your read {sequence}{at}" if client == "you" else f"read {sequence} of client {client}{at}"
+    return f"your read request {sequence}{at}" if client == "you" else f"read {sequence} of client {client}{at}"
 
 
 def change_text(key: str, value: str | None) -> str:
