@@ -46,7 +46,7 @@ def _reason(position: int | None, words: str, *, ends: bool = True) -> list[Reas
 
 def _leads(past: Past, event: e.TimerFired) -> list[Reason]:
     elected = past.last(e.BecameLeader, node=event.node)
-    return _reason(elected, f"only a leader has a {event.timer} timer")
+    return _reason(elected, "only a leader has this timer")
 
 
 def _cause(timeline: Timeline, event: e.Event) -> int | None:

@@ -241,7 +241,8 @@ SAID: list[tuple[list[Event | list[Event]], str]] = [
     ([leads("n1", 2), appends("n1", 1, 1), appends("n1", 1, 2)], "leader n1 overwrites its entry 1"),
     (
         [appends("n1", 1, 1, "a"), appends("n2", 1, 1, "b")],
-        "n2 stores entry 1 of term 1. Another log has an entry with this index and term. But the two logs are not the same "
+        "n2 stores entry 1 of term 1. Another log has an entry with this index and term. "
+"But the two logs are not the same "
         "up to this entry",
     ),
     (
@@ -263,7 +264,8 @@ SAID: list[tuple[list[Event | list[Event]], str]] = [
     ),
     (
         [*BOTH, applies("n1", 1, put(2)), SnapshotInstalled(0, "n3", None, None, 1, 1, machine=dump(3, "1"))],
-        "n3 installs a snapshot up to entry 1. But the snapshot has revision 3, and the other nodes had revision 2 there",
+        "n3 installs a snapshot up to entry 1. "
+"But the snapshot has revision 3, and the other nodes had revision 2 there",
     ),
     (
         [*BOTH, applies("n1", 1, put(2)), SnapshotInstalled(0, "n3", None, None, 1, 1, machine=dump(2, "5"))],

@@ -67,9 +67,11 @@ def test_figure_8_replaces_an_entry_that_was_committed() -> None:
     found = {it.invariant: it for it in reversed(run.all(e.InvariantBroken))}
 
     assert run.leaders() == [("s2", 1), ("s1", 2), ("s5", 3), ("s1", 4), ("s5", 5)]
-    assert found["Own Term"].text == "s1 leads term 4 and commits up to entry 2, which is from term 2"
+    assert found["Own Term"].text == (
+        "s1 leads term 4 and commits entry 2 of term 2. That is safe only together with an entry of its own term"
+    )
     assert found["Leader Completeness"].node == "s5"
-    assert "'x=3' (term 3) as entry 2" in found["State Machine Safety"].text
+    assert "`x=3` (term 3) as entry 2" in found["State Machine Safety"].text
 
 
 def test_figure_8_without_the_break_leaves_the_old_entry_uncommitted() -> None:

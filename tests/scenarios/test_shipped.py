@@ -171,7 +171,7 @@ TOLD: dict[str, Callable[[Run], str]] = {
     "etcd-defaults": lambda run: f"for {silence_s(run, 'n3'):.1f} s",
     "snapshot-in-chunks": lambda run: f"deleted entries 1 to {deleted(run, 4.5)}",
     "snapshot-install": lambda run: f"deleted entries 1 to {deleted(run, 4.5)}",
-    "transfer-aborted": lambda run: f"refused {len(run.all(e.ClientAnswered, outcome='transferring'))} requests",
+    "transfer-aborted": lambda run: f"refused {len(run.all(e.ClientAnswered, outcome='transferring'))} commands",
     "wan-regions": lambda run: f"takes {round(run.all(e.ClientAnswered)[0].at_us / 1000) - 1000} ms",
     "wide-area": lambda run: f"after {election_ms(run, 'n5', 2)} ms",
 }

@@ -79,18 +79,18 @@ STORED = happens(e.EntriesAppended, "n1", (Entry(1, 2), Entry(2, 2)))
 REASONS: dict[str, tuple[list[e.Event], list[tuple[int, str]]]] = {
     "a heartbeat, by the election": (
         [LEADS, happens(e.NodeCrashed, "n2"), happens(e.TimerFired, "n1", "heartbeat")],
-        [(1, "only a leader has a heartbeat timer")],
+        [(1, "only a leader has this timer")],
     ),
     "a check of the quorum, by what keeps each peer away": (
         [LEADS, happens(e.NodeCrashed, "n2"), happens(e.LinkChanged, None, "n3", "n1", True), QUORUM],
         [
-            (1, "only a leader has a quorum timer"), (2, "so n2 sent no messages"),
+            (1, "only a leader has this timer"), (2, "so n2 sent no messages"),
             (3, "this stopped messages from n3 to n1"),
         ],
     ),
     "a check of the quorum, by the link to the peer": (
         [LEADS, happens(e.LinkChanged, None, "n1", "n3", True), QUORUM],
-        [(1, "only a leader has a quorum timer"), (2, "this stopped messages from n1 to n3")],
+        [(1, "only a leader has this timer"), (2, "this stopped messages from n1 to n3")],
     ),
     "a check of the quorum, by peers that follow others": (
         [
@@ -98,13 +98,13 @@ REASONS: dict[str, tuple[list[e.Event], list[tuple[int, str]]]] = {
             happens(e.BecameLeader, "n3", 3), QUORUM,
         ],
         [
-            (1, "only a leader has a quorum timer"), (3, "so n2 no longer followed n1"),
+            (1, "only a leader has this timer"), (3, "so n2 no longer followed n1"),
             (4, "so n3 no longer followed n1"),
         ],
     ),
     "a check of the quorum, by what the source says about a peer": (
         [LEADS, happens(e.SourceNoted, "n1", "n3 is slow"), happens(e.SourceNoted, "n1", "n33 is slow"), QUORUM],
-        [(1, "only a leader has a quorum timer"), (2, "this note names n3")],
+        [(1, "only a leader has this timer"), (2, "this note names n3")],
     ),
     "a leader that steps down because of its quorum": (
         [LEADS, happens(e.NodePaused, "n3"), happens(e.BecameFollower, "n1", 2, None, "no quorum", cause=1)],
@@ -209,14 +209,14 @@ REASONS: dict[str, tuple[list[e.Event], list[tuple[int, str]]]] = {
             LEADS, happens(e.NodePaused, "n2"), happens(e.NodeResumed, "n2"),
             happens(e.MessageReceived, "n1", "n3", m.AppendEntriesReply(2)), QUORUM,
         ],
-        [(1, "only a leader has a quorum timer"), (2, "so n2 sent no messages")],
+        [(1, "only a leader has this timer"), (2, "so n2 sent no messages")],
     ),
     "a check of the quorum, by no pause that a peer has answered since": (
         [
             LEADS, happens(e.NodePaused, "n2"), happens(e.NodeResumed, "n2"),
             happens(e.MessageReceived, "n1", "n2", m.AppendEntriesReply(2)), QUORUM,
         ],
-        [(1, "only a leader has a quorum timer")],
+        [(1, "only a leader has this timer")],
     ),
     "a check of the quorum by a leader whose election the source has not shown": (
         [e.NodeObserved(1, "n1", None, None, role=LEADER), happens(e.NodeCrashed, "n2"), QUORUM],
@@ -227,7 +227,7 @@ REASONS: dict[str, tuple[list[e.Event], list[tuple[int, str]]]] = {
             LEADS, happens(e.LinkChanged, None, "n3", "n1", True), happens(e.MessageDropped, "n1", "n3", "cut"),
             FOLLOWS_N1, QUORUM,
         ],
-        [(1, "only a leader has a quorum timer"), (2, "this stopped messages from n3 to n1")],
+        [(1, "only a leader has this timer"), (2, "this stopped messages from n3 to n1")],
     ),
     "the election timeout of a node that still leads": ([happens(e.BecameLeader, "n2", 1), TIMEOUT], []),
     "the election timeout of a node that never had a leader": (
