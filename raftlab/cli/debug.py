@@ -20,10 +20,11 @@ def command(traces: tuple[str, ...], kind: str | None, follow: bool) -> None:
     """Step through a trace of raftlab, or through the logs of a real cluster."""
     # Half of what the first screen waits for is importing: nothing of that is garbage, so nobody need look for any.
     gc.disable()
-    from raftlab.session import open_traces
+    from raftlab.session.opening import open_traces, refuse_scenario
     from raftlab.tui.terminal import has_drawing, require_terminal, take_keys_from_terminal
 
     for trace in traces:
+        refuse_scenario(trace)
         if trace != "-" and not Path(trace).exists():
             raise TraceError("there is no such file", file=trace)
     if "-" not in traces or not has_drawing():

@@ -68,11 +68,7 @@ def open_traces(
     paths = [path for path in paths if not path.endswith(ENDING)] or paths  # `logs/*` also names the notes
     for path in paths:
         check_readable(path, TraceError)
-        if path in scenario_names() and not Path(path).exists():
-            raise TraceError(
-                f"{path} is a scenario, not a trace. Record it with `raftlab run {path} -o {path}.trace`. "
-                f"Then open {path}.trace"
-            )
+        refuse_scenario(path)
     if "-" in paths:
         with _standard_input() as file:
             return open_traces([file if path == "-" else path for path in paths], kind, progress, whole=whole)
@@ -126,6 +122,15 @@ def _standard_input() -> Iterator[str]:
             )
         file.flush()
         yield file.name
+
+
+def refuse_scenario(name: str) -> None:
+    """Raise a TraceError if the name is that of a shipped scenario, and no file has it."""
+    if name in scenario_names() and not Path(name).exists():
+        raise TraceError(
+            f"{name} is a scenario, not a trace. Record it with `raftlab run {name} -o {name}.trace`. "
+            f"Then open {name}.trace"
+        )
 
 
 def scenario_names() -> list[str]:

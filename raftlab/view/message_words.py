@@ -199,7 +199,7 @@ _LABELS: dict[type[m.Message], Callable[[Any], str]] = {
 
 _PARTS: dict[type[m.Message], Callable[[Any], str | tuple[str, str]]] = {
     m.RequestVote: _vote_parts,
-    m.RequestVoteReply: lambda it: ("yes, I vote for you" if it.granted else "no vote") + of_term(it.term, "in"),
+    m.RequestVoteReply: lambda it: ("I vote yes" if it.granted else "no vote") + of_term(it.term, "in"),
     m.PreVote: _vote_parts,
     m.PreVoteReply: lambda message: "yes, I would vote for you" if message.granted else "no, I would not vote for you",
     m.AppendEntries: _append_parts,

@@ -215,8 +215,9 @@ def test_a_slip_in_the_shell_loses_nothing(line: str, code: int, said: str, trac
     assert {name: (tmp_path / name).read_bytes() for name in files} == files
 
 
-def test_a_scenario_in_place_of_a_trace_says_how_to_record_it() -> None:
-    assert "raftlab run figure-8 -o figure-8.trace" in raftlab("events", "figure-8", code=2).output
+@pytest.mark.parametrize("command", ["events", "debug"])
+def test_a_scenario_in_place_of_a_trace_says_how_to_record_it(command: str) -> None:
+    assert "raftlab run figure-8 -o figure-8.trace" in raftlab(command, "figure-8", code=2).output
 
 
 def test_a_refused_number_of_nodes_causes_no_errors_about_their_names(tmp_path: Path) -> None:
