@@ -10,7 +10,7 @@ from msgspec.structs import replace
 
 from raftlab.cli.options import Number, format_option, off_option, trace_option
 from raftlab.cli.output import beside_trace, print_json, say
-from raftlab.core.times import parse_duration
+from raftlab.core.times import format_us, parse_duration
 from raftlab.files import refuse_input
 
 _DEFAULT_END_US = 10_000_000
@@ -64,7 +64,7 @@ def command(
     from raftlab.cli.final_checks import FinalChecks
     from raftlab.cli.summary import Summary, print_summary
     from raftlab.content import data_path
-    from raftlab.core.events import Event
+    from raftlab.core.events import CommandGiven, Event
     from raftlab.core.invariants import Checker
     from raftlab.documents.settings import apply_settings
     from raftlab.session import open_scenario
@@ -91,6 +91,8 @@ def command(
                 writer.append(event)
             summary.observe(event)
             checks.observe(event)
+            if type(event) is CommandGiven and event.refused:
+                say(f"The command at {format_us(event.at_us)} does nothing: {event.refused}.", err=True)
 
         simulation = Simulation.begin(what, take, checker=Checker())
         simulation.run(end_us)

@@ -100,6 +100,9 @@ class Node(Struct):
     leader's own clock, of a message that the peer has answered: the node still led then. `lease_broken`: the leader has
     started a transfer in this term, so another node can lead before the lease is over. `started_us` is when the process
     started, and `heard_us` when the node last heard a leader of any term (both in simulated time).
+    `active_us[peer]` is when the peer's answer arrived or the peer became a voter. `blocked_us` is when this node last
+    refused a candidate whose log was behind (both in simulated time, too). Only messages that the leader sent after
+    `lease_after_us`, on its own clock, give it a read lease.
     `committed_at_crash` is the commit index that the node forgot in a crash. Only pictures need it.
     `reads` and `watches` are by context. `catch_up` belongs to a leader. `waiting` has the requests that a leader will
     answer, by log index, and `leases` the end of each lease.
@@ -128,8 +131,10 @@ class Node(Struct):
     votes: dict[str, bool] = UNKNOWN
     progress: dict[str, Progress] = UNKNOWN
     acked: dict[str, int] = UNKNOWN
+    active_us: dict[str, int] = UNKNOWN
     transfer_to: str | None = None
     lease_broken: bool = False
+    lease_after_us: int = -1
     catch_up: CatchUp | None = None
     reads: dict[str, PendingRead] = _NONE
     snapshot: Snapshot | None = None
@@ -152,6 +157,7 @@ class Node(Struct):
     torn: bool = False
     started_us: int | None = None
     heard_us: int | None = None
+    blocked_us: int | None = None
     held: tuple[Held, ...] = ()
     sent: dict[str, tuple[int, int, int]] = UNKNOWN
 
@@ -160,7 +166,7 @@ class Node(Struct):
         """Return a new node: term 0 and an empty log."""
         return cls(
             name, log=Log(), config=config, first_config=config, votes={}, progress={}, acked={}, timers={},
-            machine=Machine(), waiting={}, sent={},
+            machine=Machine(), waiting={}, sent={}, active_us={},
         )  # fmt: skip
 
     @classmethod
@@ -181,6 +187,7 @@ class Node(Struct):
         twin.votes = self.votes.copy()
         twin.progress = self.progress.copy()
         twin.acked = self.acked.copy()
+        twin.active_us = self.active_us.copy()
         twin.timers = self.timers.copy()
         twin.sent = self.sent.copy()
         twin.machine = self.machine.copy()

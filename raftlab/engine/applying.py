@@ -12,6 +12,7 @@ from raftlab.core.events import (
     ClientAnswered,
     EntriesApplied,
     EntryApplied,
+    LeaseExpired,
     LeaseRenewed,
     TimerCancelled,
     WatchNotified,
@@ -19,8 +20,8 @@ from raftlab.core.events import (
 from raftlab.core.model import LEADER
 
 if TYPE_CHECKING:
-    from raftlab.core.machine import Result
-    from raftlab.core.model import Entry
+    from raftlab.core.machine import Lease, Result
+    from raftlab.core.model import Entry, Node
     from raftlab.engine.step import Step
 
 
@@ -85,10 +86,19 @@ def notify_watches(step: Step, results: tuple[Result, ...]) -> None:
                     )
 
 
+def running_leases(node: Node) -> dict[str, Lease]:
+    """Return the leases of a node's state machine, without those whose end is already in its log."""
+    leases = node.machine.leases()
+    if not leases:
+        return leases
+    waiting = {entry.text for entry in node.log.between(node.last_applied + 1, node.log.last_index)}
+    return {name: lease for name, lease in leases.items() if f"lease revoke {name}" not in waiting}
+
+
 def look_after_leases(step: Step) -> None:
     """etcd's lease: the leader alone counts its time. A new leader starts from zero, so a lease never ends early."""
     node = step.node
-    alive = node.machine.leases()
+    alive = running_leases(node)
     clock_us = step.clock_us
     for name in [name for name in node.leases if name not in alive]:
         step.emit(LeaseRenewed(*step.stamp, "expire_leases", name, None))
@@ -105,7 +115,7 @@ def look_after_leases(step: Step) -> None:
 def renew_lease(step: Step, lease: str) -> None:
     """etcd's keep-alive: the leader starts a lease's time again. This doesn't go through the log."""
     node = step.node
-    alive = node.machine.leases()
+    alive = running_leases(node)
     if node.role is LEADER and lease in alive:
         step.emit(LeaseRenewed(*step.stamp, "expire_leases", lease, step.clock_us + alive[lease].ttl_us))
         step.rules.look_after_leases(step)
@@ -115,10 +125,12 @@ def expire_leases(step: Step) -> None:
     """etcd's lease: its time is over, so the leader appends its end. That entry deletes its keys on every node."""
     node = step.node
     clock_us = step.clock_us
+    if node.transfer_to is not None:
+        # The leader appends nothing during a transfer, so it tries again later.
+        step.set_timer("lease", step.cluster.parameters.heartbeat_interval_us, "expire_leases")
+        return
     for name in [name for name, due_us in node.leases.items() if due_us <= clock_us]:
-        # The entry needs some time. Until then the lease must not run out a second time.
-        timeout_us = step.cluster.parameters.election_timeout_max_us
-        step.emit(LeaseRenewed(*step.stamp, "expire_leases", name, clock_us + timeout_us))
+        step.emit(LeaseExpired(*step.stamp, "expire_leases", name))
         step.rules.accept_batch(step, [f"lease revoke {name}"])
     if node.role is LEADER:
         step.rules.look_after_leases(step)

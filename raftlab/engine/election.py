@@ -95,8 +95,10 @@ def can_start_election(step: Step) -> bool:
     """Dissertation 4.2.1, 4.2.2: return whether a node can start an election. A voter can, and a learner can't.
 
     A removed voter can, too, until its removal is committed: if its log is the longest, no other node can win. Its own
-    vote doesn't count. In etcd a configuration counts only when it is applied, and the others can still need the vote
-    of a removed node. So there it can start elections until everything in its log is committed.
+    vote doesn't count.
+
+    With `config_on: apply`, a node that hasn't applied the removal can still need the removed node's vote. If the
+    removed node has just refused that vote because of its longer log, it can start an election. In etcd it never can.
     """
     node = step.node
     config, name = node.config, node.name
@@ -106,6 +108,10 @@ def can_start_election(step: Step) -> bool:
         return is_voter(config_at(node, node.config_index - 1)[0], name)
     if step.cluster.parameters.config_on != "apply" or node.log.last_index == node.commit_index:
         return False
+    if node.blocked_us is None or node.blocked_us < (node.heard_us or 0):
+        return False
+    if step.clock_us - node.clock(node.blocked_us) > step.cluster.parameters.election_timeout_max_us:
+        return False  # a candidate that still needed us would have asked again
     left = bool(config.voters) and name not in config.learners
     return left or is_voter(config_at(node, node.config_index - 1)[0], name)
 
@@ -165,6 +171,14 @@ def compare_logs(step: Step, request: RequestVote | PreVote) -> bool:
     return bool(request.last_log_index >= log.last_index)
 
 
+def refuse_older_log(step: Step, candidate: str, *, pre: bool) -> None:
+    """5.4.1: refuse a candidate whose log is behind. A removed node then needs its election timer again."""
+    node = step.node
+    step.emit(VoteRefused(*step.stamp, "compare_logs", candidate, "log", node.current_term, pre))
+    if node.role is not LEADER and "election" not in node.timers and step.rules.can_start_election(step):
+        step.set_timer("election", step.cluster.parameters.election_timeout_min_us, "leave_cluster")
+
+
 def grant_vote(step: Step, candidate: str, request: RequestVote) -> None:
     """5.2, 5.4.1: answer a vote request from our own term."""
     term = step.node.current_term
@@ -172,7 +186,7 @@ def grant_vote(step: Step, candidate: str, request: RequestVote) -> None:
         step.emit(VoteRefused(*step.stamp, "vote_once", candidate, "voted", term))
         granted = False
     elif not step.rules.compare_logs(step, request):
-        step.emit(VoteRefused(*step.stamp, "compare_logs", candidate, "log", term))
+        refuse_older_log(step, candidate, pre=False)
         granted = False
     elif step.node.leader is None and step.rules.keep_to_leader(step, candidate, request):
         return  # we still keep to the leader of an older term: another message has told us of this term

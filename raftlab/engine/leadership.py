@@ -24,7 +24,7 @@ from raftlab.core.events import (
 )
 from raftlab.core.messages import PreVote, PreVoteReply, RequestVote, TimeoutNow
 from raftlab.core.model import LEADER, PRE_CANDIDATE, Entry
-from raftlab.engine.election import voting_peers
+from raftlab.engine.election import refuse_older_log, voting_peers
 
 if TYPE_CHECKING:
     from raftlab.core.model import Cluster, Node
@@ -79,7 +79,7 @@ def grant_pre_vote(step: Step, candidate: str, request: PreVote) -> None:
     if step.rules.keep_to_leader(step, candidate, request):
         granted = False
     elif not step.rules.compare_logs(step, request):
-        step.emit(VoteRefused(*step.stamp, "compare_logs", candidate, "log", term, True))
+        refuse_older_log(step, candidate, pre=True)
         granted = False
     else:
         step.emit(VoteGranted(*step.stamp, "grant_pre_vote", candidate, term, True))
@@ -132,10 +132,16 @@ def promised_us(cluster: Cluster, node: Node, now_us: int) -> int:
 
 def confirm_lead(step: Step, peer: str, clock_us: int) -> None:
     """Dissertation 6.4: a node has answered what we sent at `clock_us` on our clock. So it still followed us then."""
-    if clock_us > step.node.acked.get(peer, 0):
+    if clock_us > step.node.acked.get(peer, 0) or _silent_since_check(step.node, peer):
         step.emit(LeadConfirmed(step.now_us, step.node.name, step.cause, "confirm_lead", peer, clock_us))
         if step.node.reads:
             step.rules.confirm_reads(step)
+
+
+def _silent_since_check(node: Node, peer: str) -> bool:
+    """Return whether CheckQuorum still waits for this node. Then even the answer to an old message counts."""
+    timer = node.timers.get("quorum")
+    return timer is not None and node.active_us.get(peer, 0) <= timer.since_us
 
 
 def led_at_us(step: Step) -> int:
@@ -161,8 +167,10 @@ def watch_quorum(step: Step) -> None:
 
 def check_quorum(step: Step) -> None:
     """Dissertation 6.2: step down if no majority has answered for a whole election timeout."""
-    timeout_us = step.cluster.parameters.election_timeout_min_us
-    if led_at_us(step) < step.clock_us - timeout_us:
+    node, timeout_us = step.node, step.cluster.parameters.election_timeout_min_us
+    since_us = step.clock_us - timeout_us
+    active = [peer for peer, at_us in node.active_us.items() if node.clock(at_us) >= since_us]
+    if not step.rules.is_quorum(step, [node.name, *active]):
         step.rules.step_down(step, "check_quorum", "no majority has answered for an election timeout")
     else:
         step.timer(step, "quorum", timeout_us, "check_quorum", False)

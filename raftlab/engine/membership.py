@@ -26,6 +26,9 @@ if TYPE_CHECKING:
     from raftlab.core.commands import ChangeMembers
     from raftlab.engine.step import Step
 
+SILENT_TIMEOUTS = 10
+"""For so many of the shortest election timeouts, a leader waits for an answer during a catch-up."""
+
 # -- What a node does with a configuration in its log -------------------------------------------------------------
 
 
@@ -178,6 +181,17 @@ def count_round(step: Step, peer: str) -> None:
         step.rules.count_round(step, peer)  # it can have all entries of the new round already
 
 
+def give_up_catch_up(step: Step) -> None:
+    """Dissertation 4.2.1: give up the membership change if a new node doesn't answer."""
+    node = step.node
+    assert node.catch_up is not None
+    longest_us = SILENT_TIMEOUTS * step.cluster.parameters.election_timeout_min_us
+    for peer, (number, _, since_us) in node.catch_up.rounds.items():
+        if number and step.clock_us - node.clock(max(since_us, node.active_us.get(peer, 0))) >= longest_us:
+            step.emit(CatchUpEnded(*step.stamp, "catch_up", "silent", peer))
+            return
+
+
 def promote_if_ready(step: Step) -> None:
     """Dissertation 4.2.1: give the new nodes their votes if all are up to date and no other change is pending."""
     node = step.node
@@ -203,12 +217,18 @@ def after_commit(step: Step) -> None:
         if config.outgoing and config.auto_leave and step.rules.one_change_pending(step):
             step.rules.leave_joint(step)
         elif not config.outgoing and node.name not in config.voters:
+            if parameters.max_inflight or parameters.config_on == "apply":
+                send_commit_index(step)  # the others need it to apply the removal
             step.rules.step_down(step, "leave_cluster", "it is no voter any more")
             return
     if parameters.max_inflight:
-        # etcd: followers hear of the new commit index at once.
-        for peer in list(node.progress):
-            step.rules.replicate(step, peer, "advance_commit")
+        send_commit_index(step)
+
+
+def send_commit_index(step: Step) -> None:
+    """etcd: tell the followers the new commit index at once."""
+    for peer in list(step.node.progress):
+        step.rules.replicate(step, peer, "advance_commit")
 
 
 def leave_joint(step: Step) -> None:

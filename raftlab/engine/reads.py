@@ -91,8 +91,8 @@ def lease_holds(step: Step) -> bool:
     if parameters.read_mode != "lease" or node.lease_broken:
         return False
     led_us = led_at_us(step)
-    # Before the first answers there is no promise. (A young clock shows less than one lease.)
-    return led_us >= 0 and step.clock_us < led_us + step.rules.lease_us(step)
+    # There is no lease before the first answers, and none from answers under other parameters.
+    return led_us > node.lease_after_us and step.clock_us < led_us + step.rules.lease_us(step)
 
 
 def lease_us(step: Step) -> int:

@@ -93,9 +93,9 @@ def entries_message(step: Step, before: int, entries: tuple[Entry, ...]) -> Appe
 
 
 def wants_proof(step: Step) -> bool:
-    """Dissertation 6.4: return whether the answers must prove when we led: for reads, or for CheckQuorum."""
-    parameters = step.cluster.parameters
-    return parameters.check_quorum or bool(step.node.reads) or parameters.read_mode == "lease"
+    """Dissertation 6.4: return whether the answers must prove when we led: for reads, CheckQuorum or a catch-up."""
+    node, parameters = step.node, step.cluster.parameters
+    return parameters.check_quorum or bool(node.reads) or parameters.read_mode == "lease" or node.catch_up is not None
 
 
 def begin_lead(step: Step) -> None:
@@ -117,6 +117,8 @@ def send_heartbeat(step: Step) -> None:
     """5.2: send a heartbeat to every node. Missing entries go with it (5.3: the leader never gives up)."""
     set_heartbeat_timer(step)
     node = step.node
+    if node.catch_up is not None:
+        step.rules.give_up_catch_up(step)
     if step.cluster.parameters.separate_heartbeats:
         clock_us = step.clock_us if step.rules.wants_proof(step) else 0
         for peer, progress in node.progress.items():

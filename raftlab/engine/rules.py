@@ -110,6 +110,7 @@ class Rules:
     commit_before_change = staticmethod(membership.commit_before_change)
     one_at_a_time = staticmethod(membership.one_at_a_time)
     count_round = staticmethod(membership.count_round)
+    give_up_catch_up = staticmethod(membership.give_up_catch_up)
     after_commit = staticmethod(membership.after_commit)
     leave_joint = staticmethod(membership.leave_joint)
     leave_on_request = staticmethod(membership.leave_on_request)

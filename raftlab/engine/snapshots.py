@@ -146,6 +146,7 @@ def handle_install_snapshot_reply(step: Step, peer: str, reply: InstallSnapshotR
         step.because(believe(step, "record_progress", peer, match, match + 1, match, "probe"))
         if match > node.commit_index:
             step.rules.advance_commit(step)
+        step.rules.count_round(step, peer)
         if node.role is LEADER and peer in node.progress:
             step.rules.replicate(step, peer, "record_progress")
     elif reply.clock_us >= progress.inflight[0]:

@@ -1,7 +1,7 @@
 """Commands: the events that each of them causes.
 
 Some commands are impossible, such as the crash of a crashed node. If a person gives one, it is refused before anything
-happens. If a script gives one, it does nothing.
+happens. If a script gives one, it does nothing, and its CommandGiven says why.
 """
 
 from __future__ import annotations
@@ -39,6 +39,7 @@ from raftlab.core.commands import (
 from raftlab.core.errors import CommandError
 from raftlab.core.events import (
     ClockChanged,
+    CommandGiven,
     DiskChanged,
     DiskFoundTorn,
     LinkChanged,
@@ -68,6 +69,7 @@ from raftlab.core.model import (
 from raftlab.core.scenario import MOST_NODES, is_alias
 from raftlab.core.settings import wrong_together
 from raftlab.core.times import format_us
+from raftlab.engine.applying import running_leases
 from raftlab.engine.leadership import promised_us, watch_quorum
 from raftlab.sim import clients, disk
 
@@ -134,8 +136,16 @@ def check(cluster: Cluster, command: AnyCommand) -> None:
         raise CommandError("a clock can't run so fast or so slowly. Choose a speed from 0.0001% to 10000%")
     if isinstance(command, SetTimer):
         _check_timer(cluster, command)
+    if isinstance(command, KeepAlive):
+        _check_lease(cluster, command.lease)
     if type(command) not in _HANDLERS:
         raise CommandError(f"raftlab can't carry out {type(command).__name__}")
+
+
+def _check_lease(cluster: Cluster, lease: str) -> None:
+    leader = cluster.leader()
+    if leader is not None and lease not in running_leases(leader):
+        raise CommandError(f"at leader {leader.name}, lease {lease} has ended or has not begun. Use another lease")
 
 
 def _check_timer(cluster: Cluster, command: SetTimer) -> None:
@@ -170,11 +180,16 @@ def _check_members(cluster: Cluster, command: ChangeMembers) -> None:
 
 def can(cluster: Cluster, command: AnyCommand) -> bool:
     """Return whether a command is possible now."""
+    return not refusal(cluster, command)
+
+
+def refusal(cluster: Cluster, command: AnyCommand) -> str:
+    """Return why a command isn't possible now, or "" if it is."""
     try:
         check(cluster, command)
-    except CommandError:
-        return False
-    return True
+    except CommandError as error:
+        return str(error)
+    return ""
 
 
 def _names(command: AnyCommand) -> list[str]:
@@ -184,9 +199,11 @@ def _names(command: AnyCommand) -> list[str]:
     return [name for name in names if name is not None]
 
 
-def carry_out(simulation: Simulation, command: AnyCommand, now_us: int, cause: int) -> None:
-    """Carry out a command, if it is possible. `cause` is the position of its CommandGiven."""
-    if can(simulation.cluster, command):
+def carry_out(simulation: Simulation, command: AnyCommand, now_us: int, *, scripted: bool) -> None:
+    """Record a command, and carry it out if it is possible."""
+    node, refused = getattr(command, "node", None), refusal(simulation.cluster, command)
+    cause = simulation.emit(CommandGiven(now_us, node, None, None, command, scripted, refused))
+    if not refused:
         _HANDLERS[type(command)](simulation, command, now_us, cause)
 
 

@@ -370,8 +370,7 @@ class Simulation:
 
     def _carry_out(self, command: AnyCommand, now_us: int, *, scripted: bool) -> None:
         command = commands.resolve(self.cluster, command)
-        position = self.emit(CommandGiven(now_us, getattr(command, "node", None), None, None, command, scripted))
-        commands.carry_out(self, command, now_us, position)
+        commands.carry_out(self, command, now_us, scripted=scripted)
 
     def _report(self, first: int, event: Event, position: int) -> None:
         assert self.checker is not None

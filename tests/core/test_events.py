@@ -86,7 +86,7 @@ ELECTIONS = [
     (at_n1(e.LeaderLearned, None), {"n1.leader": None}),
     (at_n1(e.VoteGranted, "n2", 3), {"n1.voted_for": "n2"}),
     (at_n1(e.VoteGranted, "n2", 3, True), {}),
-    (at_n1(e.VoteRefused, "n2", "log", 3), {}),
+    (at_n1(e.VoteRefused, "n2", "log", 3), {"n1.blocked_us": NOW_US}),
     (at_n1(e.VoteCounted, "n3", False, 3), {"n1.votes": {"n2": True, "n3": False}}),
     (e.TransferStarted(NOW_US, "n2", None, None, "n1"), {"n2.transfer_to": "n1", "n2.lease_broken": True}),
     (at_n1(e.TransferStarted, None), {"n1.transfer_to": None}),
@@ -115,7 +115,7 @@ LOGS = [
     ),
     (at_n1(e.PeerForgotten, "n3"), {"n1.progress": {"n2": Progress(2, 3)}, "n1.acked": {"n2": 40}}),
     (at_n1(e.PeerForgotten, "n9"), {}),
-    (at_n1(e.LeadConfirmed, "n3", 55), {"n1.acked": {"n2": 40, "n3": 55}}),
+    (at_n1(e.LeadConfirmed, "n3", 55), {"n1.acked": {"n2": 40, "n3": 55}, "n1.active_us": {"n3": NOW_US}}),
 ]
 SNAPSHOTS = [
     (at_n1(e.SnapshotTaken, 3, 2), {"n1.log": "3:2 | 4:3 5:3 | 5:3"}),
@@ -218,6 +218,7 @@ CLIENTS = [
     (at_n1(e.WatchNotified, "w", "c1", "x", "1", 2), {}),
     (at_n1(e.LeaseRenewed, "L", 95), {"n1.leases": {"L": 95}}),
     (at_n1(e.LeaseRenewed, "M", 95), {"n1.leases": {"L": 70, "M": 95}}),
+    (at_n1(e.LeaseExpired, "L"), {"n1.leases": {}}),
     (at_n1(e.LeaseRenewed, "L", None), {"n1.leases": {}}),
 ]
 TRANSPORT = [
@@ -455,7 +456,8 @@ def test_a_new_node_is_blank_and_has_links_to_all() -> None:
 WEIGHTS = {
     e.NOISE: """FsyncDone FsyncStarted HeldReleased LeadConfirmed LinkChanged MessageHeld RetryScheduled TimerCancelled
         TimerFired TimerSet TurnSkipped""",
-    e.DETAIL: """BecameFollower ClientAnswered EntriesApplied EntryApplied LeaderLearned LeaseRenewed MessageDropped
+    e.DETAIL: """BecameFollower ClientAnswered EntriesApplied EntryApplied LeaderLearned LeaseExpired
+        LeaseRenewed MessageDropped
         MessageDuplicated MessageReceived MessageSent NodeObserved ProgressChanged ReadConfirmed ReadForwarded
         RequestAccepted SnapshotChunkStored TermAdvanced VoteCounted WatchNotified""",
     e.STEP: """AppendRefused BecamePreCandidate CatchUpRound CatchUpStarted ClientAsked ClockChanged ClusterCreated

@@ -179,9 +179,10 @@ def test_6_2_a_leader_that_a_quorum_answers_stays(rules: Rules) -> None:
     arena = Arena(rules, 5, parameters=CHECK_QUORUM)
     arena.leader()
     for _ in range(3):
-        arena.now_us = arena["n1"].timers["quorum"].due_us
+        arena.now_us = arena["n1"].timers["quorum"].due_us - 1
         for peer in ("n2", "n3"):
             _answer(arena, peer, arena.now_us - 10_000)
+        arena.now_us += 1
         arena.timeout("n1", "quorum")
         assert arena["n1"].role is LEADER
     arena.now_us = arena["n1"].timers["quorum"].due_us
@@ -196,6 +197,17 @@ def test_6_2_a_late_answer_proves_the_moment_of_its_question_only(rules: Rules) 
     _answer(arena, "n2", 120_000)
     _answer(arena, "n2", 40_000)
     assert arena["n1"].acked == {"n2": 120_000}
+
+
+def test_6_2_an_answer_counts_for_check_quorum_even_if_a_newer_one_came_first() -> None:
+    arena = Arena(Rules(), parameters=CHECK_QUORUM)
+    arena.leader()
+    for sent_us in (120_000, 40_000):
+        arena.now_us = arena["n1"].timers["quorum"].due_us - 10
+        arena.receive("n1", "n2", AppendEntriesReply(1, True, 0, clock_us=sent_us))
+        arena.now_us += 10
+        arena.timeout("n1", "quorum")
+    assert (arena["n1"].role, arena["n1"].acked) == (LEADER, {"n2": 120_000})
 
 
 # --- 4.2.3: voters keep to a leader that they hear ------------------------------------------------------------

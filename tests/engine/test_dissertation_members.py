@@ -306,4 +306,23 @@ def test_4_2_1_a_learner_holds_entries_and_doesnt_count(rules: Rules) -> None:
     assert arena["n1"].commit_index == 1
 
 
+def test_a_node_that_has_applied_its_removal_starts_an_election_only_if_its_log_blocks_a_candidate() -> None:
+    arena = Arena(Rules(), 2, parameters=Parameters(config_on="apply"))
+    arena.leader()
+    arena.propose("n1")
+    arena.exchange()
+    (removal,) = arena.change("n1", "n2", mode="single")
+    arena.propose("n1")
+    (answer,) = arena.receive("n2", "n1", removal.message)
+    arena.receive("n1", "n2", answer.message)
+    arena.sent.clear()  # n2 gets neither the last entry nor the commit index
+    assert arena.timeout("n1") == []
+
+    for name in ("n2", "n1", "n2"):
+        arena.timeout(name)
+        arena.exchange()
+
+    assert arena["n2"].role is LEADER
+
+
 test_seen_red = guards.seen_red()

@@ -25,7 +25,8 @@ def arena(**parameters: object) -> Arena:
 @AROUND
 def test_a_leader_steps_down_when_the_last_answer_is_older_than_a_timeout(late_us: int) -> None:
     it = arena(check_quorum=True)
-    it.receive("n1", "n2", AppendEntriesReply(1, True, clock_us=1_000))
+    it.now_us = 1_000
+    it.receive("n1", "n2", AppendEntriesReply(1, True, clock_us=500))
     it.now_us = 1_000 + TIMEOUT_US + late_us
 
     it.timeout("n1", "quorum")

@@ -15,3 +15,17 @@ def test_the_leader_waits_for_the_lease_that_ends_first() -> None:
         arena.acknowledge("n1", "n2")
 
     assert arena["n1"].timers["lease"].due_us == 2_000_000
+
+
+def test_a_lease_that_runs_out_during_a_transfer_ends_after_the_transfer() -> None:
+    arena = Arena(Rules())
+    leader = arena.leader()
+    arena.propose("n1", "lease grant L1 1s")
+    arena.acknowledge("n1", "n2")
+    arena.now_us = 1_000_000
+    arena.transfer("n1", "n3")
+
+    for timer in ("lease", "transfer", "lease"):
+        arena.timeout("n1", timer)
+
+    assert [entry.text for entry in leader.log][1:] == ["lease revoke L1"]

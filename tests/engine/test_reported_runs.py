@@ -6,7 +6,9 @@ from functools import cache
 from pathlib import Path
 
 import pytest
+from click.testing import CliRunner
 
+from raftlab.cli.run import command
 from raftlab.core import events as e
 from raftlab.core.messages import ReadIndex
 from raftlab.session import open_scenario
@@ -90,3 +92,48 @@ def test_a_follower_asks_again_when_its_question_to_the_leader_is_lost() -> None
     (read,) = played.all(e.ReadAnswered)
     assert (read.node, read.value) == ("n2", "1")
     assert read.at_us < 1_300_000, "one election timeout, one heartbeat and one round trip later"
+
+
+@pytest.mark.parametrize("name", ["leader-removed", "leader-becomes-learner"])
+def test_a_leader_that_is_no_voter_sends_its_commit_index_and_starts_no_election(name: str) -> None:
+    played = run(name)
+
+    assert {it.node for it in played.all(e.ConfigChanged, 1, 1.1)} == {"n1", "n2", "n3"}
+    assert not played.all(e.BecamePreCandidate, 1, node="n1")
+    assert played.leaders(1) in (["n2"], ["n3"])
+
+
+@pytest.mark.parametrize("name", ["check-quorum-slow-answers", "check-quorum-new-voter"])
+def test_check_quorum_keeps_a_healthy_leader(name: str) -> None:
+    assert not run(name).all(e.BecameFollower, rule="check_quorum")
+
+
+def test_a_leader_gives_up_the_catch_up_of_a_crashed_node() -> None:
+    played = run("catch-up-crashed")
+
+    assert played.all(e.CatchUpEnded, 2.5, 2.6, outcome="silent", new_node="n4")
+    assert not played.all(e.ConfigRefused)
+
+
+def test_a_snapshot_can_end_a_catch_up() -> None:
+    assert "n4" in run("catch-up-by-snapshot").cluster.nodes["n1"].config.voters
+
+
+def test_nothing_renews_a_lease_after_its_end() -> None:
+    played = run("keep-alive-too-late")
+
+    assert not played.all(e.LeaseRenewed, 1)
+    assert len(played.all(e.LeaseExpired)) == 1
+    assert "L1" in played.all(e.CommandGiven)[-1].refused
+    assert played.values("x") == {None}
+
+
+@pytest.mark.parametrize("name", ["lease-and-longer-timeout", "lease-and-shorter-timeout"])
+def test_a_new_election_timeout_gives_an_old_leader_no_read_lease(name: str) -> None:
+    assert not run(name).all(e.ReadAnswered)
+
+
+def test_a_run_says_why_a_command_of_the_script_does_nothing() -> None:
+    result = CliRunner().invoke(command, [str(FOLDER / "members-with-stopped-node.yaml")])
+
+    assert "a removed node can't return: n4" in result.output

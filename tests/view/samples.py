@@ -97,6 +97,7 @@ _FIELDS: dict[type[e.Event], dict[str, Any]] = {
     e.TurnSkipped: {"client": "c1", "next_due_us": 90},
     e.WatchStarted: {"watch": "c1/x", "key": "x", "client": "c1"},
     e.WatchNotified: {"watch": "c1/x", "client": "c1", "key": "x", "value": None, "revision": 7},
+    e.LeaseExpired: {"lease": "L1"},
     e.LeaseRenewed: {"lease": "L1", "due_us": 90},
     e.ClockChanged: {"rate_ppm": 1_020_000},
     e.MessageHeld: {"to": "n2", "message": MESSAGES[2]},

@@ -259,6 +259,18 @@ class LeaseRenewed(Event, frozen=True, gc=False):
         node.leases = leases if self.due_us is None else {**leases, self.lease: self.due_us}
 
 
+class LeaseExpired(Event, frozen=True, gc=False):
+    """The time of an etcd lease is over on the leader's clock. Its keys stay until an entry deletes them."""
+
+    section = "etcd"
+
+    lease: str
+
+    def evolve(self, cluster: Cluster) -> None:
+        node = cluster.nodes[self.node]
+        node.leases = {name: due for name, due in node.leases.items() if name != self.lease}
+
+
 def _forget_read(cluster: Cluster, name: str, context: str) -> None:
     node = cluster.node(name)
     if context in node.reads:

@@ -120,12 +120,13 @@ class NodeJoined(Event, frozen=True, gc=False):
 
 
 class CommandGiven(Event, frozen=True, gc=False):
-    """A person or the scenario (`scripted`) does something to the cluster."""
+    """A person or the scenario (`scripted`) does something to the cluster. `refused` says why it has no effect."""
 
     weight = TURN
 
     command: AnyCommand
     scripted: bool = False
+    refused: str = ""
 
     def evolve(self, cluster: Cluster) -> None:
         if self.scripted:
@@ -163,6 +164,9 @@ class ParameterSet(Event, frozen=True, gc=False):
         values: dict[str, Any] = {field: getattr(cluster.parameters, field) for field in Parameters.__struct_fields__}
         cluster.parameters = Parameters(**{**values, self.name: self.value})
         for node in cluster.nodes.values():
+            if node.leader == node.name and self.name in ("election_timeout_min_us", "read_mode"):
+                # The followers answered earlier messages under the old value, so they may wait for a shorter time.
+                node.lease_after_us = node.clock(self.at_us)
             cluster.spin_up(node)
 
 
@@ -283,7 +287,7 @@ def _forget_volatile(node: Node, cluster: Cluster) -> None:
     committed = max(start, node.config_index) if cluster.parameters.config_on == "apply" else start
     node.commit_index, node.last_applied = (committed, start) if known else (UNKNOWN, UNKNOWN)
     node.votes, node.progress, node.acked, node.timers, node.waiting = {}, {}, {}, {}, {}
-    node.reads, node.watches, node.leases = {}, {}, {}
+    node.reads, node.watches, node.leases, node.active_us = {}, {}, {}, {}
     node.machine = node.machine.restarted() if snapshot is None else snapshot.machine.copy()
-    node.transfer_to = node.catch_up = node.receiving = node.disk = node.heard_us = None
+    node.transfer_to = node.catch_up = node.receiving = node.disk = node.heard_us = node.blocked_us = None
     node.held = ()

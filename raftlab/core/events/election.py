@@ -41,6 +41,7 @@ class BecameFollower(Event, frozen=True, gc=False):
         node.votes = {}
         node.progress = {}
         node.acked = {}
+        node.active_us = {}
         node.waiting = {}
         node.transfer_to = node.catch_up = None
         node.leases = {}
@@ -93,6 +94,7 @@ class BecameLeader(Event, frozen=True, gc=False):
         node.leader = self.node
         node.progress = {}
         node.acked = {}
+        node.active_us = {}
         node.waiting = {}
         node.lease_broken = False
 
@@ -146,6 +148,10 @@ class VoteRefused(Event, frozen=True, gc=False):
     def rule_id(self) -> str:
         rules = {"term": "reject_stale_term", "log": "compare_logs", "voted": "vote_once", "lease": "keep_to_leader"}
         return self.rule or rules.get(self.reason, "")
+
+    def evolve(self, cluster: Cluster) -> None:
+        if self.reason == "log":
+            cluster.nodes[self.node].blocked_us = self.at_us
 
 
 class VoteCounted(Event, frozen=True, gc=False):

@@ -5,6 +5,7 @@ from __future__ import annotations
 from msgspec import field
 
 from raftlab.core.events.base import STEP, TURN, Event
+from raftlab.core.log import UNKNOWN
 from raftlab.core.model import CatchUp, Cluster, Config
 
 
@@ -21,6 +22,9 @@ class ConfigChanged(Event, frozen=True, gc=False):
 
     def evolve(self, cluster: Cluster) -> None:
         node = cluster.nodes[self.node]
+        if "quorum" in node.timers and node.config is not UNKNOWN:
+            # A new voter has had no time to answer, so it counts as active at the next check (etcd).
+            node.active_us.update({name: self.at_us for name in self.config.voters if name not in node.config.voters})
         node.config, node.config_index = self.config, self.index
 
 
@@ -88,7 +92,7 @@ class CatchUpRound(Event, frozen=True, gc=False):
 
 
 class CatchUpEnded(Event, frozen=True, gc=False):
-    """All new nodes are up to date ("done"), or `new_node` needs too many rounds ("slow")."""
+    """All new nodes are up to date ("done"), or `new_node` needs too many rounds ("slow") or is "silent"."""
 
     weight = TURN
     section = "dissertation 4.2.1"

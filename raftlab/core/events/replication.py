@@ -142,6 +142,7 @@ class PeerForgotten(Event, frozen=True, gc=False):
         node = cluster.nodes[self.node]
         node.progress.pop(self.peer, None)
         node.acked.pop(self.peer, None)
+        node.active_us.pop(self.peer, None)
 
 
 class LeadConfirmed(Event, frozen=True, gc=False):
@@ -156,4 +157,7 @@ class LeadConfirmed(Event, frozen=True, gc=False):
     sent_us: int
 
     def evolve(self, cluster: Cluster) -> None:
-        cluster.nodes[self.node].acked[self.peer] = self.sent_us
+        node = cluster.nodes[self.node]
+        node.active_us[self.peer] = self.at_us
+        if self.sent_us > node.acked.get(self.peer, 0):
+            node.acked[self.peer] = self.sent_us

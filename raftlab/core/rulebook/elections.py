@@ -203,7 +203,8 @@ ELECTIONS: tuple[Rule, ...] = (
         "grant_pre_vote",
         "dissertation 9.6",
         "A node says yes to a PreVote only if the candidate's log is not behind. This yes is not a vote, so a node "
-        "can say yes to several candidates.",
+        "can say yes to several candidates. In raftlab, a node can learn a higher term from a PreVote request. "
+        "In etcd, it can't.",
         "Liveness",
     ),
     Rule(
@@ -232,7 +233,8 @@ ELECTIONS: tuple[Rule, ...] = (
     Rule(
         "check_quorum",
         "dissertation 6.2",
-        "With CheckQuorum, a leader steps down if no majority has answered it for an election timeout.",
+        "With CheckQuorum, a leader steps down if no majority has answered it for an election timeout. A new voter "
+        "doesn't have to answer before its first check.",
         "Liveness",
         (
             Variant(

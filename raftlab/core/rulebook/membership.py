@@ -97,7 +97,7 @@ MEMBERS: tuple[Rule, ...] = (
         "catch_up",
         "dissertation 4.2.1",
         "A new node copies the log in rounds. It can vote after a round that is shorter than an election timeout. "
-        "In etcd, a new voter can vote immediately.",
+        "If the node is too slow or doesn't answer, the leader gives up. In etcd, a new voter can vote immediately.",
         "Liveness",
     ),
     Rule(
@@ -110,7 +110,8 @@ MEMBERS: tuple[Rule, ...] = (
     Rule(
         "leave_cluster",
         "6",
-        "When a leader has committed its own removal from the voters, it steps down.",
+        "When a leader has committed its own removal from the voters, it steps down. In etcd, this node then starts no "
+        "elections. With `config-on: apply`, raftlab lets it start one if its longer log blocks a candidate.",
         "Liveness",
     ),
 )

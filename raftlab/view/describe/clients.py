@@ -86,6 +86,10 @@ def _lease(event: e.LeaseRenewed) -> str:
     return f"{event.node} keeps lease {event.lease} until its own clock shows {format_us(event.due_us)}"
 
 
+def _lease_expired(event: e.LeaseExpired) -> str:
+    return f"{event.node} sees that the time of lease {event.lease} is over"
+
+
 def _read_started(event: e.ReadStarted) -> str:
     key = f" (key {code(event.key)})" if event.key else ""
     read = read_name(event.context, event.origin or event.node) + key
@@ -129,7 +133,8 @@ def _read_answered(event: e.ReadAnswered) -> str:
 WORDS: Words = {
     e.ClientAsked: _asked, e.RequestAccepted: _accepted, e.ClientAnswered: _answered, e.RetryScheduled: _retry,
     e.RetryDue: _retry_due, e.TurnSkipped: _turn_skipped, e.WatchStarted: _watch, e.WatchNotified: _notified,
-    e.LeaseRenewed: _lease, e.ReadStarted: _read_started, e.ReadConfirmed: _read_confirmed,
+    e.LeaseRenewed: _lease, e.LeaseExpired: _lease_expired,
+    e.ReadStarted: _read_started, e.ReadConfirmed: _read_confirmed,
     e.ReadForwarded: _read_forwarded, e.ReadAbandoned: _read_abandoned, e.ReadAnswered: _read_answered,
 }  # fmt: skip
 """By kind of event."""

@@ -25,6 +25,11 @@ def _parameter(event: e.ParameterSet) -> str:
     return f"{capital(parameter_name(event.name))} is now {parameter_value(event.name, event.value)}"
 
 
+def _command(event: e.CommandGiven) -> str:
+    refused = f". Nothing happens: {event.refused}" if event.refused else ""
+    return f"Action: {describe_command(event.command)}{refused}"
+
+
 def _crashed(event: e.NodeCrashed) -> str:
     if event.torn:
         return f"{event.node} crashes. Its disk loses all entries after entry {event.last_index}, even saved ones"
@@ -82,7 +87,8 @@ def _catch_up_round(event: e.CatchUpRound) -> str:
 def _catch_up_ended(event: e.CatchUpEnded) -> str:
     if event.outcome == "done":
         return f"{event.node} can now change the voters: the catch-up is complete"
-    return f"{event.node} gives up the membership change: {event.new_node or 'a new node'} is too slow to catch up"
+    why = "has not answered for a long time" if event.outcome == "silent" else "is too slow to catch up"
+    return f"{event.node} gives up the membership change: {event.new_node or 'a new node'} {why}"
 
 
 WORDS: Words = {
@@ -92,7 +98,7 @@ WORDS: Words = {
 }  # fmt: skip
 """By kind of event."""
 WORDS |= (
-    short(e.CommandGiven, lambda event: f"Action: {describe_command(event.command)}"),
+    short(e.CommandGiven, _command),
     short(e.CommandLeftOut, lambda event: f"This command is left out: {describe_command(event.command)}"),
     short(e.NodeRestarted, lambda event: f"{event.node} starts as a follower, with the data on its disk"),
     short(e.NodePaused, lambda event: f"{event.node} pauses. Messages to {event.node} have to wait"),
