@@ -9,7 +9,6 @@ from typing import Final
 
 KINDS: Final = {
     "table": "raftlab.boards.table:WordTable",
-    "code": "raftlab.boards.code:Code",
     "result": "raftlab.boards.result:Result",
     "logs": "raftlab.boards.log_table:LogTable",
 }

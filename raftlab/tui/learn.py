@@ -122,7 +122,8 @@ class LearnScreen(Acting):
             return
         self._show_text()
         self._show_clusters()
-        marks = " ".join("■" if at <= self.play.index else "□" for at in range(self.play.steps))
+        gap = " " if 4 * self.play.steps + 28 <= self.size.width else ""
+        marks = gap.join("■" if at <= self.play.index else "□" for at in range(self.play.steps))
         self.query_one(TitleLine).show(
             self.play.words.title,
             "",
@@ -192,6 +193,7 @@ class LearnScreen(Acting):
             view.display = self._with_picture and name in pictures and (both or name == self._front)
             if name in pictures:
                 title = self.play.words.clusters[pictures[name]].replace("`", "")
+                title += "" if both else " (tab: the other picture)"
                 view.border_title = Content(f"{'▸ ' if name == focus else ''}{title}")
             view.set_class(len(pictures) > 1, "one-of-two")
         self._show_scenes()
@@ -332,7 +334,7 @@ class LearnScreen(Acting):
         try:
             path = free_path()
             write_report(path, self.play.progress, name, [(self.play.lesson, self.play.words)])
-            self._said = f"Your report is in `{path}`"
+            self._said = f"Your report is `{path.name}`, in the folder where you started raftlab."
         except OSError as error:
             self._said = f"raftlab can't write here: {error.strerror}. Use `raftlab progress report FILE.html`."
         except RaftlabError as error:
@@ -358,7 +360,8 @@ class LearnScreen(Acting):
         if not self._asks:
             return
         if self.play.asks_number:
-            self._said = ""
+            self._mark(-1)
+            self._said, self._moved = "", True
             self._typed = self.play.step.type_key(self._typed, str(digit))
         elif 1 <= digit <= len(self.play.choices):
             self._mark(digit - 1)

@@ -77,6 +77,8 @@ def _question(question: Question, words: StepWords) -> str:
     if question.mark == "wrong":
         for label, answer in (("First answer", question.answer), ("Right answer", question.step.answer)):
             text += f"<small>{label}: {_text(words.options.get(answer, answer))}</small>"
+        if not question.step.options and (part := words.options.get(question.step.mistake(question.answer))):
+            text += f"<small>The first mistake is at “{_text(part.rstrip(':'))}”</small>"
     return f'<div class="question">{_box(question)}<span>{text}</span><small>{MARKS[question.mark]}</small></div>'
 
 
