@@ -68,12 +68,14 @@ class Query:
     Args:
         text: the expression.
         describe: turns an event into its sentence, for `text`; without it `text` is empty.
+        nodes: names of nodes that can join later. While the query needs a node that isn't there yet, it is false.
 
     Raises:
         QueryError: it isn't one; the message says where and why.
     """
 
-    def __init__(self, text: str, describe: Describe | None = None) -> None:
+    def __init__(self, text: str, describe: Describe | None = None, nodes: Collection[str] = ()) -> None:
+        self._nodes = nodes
         self.text = text.strip()
         self._describe = describe
         try:
@@ -137,6 +139,8 @@ class Query:
             except (TypeError, AttributeError):
                 return False  # a comparison with nobody, or with what the source can't tell, doesn't hold
             except NameError as error:
+                if error.name in self._nodes:
+                    return False
                 raise QueryError(f"{self.text!r}: {error}") from None
             except OverflowError as error:
                 raise QueryError(f"{self.text!r} has no answer: {error}") from None

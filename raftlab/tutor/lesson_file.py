@@ -11,6 +11,7 @@ from msgspec.structs import replace
 
 from raftlab.boards import KINDS as BOARDS
 from raftlab.content import data_path
+from raftlab.core.commands import AnyCommand, ChangeMembers
 from raftlab.core.errors import LessonError, QueryError, ScenarioError
 from raftlab.core.model import Scheduled
 from raftlab.core.scenario import Scenario
@@ -91,8 +92,16 @@ def _cluster(name: str, reader: Reader) -> Scenario:
         return Scenario(name=name)
 
 
+def _grown(cluster: Scenario, commands: list[AnyCommand]) -> Scenario:
+    """Return the cluster with the nodes that these commands add."""
+    new = [name for it in commands if isinstance(it, ChangeMembers) for name in (*it.voters, *it.learners)]
+    return replace(cluster, nodes=tuple(dict.fromkeys((*cluster.nodes, *new))))
+
+
 def _steps(reader: Reader, clusters: dict[str, Scenario], boards: dict[str, Board]) -> tuple[Step, ...]:
     """All steps. A step with a mistake is noted and left out."""
+    # These copies only say which names the steps can use. Each step adds the nodes that join in it.
+    clusters = {name: _grown(it, [line.command for line in it.script]) for name, it in clusters.items()}
     steps: list[Step] = []
     show: tuple[str, ...] = (next(iter(clusters)),)
     focus = show[0]
@@ -150,6 +159,8 @@ class StepFields:
             self.focus = fields["focus"].choice(self.show)
         self.clusters = tuple(name for name in self.show if name in clusters)
         self.board = next((name for name in self.show if name in boards), "")
+        # The actions are read first, because a goal can name a node that they add.
+        self._scripts = {name: self._actions(fields[name]) for name in ("do", "then", "solution") if name in fields}
 
     @property
     def commands(self) -> tuple[str, ...]:
@@ -168,7 +179,7 @@ class StepFields:
 
     def actions(self, name: str) -> tuple[Action, ...]:
         """A list of actions; none if the step doesn't have this key."""
-        return self._actions(self._fields[name]) if name in self._fields else ()
+        return self._scripts.get(name, ())
 
     def tables(self) -> tuple[Table, ...]:
         """The tables below the cluster."""
@@ -236,7 +247,7 @@ class StepFields:
 
     def _query(self, reader: Reader, cluster: str) -> Query:
         try:
-            query = Query(reader.text())
+            query = Query(reader.text(), nodes=self._clusters[cluster].nodes if cluster in self._clusters else ())
         except QueryError as error:
             reader.wrong(str(error))
             return _NOTHING
@@ -276,4 +287,5 @@ class StepFields:
         given = read_commands(fields, item)
         for command in given:
             check_names(item, Scheduled(0, command), self._clusters[cluster].nodes)
+        self._clusters[cluster] = _grown(self._clusters[cluster], list(given))
         return [Give(command, cluster) for command in given]
