@@ -11,5 +11,7 @@ KINDS: Final = {
     "table": "raftlab.boards.table:WordTable",
     "result": "raftlab.boards.result:Result",
     "logs": "raftlab.boards.log_table:LogTable",
+    "plot": "raftlab.boards.plot:Plot",
+    "recording": "raftlab.boards.recording:Recording",
 }
 """The word in lesson.yaml for each kind of board, and its class. A class is imported when a lesson uses it."""

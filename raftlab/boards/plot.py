@@ -1,0 +1,124 @@
+"""A plot of bars. Each value is measured in a simulation when its bar is shown, or comes from a named source."""
+
+from __future__ import annotations
+
+from collections import Counter
+from functools import cache, partial
+from math import inf
+from statistics import median
+from typing import TYPE_CHECKING, Final, Self
+
+from msgspec import Struct
+from msgspec.structs import replace
+
+from raftlab.boards.board import Board
+from raftlab.core.errors import CommandError
+from raftlab.core.events import ClientAnswered, ClientAsked, Event, MessageSent, ReadAnswered
+from raftlab.documents.scenario import read_fields
+from raftlab.scene.sheet import Box, Sheet
+from raftlab.sim import Simulation
+
+if TYPE_CHECKING:
+    from collections.abc import Callable
+    from pathlib import Path
+
+    from raftlab.core.scenario import Scenario
+    from raftlab.documents import Reader
+
+MEASURES: Final = {
+    "latency": ("ms", "the typical time (median) from a request to its answer"),
+    "rate": ("a second", "how many requests get their answer"),
+    "messages": ("messages", "what the busiest node sends to nodes and clients, for 100 requests"),
+}
+"""The unit and the meaning of all that can be measured."""
+
+
+def measure(what: str, scenario: Scenario) -> float:
+    """Run a scenario, and return one of MEASURES. It counts from the first request on. 0: no request succeeded."""
+    events: list[Event] = []
+    end_us = scenario.end_us or 0
+    Simulation.begin(scenario, events.append).run(end_us)
+    asked_us: dict[tuple[str, int], int] = {}
+    waits_us, sent = [], Counter[str | None]()
+    for event in events:
+        if isinstance(event, ClientAsked):
+            asked_us.setdefault((event.client, event.sequence), event.at_us)
+        elif asked_us and isinstance(event, MessageSent | ClientAnswered | ReadAnswered):
+            sent[event.node] += 1
+            if isinstance(event, ReadAnswered) or (isinstance(event, ClientAnswered) and event.outcome == "ok"):
+                waits_us.append(event.at_us - asked_us[event.client, event.sequence])
+    if not waits_us:
+        return 0
+    return {
+        "latency": round(median(waits_us) / 1000, 1),
+        "rate": round(len(waits_us) * 1e6 / max(1, end_us - min(asked_us.values()))),
+        "messages": round(100 * max(sent.values()) / len(waits_us)),
+    }[what]
+
+
+class Bar(Struct, frozen=True):
+    """One bar. `words` follow its value."""
+
+    label: str
+    value: Callable[[], float]
+    words: str
+
+
+class Plot(Board, frozen=True):
+    """Bars, of which the first `shown` have their values. `source` is empty if raftlab measures them."""
+
+    bars: tuple[Bar, ...]
+    meaning: str = ""
+    source: str = ""
+    shown: int = 0
+
+    moves = ("measure",)
+
+    @classmethod
+    def read(cls, reader: Reader, folder: Path) -> Self:
+        fields = reader.fields(("bars",), ("measure", "source"))
+        bars = fields["bars"].pairs().items() if "bars" in fields else ()
+        if ("measure" in fields) == ("source" in fields):
+            reader.wrong("a plot needs either the key 'measure' or the key 'source'")
+            return cls(())
+        if "source" in fields:
+            return cls(tuple(_given(*bar) for bar in bars), source=fields["source"].text())
+        what = fields["measure"].choice(MEASURES)
+        scenarios: dict[str, Reader] = {}
+        for label, bar in bars:
+            scenarios[label] = bar.extended("like", scenarios)
+        return cls(tuple(_measured(*bar, what) for bar in scenarios.items()), MEASURES[what][1])
+
+    def facts(self) -> dict[str, list[float]]:
+        return {"values": [bar.value() for bar in self.bars[: self.shown]]}
+
+    def sheet(self) -> Sheet:
+        # Only the bars that are shown set the scale. Otherwise the scale would give a prediction away.
+        longest = max(self.facts()["values"], default=0) or 1
+        rows = [
+            (Box(it.label), Box(f"{it.value():,.12g} {it.words}", "bar", 2 if self.source else 1, it.value() / longest))
+            for it in self.bars[: self.shown]
+        ]
+        rows += [(Box(it.label), Box("?", "bar")) for it in self.bars[self.shown :]]
+        return Sheet("", f"Source: {self.source}" if self.source else f"Simulation: {self.meaning}.", tuple(rows))
+
+    def move(self, word: str, rest: str) -> list[Self]:
+        if rest not in ("", *map(str, range(1, len(self.bars) + 1))):
+            raise CommandError(f"can't measure {rest!r} bars: write a number from 1 to {len(self.bars)}")
+        states = [replace(self, shown=it + 1) for it in range(self.shown, int(rest or len(self.bars)))]
+        return states[-1:] if self.source else states
+
+
+def _measured(label: str, reader: Reader, what: str) -> Bar:
+    scenario = read_fields(reader, label)
+    if scenario.end_us is None or not scenario.workloads:
+        reader.wrong("a bar that is measured needs the keys 'workload' and 'until'")
+    return Bar(label, cache(partial(measure, what, scenario)), MEASURES[what][0])
+
+
+def _given(label: str, reader: Reader) -> Bar:
+    parts = reader.items()
+    if len(parts) != 2 or not 0 <= (value := parts[0].number()) < inf:
+        reader.wrong("a bar from a source needs a number from 0 up, and its unit: [583, a second]")
+        return Bar(label, float, "")
+    return Bar(label, lambda: value, parts[1].text())

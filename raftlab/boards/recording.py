@@ -1,0 +1,197 @@
+"""A recording of a real cluster. A lesson plays its important lines, or lets the learner search all lines."""
+
+from __future__ import annotations
+
+import re
+import zlib
+from functools import cached_property
+from textwrap import wrap
+from typing import TYPE_CHECKING, Final, Self
+
+from msgspec import Struct
+from msgspec.structs import replace
+
+from raftlab.boards.board import Board, Key
+from raftlab.boards.recorded_lines import Line, read_lines
+from raftlab.core.errors import CommandError, TraceError
+from raftlab.scene.acts import Act
+from raftlab.scene.picture import Picture
+from raftlab.scene.sheet import Box, Sheet
+
+if TYPE_CHECKING:
+    from pathlib import Path
+
+    from raftlab.documents import Reader
+
+WIDTH: Final = 58
+"""So many characters of a line fit beside its time and its node, in 80 columns."""
+PLAYED: Final = 7
+"""So many of the played lines stay below the picture."""
+
+
+class Files(Struct, frozen=True, dict=True):
+    """The log files, and what the lesson adds: `beats` are sentences for lines and times, `cuts` are for times."""
+
+    paths: tuple[Path, ...]
+    start: str
+    end: str
+    beats: dict[str, str]
+    cuts: dict[str, tuple[str, ...]]
+
+    @cached_property
+    def lines(self) -> list[Line]:
+        """The lines, and a line without a node for each beat that has a time. Raises CommandError for bad files."""
+        try:
+            lines = list(read_lines(self.paths, self.end))
+        except (TraceError, OSError, EOFError, zlib.error) as error:
+            raise CommandError(f"raftlab can't read this recording: {error}") from None
+        for time in filter(_is_time, self.beats):
+            place = sum(line.time <= time for line in lines)
+            lines.insert(place, Line(time, time, "", f"({self.beats[time]})", lines[place - 1].rows if place else ()))
+        lines = [line for line in lines if line.time >= self.start and line.rows]
+        if not lines:
+            raise CommandError("this recording has no lines between 'from' and 'to': change these times")
+        return lines
+
+    def place(self, name: str) -> int:
+        """Return the place of a line among `lines`. Raises CommandError if there is no such line."""
+        for place, line in enumerate(self.lines):
+            if line.name == name:
+                return place
+        raise CommandError(f"this recording shows no line {name!r}. Write a line as in {self.lines[-1].name}")
+
+    def picture(self, place: int) -> Picture:
+        """Return the cluster after a line."""
+        line = self.lines[max(0, place)]
+        away = self.cuts.get(max((time for time in self.cuts if time <= line.time), default=""), ())
+        sides = [row.name in away for row in line.rows]
+        return Picture(line.rows, cuts=tuple(it for it in range(1, len(sides)) if sides[it] != sides[it - 1]))
+
+
+class Recording(Board, frozen=True):
+    """The recording at the line `at`. When it `is_open`, the learner sees all lines, or `only` those of one node."""
+
+    files: Files
+    at: int = 0
+    is_open: bool = False
+    only: str = ""
+    picked: Line | None = None
+
+    moves = ("play", "open", "pick")
+    looks = ("up", "down", "earlier", "later", "only")
+
+    @classmethod
+    def read(cls, reader: Reader, folder: Path) -> Self:
+        fields = reader.fields(("files",), ("from", "to", "beats", "cuts"))
+        files = fields["files"].items() if "files" in fields else []
+        for file in files:
+            if not (folder / file.text()).is_file():
+                file.wrong(f"there is no file {file.text()!r} in the lesson's folder")
+        beats, cuts = (fields[key].pairs() if key in fields else {} for key in ("beats", "cuts"))
+        return cls(
+            Files(
+                tuple(folder / file.text() for file in files),
+                _time(fields["from"]) if "from" in fields else "00",
+                _time(fields["to"]) if "to" in fields else "24",
+                {name: it.text() for name, it in beats.items()},
+                {_time(it.key or it): it.texts() for it in cuts.values()},
+            )
+        )
+
+    def facts(self) -> dict[str, object]:
+        picked = self.picked or Line("", "", "", "")
+        return {"at": self.files.lines[self.at].name if self.at else "", "picked": picked.name, "text": picked.text}
+
+    def sheet(self) -> Sheet:
+        try:
+            line = self.files.lines[self.at]
+        except CommandError as error:
+            return Sheet(reason=str(error))
+        end = self.files.picture(self.at)
+        if self.is_open:
+            return self._all_lines(line, Act(end, end))
+        # Lines that are still to come would give a prediction away.
+        played = [it for it in self.files.lines[: self.at] if it.name in self.files.beats]
+        rows = [*map(_row, played), *_whole(line)][-PLAYED:]
+        return Sheet(
+            self.files.beats.get(line.name, ""),
+            f"{line.time}  {line.text if line.node else 'This is our note, not a line of a log file.'}",
+            (*rows, *[()] * (PLAYED - len(rows))),
+            act=Act(self.files.picture(self.at - 1), end, line.flights),
+        )
+
+    def _all_lines(self, line: Line, act: Act) -> Sheet:
+        places = self._places()
+        rows, cursor = [_row(self.files.lines[it]) for it in places], places.index(self.at)
+        rows[cursor : cursor + 1] = _whole(line)
+        # A small screen has no room for the picture, so the sentence says the same.
+        nodes = (f"{it.name}: {it.role.replace('old', 'old leader')}, term {it.term or 0}" for it in line.rows)
+        files = f"{self.only}'s log file. Press 0 for all" if self.only else "all log files. Press 1, 2 ... for one"
+        return Sheet(" · ".join(nodes), f"These are Raft's lines in {files}.", tuple(rows), cursor, act)
+
+    def _places(self) -> list[int]:
+        return [place for place, line in enumerate(self.files.lines) if self.only in ("", line.node)]
+
+    def controls(self) -> list[Key]:
+        if not self.is_open:
+            return []
+        nodes = sorted({line.node for line in self.files.lines} - {""})[:9]
+        return [
+            Key("enter", "pick", "pick"),
+            Key("up", "up"),
+            Key("down", "down", "line"),
+            Key("left", "earlier"),
+            Key("right", "later", "jump"),
+            *(Key(f"{number}", f"only {node}") for number, node in enumerate(nodes, 1)),
+            Key("0", "only"),
+        ]
+
+    def move(self, word: str, rest: str) -> list[Self]:
+        if word == "only":
+            places = replace(self, only=rest)._places()
+            if not places:
+                raise CommandError(f"this recording has no lines of {rest!r}")
+            return [replace(self, only=rest, at=next((it for it in places if it >= self.at), places[-1]))]
+        if word in self.looks:
+            return [replace(self, at=self._next_place(word))]
+        at = self.files.place(rest) if rest else self.at
+        if word == "play":
+            between = sorted(it for it in map(self.files.place, self.files.beats) if self.at < it < at)
+            return [type(self)(self.files, it) for it in (*between, at)]
+        if word == "open":
+            return [type(self)(self.files, at, is_open=True)]
+        if not self.files.lines[at].node:
+            raise CommandError("This is our note. Pick a line of a log file.")
+        return [replace(self, at=at, picked=self.files.lines[at], only="" if rest else self.only)]
+
+    def _next_place(self, way: str) -> int:
+        """Return where the cursor goes. "earlier" and "later" stop at the first line of each second."""
+        places = self._places()
+        if way in ("earlier", "later"):
+            places = [*{self.files.lines[it].time[:8]: it for it in reversed(places)}.values(), places[-1]]
+        if way in ("up", "earlier"):
+            return max((it for it in places if it < self.at), default=self.at)
+        return min((it for it in places if it > self.at), default=self.at)
+
+    def again(self, start: Self) -> Self:
+        return replace(self, picked=None) if start.is_open else start
+
+
+def _row(line: Line) -> tuple[Box, ...]:
+    return Box(line.time, "muted"), Box(line.node), Box(line.text, "plain" if line.node else "muted")
+
+
+def _whole(line: Line) -> list[tuple[Box, ...]]:
+    """Return as many rows as the whole line needs."""
+    first, *more = (Box(it, "strong") for it in wrap(line.text, WIDTH, break_on_hyphens=False) or [""])
+    return [(Box(line.time), Box(line.node), first), *((Box(), Box(), it) for it in more)]
+
+
+def _is_time(text: str) -> bool:
+    return re.fullmatch(r"\d\d:\d\d:\d\d\.\d{3}", text) is not None
+
+
+def _time(reader: Reader) -> str:
+    if not _is_time(reader.text()):
+        reader.wrong(f"{reader.text()!r} isn't a time of day: write it as in 19:50:33.000")
+    return reader.text()

@@ -1,0 +1,71 @@
+"""Recordings, tried with those of the lesson about a real outage."""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+import pytest
+
+from raftlab.boards.recording import Files, Recording
+from raftlab.core.errors import CommandError
+from raftlab.session.lesson_play import LessonPlay
+from raftlab.tui.learn import LearnScreen
+from raftlab.tutor import open_lesson
+from raftlab.tutor.progress import Progress
+from tests.tui.screens import SMALL, WIDE, showing, words_in
+
+
+def at_step(step: str) -> LessonPlay:
+    return LessonPlay(*open_lesson("a-real-outage"), Progress(), step)
+
+
+def test_playing_shows_only_the_beats_so_far() -> None:
+    sheets = [it.sheet() for it in at_step("repair").boards[-1].move("play", "n3:184")]
+
+    assert len(sheets) == 3
+    assert sheets[-1].rows[-1][-1].text == "n3 became follower at term 6"
+    assert "MsgAppResp" not in repr(sheets)
+
+
+@pytest.mark.parametrize(
+    ("line", "nodes", "cuts"),
+    [
+        ("n3:101", [("old", 2), ("follower", 3), ("leader", 3)], (1,)),
+        ("n3:184", [("candidate", 6), ("follower", 3), ("follower", 6)], ()),
+    ],
+)
+def test_the_picture_follows_the_cursor(line: str, nodes: list[tuple[str, int]], cuts: tuple[int, ...]) -> None:
+    act = at_step("cut").boards[-1].move("open", line)[0].sheet().act
+
+    assert act is not None
+    assert ([(it.role, it.term) for it in act.end.rows], act.end.cuts) == (nodes, cuts)
+
+
+@pytest.mark.parametrize("size", [WIDE, SMALL])
+async def test_after_a_wrong_line_the_learner_goes_on_from_there(size: tuple[int, int]) -> None:
+    play = at_step("the-line")
+    async with showing(lambda: LearnScreen(play), size) as (app, pilot):
+        await pilot.press("3", "right", "down", "down", "enter")
+        assert play.tries == 1
+        assert "try again" in words_in(app, "#keys")
+
+        await pilot.press("enter", "up", "enter")
+
+        assert play.passed
+
+
+async def test_the_longest_line_is_whole_on_a_small_screen() -> None:
+    async with showing(lambda: LearnScreen(at_step("exam-other-log")), SMALL) as (app, pilot):
+        await pilot.press("3", "down", "enter")
+
+        assert "exceeded-duration=2.866390742s" in words_in(app, "#board")
+
+
+def test_a_file_that_is_no_log_ends_in_a_message(tmp_path: Path) -> None:
+    (tmp_path / "n1.log").write_text("hello")
+    board = Recording(Files((tmp_path / "n1.log",), "00", "24", {}, {}))
+
+    assert board.facts()["picked"] == ""
+    assert "can't read this recording" in board.sheet().reason
+    with pytest.raises(CommandError, match="can't read this recording"):
+        board.move("open", "")
