@@ -154,7 +154,7 @@ class Recording(Board, frozen=True):
             return [replace(self, only=rest, at=next((it for it in places if it >= self.at), places[-1]))]
         if word in self.looks:
             return [replace(self, at=self._next_place(word))]
-        at = self.files.place(rest) if rest else self.at
+        at = self.files.place(rest or self.files.lines[self.at].name)
         if word == "play":
             between = sorted(it for it in map(self.files.place, self.files.beats) if self.at < it < at)
             return [type(self)(self.files, it) for it in (*between, at)]

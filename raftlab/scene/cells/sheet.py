@@ -47,7 +47,8 @@ class _Table:
         canvas, room = self.canvas, self.canvas.height - top
         heights = [3 if any(box.look in (*_ENTRIES, "bar") for box in row) else 1 for row in self.rows]
         if flat or sum(heights) > room:
-            heights = [1] * len(heights)
+            # Bars that touch each other look like one shape.
+            heights = [2 if self.bar_words and 2 * len(heights) <= room else 1] * len(heights)
         if len(heights) > room:
             room = max(1, room - 1)
         first = max(0, min((cursor or 0) - room // 2, len(heights) - room))
@@ -57,7 +58,7 @@ class _Table:
                 canvas.fill(0, y, canvas.width, 1, self.palette.lit)
                 canvas.text(0, y, "▸", self.palette.ink, style=BOLD)
             for box, width in zip(row, self.widths, strict=False):
-                self._box(box, x, y, width, high=heights[number] > 1, style=BOLD if number == cursor else 0)
+                self._box(box, x, y, width, high=heights[number] == 3, style=BOLD if number == cursor else 0)
                 x += width + 1
             top += heights[number]
         hidden = (("↑", first), ("↓", len(heights) - first - room))
