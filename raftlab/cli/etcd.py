@@ -1,0 +1,72 @@
+"""`raftlab etcd`: commands for a real etcd."""
+
+from __future__ import annotations
+
+from textwrap import wrap
+from typing import Any
+
+import click
+
+from raftlab.cli.options import format_option
+from raftlab.cli.output import print_json, say
+from raftlab.lab.config_check import check
+from raftlab.lab.config_file import ConfigFile, Line, open_config
+from raftlab.lab.etcd_settings import settings
+
+
+@click.group("etcd", epilog="\b\nExample:\n  raftlab etcd config /etc/etcd/etcd.conf")
+def command() -> None:
+    """Work with a real etcd."""
+
+
+@command.command("config", epilog="\b\nExample:\n  raftlab etcd config n1.conf n2.conf n3.conf")
+@click.argument("files", nargs=-1, required=True, type=click.Path(), metavar="FILE...")
+@click.option("--all", "with_comments", is_flag=True, help="Also explain the settings that have a # before them.")
+@format_option
+def explain_config(files: tuple[str, ...], with_comments: bool, form: str) -> None:
+    """Explain each line of etcd.conf, and find mistakes.
+
+    A file has lines such as ETCD_NAME=n1, or etcd's YAML form. Several files are the nodes of one cluster.
+
+    An error means that etcd 3.4 doesn't start with an empty data folder. After an error or a warning, the exit code
+    is 1.
+    """
+    configs = [open_config(file) for file in dict.fromkeys(files)]
+    findings = check(configs)
+    ok = all(it.level == "note" for it in findings)
+    if form == "json":
+        explained = [{"file": it.file, "lines": [_as_json(it, line) for line in it.lines]} for it in configs]
+        print_json({"ok": ok, "files": explained, "findings": findings})
+    else:
+        for config in configs:
+            say(config.file)
+            for line in config.lines:
+                if with_comments or not line.is_comment:
+                    _print_line(config, line)
+            say("")
+        for it in findings:
+            say(f"{it.file}{f':{it.line}' if it.line else ''}: {it.level}: {it.text}")
+        if ok:
+            say("raftlab found no mistake.")
+    click.get_current_context().exit(0 if ok else 1)
+
+
+def _versions(line: Line) -> str:
+    return settings()[line.flag].versions if line.flag else ""
+
+
+def _print_line(config: ConfigFile, line: Line) -> None:
+    say(f"{line.number:>4}  {'#' * line.is_comment}{line.name}{': ' if config.is_yaml else '='}{line.value}")
+    say(*(" " * 8 + it for it in wrap(f"{config.explain(line)} {_versions(line)}", 72, break_on_hyphens=False)))
+
+
+def _as_json(config: ConfigFile, line: Line) -> dict[str, Any]:
+    return {
+        "line": line.number,
+        "name": line.name,
+        "value": line.value,
+        "setting": line.flag or None,
+        "comment": line.is_comment,
+        "meaning": config.explain(line),
+        "versions": _versions(line) or None,
+    }

@@ -1,0 +1,181 @@
+"""Find mistakes in etcd's configuration files: in one file, and between the files of a cluster.
+
+The checks describe the first start of etcd 3.4, with an empty data folder. They look up no host name, and open no
+certificate. So etcd can still refuse a file in which they find nothing.
+"""
+
+from __future__ import annotations
+
+import re
+from typing import TYPE_CHECKING, Final, Literal
+
+from msgspec import Struct
+
+from raftlab.lab.config_file import DISCOVERY
+from raftlab.lab.etcd_settings import settings
+
+if TYPE_CHECKING:
+    from collections.abc import Iterator, Sequence
+
+    from raftlab.lab.config_file import Address, ConfigFile
+
+Level = Literal["error", "warning", "note"]
+_Found = tuple[Level, str, str]
+"""The level, the setting whose line is meant, and the text. In the text, <data-dir> stands for a setting's name."""
+
+_SIDES: Final = (
+    ("listen-client-urls", "advertise-client-urls", ""),
+    ("listen-peer-urls", "initial-advertise-peer-urls", "peer-"),
+)
+_TWO_CLUSTERS: Final = "So these nodes don't form one cluster."
+_SHARED: Final = {
+    "initial-cluster-token": _TWO_CLUSTERS,
+    "initial-cluster": _TWO_CLUSTERS,
+    "discovery": "So these nodes perhaps don't find each other.",
+    "heartbeat-interval": "Different timers can cause needless elections.",
+    "election-timeout": "Different timers can cause needless elections.",
+    "quota-backend-bytes": "When one node is full, the whole cluster refuses new values.",
+}
+
+
+class Finding(Struct, frozen=True):
+    """With an "error", etcd doesn't start. A "warning" is probably a mistake, and a "note" is good to know."""
+
+    level: Level
+    file: str
+    line: int | None
+    text: str
+
+
+def check(configs: Sequence[ConfigFile]) -> list[Finding]:
+    """Return what is wrong in the files of one cluster, errors first."""
+    found, readable = [], []
+    for config in configs:
+        own = list(_lines(config))
+        found += own
+        if not any(it.level == "error" for it in own):
+            readable.append(config)
+    for config in readable:
+        rules = (_timers(config), _addresses(config), _bootstrap(config), _risks(config), _between(config, readable))
+        found += [_finding(config, *it) for rule in rules for it in rule]
+    return sorted(found, key=lambda it: ("error", "warning", "note").index(it.level))
+
+
+def _finding(config: ConfigFile, level: Level, flag: str, text: str) -> Finding:
+    line = config.line(flag)
+    text = re.sub(r"<([a-z-]+)>", lambda it: f"`{config.spelled(it[1])}`", text)
+    return Finding(level, config.file, line.number if line else None, text)
+
+
+def _lines(config: ConfigFile) -> Iterator[Finding]:
+    active = [line for line in config.lines if not line.is_comment]
+    last = {line.flag: line.number for line in active}
+    for line in active:
+        place, setting = (config.file, line.number), settings().get(line.flag)
+        if setting is None:
+            is_foreign = re.fullmatch(r"(?!ETC)[A-Z_]+|ETCDCTL_\w+|ETCD_UNSUPPORTED_ARCH", line.name)
+            yield Finding("note" if is_foreign else "warning", *place, f"`{line.name}`: {config.explain(line)}")
+        elif last[line.flag] != line.number:
+            yield Finding("warning", *place, f"Line {last[line.flag]} sets `{line.name}` again. Remove one line.")
+        elif config.is_yaml and setting.kind in ("time", "switch"):
+            continue  # in YAML, times are nanoseconds, and `yes` is true
+        elif line.value and not setting.takes(line.value):
+            advice = "Give the comment its own line" if " #" in line.value else f"Write {setting.wanted}"
+            yield Finding("error", *place, f"etcd can't read `{line.name}`. {advice}.")
+        elif " #" in line.value and not config.is_yaml:
+            yield Finding("warning", *place, "For systemd, this comment is part of the value. Give it its own line.")
+
+
+def _timers(config: ConfigFile) -> Iterator[_Found]:
+    heartbeat, election = config.number("heartbeat-interval"), config.number("election-timeout")
+    if heartbeat == 0:
+        yield "error", "heartbeat-interval", "<heartbeat-interval> must be more than 0."
+    if election < 5 * heartbeat:
+        flag = "election-timeout" if config.line("election-timeout") else "heartbeat-interval"
+        yield "error", flag, f"<election-timeout> is {election} ms. It must be at least 5 times <heartbeat-interval>."
+    if election > 50_000:
+        yield "error", "election-timeout", "<election-timeout> can be at most 50000 ms."
+
+
+def _needs_dns(address: Address) -> bool:
+    return address.scheme.startswith("http") and not re.fullmatch(r"localhost|\d+(\.\d+){3}|\[.*\]", address.host)
+
+
+def _addresses(config: ConfigFile) -> Iterator[_Found]:
+    for listen, advertise, side in _SIDES:
+        listens, advertised = config.addresses(listen), config.addresses(advertise)
+        has_tls = config.is_on(f"{side}auto-tls") or all(config.line(side + it) for it in ("cert-file", "key-file"))
+        if any(it.scheme == "https" for it in listens) and not has_tls:
+            yield "error", listen, f"`https` needs a certificate. Set <{side}cert-file> and <{side}key-file>."
+        if any(map(_needs_dns, listens)):
+            yield "error", listen, f"<{listen}> can't use a host name. Write an IP address."
+        elif config.value("proxy") != "off":
+            continue
+        elif not side and config.line(listen) and not config.line(advertise) and not config.is_yaml:
+            yield "error", listen, f"If you set <{listen}>, you must also set <{advertise}>."
+        elif any(it.is_any for it in advertised):
+            yield "warning", advertise, "Other computers can't use this address. Write the node's own address."
+        elif not all(_needs_dns(it) or any(own.covers(it) for own in listens) for it in advertised):
+            yield "warning", advertise, f"<{advertise}> has an address that is not in <{listen}>. Compare them."
+    if config.addresses("listen-client-urls") & config.addresses("listen-peer-urls"):
+        yield "error", "listen-client-urls", "Clients and nodes can't share a port. Use 2379 and 2380."
+
+
+def _bootstrap(config: ConfigFile) -> Iterator[_Found]:
+    flag, name, nodes = "initial-cluster", config.value("name"), config.nodes()
+    ways = [it for it in (flag, *DISCOVERY) if config.line(it)]
+    if len(ways) > 1:
+        yield "error", ways[1], f"<{ways[0]}> and <{ways[1]}> don't work together. Remove one of them."
+    if not nodes or config.value("proxy") != "off":
+        return
+    own = config.addresses("initial-advertise-peer-urls")
+    if name not in nodes:
+        yield "error", flag, f"This node is called `{name}`, but <{flag}> has no node with this name."
+    elif nodes[name] != own:
+        # Two spellings can mean the same computer.
+        unsure = any(_needs_dns(a) or a.covers(b) or _needs_dns(b) for a in own for b in nodes[name])
+        text = f"<{flag}> and <initial-advertise-peer-urls> must have the same address for `{name}`."
+        yield "warning" if unsure else "error", flag, text
+    if sum(map(len, nodes.values())) > len(config.listed()):
+        yield "error", flag, "Two nodes in the list have the same address. Give each node its own."
+    if len({it.is_local for it in config.listed()}) > 1:
+        yield "warning", flag, "Other computers can't reach a node at localhost. Write the node's own address."
+    if len(nodes) == 1 and not _is_new(config):
+        yield "error", "initial-cluster-state", "With `existing`, the list needs other nodes. Add them, or write `new`."
+    if len(nodes) % 2 == 0 and _is_new(config):
+        yield "note", flag, f"{len(nodes)} nodes survive no more crashes than a cluster with one node less."
+
+
+def _risks(config: ConfigFile) -> Iterator[_Found]:
+    if not 0 <= config.number("quota-backend-bytes") <= 8 * 2**30:
+        yield "warning", "quota-backend-bytes", "The database can grow above 8 GB. etcd recommends at most 8589934592."
+    if config.is_on("force-new-cluster"):
+        yield "warning", "force-new-cluster", "At each start, this node removes all other nodes. Use this only once."
+    if config.line("config-file"):
+        yield "warning", "config-file", "With <config-file>, etcd ignores all other lines. Check that file instead."
+    flag = "listen-client-urls"
+    if not any(it.is_local or it.is_any for it in config.addresses(flag)):
+        yield "note", flag, "The node doesn't listen at 127.0.0.1. So `etcdctl` needs `--endpoints`."
+    if any(it.scheme == "http" and not it.is_local for it in config.addresses(flag)):
+        yield "note", flag, "With `http`, requests cross the network without encryption."
+
+
+def _is_new(config: ConfigFile) -> bool:
+    return config.value("initial-cluster-state") == "new"
+
+
+def _between(config: ConfigFile, configs: Sequence[ConfigFile]) -> Iterator[_Found]:
+    for flag in ("name", "initial-advertise-peer-urls"):
+        first = next(it for it in configs if it.value(flag) == config.value(flag))
+        if first.file != config.file:
+            yield "warning", flag, f"{first.file} has the same <{flag}>. Give each node its own."
+    for flag, effect in _SHARED.items():
+        # A node that joins later has a longer list, and gets the cluster's id from the others.
+        group = [it for it in configs if _is_new(it) or not flag.startswith(("initial", "discovery"))]
+        values = [it.listed() if flag == "initial-cluster" else it.value(flag) for it in group]
+        if config not in group or (flag == "initial-cluster-token" and config.line("discovery")):
+            continue
+        usual = max(values, key=values.count)
+        if values[group.index(config)] != usual:
+            other = group[values.index(usual)].file
+            yield "warning", flag, f"<{flag}> is different in {other}. {effect} Use the same value."

@@ -1,0 +1,163 @@
+"""Read a configuration file of etcd: lines such as `ETCD_NAME="n1"` as systemd reads them, or etcd's YAML form."""
+
+from __future__ import annotations
+
+import re
+from difflib import get_close_matches
+from pathlib import Path
+from typing import TYPE_CHECKING, Final, NamedTuple
+
+from msgspec import Struct
+
+from raftlab.core.errors import Located
+from raftlab.documents import Document
+from raftlab.lab.etcd_settings import TRUE, URL, settings
+
+if TYPE_CHECKING:
+    from collections.abc import Iterator
+
+LARGEST_BYTES: Final = 100_000
+DISCOVERY: Final = ("discovery", "discovery-srv", "discovery-endpoints")
+_GROUPS: Final = {"client-transport-security": "", "peer-transport-security": "peer-"}
+
+
+class Address(NamedTuple):
+    """The parts of a URL."""
+
+    scheme: str
+    host: str
+    port: str
+
+    @property
+    def is_local(self) -> bool:
+        """Whether only the same computer can use this address."""
+        return self.host in ("localhost", "[::1]") or self.host.startswith("127.")
+
+    @property
+    def is_any(self) -> bool:
+        """Whether this means all addresses of a computer."""
+        return self.host in ("0.0.0.0", "[::]")
+
+    def covers(self, other: Address) -> bool:
+        """Return whether a node that listens here gets what is sent to the other address."""
+        hosts = {it.host.replace("localhost", "127.0.0.1") for it in (self, other)}
+        return (self.scheme, self.port) == (other.scheme, other.port) and (self.is_any or len(hosts) == 1)
+
+
+class Line(Struct, frozen=True):
+    """A line with a setting. `name` is as it is written. `flag` is empty if the name is unknown."""
+
+    number: int
+    name: str
+    value: str
+    flag: str
+    is_comment: bool = False
+
+
+class ConfigFile(Struct, frozen=True):
+    """The settings of one node."""
+
+    file: str
+    lines: tuple[Line, ...]
+    is_yaml: bool = False
+
+    def line(self, flag: str) -> Line | None:
+        """Return the line that counts for a setting: the last one. An empty value counts as no value."""
+        last = next((it for it in reversed(self.lines) if it.flag == flag and not it.is_comment), None)
+        return last if last and last.value else None
+
+    def value(self, flag: str) -> str:
+        """Return a setting's value, or its default."""
+        line = self.line(flag)
+        return line.value if line else settings()[flag].default
+
+    def number(self, flag: str) -> int:
+        """Return a valid value as a number. As in Go, a 0 at its start means base 8."""
+        return int(re.sub(r"\b0(?=\d)", "0o", self.value(flag)), 0)
+
+    def is_on(self, flag: str) -> bool:
+        """Return whether a setting is true."""
+        return self.value(flag) in TRUE
+
+    def addresses(self, flag: str) -> set[Address]:
+        """Return the addresses in a setting."""
+        return {Address(*parts) for parts in re.findall(URL, self.value(flag))}
+
+    def nodes(self) -> dict[str, set[Address]]:
+        """Return the list of nodes at the first start. It is empty with discovery."""
+        name, listed = self.value("name"), self.value("initial-cluster")
+        if any(map(self.line, DISCOVERY)):
+            return {}
+        if name != "default" and listed == settings()["initial-cluster"].default:
+            return {name: self.addresses("initial-advertise-peer-urls")}  # etcd makes this list itself
+        nodes: dict[str, set[Address]] = {}
+        for node, *parts in re.findall(f"(?:^|,)([^=,]*)={URL}", listed):
+            nodes.setdefault(node, set()).add(Address(*parts))
+        return nodes
+
+    def listed(self) -> set[Address]:
+        """Return all addresses in the list of nodes."""
+        return {address for addresses in self.nodes().values() for address in addresses}
+
+    def spelled(self, flag: str) -> str:
+        """Return a setting's name in the form of this file."""
+        return flag if self.is_yaml else _variable(flag)
+
+    def explain(self, line: Line) -> str:
+        """Return what a line means."""
+        if line.flag:
+            return settings()[line.flag].meaning
+        names = [self.spelled(flag) for flag in settings()]
+        close = get_close_matches(line.name if self.is_yaml else line.name.upper(), names, 1, 0.8)
+        return "raftlab knows no etcd setting with this name." + "".join(f" Did you mean `{it}`?" for it in close)
+
+
+def open_config(file: str) -> ConfigFile:
+    """Read a file in UTF-8 or UTF-16. Raise `Located` if it can't be read, or has no setting of etcd."""
+    try:
+        with Path(file).open("rb") as stream:
+            data = stream.read(LARGEST_BYTES + 1)
+    except OSError as error:
+        raise Located(f"raftlab can't read this file: {error.strerror}", file=file) from None
+    if len(data) > LARGEST_BYTES:
+        raise Located("this file is too large for a configuration. Name a file such as etcd.conf", file=file)
+    encoding = "utf-16" if data.startswith((b"\xff\xfe", b"\xfe\xff")) else "utf-8-sig"
+    config = read_config(data.decode(encoding, "replace"), file)
+    if not any(line.flag or "ETCD_" in line.name for line in config.lines):
+        raise Located("this file has no setting of etcd. Name a file with lines such as `ETCD_NAME=n1`", file=file)
+    return config
+
+
+def read_config(text: str, file: str) -> ConfigFile:
+    """Return the settings in a text. Raise `Located` for broken YAML."""
+    if re.search(r"(?m)^[a-z-]+:\s", text) and not re.search(r"(?m)^ETCD_\w+=", text):
+        return ConfigFile(file, tuple(_yaml_lines(text, file)), is_yaml=True)
+    return ConfigFile(file, tuple(_variable_lines(text)))
+
+
+def _variable(flag: str) -> str:
+    return "ETCD_" + flag.upper().replace("-", "_")
+
+
+def _variable_lines(text: str) -> Iterator[Line]:
+    flags = {_variable(flag): flag for flag in settings()}
+    numbered = enumerate(re.split(r"\r\n?|\n", text), 1)
+    for number, raw in numbered:
+        line = raw.strip()
+        is_comment = line.startswith(("#", ";"))
+        while line.endswith("\\") and not is_comment:
+            line = line[:-1] + next(numbered, (0, ""))[1]
+        name, equals, value = (it.strip() for it in line.lstrip("#; ").removeprefix("export ").partition("="))
+        if not name or name.startswith("[") or (is_comment and not (equals and name.startswith("ETC"))):
+            continue
+        yield Line(number, name, re.sub(r"""^(["'])(.*)\1$""", r"\2", value), flags.get(name, ""), is_comment)
+
+
+def _yaml_lines(text: str, file: str) -> Iterator[Line]:
+    if len(re.findall(r"[\[{]|[-?] ", text)) > 400:  # the YAML library crashes on very deep values
+        raise Located("this file has too many lists for a configuration of etcd. Name another file", file=file)
+    for key, outer in Document(text, file, Located).reader().pairs().items():
+        for name, reader in (outer.pairs() if key in _GROUPS else {key: outer}).items():
+            flag = _GROUPS.get(key, "") + name
+            value = "" if reader.is_null else ",".join(reader.texts()) if reader.is_list else reader.text()
+            yield Line(reader.line, name, value, flag if flag in settings() else "")

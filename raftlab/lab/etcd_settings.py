@@ -1,0 +1,56 @@
+"""What each setting of etcd means, and which values it takes. The data is in etcd_settings.yaml."""
+
+from __future__ import annotations
+
+import re
+from functools import cache
+from importlib.resources import files
+from typing import Final
+
+import yaml
+from msgspec import Struct, convert
+
+TRUE: Final = ("1", "t", "T", "true", "True", "TRUE")
+URL: Final = r"\s*(https?|unixs?)://(\[[^\]\s,]+\]|[^\s:/,]*):([0-9]+)\s*"
+_NUMBER: Final = r"([1-9][0-9]{0,18}|0[0-7]{0,20}|0x[0-9a-fA-F]{1,16})"
+_KINDS: Final = {
+    "text": (r"(?s).*", "a text"),
+    "count": (_NUMBER, "a whole number from 0 on, without a unit"),
+    "number": (f"-?{_NUMBER}", "a whole number without a unit"),
+    "switch": ("|".join(TRUE) + "|0|f|F|false|False|FALSE", "`true` or `false`"),
+    "time": (r"0|-?(([0-9]*\.)?[0-9]+(ns|us|µs|ms|s|m|h))+", "a time with a unit, such as `5s`"),
+    "urls": (f"{URL}(,{URL})*", "addresses such as `http://10.0.0.1:2379`"),
+    "nodes": (f"([^=,]*={URL}(,|$))+", "nodes such as `n1=http://10.0.0.1:2380`"),
+}
+
+
+class Setting(Struct, frozen=True, forbid_unknown_fields=True):
+    """One setting as etcd 3.4 has it. `versions` says where other versions differ."""
+
+    meaning: str
+    kind: str = "text"
+    choices: tuple[str, ...] = ()
+    default: str = ""
+    versions: str = ""
+
+    def takes(self, value: str) -> bool:
+        """Return whether etcd can read this value."""
+        return value in self.choices if self.choices else bool(re.fullmatch(_KINDS[self.kind][0], value))
+
+    @property
+    def wanted(self) -> str:
+        """The values that etcd can read, in words."""
+        return " or ".join(f"`{it}`" for it in self.choices) or _KINDS[self.kind][1]
+
+
+@cache
+def settings() -> dict[str, Setting]:
+    """Return all settings by the name of their flag, such as "data-dir"."""
+    text = files("raftlab.lab").joinpath("etcd_settings.yaml").read_text("utf-8")
+    data = yaml.load(text, getattr(yaml, "CSafeLoader", yaml.SafeLoader))
+    meaning = "raftlab doesn't check this setting. See `etcd --help`."
+    return {
+        **convert(data["explained"], dict[str, Setting]),
+        **dict.fromkeys(data["others"], Setting(meaning)),
+        **dict.fromkeys(data["newer"], Setting(meaning, versions="etcd 3.4.23 doesn't have this setting yet.")),
+    }

@@ -1,0 +1,238 @@
+# The settings of etcd. Kinds and defaults are those of etcd 3.4.23. `versions` comes from the source of other versions.
+explained:
+  name:
+    meaning: "This is the name of the node. The list of nodes must use the same name."
+    default: "default"
+  data-dir:
+    meaning: "In this folder, the node keeps its id, the membership, its database, its snapshots, and normally its log."
+  wal-dir:
+    meaning: "The log (WAL) can have its own folder, for example on a fast disk."
+  listen-peer-urls:
+    meaning: "At these addresses, the node waits for other nodes."
+    kind: urls
+    default: "http://localhost:2380"
+  listen-client-urls:
+    meaning: "At these addresses, the node waits for clients. The default is only localhost."
+    kind: urls
+    default: "http://localhost:2379"
+  initial-advertise-peer-urls:
+    meaning: "The node tells other nodes to use this address."
+    kind: urls
+    default: "http://localhost:2380"
+  advertise-client-urls:
+    meaning: "The node tells clients to use this address."
+    kind: urls
+    default: "http://localhost:2379"
+  initial-cluster:
+    meaning: "This is the list of all nodes, with names and addresses. It counts only at the first start."
+    kind: nodes
+    default: "default=http://localhost:2380"
+  initial-cluster-token:
+    meaning: "At the first start, etcd makes the id of the cluster from this word and the addresses in the list."
+    default: "etcd-cluster"
+  initial-cluster-state:
+    meaning: "With `new`, the node begins a cluster. With `existing`, it joins a cluster that already runs."
+    choices: ["new", "existing"]
+    default: "new"
+  heartbeat-interval:
+    meaning: "The leader sends a heartbeat each time so many milliseconds have passed."
+    kind: count
+    default: "100"
+  election-timeout:
+    meaning: "Without a leader, a node waits 1 to 2 times so many milliseconds. Then it starts an election."
+    kind: count
+    default: "1000"
+  pre-vote:
+    meaning: "With `true`, a node starts an election only if a majority would vote for it."
+    kind: switch
+    default: "false"
+    versions: "From etcd 3.5 on, the default is `true`."
+  snapshot-count:
+    meaning: "After so many entries, the node makes a snapshot and shortens its log."
+    kind: count
+    default: "100000"
+    versions: "From etcd 3.6 on, the default is 10000."
+  max-snapshots:
+    meaning: "The node keeps so many snapshot files. 0 means all."
+    kind: count
+    default: "5"
+  max-wals:
+    meaning: "The node keeps so many files of its log, or more if it needs them. 0 means all."
+    kind: count
+    default: "5"
+  quota-backend-bytes:
+    meaning: "The database can grow to so many bytes. 0 means 2 GB. etcd recommends at most 8 GB."
+    kind: number
+    default: "0"
+  auto-compaction-retention:
+    meaning: "etcd keeps old values for this time, or for so many revisions. 0 means until you run `compact`."
+    default: "0"
+  auto-compaction-mode:
+    meaning: "With `periodic`, etcd forgets old values by their age. With `revision`, it counts revisions."
+    default: "periodic"
+  max-request-bytes:
+    meaning: "etcd refuses a request that has more bytes than this."
+    kind: count
+    default: "1572864"
+  grpc-keepalive-min-time:
+    meaning: "A client must wait so long between two pings."
+    kind: time
+    default: "5s"
+  grpc-keepalive-interval:
+    meaning: "If a connection is silent for so long, the node sends a ping to the client."
+    kind: time
+    default: "2h"
+  grpc-keepalive-timeout:
+    meaning: "If a client doesn't answer a ping in this time, the node closes the connection."
+    kind: time
+    default: "20s"
+  cors:
+    meaning: "Web pages from these sites can send requests to etcd. `*` means all sites."
+    default: "*"
+  discovery:
+    meaning: "At the first start, the node gets the list of nodes from the discovery service at this address."
+    versions: "The service needs the v2 API. etcd 3.6 adds a new way: `discovery-endpoints`."
+  discovery-fallback:
+    meaning: "If the discovery list is already full, the node becomes a `proxy` for the v2 API, or stops (`exit`)."
+    choices: ["proxy", "exit"]
+    default: "proxy"
+    versions: "etcd 3.6 has no such proxy."
+  discovery-proxy:
+    meaning: "The node reaches the discovery service through this HTTP proxy."
+  discovery-srv:
+    meaning: "At the first start, the node gets the list of nodes from the DNS records of this domain."
+  strict-reconfig-check:
+    meaning: "With `true`, etcd refuses a membership change that leaves no running majority. But you can always add a second node."
+    kind: switch
+    default: "true"
+  enable-v2:
+    meaning: "With `true`, the node also offers the old v2 API."
+    kind: switch
+    default: "false"
+    versions: "Up to etcd 3.3, the default is `true`. etcd 3.6 no longer has this setting."
+  proxy:
+    meaning: "With `on` or `readonly`, this etcd is no node. It only passes v2 requests on."
+    choices: ["off", "on", "readonly"]
+    default: "off"
+    versions: "etcd 3.6 no longer has this setting."
+  proxy-failure-wait:
+    meaning: "After a failed request, the proxy avoids that node for so many milliseconds."
+    kind: count
+    default: "5000"
+    versions: "etcd 3.6 no longer has this setting."
+  proxy-refresh-interval:
+    meaning: "After so many milliseconds, the proxy asks for the list of nodes again."
+    kind: count
+    default: "30000"
+    versions: "etcd 3.6 no longer has this setting."
+  proxy-dial-timeout:
+    meaning: "The proxy waits so many milliseconds for a connection. 0 means no limit."
+    kind: count
+    default: "1000"
+    versions: "etcd 3.6 no longer has this setting."
+  proxy-write-timeout:
+    meaning: "The proxy has so many milliseconds to send. 0 means no limit."
+    kind: count
+    default: "5000"
+    versions: "etcd 3.6 no longer has this setting."
+  proxy-read-timeout:
+    meaning: "The proxy has so many milliseconds to receive. 0 means no limit."
+    kind: count
+    default: "0"
+    versions: "etcd 3.6 no longer has this setting."
+  cert-file:
+    meaning: "The node shows this TLS certificate to clients."
+  key-file:
+    meaning: "This file has the secret key of the certificate that clients see."
+  client-cert-auth:
+    meaning: "With `true`, clients must show a certificate at `https` addresses."
+    kind: switch
+    default: "false"
+  trusted-ca-file:
+    meaning: "The node trusts clients whose certificates come from this authority."
+  auto-tls:
+    meaning: "With `true`, the node makes its own certificate for connections with clients."
+    kind: switch
+    default: "false"
+  peer-cert-file:
+    meaning: "The node shows this TLS certificate to other nodes."
+  peer-key-file:
+    meaning: "This file has the secret key of the certificate that other nodes see."
+  peer-client-cert-auth:
+    meaning: "With `true`, other nodes must show a certificate at `https` addresses."
+    kind: switch
+    default: "false"
+  peer-trusted-ca-file:
+    meaning: "The node trusts other nodes whose certificates come from this authority."
+  peer-auto-tls:
+    meaning: "With `true`, the node makes its own certificate for connections with other nodes."
+    kind: switch
+    default: "false"
+  auth-token:
+    meaning: "After a login, a client gets this kind of token: `simple` or `jwt`."
+    default: "simple"
+  debug:
+    meaning: "With `true`, etcd writes many more lines to its log file."
+    kind: switch
+    default: "false"
+    versions: "etcd 3.5 no longer has this setting. Use `log-level`."
+  log-package-levels:
+    meaning: "This sets how much each part of etcd writes to the log file."
+    versions: "etcd 3.5 no longer has this setting. Use `log-level`."
+  log-level:
+    meaning: "This sets how much etcd writes to its log file."
+    default: "info"
+  log-output:
+    meaning: "etcd writes its log file to this place."
+    default: "default"
+    versions: "etcd 3.5 no longer has this setting. Use `log-outputs`."
+  log-outputs:
+    meaning: "etcd writes its log file to these places."
+    default: "default"
+  force-new-cluster:
+    meaning: "With `true`, the node keeps its data and removes all other nodes from the membership."
+    kind: switch
+    default: "false"
+  version:
+    meaning: "With `true`, etcd only prints its version."
+    kind: switch
+    default: "false"
+  enable-pprof:
+    meaning: "With `true`, etcd shows at `/debug/pprof/` where it uses time and memory."
+    kind: switch
+    default: "false"
+  metrics:
+    meaning: "With `extensive`, etcd reports more measurements at `/metrics` than with `basic`."
+    default: "basic"
+  config-file:
+    meaning: "etcd reads this YAML file, and ignores all other settings."
+
+# Of these settings, raftlab knows only the names. The newer ones are in etcd 3.5 or 3.6, but not in 3.4.23.
+others: [
+  auth-token-ttl, backend-batch-interval, backend-batch-limit, bcrypt-cost, cipher-suites,
+  client-cert-allowed-hostname, client-crl-file, discovery-srv-name, enable-grpc-gateway,
+  experimental-backend-bbolt-freelist-type, experimental-compaction-batch-limit, experimental-corrupt-check-time,
+  experimental-enable-lease-checkpoint, experimental-enable-lease-checkpoint-persist, experimental-enable-v2v3,
+  experimental-initial-corrupt-check, experimental-peer-skip-client-san-verification,
+  experimental-warning-apply-duration, experimental-watch-progress-notify-interval, host-whitelist,
+  initial-election-tick-advance, listen-metrics-urls, logger, max-concurrent-streams, max-txn-ops,
+  peer-cert-allowed-cn, peer-cert-allowed-hostname, peer-crl-file, unsafe-no-fsync]
+newer: [
+  backend-bbolt-freelist-type, bootstrap-defrag-threshold-megabytes, client-cert-file, client-key-file,
+  compact-hash-check-time, compaction-batch-limit, compaction-sleep-interval, corrupt-check-time, discovery-cacert,
+  discovery-cert, discovery-dial-timeout, discovery-insecure-skip-tls-verify, discovery-insecure-transport,
+  discovery-keepalive-time, discovery-keepalive-timeout, discovery-key, discovery-password, discovery-request-timeout,
+  discovery-token, discovery-user, distributed-tracing-address, distributed-tracing-instance-id,
+  distributed-tracing-sampling-rate, distributed-tracing-service-name, downgrade-check-time,
+  enable-distributed-tracing, enable-log-rotation, experimental-bootstrap-defrag-threshold-megabytes,
+  experimental-compact-hash-check-enabled, experimental-compact-hash-check-time,
+  experimental-compaction-sleep-interval, experimental-distributed-tracing-address,
+  experimental-distributed-tracing-instance-id, experimental-distributed-tracing-sampling-rate,
+  experimental-distributed-tracing-service-name, experimental-downgrade-check-time,
+  experimental-enable-distributed-tracing, experimental-memory-mlock, experimental-snapshot-catchup-entries,
+  experimental-stop-grpc-service-on-defrag, experimental-txn-mode-write-with-shared-buffer,
+  experimental-warning-unary-request-duration, feature-gates, listen-client-http-urls, log-format,
+  log-rotation-config-json, max-learners, memory-mlock, peer-client-cert-file, peer-client-key-file,
+  peer-skip-client-san-verification, raft-read-timeout, raft-write-timeout, self-signed-cert-validity,
+  snapshot-catchup-entries, socket-reuse-address, socket-reuse-port, tls-max-version, tls-min-version, v2-deprecation,
+  warning-apply-duration, warning-unary-request-duration, watch-progress-notify-interval]

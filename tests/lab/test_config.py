@@ -1,0 +1,110 @@
+"""`raftlab etcd config`. In ONE_FILE, etcd 3.4.23 refuses to start exactly where an error is expected."""
+
+from __future__ import annotations
+
+import json
+from pathlib import Path
+
+import pytest
+from click.testing import CliRunner
+
+from raftlab.cli import main
+from raftlab.lab.config_check import check
+from raftlab.lab.config_file import ConfigFile, read_config
+
+A, B = "http://127.0.24.1:2380", "http://127.0.24.2:2380"
+CLIENT = "http://127.0.24.1:2379"
+GOOD = (
+    f"NAME=n1 LISTEN_PEER_URLS={A} INITIAL_ADVERTISE_PEER_URLS={A} "
+    f"LISTEN_CLIENT_URLS={CLIENT} ADVERTISE_CLIENT_URLS={CLIENT}"
+)
+ONE_FILE = [
+    ("ELECTION_TIMEOUT=500", "", ""),
+    ("ELECTION_TIMEOUT=", "", ""),
+    ("INITIAL_CLUSTER=default=http://localhost:2380", "", ""),
+    ("ELECTION_TIMEOUT=499", "error", "5 times"),
+    ("ELECTION_TIMEOUT=0600", "error", "384 ms"),
+    ("ELECTION_TIMEOUT=50001", "error", "at most"),
+    ("ELECTION_TIMEOUT=1s", "error", "without a unit"),
+    ("HEARTBEAT_INTERVAL=0", "error", "more than 0"),
+    ("HEARTBEAT_INTERVL=1", "warning", "mean `ETCD_HEARTBEAT_INTERVAL`"),
+    ("DEBUG=yes", "error", "`true` or `false`"),
+    ("ADVERTISE_CLIENT_URLS=", "error", "must also set"),
+    (f"ADVERTISE_CLIENT_URLS={CLIENT}/", "error", "can't read"),
+    (f"ADVERTISE_CLIENT_URLS={B}", "warning", "Compare"),
+    ("LISTEN_CLIENT_URLS=http://shop:2379", "error", "host name"),
+    ("LISTEN_PEER_URLS=https://127.0.24.1:2380", "error", "ETCD_PEER_CERT_FILE"),
+    (f"LISTEN_CLIENT_URLS={A}", "error", "share a port"),
+    (f"INITIAL_CLUSTER=default={A}", "error", "called `n1`"),
+    (f"INITIAL_CLUSTER=n1={B}", "error", "same address for `n1`"),
+    (f"INITIAL_CLUSTER=n1={A},n2={A}", "error", "Two nodes"),
+    (f"INITIAL_CLUSTER=n1={A},n2={B},", "note", "2 nodes"),
+    (f"INITIAL_CLUSTER=n1={A} DISCOVERY={B}", "error", "together"),
+    ("INITIAL_CLUSTER_STATE=existing", "error", "other nodes"),
+    ("QUOTA_BACKEND_BYTES=9000000000", "warning", "8 GB"),
+    ("FORCE_NEW_CLUSTER=true", "warning", "only once"),
+]
+
+
+def config(changes: str, file: str = "a") -> ConfigFile:
+    lines = {it.partition("=")[0]: f"ETCD_{it}" for it in f"{GOOD} {changes}".split()}
+    return read_config("\n".join(lines.values()), file)
+
+
+@pytest.mark.parametrize(("changes", "level", "words"), ONE_FILE)
+def test_a_mistake_in_one_file_is_named(changes: str, level: str, words: str) -> None:
+    found = check([config(changes)])
+
+    assert [(it.level, words in it.text) for it in found[:1]] == ([(level, True)] if level else [])
+
+
+@pytest.mark.parametrize(
+    ("changes", "words"),
+    [
+        ("", ""),
+        ("INITIAL_CLUSTER_TOKEN=x", "TOKEN` is different in a"),
+        ("INITIAL_CLUSTER_TOKEN=x INITIAL_CLUSTER_STATE=existing", ""),
+        ("INITIAL_CLUSTER=", "don't form one cluster"),
+        ("ELECTION_TIMEOUT=2000", "timers"),
+        ("NAME=n1", "a has the same `ETCD_NAME`"),
+    ],
+)
+def test_the_files_of_a_cluster_are_compared(changes: str, words: str) -> None:
+    second = f"NAME=n2 LISTEN_PEER_URLS={B} INITIAL_ADVERTISE_PEER_URLS={B} INITIAL_CLUSTER=n2={B},n1={A} {changes}"
+
+    found = check([config(f"INITIAL_CLUSTER=n1={A},n2={B}"), config(second, "b")])
+
+    assert [(it.file, words in it.text) for it in found if it.level == "warning"] == [("b", True)] * bool(words)
+
+
+@pytest.mark.parametrize("encoding", ["utf-8", "utf-8-sig", "utf-16", "cp1252"])
+@pytest.mark.parametrize(
+    "text", ['ETCD_NAME="n1"\n#ETC D_CORS=ä\nETCD_ELECTION_TIMEOUT=3\\\n00\n', "name: n1\n# ä\nelection-timeout: 300\n"]
+)
+def test_both_forms_are_read_as_windows_saves_them(text: str, encoding: str, tmp_path: Path) -> None:
+    (tmp_path / "f").write_text(text, encoding, newline="\r\n")
+
+    result = CliRunner().invoke(main, ["etcd", "config", f"{tmp_path}/f", "--format", "json"])
+
+    document = json.loads(result.stdout)
+    assert result.exit_code == 1
+    assert document["files"][0]["lines"][0]["value"] == "n1"
+    assert [(it["line"], "300 ms" in it["text"]) for it in document["findings"]] == [(3, True)]
+
+
+@pytest.mark.parametrize(
+    ("data", "code", "words"),
+    [
+        (b"[Member]\nETCD_PRE_VOTE=true", 0, "3.5"),
+        (b"peer-transport-security:\n  auto-tls: true\n", 0, "other nodes"),
+        (b"ETCD_NAME=a\nETCD_NAME=b", 1, "f:1: warning: Line 2"),
+        (b"\xff\xfe\0", 2, "no setting"),
+        (b"name: [", 2, "YAML"),
+    ],
+)
+def test_the_exit_code_tells_findings_from_wrong_files(data: bytes, code: int, words: str, tmp_path: Path) -> None:
+    (tmp_path / "f").write_bytes(data)
+
+    result = CliRunner().invoke(main, ["etcd", "config", f"{tmp_path}/f"])
+
+    assert (result.exit_code, words in " ".join(result.output.split())) == (code, True)
