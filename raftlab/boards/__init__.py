@@ -8,6 +8,9 @@ from __future__ import annotations
 from typing import Final
 
 KINDS: Final = {
+    "etcd-conf": "raftlab.boards.etcd_conf:EtcdConf",
+    "etcd-discovery": "raftlab.boards.etcd_discovery:EtcdDiscovery",
+    "etcd-quota": "raftlab.boards.etcd_quota:EtcdQuota",
     "table": "raftlab.boards.table:WordTable",
     "result": "raftlab.boards.result:Result",
     "logs": "raftlab.boards.log_table:LogTable",

@@ -37,10 +37,14 @@ class Read(Command, frozen=True):
 
 
 class Crash(Command, frozen=True):
-    """Crash a node. What is on its disk survives, except for the last `lose` entries."""
+    """Crash a node. What is on its disk survives, except for the last `lose` entries.
+
+    With `never_ran`, a new node is called "not started". For Raft, this makes no difference.
+    """
 
     node: str
     lose: int = 0
+    never_ran: bool = False
 
 
 class Restart(Command, frozen=True):

@@ -199,6 +199,11 @@ class Node(Struct):
         return self.clock_us + (now_us - self.clock_set_us) * self.clock_rate_ppm // 1_000_000
 
     @property
+    def never_ran(self) -> bool:
+        """Whether the node is down only because nobody has started it yet."""
+        return self.status is CRASHED and not self.crashes
+
+    @property
     def durable_index(self) -> int:
         """The last index of the log that is on disk."""
         return self.log.last_index if self.disk is None else self.disk.index

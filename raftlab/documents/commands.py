@@ -91,7 +91,9 @@ COMMANDS: Final[dict[str, Wording | None]] = {
     "read": Wording(
         c.Read, {"key": _one(kinds.TEXT, "key"), **_NODE, "consistency": _one(CONSISTENCY, "consistency"), **_CLIENT}
     ),
-    "crash": Wording(c.Crash, {**_NODE, "lose": _one(kinds.count(), "lose")}),
+    "crash": Wording(
+        c.Crash, {**_NODE, "lose": _one(kinds.count(), "lose"), "never-ran": _one(kinds.BOOLEAN, "never_ran")}
+    ),
     "restart": Wording(c.Restart, _NODE),
     "pause": Wording(c.Pause, _NODE),
     "resume": Wording(c.Resume, _NODE),

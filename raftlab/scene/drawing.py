@@ -301,8 +301,8 @@ class Painting:
             found += self._snapshot(row, y)
         elif self.columns and self.columns[0] > 1 and (row.log or row.snapshot):
             found += self._older(row, y)
-        if row.last:
-            words, x = f"last entry {row.last}", self.places.log_x
+        if row.last or row.never_ran:
+            words, x = "not started" if row.never_ran else f"last entry {row.last}", self.places.log_x
             size = size_to_fit(words, 36, self.places.right - x)
             found.append(Text(f"{row.name} last", 1, x, y + 13, words, size, self.theme.muted))
         if self.picture.faint_logs:
@@ -430,7 +430,7 @@ class Painting:
     def _badge(self, row: Row, x: float, y: float, radius: float) -> list[Shape]:
         """Draw what has happened to a node: a cross if it has crashed, two bars if it pauses."""
         theme, key = self.theme, f"{row.name} badge"
-        if row.status == "up":
+        if row.status == "up" or row.never_ran:
             return []
         crashed = row.status == "crashed"
         ground = Circle(key, 1, x, y, radius, theme.bad if crashed else theme.ink, theme.ground, 4)

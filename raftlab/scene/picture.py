@@ -64,6 +64,7 @@ class Row(Struct, frozen=True):
     is_dim: bool = False
     last: str = ""
     is_cut: bool = False
+    never_ran: bool = False
 
 
 class Bar(Struct, frozen=True):
@@ -194,7 +195,7 @@ class Stage:
         return Row(
             node.name, role, status, None if node.current_term is UNKNOWN else node.current_term, tuple(cells),
             log.snapshot_index, not any(node.name in voters_of(config) for config in leaders),
-            last="" if is_shown else f"{log.last_index} (term {log.last_term})",
+            last="" if is_shown else f"{log.last_index} (term {log.last_term})", never_ran=node.never_ran,
         )  # fmt: skip
 
     def columns(self, cluster: Cluster, lit: int = 0) -> tuple[int, ...]:

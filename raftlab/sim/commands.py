@@ -223,7 +223,8 @@ def _crash(simulation: Simulation, command: Crash, now_us: int, cause: int) -> N
     cluster = simulation.cluster
     node = cluster.nodes[command.node]
     was_paused = node.status is PAUSED
-    simulation.emit(disk.crash(cluster, node, now_us, cause, simulation.chance, command.lose))
+    event = disk.crash(cluster, node, now_us, cause, simulation.chance, command.lose)
+    simulation.emit(replace(event, never_ran=True) if command.never_ran and not node.current_term else event)
     if was_paused:
         simulation.reschedule()  # the messages that waited for the paused node are lost now
 

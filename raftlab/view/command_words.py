@@ -106,6 +106,8 @@ def _members(command: c.ChangeMembers) -> str:
 
 
 def _crash(command: c.Crash) -> str:
+    if command.never_ran:
+        return f"don't start {command.node} yet"
     if not command.lose:
         return f"crash {command.node}"
     return f"crash {command.node}, and delete its last {'entry' if command.lose == 1 else f'{command.lose} entries'}"

@@ -60,6 +60,8 @@ def look_of(cluster: Cluster, node: Node) -> Look:
 def word_for(cluster: Cluster, node: Node) -> str:
     """Return the label under a node, such as "leader", "voted n2" or "leader → n3"."""
     look = look_of(cluster, node)
+    if node.never_ran:
+        return "not started"
     if look is Look.FOLLOWER and node.leader is None and node.voted_for not in (None, UNKNOWN, node.name):
         return f"voted {node.voted_for}"
     if look is Look.LEADER and node.transfer_to:

@@ -175,6 +175,7 @@ class NodeCrashed(Event, frozen=True, gc=False):
 
     It also loses what was not on disk yet: `last_index` is the new end of its log, `term` and `vote` are the older ones
     on its disk. `torn`: the disk lost data after an fsync, so the node won't start again (see DiskFoundTorn).
+    `never_ran`: this is no real crash, because nobody has started the node yet.
     """
 
     weight = TURN
@@ -186,11 +187,12 @@ class NodeCrashed(Event, frozen=True, gc=False):
     config: Config = UNKNOWN
     config_index: int = 0
     torn: bool = False
+    never_ran: bool = False
 
     def evolve(self, cluster: Cluster) -> None:
         node = cluster.nodes[self.node]
         node.status = CRASHED
-        node.crashes += 1
+        node.crashes += not self.never_ran
         node.committed_at_crash = node.commit_index
         node.torn = self.torn
         if self.last_index is not UNKNOWN:

@@ -81,6 +81,8 @@ class Painting:
             self.canvas.text(start, y, ("· " * BAR)[: places.log_x - 2 - start], palette.faint)
         if self.picture.faint_logs:
             palette = self.palette.dim(DIM * FAINT if row.is_dim else FAINT)
+        if row.never_ran:
+            self.canvas.text(places.log_x, y, "not started", self.palette.muted)
         if row.last:
             self._last_entry(row, y, palette)
         for cell in row.log:
@@ -182,7 +184,7 @@ class Painting:
             self._ring(row, x, y, palette)
         elif self.picture.is_cut(row):
             canvas.text(x - 6, y, "━ ━ ━", palette.bad)
-        if row.status == "crashed":
+        if row.status == "crashed" and not row.never_ran:
             canvas.text(x + width - 2 - int(not high), y - int(high), "×", palette.bad, style=BOLD)
         elif row.status == "paused":
             canvas.text(x + width - 2 + int(not high), y - int(high), "║", palette.ground, palette.ink)

@@ -25,6 +25,10 @@ _DONE_TO_NODES: Final = (
     (e.NodeRestarted, "restarts", "restart"),
     (e.NodeResumed, "runs again", "run again"),
 )
+_FIRST_START: Final[dict[type[e.Event], tuple[str, str]]] = {
+    e.NodeCrashed: ("has not started yet", "have not started yet"),
+    e.NodeRestarted: ("starts", "start"),
+}
 _BACK: Final = (e.NodeRestarted, e.NodeResumed)
 _SETTINGS: Final = {"pre_vote": "PreVote", "check_quorum": "CheckQuorum"}
 
@@ -37,6 +41,7 @@ class Faults:
         self._now: list[tuple[e.Event, Role | None]] = []
         self._first = self._last = 0
         self._config = configuration(walk.cluster)
+        self._unstarted = {name for name, node in walk.cluster.nodes.items() if node.never_ran}
         kinds = (*(kind for kind, _, _ in _DONE_TO_NODES), e.ClockChanged, e.DiskChanged)
         self.handlers: dict[type[e.Event], Any] = {
             **dict.fromkeys(kinds, self.collect),
@@ -50,6 +55,8 @@ class Faults:
         if not self._now:
             self._first, self._config = self.walk.position, configuration(self.walk.cluster)
         self._last = self.walk.position
+        if isinstance(event, e.NodeCrashed) and event.never_ran:
+            self._unstarted.add(str(event.node))
         if isinstance(event, _BACK):
             self.walk.returned.add(str(event.node))  # at once: a node that was paused now reads old messages
         self._now.append((event, self.walk.before.role))
@@ -103,6 +110,10 @@ class Faults:
         for kind, one, more in _DONE_TO_NODES:
             hit = {event.node for event, _ in now if isinstance(event, kind)}
             who = [name for name in cluster.nodes if name in hit]
+            if kind in _FIRST_START and (new := [name for name in who if name in self._unstarted]):
+                said.append(f"{listed(new)} {one_or_more(new, *_FIRST_START[kind])}")
+                who = [name for name in who if name not in new]
+                self._unstarted -= hit if kind is e.NodeRestarted else set()
             if not who:
                 continue
             led = any(role is LEADER for event, role in now if isinstance(event, kind))

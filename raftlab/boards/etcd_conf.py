@@ -1,0 +1,137 @@
+"""The etcd.conf of each computer. The learner reads and changes lines, and starts etcd with empty data folders."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, Self
+
+from msgspec.structs import replace
+
+from raftlab.boards.board import Board, Key
+from raftlab.core.errors import CommandError
+from raftlab.lab.config_check import check
+from raftlab.lab.config_file import Address, ConfigFile, read_config
+from raftlab.scene.sheet import Box, Sheet
+from raftlab.scene.story.words import listed
+
+if TYPE_CHECKING:
+    from pathlib import Path
+
+    from raftlab.documents import Reader
+
+
+class EtcdConf(Board, frozen=True):
+    """A file for each IP address: `etcd-conf: {10.0.0.1: TEXT}`. `tried`: no line has changed since the last start."""
+
+    configs: tuple[ConfigFile, ...]
+    shown: int = 0
+    cursor: int = 0
+    tried: bool = False
+
+    moves = ("set", "comment", "start")
+    looks = ("up", "down", "left", "right")
+
+    @classmethod
+    def read(cls, reader: Reader, folder: Path) -> Self:
+        configs = tuple(read_config(text.text(), host) for host, text in reader.pairs().items())
+        if not configs or not all(it.lines for it in configs):
+            reader.wrong("each computer needs a file with settings, such as `10.0.0.1: ETCD_NAME=n1`")
+        return cls(configs)
+
+    def sheet(self) -> Sheet:
+        config, cursor = self.configs[self.shown], 0
+        rows: list[tuple[Box, ...]] = []
+        for number, line in enumerate(config.lines):
+            if number == self.cursor:
+                cursor = len(rows)
+            start = f"{'#' * line.is_comment}{line.name}="
+            parts = (start + line.value.replace(",", ",\n" + " " * len(start))).split("\n")
+            rows += [(Box(part, "muted" if line.is_comment else "plain"),) for part in parts]
+        sentence = self._result() if self.tried else f"This is `/etc/etcd/etcd.conf` on {config.file}."
+        if len(self.configs) > 1:
+            sentence = f"File {self.shown + 1} of {len(self.configs)}. {sentence}"
+        line = config.lines[self.cursor]
+        reason = config.explain(line) + " The # turns this line off." * line.is_comment
+        return Sheet(sentence, f"▸ {reason}", tuple(rows), cursor)
+
+    def facts(self) -> dict[str, object]:
+        runs = self.tried and not any(map(_error, self.configs))
+        clusters = self._clusters() if runs else []
+        return {
+            "runs": runs,
+            "clusters": len(clusters),
+            "working": [name for names in clusters for name in names],
+            "reachable": all(_hears(it, "listen-client-urls", Address("http", it.file, "2379")) for it in self.configs),
+        }
+
+    def controls(self) -> list[Key]:
+        line = self.configs[self.shown].lines[self.cursor]
+        return [
+            Key("up", "up"),
+            Key("down", "down", "line"),
+            *([Key("left", "left"), Key("right", "right", "file")] if len(self.configs) > 1 else []),
+            Key("e", f"set {line.name}", "edit", line.name, text=line.value),
+            Key("#", f"comment {line.name}", "on/off"),
+            Key("r", "start", "start"),
+        ]
+
+    def move(self, word: str, rest: str) -> list[Self]:
+        if word == "start":
+            return [replace(self, tried=True)]
+        if word in self.looks:
+            shown = (self.shown + (word == "right") - (word == "left")) % len(self.configs)
+            cursor = (self.cursor + (word == "down") - (word == "up")) % len(self.configs[shown].lines)
+            return [replace(self, shown=shown, cursor=cursor)]
+        name, _, value = rest.partition(" ")
+        configs, lines = list(self.configs), list(self.configs[self.shown].lines)
+        places = [number for number, line in enumerate(lines) if line.name == name]
+        if not places:
+            raise CommandError(f"this file has no line with {name!r}")
+        cursor = self.cursor if self.cursor in places else places[-1]
+        if word == "set":
+            lines[cursor] = replace(lines[cursor], value=value.strip(" \"'"), is_comment=False)
+        else:
+            lines[cursor] = replace(lines[cursor], is_comment=not lines[cursor].is_comment)
+        configs[self.shown] = replace(configs[self.shown], lines=tuple(lines))
+        return [replace(self, configs=tuple(configs), cursor=cursor, tried=False)]
+
+    def _result(self) -> str:
+        """Say what happens at the start."""
+        for config in self.configs:
+            if error := _error(config):
+                return f"{config.value('name')} doesn't start. {error}"
+        clusters = self._clusters()
+        said = [
+            f"{listed(it)} elect a leader." if len(it) > 1 else f"{it[0]} leads its own cluster." for it in clusters
+        ]
+        names = [it.value("name") for it in self.configs]
+        return " ".join(said + [f"{name} finds no leader." for name in names if not any(name in it for it in clusters)])
+
+    def _clusters(self) -> list[list[str]]:
+        """Return the names of the nodes in each cluster that has a majority."""
+        clusters = []
+        connected = [it for it in self.configs if len(it.nodes()) == 1 or _hears_nodes(it)]
+        for config in connected:
+            same = [it for it in connected if it.listed() == config.listed()] if len(config.nodes()) > 1 else [config]
+            joining = [it for it in same if it.value("initial-cluster-state") == "existing"]
+            token = config.value("initial-cluster-token")
+            first = [it for it in same if it not in joining and it.value("initial-cluster-token") == token]
+            if first[:1] == [config] and 2 * len(first) > len(config.nodes()):
+                clusters.append([it.value("name") for it in same if it in first or it in joining])
+        return clusters
+
+
+def _hears(config: ConfigFile, flag: str, address: Address) -> bool:
+    return address.host == config.file and any(it.covers(address) for it in config.addresses(flag))
+
+
+def _hears_nodes(config: ConfigFile) -> bool:
+    return any(_hears(config, "listen-peer-urls", it) for it in config.addresses("initial-advertise-peer-urls"))
+
+
+def _error(config: ConfigFile) -> str:
+    """Return why etcd doesn't start on this computer. Empty: it starts."""
+    errors = [it.text for it in check([config]) if it.level == "error"]
+    for it in sorted(config.addresses("listen-peer-urls") | config.addresses("listen-client-urls")):
+        if not (it.is_local or it.is_any or it.host == config.file):
+            errors.append(f"It can't listen at {it.host}, because its computer is {config.file}.")
+    return errors[0] if errors else ""

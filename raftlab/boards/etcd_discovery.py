@@ -1,0 +1,58 @@
+"""The list in which etcd's discovery service collects the addresses of a new cluster."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, Self
+
+from msgspec.structs import replace
+
+from raftlab.boards.board import Board, Key
+from raftlab.core.errors import CommandError
+from raftlab.scene.sheet import Box, Sheet
+
+if TYPE_CHECKING:
+    from pathlib import Path
+
+    from raftlab.documents import Reader
+
+
+class EtcdDiscovery(Board, frozen=True):
+    """A list for so many nodes: `etcd-discovery: 3`. `asked`: a client has just sent a request."""
+
+    size: int
+    started: int = 0
+    asked: bool = False
+
+    moves = ("start", "put")
+
+    @classmethod
+    def read(cls, reader: Reader, folder: Path) -> Self:
+        return cls(reader.integer(2, 9))
+
+    def sheet(self) -> Sheet:
+        rows = tuple(
+            (Box(f"n{it}", "filled", 1), Box(f"http://10.0.0.{it}:2380"))
+            if it <= self.started
+            else (Box("", "dashed"), Box("no address yet", "muted"))
+            for it in range(1, self.size + 1)
+        )
+        count = f"The discovery service has {self.started} of {self.size} addresses."
+        if self.started == self.size:
+            sentence = "The cluster commits `x=1`." if self.asked else count
+            return Sheet(sentence, "All nodes have read the full list, and have elected a leader.", rows)
+        if self.asked:
+            return Sheet("A client sends `x=1`, and gets no answer.", "Raft starts only when the list is full.", rows)
+        return Sheet(count, "When a node starts, it adds its own address.", rows)
+
+    def facts(self) -> dict[str, object]:
+        return {"started": self.started, "written": self.asked and self.started == self.size}
+
+    def controls(self) -> list[Key]:
+        return [Key("r", "start", "start a node"), Key("p", "put", "write")]
+
+    def move(self, word: str, rest: str) -> list[Self]:
+        if word == "put":
+            return [replace(self, asked=True)]
+        if self.started == self.size:
+            raise CommandError("all nodes have started already")
+        return [replace(self, started=self.started + 1, asked=False)]
