@@ -158,6 +158,6 @@ def _yaml_lines(text: str, file: str) -> Iterator[Line]:
         raise Located("this file has too many lists for a configuration of etcd. Name another file", file=file)
     for key, outer in Document(text, file, Located).reader().pairs().items():
         for name, reader in (outer.pairs() if key in _GROUPS else {key: outer}).items():
-            flag = _GROUPS.get(key, "") + name
+            flag = _GROUPS[key] + name.replace("allowed-", "cert-allowed-") if key in _GROUPS else name
             value = "" if reader.is_null else ",".join(reader.texts()) if reader.is_list else reader.text()
             yield Line(reader.line, name, value, flag if flag in settings() else "")

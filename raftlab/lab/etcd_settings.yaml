@@ -35,11 +35,11 @@ explained:
     choices: ["new", "existing"]
     default: "new"
   heartbeat-interval:
-    meaning: "The leader sends a heartbeat each time so many milliseconds have passed."
+    meaning: "The leader waits this many milliseconds between two heartbeats."
     kind: count
     default: "100"
   election-timeout:
-    meaning: "Without a leader, a node waits 1 to 2 times so many milliseconds. Then it starts an election."
+    meaning: "A node that hears no leader waits at least this many milliseconds. Then it starts an election."
     kind: count
     default: "1000"
   pre-vote:
@@ -48,24 +48,24 @@ explained:
     default: "false"
     versions: "From etcd 3.5 on, the default is `true`."
   snapshot-count:
-    meaning: "After so many entries, the node makes a snapshot and shortens its log."
+    meaning: "After this many entries, the node makes a snapshot and shortens its log."
     kind: count
     default: "100000"
     versions: "From etcd 3.6 on, the default is 10000."
   max-snapshots:
-    meaning: "The node keeps so many snapshot files. 0 means all."
+    meaning: "The node keeps this many snapshot files. 0 means all."
     kind: count
     default: "5"
   max-wals:
-    meaning: "The node keeps so many files of its log, or more if it needs them. 0 means all."
+    meaning: "The node keeps this many files of its log, or more if it needs them. 0 means all."
     kind: count
     default: "5"
   quota-backend-bytes:
-    meaning: "The database can grow to so many bytes. 0 means 2 GB. etcd recommends at most 8 GB."
+    meaning: "The database can grow to this many bytes. 0 means 2 GB. etcd recommends at most 8 GB."
     kind: number
     default: "0"
   auto-compaction-retention:
-    meaning: "etcd keeps old values for this time, or for so many revisions. 0 means until you run `compact`."
+    meaning: "etcd keeps old values for this time, or for this many revisions. 0 means until you run `compact`."
     default: "0"
   auto-compaction-mode:
     meaning: "With `periodic`, etcd forgets old values by their age. With `revision`, it counts revisions."
@@ -75,11 +75,11 @@ explained:
     kind: count
     default: "1572864"
   grpc-keepalive-min-time:
-    meaning: "A client must wait so long between two pings."
+    meaning: "A client must wait this long between two pings."
     kind: time
     default: "5s"
   grpc-keepalive-interval:
-    meaning: "If a connection is silent for so long, the node sends a ping to the client."
+    meaning: "If a connection is silent for this long, the node sends a ping to the client."
     kind: time
     default: "2h"
   grpc-keepalive-timeout:
@@ -116,27 +116,27 @@ explained:
     default: "off"
     versions: "etcd 3.6 no longer has this setting."
   proxy-failure-wait:
-    meaning: "After a failed request, the proxy avoids that node for so many milliseconds."
+    meaning: "After a failed request, the proxy avoids that node for this many milliseconds."
     kind: count
     default: "5000"
     versions: "etcd 3.6 no longer has this setting."
   proxy-refresh-interval:
-    meaning: "After so many milliseconds, the proxy asks for the list of nodes again."
+    meaning: "After this many milliseconds, the proxy asks for the list of nodes again."
     kind: count
     default: "30000"
     versions: "etcd 3.6 no longer has this setting."
   proxy-dial-timeout:
-    meaning: "The proxy waits so many milliseconds for a connection. 0 means no limit."
+    meaning: "The proxy waits this many milliseconds for a connection. 0 means no limit."
     kind: count
     default: "1000"
     versions: "etcd 3.6 no longer has this setting."
   proxy-write-timeout:
-    meaning: "The proxy has so many milliseconds to send. 0 means no limit."
+    meaning: "The proxy has this many milliseconds to send. 0 means no limit."
     kind: count
     default: "5000"
     versions: "etcd 3.6 no longer has this setting."
   proxy-read-timeout:
-    meaning: "The proxy has so many milliseconds to receive. 0 means no limit."
+    meaning: "The proxy has this many milliseconds to receive. 0 means no limit."
     kind: count
     default: "0"
     versions: "etcd 3.6 no longer has this setting."
