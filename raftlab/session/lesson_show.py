@@ -78,6 +78,9 @@ class LessonShow:
             seen = player.beat - (player.at_ms < player.show.result_ms(player.beat))
             timeline = player.show.timeline
             position = player.show.last_of(seen) if seen >= 0 else self._first_positions()[self.front]
+            if 0 <= seen < len(beats := player.show.beats) - 1:
+                # One step of a node can make two beats, such as a confirmation and the commit.
+                position = min(position, max(beats[seen].position, beats[seen + 1].position - 1))
             position = position if self._in_step else min(position, lane.position)
         wanted = (tables, timeline, position, headings)
         if self._tables[0] != wanted:  # the screen asks for each frame
