@@ -33,7 +33,7 @@ class Table(Struct, frozen=True):
         """Return the table as it is after an event."""
         title, make = KINDS[self.kind]
         rows = [(Box(name), *row) for name, row in zip(self.names, make(self, timeline, position), strict=True)]
-        return ((Box(title, "muted"),), *rows, ()) if heading else tuple(rows)
+        return ((), (Box(title, "muted"),), *rows) if heading else tuple(rows)
 
 
 def _values(table: Table, timeline: Timeline, position: int) -> Iterator[tuple[Box, ...]]:
