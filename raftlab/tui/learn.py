@@ -540,7 +540,7 @@ class LearnScreen(Acting):
             self.show.wait()
             if not self.show.telling and self.play.verdict is None:
                 self._said = "Some time passes. Nothing new happens."
-        self.update_views()
+        self._changed()
 
     def action_tab(self) -> None:
         session = self.play.session
