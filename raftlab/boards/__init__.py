@@ -16,5 +16,6 @@ KINDS: Final = {
     "logs": "raftlab.boards.log_table:LogTable",
     "plot": "raftlab.boards.plot:Plot",
     "recording": "raftlab.boards.recording:Recording",
+    "paxos": "raftlab.boards.paxos.board:PaxosBoard",
 }
 """The word in lesson.yaml for each kind of board, and its class. A class is imported when a lesson uses it."""

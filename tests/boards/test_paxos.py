@@ -1,0 +1,120 @@
+"""The small Paxos: it never chooses two values, and its board says what happens."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator
+from functools import reduce
+from itertools import combinations
+from pathlib import Path
+
+import pytest
+from msgspec.structs import replace
+
+from raftlab.boards.paxos.board import PaxosBoard
+from raftlab.boards.paxos.rules import Paxos
+from raftlab.core.errors import CommandError, LessonError
+from raftlab.documents import Document
+
+THREE = "nodes: 3, wants: {n1: tea, n2: milk, n3: cola}"
+
+
+def played(moves: str = "", text: str = THREE) -> PaxosBoard:
+    document = Document(f"{{{text}}}", "lesson.yaml", LessonError)
+    board = PaxosBoard.read(document.reader(), Path())
+    document.finish()
+    for move in filter(None, moves.split(", ")):
+        board = board.move(*move.split(" ", 1))[-1]
+    return board
+
+
+def all_moves(paxos: Paxos) -> Iterator[Paxos]:
+    """Yield the result of each move that the keys offer, up to ballot 2."""
+    for key in PaxosBoard(paxos).controls():
+        for target, _ in key.options or [("", "")]:
+            word, *names = f"{key.move} {target}".split()
+            if word != "prepare" or paxos.ballot < 2:
+                yield getattr(paxos, word)(*names)
+
+
+def all_rounds(paxos: Paxos) -> Iterator[Paxos]:
+    """Yield the result of each round with each set of lost messages, up to ballot 3.
+
+    Crashes and cuts only lose messages and end rounds. Without them in the state, the search can go one ballot further.
+    """
+    for node in paxos.nodes:
+        links = [(node.name, it.name) for it in paxos.nodes if it is not node]
+        for lost in (it for count in range(3) for it in combinations(links, count)):
+            cut = reduce(lambda state, link: state.cut(*link), lost, paxos)
+            if paxos.ballot < 3:
+                yield replace(cut.prepare(node.name), cuts=frozenset())
+            if node.round and node.round.value:
+                yield replace(cut.accept(node.name), cuts=frozenset())
+
+
+def essence(paxos: Paxos) -> object:
+    """Return a state without the names in the bars: only the picture needs them."""
+    nodes = ((it.promised, it.history, it.is_up, it.round and (it.round.ballot, it.round.value)) for it in paxos.nodes)
+    return (paxos.cuts, *nodes)
+
+
+@pytest.mark.parametrize("following", [all_moves, all_rounds])
+@pytest.mark.parametrize(("more", "expected"), [("", 1), (", broken: own-value", 2)])
+def test_two_values_are_chosen_only_if_the_rule_is_broken(
+    following: Callable[[Paxos], Iterator[Paxos]], more: str, expected: int
+) -> None:
+    waiting, seen, most = [played(text=THREE + more).paxos], set(), 0
+
+    while waiting and most < 2:
+        for paxos in following(waiting.pop()):
+            if (key := essence(paxos)) not in seen:
+                seen.add(key)
+                waiting.append(paxos)
+                most = max(most, len(paxos.chosen))
+
+    assert most == expected
+
+
+@pytest.mark.parametrize(
+    ("moves", "sentence"),
+    [
+        ("crash n2, cut n3 n1, prepare n1", "n1 gets 1 of 3 promises. That is no majority."),
+        ("prepare n1, accept n1, prepare n3", "n3 gets 3 of 3 promises, and must send tea."),
+        ("prepare n1, prepare n3, accept n1", "Ballot 1 is refused."),
+        ("prepare n1, crash n2, crash n3, accept n1, accept n1", "1 of 3 nodes accepted tea in ballot 1."),
+        ("prepare n1, crash n2, cut n1 n3, accept n1, repair n1 n3, accept n1", "The value tea is chosen."),
+        ("prepare n1, accept n1, prepare n2, accept n2", "The value tea stays chosen."),
+    ],
+)
+def test_the_board_says_what_a_move_did(moves: str, sentence: str) -> None:
+    assert played(moves).sheet().sentence == sentence
+
+
+def test_a_value_on_a_majority_in_different_ballots_is_not_chosen() -> None:
+    assert played(text=THREE + ", accepted: {n1: [1, tea], n2: [3, tea]}").facts()["chosen"] == ()
+
+
+def test_the_picture_shows_the_proposer_the_promises_and_the_value() -> None:
+    act = played("cut n1 n3, prepare n1, accept n1").sheet().act
+
+    assert act is not None
+    rows = [(it.role, it.term, it.is_cut, [cell.text for cell in it.log]) for it in act.end.rows]
+    assert rows == [("candidate", 1, False, ["tea"]), ("follower", 1, False, ["tea"]), ("follower", 0, True, [])]
+    assert [(it.bars[0].counted, it.rows[0].log[0].state) for it in (act.start, act.end)] == [
+        (("n1",), "waiting"),
+        (("n1", "n2"), "committed"),
+    ]
+
+
+@pytest.mark.parametrize("moves", ["accept n1", "prepare n9", "cut n1", "prepare n1, crash n1, restart n1, accept n1"])
+def test_an_impossible_move_is_refused(moves: str) -> None:
+    with pytest.raises(CommandError, match="isn't possible now"):
+        played(moves)
+
+
+@pytest.mark.parametrize(
+    "text",
+    ["", "nodes: x, wants: 3", "nodes: 3, wants: {n4: tea}", THREE + ", accepted: {n1: tea}", THREE + ", broken: x"],
+)
+def test_a_mistake_in_the_file_is_named(text: str) -> None:
+    with pytest.raises(LessonError):
+        played(text=text)
