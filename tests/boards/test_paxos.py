@@ -14,6 +14,9 @@ from raftlab.boards.paxos.board import PaxosBoard
 from raftlab.boards.paxos.rules import Paxos
 from raftlab.core.errors import CommandError, LessonError
 from raftlab.documents import Document
+from raftlab.scene.cells import CellDrawing
+from raftlab.scene.colours import DARK
+from raftlab.scene.sheet import SheetShow
 
 THREE = "nodes: 3, wants: {n1: tea, n2: milk, n3: cola}"
 
@@ -118,3 +121,11 @@ def test_an_impossible_move_is_refused(moves: str) -> None:
 def test_a_mistake_in_the_file_is_named(text: str) -> None:
     with pytest.raises(LessonError):
         played(text=text)
+
+
+def test_all_numbers_beside_the_nodes_are_ballots() -> None:
+    scene = SheetShow([played(text=THREE + ", accepted: {n1: [2, tea]}").sheet()]).scene(0, 0)
+
+    lines = CellDrawing(80, 13, DARK).draw(scene).lines()[2:]
+
+    assert [it for it in " ".join(lines).split() if it.isalnum()] == ["n1", "2", "2", "tea", "n2", "2", "n3", "2"]

@@ -36,8 +36,11 @@ def picture(paxos: Paxos) -> Picture:
 
 def _row(paxos: Paxos, node: Node) -> Row:
     log = tuple(Cell(1, *it, "committed" if it.value in paxos.chosen else "waiting") for it in node.history[-1:])
-    is_cut = any(it.round and paxos.is_cut(it.name, node.name) for it in paxos.nodes)
-    role, status = "candidate" if node.round else "follower", "up" if node.is_up else "crashed"
+    proposers = [it for it in paxos.nodes if it.wants]
+    # A single proposer always stays in front, so the learner sees a cut link at once.
+    forward = [it.name for it in proposers if it.round or (it.is_up and len(proposers) == 1)]
+    is_cut = any(paxos.is_cut(it, node.name) for it in forward)
+    role, status = "candidate" if node.name in forward else "follower", "up" if node.is_up else "crashed"
     return Row(node.name, role, status, node.promised, log, is_cut=is_cut)
 
 
@@ -54,7 +57,11 @@ def _cut_links(paxos: Paxos) -> str:
 def still(paxos: Paxos) -> Sheet:
     """Return the sheet before the first move."""
     reason = "A node shows its promised ballot. A box shows an accepted ballot and value."
-    return Sheet(reason=reason, act=Act(picture(paxos), picture(paxos)))
+    return Sheet(
+        "" if paxos.ballot else "No node has promised or accepted anything yet.",
+        reason,
+        act=Act(picture(paxos), picture(paxos)),
+    )
 
 
 def changed(before: Paxos, after: Paxos, word: str, names: Sequence[str]) -> list[Sheet]:

@@ -62,7 +62,7 @@ class Painting:
     def _columns(self) -> None:
         """Write the numbers of the entries, and light up the one that matters."""
         picture, places, palette = self.picture, self.places, self.palette
-        if picture.faint_logs or not any(row.log or row.snapshot for row in picture.rows):
+        if picture.faint_logs or picture.columns == (1,) or not any(row.log or row.snapshot for row in picture.rows):
             return
         top, bottom = places.ys[0] - (2 if places.high else 1), places.ys[-1] + int(places.high)
         width = places.column - 1
