@@ -12,22 +12,24 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Final, Protocol, cast
 
 from raftlab.core.errors import TraceError
-from raftlab.importers import etcd_log, etcd_ndjson, shiviz
+from raftlab.importers import shiviz
 from raftlab.importers.dragonboat import importer as dragonboat
+from raftlab.importers.etcd import log as etcd_log
+from raftlab.importers.etcd.names import Names
+from raftlab.importers.etcd.ndjson import reader as etcd_ndjson
+from raftlab.importers.etcd.rotation import join_rotated
+from raftlab.importers.etcd.status import reader as etcd_status
+from raftlab.importers.etcd.trace import tell
+from raftlab.importers.etcd.wal import reader as etcd_wal
+from raftlab.importers.etcd.wire import reader as etcd_wire
 from raftlab.importers.etcd_script import importer as etcd_script
-from raftlab.importers.etcd_status import polling as etcd_status
-from raftlab.importers.etcd_wal import part as etcd_wal
-from raftlab.importers.etcd_wire import message as etcd_wire
 from raftlab.importers.hashicorp import importer as hashicorp
 from raftlab.importers.imported import FileReport, Imported
 from raftlab.importers.kafka_kraft import importer as kafka_kraft
-from raftlab.importers.names import Names
 from raftlab.importers.patterns.importer import read_with
 from raftlab.importers.patterns.reading import read_patterns
 from raftlab.importers.rabbitmq_ra import importer as rabbitmq_ra
 from raftlab.importers.raft_rs import importer as raft_rs
-from raftlab.importers.raft_tellers import tell
-from raftlab.importers.rotation import join_rotated
 from raftlab.importers.source import Source, Unread, gather_sources, head_of
 
 if TYPE_CHECKING:

@@ -11,7 +11,7 @@ import pytest
 
 from raftlab.core.events import MessageReceived
 from raftlab.importers import read
-from raftlab.importers.clocks import estimate
+from raftlab.importers.etcd.clocks import estimate
 from raftlab.importers.fact import Fact, Stream
 from tests.importers.recordings import COPY, logs
 

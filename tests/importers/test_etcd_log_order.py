@@ -5,11 +5,12 @@ from __future__ import annotations
 from pathlib import Path
 
 from raftlab.core.events import BecameCandidate, BecameFollower, SourceNoted
-from raftlab.importers import etcd_log, read
+from raftlab.importers import read
+from raftlab.importers.etcd import log as etcd_log
+from raftlab.importers.etcd.names import Names
+from raftlab.importers.etcd.rotation import join_rotated
 from raftlab.importers.fact import Stream
 from raftlab.importers.imported import FileReport
-from raftlab.importers.names import Names
-from raftlab.importers.rotation import join_rotated
 from raftlab.importers.source import Source
 from raftlab.importers.stamps import micros
 from tests.importers.lines import A, B, write, zap34

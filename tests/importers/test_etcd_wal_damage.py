@@ -15,7 +15,7 @@ from raftlab.core.events import EntryAppended, NodeObserved, SnapshotInstalled, 
 from raftlab.core.invariants import Checker
 from raftlab.core.model import Cluster
 from raftlab.importers import Imported, detect, read
-from raftlab.importers.etcd_wal.crc32c import crc32c, first_wrong
+from raftlab.importers.etcd.wal.crc32c import crc32c, first_wrong
 from tests.importers.lines import write, zap34
 from tests.importers.looking import of, state_of
 from tests.importers.wals import Writer, number

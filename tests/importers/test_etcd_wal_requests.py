@@ -8,7 +8,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from raftlab.importers.etcd_wal.requests import Member, describe, shown
+from raftlab.importers.etcd.wal.requests import Member, describe, shown
 from tests.importers.wals import number, octets
 
 HEADER = octets(100, number(1, 0x1F2E))

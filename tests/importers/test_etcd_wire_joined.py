@@ -27,7 +27,7 @@ from raftlab.core.events import (
 from raftlab.core.messages import RequestVote, RequestVoteReply, TimeoutNow
 from raftlab.core.model import UNKNOWN, Cluster
 from raftlab.importers import Imported, read
-from raftlab.importers.names import Names
+from raftlab.importers.etcd.names import Names
 from tests.importers.agreement import agreement
 from tests.importers.lines import A, B, C, write, zap34
 from tests.importers.looking import of, state_of

@@ -6,9 +6,9 @@ import re
 
 import pytest
 
-from raftlab.importers.etcd_log.shapes import CAPNSLOG_MATTERS, RAFT_MATTERS, ZAP_MATTERS
-from raftlab.importers.raft_forms import form_of
-from raftlab.importers.raft_tellers import TELLERS
+from raftlab.importers.etcd.log.shapes import CAPNSLOG_MATTERS, RAFT_MATTERS, ZAP_MATTERS
+from raftlab.importers.etcd.raft_lines import form_of
+from raftlab.importers.etcd.trace import TELLERS
 from tests.importers.lines import zap34
 from tests.importers.recordings import NO_SHARED, SHARED
 

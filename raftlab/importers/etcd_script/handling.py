@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING, Final
 
 from raftlab.core import events as e
 from raftlab.core.model import CANDIDATE, FOLLOWER, LEADER, PRE_CANDIDATE, UNKNOWN, Role
-from raftlab.importers.etcd_message import FROM_LEADER
+from raftlab.importers.etcd.messages import FROM_LEADER
 from raftlab.importers.etcd_script import beliefs
 from raftlab.importers.etcd_script.log_lines import ANSWERS, restore
 from raftlab.importers.etcd_script.printed import APPEND_THREAD

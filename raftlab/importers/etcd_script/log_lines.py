@@ -12,12 +12,12 @@ from msgspec.structs import replace
 
 from raftlab.core import events as e
 from raftlab.core.model import CANDIDATE, FOLLOWER, PRE_CANDIDATE, UNKNOWN
-from raftlab.importers.etcd_message import FROM_LEADER
+from raftlab.importers.etcd.messages import FROM_LEADER
+from raftlab.importers.etcd.raft_lines import form_of
 from raftlab.importers.etcd_script import printed
 from raftlab.importers.etcd_script.beliefs import believe
 from raftlab.importers.etcd_script.printed import LogLine, node_name
 from raftlab.importers.etcd_script.telling import NO_STATE, REPEATS, UNKNOWN_FORM
-from raftlab.importers.raft_forms import form_of
 
 if TYPE_CHECKING:
     from raftlab.importers.etcd_script.telling import Telling

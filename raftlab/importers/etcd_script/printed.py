@@ -19,7 +19,7 @@ from msgspec import Struct
 
 from raftlab.core.messages import AnyMessage, InstallSnapshot
 from raftlab.core.model import Config, Entry, Role
-from raftlab.importers.etcd_message import ROLES, message_of
+from raftlab.importers.etcd.messages import ROLES, message_of
 
 APPEND_THREAD: Final = "AppendThread"
 APPLY_THREAD: Final = "ApplyThread"

@@ -12,12 +12,12 @@ from typing import TYPE_CHECKING, Final
 from msgspec.structs import replace
 
 from raftlab.core.events import NodeObserved
+from raftlab.importers.etcd.names import Names
+from raftlab.importers.etcd.raft_lines import form_of
+from raftlab.importers.etcd.trace import tell
 from raftlab.importers.fact import Fact, Stream
 from raftlab.importers.imported import FileReport, Imported
-from raftlab.importers.names import Names
-from raftlab.importers.raft_forms import form_of
 from raftlab.importers.raft_rs.lines import RaftRsLine, hexadecimal, in_etcds_words, taken_apart
-from raftlab.importers.raft_tellers import tell
 from raftlab.importers.text_log import NOT_RAFT, of_one_group, read_lines
 
 if TYPE_CHECKING:

@@ -1,0 +1,216 @@
+"""What the lines of one file say, gathered until its end: only then is it known whose each is, and when it was."""
+
+from __future__ import annotations
+
+import re
+from typing import TYPE_CHECKING, Final
+
+from msgspec import Struct
+
+from raftlab.importers.etcd.log.dates import Yearless, years_for
+from raftlab.importers.etcd.log.envelopes import Key
+from raftlab.importers.etcd.rotation import NO_OWNER
+from raftlab.importers.fact import Fact, Stream
+from raftlab.importers.stamps import micros
+from raftlab.importers.text_log import NAMES_ONLY, NO_TIME
+
+if TYPE_CHECKING:
+    from collections.abc import Sequence
+
+    from raftlab.importers.etcd.log.envelopes import Wrapping
+    from raftlab.importers.etcd.names import Names
+    from raftlab.importers.imported import FileReport
+
+SECOND_US: Final = 1_000_000
+
+
+class Said(Struct, eq=False):
+    """One line: its fact, who wrote it, and how its stamp is to be read.
+
+    `yearless`: the stamp lacks its year. `fine` are the last stamps with microseconds above a line that has whole
+    seconds only, by writer; None for all others. `channel` is the Raft group that Fabric names.
+    """
+
+    fact: Fact
+    key: Key
+    yearless: Yearless | None = None
+    fine: dict[Key, bytes] | None = None
+    channel: str = ""
+
+
+class Account:
+    """One file while it is read."""
+
+    def __init__(self, number: int, report: FileReport, names: Names, modified_us: int) -> None:
+        self.number, self.report, self.names = number, report, names
+        self.modified_us = modified_us
+        self.said: list[Said] = []
+        self.fine: dict[Key, bytes] = {}
+        self.dated_us: list[tuple[int, int]] = []
+
+    def add(
+        self, line: int, wrapping: Wrapping, stamp: str, form: str, args: tuple[str, ...], node: str = "",
+        *, whole: bool = False, channel: str = "",
+    ) -> str | None:  # fmt: skip
+        """One line of raft's, or of the server's, that tells something. Without a stamp of its own: the envelope's.
+
+        Back comes why it can't be taken, if so.
+
+        A stamp in whole seconds is `whole`: those with microseconds around it narrow it down.
+        """
+        yearless = None
+        if not stamp:
+            stamp = wrapping.stamp.decode()
+            yearless = Yearless.read(stamp)
+            whole = "." not in stamp
+        at_us = 0 if yearless is not None else micros(stamp)
+        if at_us is None:
+            return NO_TIME
+        if yearless is None and not whole:
+            self.dated_us.append((line, at_us))
+        fact = Fact(self.number, line, at_us, stamp, node, form, args)
+        self.said.append(Said(fact, wrapping.key, yearless, dict(self.fine) if whole else None, channel))
+        return None
+
+    def finish(self) -> list[Stream]:
+        """The streams, one for each node."""
+        said = self._of_one_group()
+        self._date(said)
+        for fact in (each.fact for each in said if each.fact.form in _NAMERS):
+            self.names.say(fact.node, *fact.args)
+        settle_owners([(each.key, each.fact) for each in said], self.names)
+        by_node: dict[str, list[Said]] = {}
+        for each in said:
+            by_node.setdefault(each.fact.node, []).append(each)
+        if by_node and "" in by_node and len(by_node) > 1:
+            several = len(by_node) > 2
+            unowned = len(by_node.pop(""))
+            self.report.skip(f"{NO_OWNER}, among lines of several" if several else NO_OWNER, unowned)
+        # Writers that say nothing of raft's keep the time too, as long as they must be the same node.
+        silent = set(self.fine) - {each.key for each in said} if len(by_node) == 1 else set()
+        return [self._stream(node, lines, silent) for node, lines in by_node.items()]
+
+    def _of_one_group(self) -> list[Said]:
+        """An orderer of Fabric's takes part in a Raft group for each channel: the one with the most lines is told."""
+        counts: dict[str, int] = {}
+        for each in self.said:
+            if each.channel:
+                counts[each.channel] = counts.get(each.channel, 0) + 1
+        if not counts:
+            return self.said
+        if not self.names.group:
+            self.names.group = max(counts, key=lambda channel: counts[channel])
+        told = self.names.group
+        for channel, count in counts.items():
+            if channel != told:
+                self.report.skip(f"of the channel {channel}: a Raft group of its own (told is {told})", count)
+        return [each for each in self.said if each.channel in ("", told)]
+
+    def _date(self, said: list[Said]) -> None:
+        lacking = [each for each in said if each.yearless is not None]
+        dates = [(each.fact.line, each.yearless) for each in lacking if each.yearless is not None]
+        for each, at_us in zip(lacking, years_for(dates, self.dated_us, self.modified_us), strict=True):
+            each.fact.at_us = at_us
+
+    def _stream(self, node: str, lines: list[Said], silent: set[Key]) -> Stream:
+        """One node's facts. Several of its threads write: a stamp may be a little before that of the line above."""
+        facts = []
+        keys = silent | {each.key for each in lines}
+        latest_us, resolution_us = 0, 1_000
+        for each in lines:
+            fact = each.fact
+            if fact.form in _NAMERS:
+                self.names.say(node, *fact.args)
+            if each.fine is not None:
+                fact.at_us = _narrowed(fact.at_us, [each.fine[key] for key in keys if key in each.fine])
+                resolution_us = SECOND_US
+            latest_us = fact.at_us = max(latest_us, fact.at_us)
+            if fact.form in _SAYS_NO_MORE:
+                self.report.skip(NAMES_ONLY)
+            else:
+                facts.append(fact)
+        return Stream(facts, clock=node, node=node, resolution_us=resolution_us)
+
+
+def _narrowed(second_us: int, stamps: list[bytes]) -> int:
+    """A whole second isn't before the stamps above it that lie within it. (The next ones are later of themselves.)"""
+    fine = [micros(stamp.decode()) or 0 for stamp in stamps]
+    return max([second_us, *(at_us for at_us in fine if at_us - second_us < SECOND_US)])
+
+
+_NAMERS: Final = frozenset({"process_started", "named"})
+_SAYS_NO_MORE: Final = frozenset({"local", "named"})
+
+
+_PROCESS: Final = re.compile(r"\[\d+\]$| \d+$")
+
+
+def settle_owners(said: Sequence[tuple[Key, Fact]], names: Names) -> None:
+    """Fill in the node of the facts that lack it, as far as that is certain.
+
+    Raft's own lines begin with their node's id, the server's don't. A writer (a container, a host, a file) with one id
+    says all its lines for that node. Where several ids come one after the other (logs put together, a member that was
+    replaced) a line without an id is that of the ids around it, and between two ids that of the process which the
+    line's start of a process belongs to. Where ids alternate, nobody can tell. A process that ends before raft starts
+    says no id: it is that of the others under the same host and program.
+    """
+    by_writer: dict[Key, list[Fact]] = {}
+    for key, fact in said:
+        by_writer.setdefault(key, []).append(fact)
+    known: dict[Key, set[str]] = {}
+    for key, facts in by_writer.items():
+        known.setdefault(_program(key), set()).update(fact.node for fact in facts if fact.node)
+    for key, facts in by_writer.items():
+        runs = _runs(facts)
+        if not runs:
+            owners = known[_program(key)] or set(filter(None, (_bearer(fact, names) for fact in facts)))
+            if len(owners) == 1:
+                _give(facts, *owners)
+        elif len(runs) == 1:
+            _give(facts, runs[0])
+        elif len(runs) == len(set(runs)):
+            _fill_gaps(facts)
+        else:
+            for fact in facts:
+                fact.node = fact.node or _bearer(fact, names)
+
+
+def _bearer(fact: Fact, names: Names) -> str:
+    """The id of the member whose name a process says when it starts or ends."""
+    return names.bearer(fact.args[0]) if fact.args and fact.form in ("process_started", "process_ended") else ""
+
+
+def _program(key: Key) -> Key:
+    """A writer without the number of its process, which changes when it starts anew."""
+    return tuple(_PROCESS.sub("", part) for part in key)
+
+
+def _runs(facts: Sequence[Fact]) -> list[str]:
+    """The ids in their order, each once where it follows itself."""
+    runs: list[str] = []
+    for fact in facts:
+        if fact.node and (not runs or runs[-1] != fact.node):
+            runs.append(fact.node)
+    return runs
+
+
+def _fill_gaps(facts: Sequence[Fact]) -> None:
+    gap: list[Fact] = []
+    before = ""
+    for fact in facts:
+        if not fact.node:
+            gap.append(fact)
+            continue
+        started = next((place for place, each in enumerate(gap) if each.form == "process_started"), None)
+        if not before or before == fact.node:
+            _give(gap, fact.node)
+        elif started is not None:
+            _give(gap[:started], before)
+            _give(gap[started:], fact.node)
+        gap, before = [], fact.node
+    _give(gap, before)
+
+
+def _give(facts: Sequence[Fact], node: str) -> None:
+    for fact in facts:
+        fact.node = node

@@ -1,0 +1,1 @@
+"""The trace that etcd-raft writes when it is built with the tag `with_tla`."""

@@ -1,0 +1,141 @@
+"""Reading polls: each line a JSON object, what one member answered.
+
+What an answer says was true at some moment between the question and the answer; the middle of them is taken.
+"""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, Final
+
+import msgspec
+from msgspec import Struct, field
+
+from raftlab.importers.etcd import messages as etcd_message
+from raftlab.importers.etcd.wire.reader import MOST, member_id, time_of
+from raftlab.importers.fact import Fact, Stream
+from raftlab.importers.text_log import NO_TIME, read_objects
+
+if TYPE_CHECKING:
+    from raftlab.importers.etcd.names import Names
+    from raftlab.importers.imported import FileReport
+    from raftlab.importers.source import Progress, Source
+
+KIND: Final = "etcd-status"
+
+CLOCK: Final = "poller"
+
+ROLES: Final = {name.removeprefix("State"): role for name, role in etcd_message.ROLES.items()}
+
+
+class PeerProgress(Struct, frozen=True):
+    """What a leader believes of a peer."""
+
+    match: int = 0
+    next: int = 0
+    state: str = ""
+
+    @property
+    def word(self) -> str:
+        """The state as raftlab spells it: "probe", "replicate", "snapshot"."""
+        return self.state.removeprefix("State").removeprefix("ProgressState").lower() or "unknown"
+
+
+class RaftStatus(Struct, frozen=True):
+    """Raft's own status, as /debug/vars prints it. Ids are hexadecimal, "0" is nobody; what is 0 may be left out."""
+
+    role: str = field(default="", name="raftState")
+    term: int = 0
+    vote: str = "0"
+    lead: str = "0"
+    commit: int = 0
+    applied: int = 0
+    progress: dict[str, PeerProgress] | None = None
+
+    def is_possible(self) -> bool:
+        """Whether it can be what it says."""
+        numbers = [self.term, self.commit, self.applied]
+        numbers.extend(number for peer in (self.progress or {}).values() for number in (peer.match, peer.next))
+        return min(numbers) >= 0 and max(numbers) < MOST and self.role.removeprefix("State") in ROLES
+
+
+class Poll(Struct, frozen=True):
+    """One line. `t` is when the answer was there, `dt` how long it took, both in seconds; `n` is the member's name.
+
+    Where `raft` is missing, `index` (of the commit), `applied` and `leader` are those of etcd's endpoint status; its
+    term is that of the last entry applied, and no use here.
+    """
+
+    t: float | str
+    n: str = ""
+    id: str = ""
+    dt: float = 0.0
+    error: str = ""
+    leader: str | None = None
+    index: int | None = None
+    applied: int | None = None
+    raft: RaftStatus | None = None
+
+
+_LONGEST_US: Final = 3_600_000_000
+_decode: Final = msgspec.json.Decoder(Poll, strict=False).decode
+
+
+def recognises(head: bytes) -> bool:
+    """Whether a file that begins so is one of these: objects with a time, a member, and its answer or an error."""
+    return any(_looks_so(line) for line in head.splitlines()[:200])
+
+
+def _looks_so(line: bytes) -> bool:
+    return (
+        line.lstrip().startswith(b"{")
+        and b'"t":' in line
+        and (b'"n":' in line or b'"id":' in line)
+        and (b'"raft":' in line or b'"error":' in line or b'"applied":' in line)
+        and b'"type":' not in line
+    )
+
+
+def gather(
+    source: Source, number: int, report: FileReport, names: Names, progress: Progress | None = None
+) -> list[Stream]:
+    """The polls of one file (see registry.Part), a stream for each member.
+
+    Raises:
+        TraceError: the file breaks off.
+    """
+    members: dict[str, list[Fact]] = {}
+    ids: dict[str, str] = {}
+    lacks = "JSON, but no poll: it needs a time, a member, and numbers where numbers belong"
+    for line, poll in read_objects(source, report, _decode, lacks, progress):
+        fact = _fact(poll, number, line)
+        if isinstance(fact, str):
+            report.skip(fact)
+            continue
+        fact.node = member_id(poll.n, poll.id, ids, names)
+        members.setdefault(poll.n or poll.id, []).append(fact)
+    for name, facts in members.items():
+        for fact in facts:
+            if fact.node == name:
+                fact.node = ids.get(name, name)
+    return [Stream(facts, clock=CLOCK) for facts in members.values()]
+
+
+def _fact(poll: Poll, number: int, line: int) -> Fact | str:
+    """The fact, or why there is none."""
+    at_us = time_of(poll.t)
+    if at_us is None:
+        return NO_TIME
+    if not (poll.n or poll.id):
+        return "it doesn't say which member was asked"
+    took_us = round(poll.dt * 1_000_000) if 0 <= poll.dt < _LONGEST_US / 1_000_000 else 0
+    fact = Fact(number, line, max(0, at_us - took_us // 2), str(poll.t), "", "poll", payload=poll)
+    if poll.error:
+        fact.form, fact.at_us = "poll_error", at_us
+    elif poll.raft is not None:
+        if not poll.raft.is_possible():
+            return "a state that no member has"
+    elif poll.leader is None and poll.index is None and poll.applied is None:
+        return "neither an answer nor an error"
+    elif not all(0 <= number < MOST for number in (poll.index or 0, poll.applied or 0)):
+        return "a state that no member has"
+    return fact

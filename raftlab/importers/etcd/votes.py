@@ -1,0 +1,149 @@
+"""Tellers of votes: requests, answers, counts, and the messages of a higher or lower term, as etcd's raft logs them."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, Any, Final
+
+from raftlab.core import messages as m
+from raftlab.core.events import VoteCounted, VoteGranted, VoteRefused
+from raftlab.importers.etcd.pairing import kind_of_answer, kind_of_request
+
+if TYPE_CHECKING:
+    from collections.abc import Callable
+
+    from raftlab.importers.etcd.cluster import Member, Telling
+    from raftlab.importers.fact import Fact
+
+_ANSWERS: Final = frozenset({"MsgVoteResp", "MsgPreVoteResp", "MsgAppResp"})
+
+
+def vote_sent(telling: Telling, member: Member, fact: Fact) -> None:
+    """A candidate asks one voter, and prints where its own log ends."""
+    log_term, index, kind, to, term = fact.args
+    pre = kind_of_request(kind) == "MsgPreVote"
+    telling.show_end(member, int(log_term), int(index))
+    message: m.AnyMessage
+    if pre:
+        message = m.PreVote(int(term), int(index), int(log_term))
+    else:
+        message = m.RequestVote(int(term), int(index), int(log_term), transfer=member.handed_over)
+    telling.send(member, to, message, fact, member.because(fact))
+
+
+def _asked(telling: Telling, member: Member, fact: Fact) -> int:
+    """The request that this line answers: it arrives here, unless the line of its higher term has told so."""
+    _, _, _, word, candidate, log_term, index, term = fact.args
+    kind, heard = kind_of_request(word), member.trigger_fact
+    if heard is not None and heard.form == "higher_term" and heard.args[1:3] == (kind, candidate):
+        cause = member.because(fact)
+        if cause is not None:
+            return cause
+    if fact.form == "vote_ignored_lease" and kind == "MsgVote":
+        if fact.sending is None:
+            # The line prints the voter's own term; the request's was higher, and is told by its sending alone.
+            return telling.arrive(member, candidate, None, fact)
+        term = fact.sending.args[4]
+    asks = m.PreVote if kind == "MsgPreVote" else m.RequestVote
+    return telling.arrive(member, candidate, asks(int(term), int(index), int(log_term)), fact)
+
+
+def _answer(telling: Telling, member: Member, fact: Fact, cause: int, granted: bool) -> None:
+    _, _, _, word, candidate, _, _, term = fact.args
+    reply = m.PreVoteReply if kind_of_request(word) == "MsgPreVote" else m.RequestVoteReply
+    telling.send(member, candidate, reply(int(term), granted), fact, cause)
+
+
+def vote_cast(telling: Telling, member: Member, fact: Fact) -> None:
+    """A vote, and its answer on the way."""
+    log_term, index, _, word, candidate, _, _, term = fact.args
+    pre = kind_of_request(word) == "MsgPreVote"
+    cause = _asked(telling, member, fact)
+    telling.show_end(member, int(log_term), int(index))
+    name = telling.names.key(candidate)
+    position = telling.emit(member, VoteGranted, cause, candidate=name, term=int(term), pre=pre)
+    member.vote_known = member.vote_known or not pre
+    _answer(telling, member, fact, position, granted=True)
+
+
+def vote_refused(telling: Telling, member: Member, fact: Fact) -> None:
+    """A refusal, and its answer on the way.
+
+    A request goes without an answer if the voter heard of a leader lately, or is a learner (in 3.3).
+    """
+    answered = fact.form == "vote_rejected"
+    reason = _reason(telling, member, fact) if answered else fact.form.removeprefix("vote_ignored_")
+    log_term, index, vote, word, candidate, _, _, term = fact.args
+    cause = _asked(telling, member, fact)
+    telling.show_end(member, int(log_term), int(index), vote)
+    name, pre = telling.names.key(candidate), kind_of_request(word) == "MsgPreVote"
+    asked: dict[str, Any] = {"term": int(term)}
+    if fact.form == "vote_ignored_lease" and not pre:
+        asked = {"term": int(fact.sending.args[4])} if fact.sending is not None else {}
+    position = telling.emit(member, VoteRefused, cause, candidate=name, reason=reason, pre=pre, **asked)
+    if answered:
+        _answer(telling, member, fact, position, granted=False)
+
+
+def _reason(telling: Telling, member: Member, fact: Fact) -> str:
+    log_term, index, vote, word, candidate, its_log_term, its_index, term = fact.args
+    if (int(its_log_term), int(its_index)) < (int(log_term), int(index)):
+        return "log"
+    if kind_of_request(word) == "MsgPreVote":
+        asked = fact.sending.args[4] if fact.sending is not None else term
+        return "term" if int(asked) < int(term) else "unknown"
+    if vote not in ("0", candidate):
+        return "voted"
+    return "lease" if member.leader is not None else "unknown"
+
+
+def vote_received(telling: Telling, member: Member, fact: Fact) -> None:
+    """A candidate counts an answer; its own vote comes without a message."""
+    word, rejection, voter, term = fact.args
+    pre, granted = kind_of_answer(word) == "MsgPreVoteResp", not rejection
+    if voter == member.id:
+        cause = member.because(fact)
+    else:
+        reply = m.PreVoteReply if pre else m.RequestVoteReply
+        cause = telling.arrive(member, voter, reply(int(term), granted), fact)
+    name = telling.names.key(voter)
+    position = telling.emit(member, VoteCounted, cause, voter=name, granted=granted, term=int(term), pre=pre)
+    if voter != member.id:
+        member.triggered(position, fact)
+
+
+def higher_term(telling: Telling, member: Member, fact: Fact) -> None:
+    """A message of a higher term; the next line says what became of the node."""
+    _, kind, sender, term = fact.args
+    telling.arrive(member, sender, _message(kind, int(term)), fact)
+
+
+def lower_term(telling: Telling, member: Member, fact: Fact) -> None:
+    """A message of a lower term, ignored: a request for a vote goes without an answer."""
+    _, kind, sender, term = fact.args
+    # A stale answer may have been a yes or a no: unless its sending tells, that isn't known.
+    message = m.OtherMessage(int(term), kind) if kind in _ANSWERS else _message(kind, int(term))
+    cause = telling.arrive(member, sender, message, fact)
+    if kind in ("MsgVote", "MsgPreVote"):
+        name, pre = telling.names.key(sender), kind == "MsgPreVote"
+        telling.emit(member, VoteRefused, cause, candidate=name, reason="term", term=int(term), pre=pre)
+
+
+_MESSAGES: Final[dict[str, Callable[[int], m.AnyMessage]]] = {
+    "MsgVote": m.RequestVote,
+    "MsgVoteResp": m.RequestVoteReply,
+    "MsgPreVote": m.PreVote,
+    "MsgPreVoteResp": m.PreVoteReply,
+    "MsgHeartbeat": m.Heartbeat,
+    "MsgHeartbeatResp": m.HeartbeatReply,
+    "MsgApp": m.AppendEntries,
+    "MsgAppResp": m.AppendEntriesReply,
+    "MsgSnap": m.InstallSnapshot,
+    "MsgTimeoutNow": m.TimeoutNow,
+    "MsgReadIndex": m.ReadIndex,
+}
+
+
+def _message(kind: str, term: int) -> m.AnyMessage:
+    """A message of which no more than kind and term is known. (Only a refusal carries a higher term back.)"""
+    known = _MESSAGES.get(kind)
+    return m.OtherMessage(term, kind) if known is None else known(term)

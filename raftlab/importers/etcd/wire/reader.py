@@ -1,0 +1,208 @@
+"""A message as a tap on the way between two members writes it down, ours for it, and reading such a capture.
+
+Each line is a JSON object. etcd's pre-votes carry the term that their sender would stand in, one more than its own;
+ours carry the sender's own.
+"""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, Final
+
+import msgspec
+from msgspec import Struct, field
+
+from raftlab.core.messages import AnyMessage, InstallSnapshot
+from raftlab.core.model import Config, Entry
+from raftlab.importers.etcd import messages as etcd_message
+from raftlab.importers.etcd.messages import FROM_LEADER
+from raftlab.importers.fact import Fact, Stream
+from raftlab.importers.stamps import micros
+from raftlab.importers.text_log import NO_TIME, read_objects
+
+if TYPE_CHECKING:
+    from raftlab.importers.etcd.names import Names
+    from raftlab.importers.imported import FileReport
+    from raftlab.importers.source import Progress, Source
+
+KIND: Final = "etcd-wire"
+
+CLOCK: Final = "tap"
+
+BY_LEADER: Final = FROM_LEADER | {"MsgTimeoutNow"}
+"""Only the leader of its term sends these."""
+
+HEARTBEAT_US: Final = 100_000
+"""How far heartbeats are apart by etcd's default."""
+
+MOST: Final = 1 << 63
+"""No term or index gets so far."""
+
+PRE: Final = frozenset({"MsgPreVote", "MsgPreVoteResp"})
+WITHOUT_TERM: Final = frozenset({"MsgProp", "MsgReadIndex"})
+
+_CONFIG_CHANGES: Final = (1, 2)
+"""raftpb.EntryType: 0 normal, 1 a change of one member, 2 of several."""
+
+
+class Conf(Struct, frozen=True):
+    """raftpb.ConfState, ids in hexadecimal."""
+
+    voters: tuple[str, ...] = ()
+    learners: tuple[str, ...] = ()
+    outgoing: tuple[str, ...] = field(default=(), name="votersOutgoing")
+
+
+class SnapshotSeen(Struct, frozen=True):
+    """What a MsgSnap carries; `bytes` is its size."""
+
+    index: int = 0
+    term: int = 0
+    bytes: int = 0
+    conf: Conf = Conf()
+
+
+class Wire(Struct, frozen=True):
+    """One line: a raftpb.Message with who sent it to whom, and when (`t`, as it stands there).
+
+    `src` and `dst` are names, `sender` and `to` ids; one of each pair may be missing (etcd's short form of MsgApp
+    carries no ids). `entries` are (type, term, index, bytes of data), their index 0 in a proposal. `log_term` and
+    `index` are what stands before the entries; in an answer, what it speaks of.
+    """
+
+    t: float | str
+    type: str
+    src: str = ""
+    dst: str = ""
+    sender: str = field(default="", name="from")
+    to: str = ""
+    chan: str = ""
+    term: int = 0
+    log_term: int = field(default=0, name="logTerm")
+    index: int = 0
+    entries: tuple[tuple[int, int, int, int], ...] = ()
+    commit: int = 0
+    reject: bool = False
+    reject_hint: int = field(default=0, name="rejectHint")
+    context: str = ""
+    snapshot: SnapshotSeen | None = None
+
+    def is_possible(self) -> bool:
+        """Whether its numbers can be what they stand for: 64 bits, none below 0; entries follow one another."""
+        numbers = [self.term, self.log_term, self.index, self.commit, self.reject_hint]
+        numbers.extend(number for entry in self.entries for number in entry)
+        if self.snapshot is not None:
+            numbers.extend((self.snapshot.index, self.snapshot.term))
+        if min(numbers) < 0 or max(numbers) >= MOST:
+            return False
+        if self.type != "MsgApp":
+            return True
+        return all(entry[2] == self.index + 1 + place for place, entry in enumerate(self.entries))
+
+    @property
+    def last(self) -> int:
+        """Index of the last entry that is here, or stands right before."""
+        return self.index + len(self.entries)
+
+
+def entries_of(wire: Wire) -> tuple[Entry, ...]:
+    """The entries that it carries. A tap keeps no payloads, only their sizes."""
+    return tuple(
+        Entry(index, term, "config" if kind in _CONFIG_CHANGES else "normal", f"{size} bytes")
+        if size or kind in _CONFIG_CHANGES
+        else Entry(index, term, "noop")
+        for kind, term, index, size in wire.entries
+    )
+
+
+def message_of(wire: Wire, names: Names, entries: tuple[Entry, ...]) -> AnyMessage:
+    """Our message, with these entries; what isn't known here becomes OtherMessage."""
+    term, hint = wire.term, wire.reject_hint
+    if wire.type == "MsgPreVote" or (wire.type == "MsgPreVoteResp" and not wire.reject):
+        term = max(0, term - 1)
+    return etcd_message.message_of(
+        wire.type, term, wire.index, wire.log_term, entries=entries, commit=wire.commit, rejected=wire.reject,
+        hint=hint if wire.log_term else min(wire.index, hint + 1),  # 3.5 adds a term to where the leader should look
+        context=wire.context, snapshot=_snapshot(wire, names) if wire.type == "MsgSnap" else None,
+    )  # fmt: skip
+
+
+def _snapshot(wire: Wire, names: Names) -> InstallSnapshot:
+    held = wire.snapshot
+    if held is None:
+        return InstallSnapshot(wire.term)
+    conf = held.conf
+    voters, outgoing, learners = (
+        tuple(sorted(names.key(each) for each in half)) for half in (conf.voters, conf.outgoing, conf.learners)
+    )
+    config = Config(voters, outgoing, learners) if voters else None
+    return InstallSnapshot(wire.term, held.index, held.term, config=config)
+
+
+_MOST_MICROS: Final = 1 << 62
+_decode: Final = msgspec.json.Decoder(Wire, strict=False).decode
+
+
+def recognises(head: bytes) -> bool:
+    """Whether a file that begins so is one of these: objects with a time, a kind of message, and who sent it."""
+    return any(_looks_so(line) for line in head.splitlines()[:200])
+
+
+def _looks_so(line: bytes) -> bool:
+    return (
+        line.lstrip().startswith(b"{")
+        and b'"t":' in line
+        and b'"type":' in line
+        and (b'"src":' in line or b'"from":' in line)
+        and (b'"dst":' in line or b'"to":' in line)
+    )
+
+
+def gather(
+    source: Source, number: int, report: FileReport, names: Names, progress: Progress | None = None
+) -> list[Stream]:
+    """The messages of one file (see registry.Part), a stream for each connection: only there order is sure.
+
+    Raises:
+        TraceError: the file breaks off.
+    """
+    links: dict[tuple[str, str, str], list[Fact]] = {}
+    ids: dict[str, str] = {}
+    lacks = "JSON, but no message: it needs a time, a type, and numbers where numbers belong"
+    for line, wire in read_objects(source, report, _decode, lacks, progress):
+        at_us = time_of(wire.t)
+        if at_us is None:
+            report.skip(NO_TIME)
+        elif not ((wire.sender or wire.src) and (wire.to or wire.dst)):
+            report.skip("it doesn't say who sent it to whom")
+        elif not wire.is_possible():
+            report.skip("numbers that no message has")
+        else:
+            sender, to = member_id(wire.src, wire.sender, ids, names), member_id(wire.dst, wire.to, ids, names)
+            fact = Fact(number, line, at_us, str(wire.t), sender, "wire", (to,), payload=wire)
+            links.setdefault((wire.src or wire.sender, wire.dst or wire.to, wire.chan), []).append(fact)
+    for facts in links.values():
+        for fact in facts:
+            # What the short form leaves out may be told later only.
+            fact.node, fact.args = ids.get(fact.node, fact.node), (ids.get(fact.args[0], fact.args[0]),)
+    return [Stream(facts, clock=CLOCK, resolution_us=1) for facts in links.values()]
+
+
+def time_of(stamp: float | str) -> int | None:
+    """Microseconds since the epoch of a number of seconds (perhaps as a text), or an ISO 8601 text."""
+    try:
+        at_us = micros(stamp)
+        if at_us is None:
+            at_us = micros(float(stamp))
+    except (ValueError, OverflowError):
+        return None
+    return at_us if at_us is not None and 0 <= at_us < _MOST_MICROS else None
+
+
+def member_id(name: str, identifier: str, ids: dict[str, str], names: Names) -> str:
+    """The member's id, as this line or an earlier one tells it; else its name."""
+    if not identifier:
+        return ids.get(name, name)
+    if name and name != identifier:
+        ids[name] = identifier
+        names.say(identifier, name)
+    return identifier
