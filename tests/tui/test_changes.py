@@ -37,7 +37,7 @@ async def test_keys_end_in_their_commands(keys: str, commands: list[object]) -> 
 
 
 @pytest.mark.parametrize("word", ["election-timeout", "heartbeat-interval"])
-@pytest.mark.parametrize("text", ["soon", "[", "#", "*a", "0s", "1us", "2s-1s", "9999s"])
+@pytest.mark.parametrize("text", ["soon", "100000", "[", "#", "*a", "0s", "1us", "2s-1s", "9999s"])
 def test_an_impossible_time_is_refused(word: str, text: str) -> None:
     with pytest.raises(CommandError):
         parameter_change(Parameters(), word, text)
