@@ -4,11 +4,14 @@ from __future__ import annotations
 
 import pytest
 
-from raftlab.core.commands import SetLink, SetParameters, SetTimer
+from raftlab.core.commands import Restart, SetLink, SetParameters, SetTimer
 from raftlab.core.errors import CommandError
 from raftlab.core.model import Parameters
 from raftlab.session.changes import parameter_change
+from raftlab.session.lesson_play import LessonPlay
+from raftlab.session.lesson_show import LessonShow
 from raftlab.tui.learn import LearnScreen
+from raftlab.tutor import Progress, open_lesson
 from tests.tui.screens import SMALL, given, showing, watching, words_in
 from tests.tutor.small import STRUCTURE, play
 
@@ -63,3 +66,13 @@ async def test_an_experiment_runs_to_its_verdict_after_one_command() -> None:
 
         assert given(app)[-1] == TIMEOUTS
         assert screen.play.verdict is not None
+
+
+def test_an_election_that_the_learner_starts_is_told_from_its_beginning() -> None:
+    show = LessonShow(LessonPlay(*open_lesson("figure-7"), Progress(), "build-f"))
+    show.do(Restart("f"))
+    show.finish()
+
+    show.do(SetTimer("f", 0))
+
+    assert show.players[0].show.beats[0].kind == "elect.start"

@@ -8,6 +8,7 @@ from typing import TYPE_CHECKING, Any, Final
 from msgspec import Struct
 
 from raftlab.core import events as e
+from raftlab.core.commands import SetTimer
 from raftlab.core.log import UNKNOWN
 from raftlab.scene.reach import members, reached, runs
 from raftlab.scene.story.beat import Beat
@@ -86,7 +87,8 @@ def tell(
     """
     found, walk, cluster, end = _find(timeline, start, len(timeline) if stop is None else min(stop, len(timeline)))
     about = ABOUT.get(topic, ())
-    _weigh(found, about)
+    first = timeline.event(start) if 0 < start < len(timeline) else None
+    _weigh(found, about, has_setup=not (isinstance(first, e.CommandGiven) and isinstance(first.command, SetTimer)))
     _lift_causes(found)
     # The scenario's own two sentences fit as a sentence and a reason. They tell of the run with all rules.
     text, _, because = teaches.partition(". ") if teaches and not cluster.off else (status(cluster), "", "")
@@ -175,8 +177,11 @@ def _merge_unrest(found: list[Beat], deeds: Sequence[int]) -> list[Beat]:
     return sorted(found, key=lambda beat: beat.position)
 
 
-def _weigh(found: list[Beat], about: tuple[str, ...]) -> None:
-    """Give each beat a weight: by its kind, by the topic, and less for each repetition."""
+def _weigh(found: list[Beat], about: tuple[str, ...], *, has_setup: bool) -> None:
+    """Give each beat a weight: by its kind, by the topic, and less for each repetition.
+
+    With `has_setup`, the first election only prepares the story. This is not so if a person has started it.
+    """
     deed = next((beat.position for beat in found if not beat.is_about(*_BY_ITSELF)), None)
     contested = any(
         beat.is_about("elect.split", "elect.lost", "elect.no") and deed is not None and beat.position < deed
@@ -200,7 +205,7 @@ def _weigh(found: list[Beat], about: tuple[str, ...]) -> None:
                 beat.weight -= 4  # a restart alone is no news: what follows from it is
         if (kind == "entry.more" and beat.facts["count"] < 2) or (kind == "elect.start" and beat.facts["is_alone"]):
             beat.weight = 0
-        if deed is not None and beat.position < deed and not contested:
+        if has_setup and deed is not None and beat.position < deed and not contested:
             beat.weight = _SETUP.get(kind, 0)
             seen[kind] = 0
 
