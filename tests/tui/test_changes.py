@@ -76,3 +76,11 @@ def test_an_election_that_the_learner_starts_is_told_from_its_beginning() -> Non
     show.do(SetTimer("f", 0))
 
     assert show.players[0].show.beats[0].kind == "elect.start"
+
+
+def test_a_node_that_forgets_its_vote_is_not_said_to_read_it() -> None:
+    show = LessonShow(LessonPlay(*open_lesson("disks"), Progress(), "two-leaders"))
+
+    show.do(Restart("n3"))
+
+    assert "but not its vote" in show.players[0].show.beats[0].reason

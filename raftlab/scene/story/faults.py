@@ -121,6 +121,8 @@ class Faults:
             said.append(f"{title}{listed(who)} {one_or_more(who, one, more)}")
             if kind in _BACK:
                 disk = f"{one_or_more(who, 'It reads its', 'Each reads its')} term, vote and log from its disk."
+                if "forget-vote-at-restart" in cluster.off:
+                    disk = f"{one_or_more(who, 'It', 'Each')} reads its term and log from its disk, but not its vote."
                 because = because or (disk if kind is e.NodeRestarted else "")
             elif kind is e.NodeRemoved and (needed := [name for name in who if name in self.walk.voters]):
                 because = f"{listed(needed)} {one_or_more(needed, 'is still a voter', 'are still voters')}."
