@@ -85,8 +85,8 @@ def command(
     shows = [
         part.begin().whole_show() for part in find_parts(what or "healthy-cluster", kind, first, last, short=short)
     ]
-    if shows[0].timeline.cut_short:
-        say(f"note: {shows[0].timeline.cut_short}", err=True)
+    if (moment := shows[0].moment(0)) and moment[0].cut_short:
+        say(f"note: {moment[0].cut_short}", err=True)
     if target is not None:
         with progress_bar("drawing") as progress:
             export(shows[0], Path(target), THEMES[theme], pixels, fps, progress)

@@ -60,21 +60,25 @@ class Drawing:
     def frame(self, scene: Scene) -> Frame:
         """Return the shapes of a scene."""
         question = scene.question
-        lowest = 0.0 if question is None or self._has_room(scene.after, question) else _below(question)
+        lowest = 0.0 if question is None or self._has_room(scene.after, question) else options_top(question)
         if lowest != self._lowest:
             self._lowest, self._kept = lowest, []
+        nodes, words = self.nodes(scene), [*self._header(scene), *self._foot(scene)]
+        if question is not None:
+            words += self._question(scene, question, lowest)
+        return Frame(nodes.still, [*words, *nodes.moving])
+
+    def nodes(self, scene: Scene) -> Frame:
+        """Return the picture of a scene and what flies in it, without the words around it."""
         after = self._picture(scene.after, scene.after)
         if scene.change >= 1:
             still = after
         else:
             before = self._picture(scene.before, scene.after)
             still = before if scene.change <= 0 else between(before, after, scene.change)
-        words = [*self._header(scene), *self._foot(scene)]
         picture = scene.after if scene.change >= 0.5 else scene.before
         flying = [shape for it in scene.flying for shape in self._flight(it, picture)]
-        if question is not None:
-            words += self._question(scene, question)
-        return Frame(still, [*words, *flying])
+        return Frame(still, flying)
 
     def painting(self, picture: Picture, later: Picture | None = None) -> Painting:
         """Return the places and shapes of a picture."""
@@ -128,15 +132,15 @@ class Drawing:
         longest = max(width_of(option, _SMALLEST, bold=True) for option in question.options)
         return places.columns <= COLUMNS and room >= 84 * count and longest <= OPTION - 136
 
-    def _question(self, scene: Scene, question: Question) -> list[Shape]:
+    def _question(self, scene: Scene, question: Question, lowest: float) -> list[Shape]:
         """Draw the options: one below the other at the left of the picture, or long ones in pairs below it.
 
         The wrong ones fade when the answer is revealed.
         """
         theme, found, count = self.theme, list[Shape](), len(question.options)
-        if self._lowest:
+        if lowest:
             width, height, most = _WIDE_OPTION, _LINE - 16.0, 40.0
-            corners = [(72 + place % 2 * (width + 16), self._lowest + place // 2 * _LINE) for place in range(count)]
+            corners = [(72 + place % 2 * (width + 16), lowest + place // 2 * _LINE) for place in range(count)]
             texts = [two_lines(it) if width_of(it, 36, bold=True) > width - 136 else [it] for it in question.options]
         else:
             top, room = self.painting(scene.after).free_place()
@@ -453,11 +457,14 @@ class Painting:
             rim = Box(f"{key} ring", 1, left - 9, top - 9, width + 18, height + 18, 22, "", rims[row.role], 6)
             found.append(rim)
         fill, line = (theme.ground, theme.muted) if crashed else (colour, term_line(row.term or 0, theme))
-        found.append(Box(f"{key} disc", 1, left, top, width, height, 14, fill, line, 3))
-        if not crashed:
+        style = DASHED if row.is_learner and not crashed else SOLID
+        if style == DASHED:
+            fill, ink = theme.ground, theme.ink
+        found.append(Box(f"{key} disc", 1, left, top, width, height, 14, fill, line, 3, style))
+        if fill == colour:
             found.append(Box(f"{key} dot", 0.28, left + 67, top, width - 67, height, 14, "#000000"))
         found.append(_label(f"{key} name", left + 34, y + 13, short_name(row.name), 36, ink))
-        number = theme.muted if crashed else "#FFFFFF"
+        number = theme.muted if crashed else ink if row.is_learner else "#FFFFFF"
         found.append(_label(f"{key} term", left + 90, y + 12, _number(row.term), 34, number))
         if row.role == "leader":
             found.append(self._crown(row, x, top - 12, 36))
@@ -634,6 +641,6 @@ def _point(way: tuple[float, ...], part: float) -> tuple[float, float]:
     )
 
 
-def _below(question: Question) -> float:
+def options_top(question: Question) -> float:
     """Return where the options begin if they are below the picture."""
     return 1000.0 - (len(question.options) + 1) // 2 * _LINE

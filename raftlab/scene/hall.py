@@ -8,10 +8,11 @@ from typing import TYPE_CHECKING, Final
 from msgspec import Struct
 from msgspec.structs import replace
 
-from raftlab.scene.drawing import Drawing, Frame
+from raftlab.scene.drawing import Frame
 from raftlab.scene.measure import size_to_fit, width_of
 from raftlab.scene.scene import Scene
 from raftlab.scene.shapes import Box, Shape, Text, moved
+from raftlab.scene.slide_drawing import SlideDrawing
 
 if TYPE_CHECKING:
     from raftlab.scene.colours import Theme
@@ -50,7 +51,7 @@ class Hall:
 
     def __init__(self, theme: Theme) -> None:
         self.theme = theme
-        self._drawing = Drawing(theme)
+        self._drawing = SlideDrawing(theme)
         self._list: tuple[View, Frame] | None = None
 
     def frame(self, view: View) -> Frame:
@@ -70,9 +71,11 @@ class Hall:
         if view.keys:
             moving = [shape for shape in moving if not shape.key.startswith(("beat", "clock"))] + self._keys(view)
         elif view.message:
-            moving = [shape for shape in moving if shape.key != "reason"]
+            has_text = any(shape.key == "text 0" for shape in frame.still)  # it takes the place of the reason
+            hidden, y = (("beat", "clock"), 1035) if has_text else (("reason",), 172)
+            moving = [shape for shape in moving if not shape.key.startswith(hidden)]
             size = size_to_fit(view.message, 38, 1776)
-            moving.append(Text("message", 1, 72, 172, view.message, size, self.theme.ink))
+            moving.append(Text("message", 1, 72, y, view.message, size, self.theme.ink))
         if view.node is not None:
             return Frame([*self._lit_row(view.scene, view.node), *frame.still], moving)
         return Frame(frame.still, moving)
@@ -103,9 +106,9 @@ class Hall:
         picture = replace(scene.after, cuts=(place,), bars=(), lit=0)
         leader = next((row.name for row in picture.rows if row.role == "leader"), None)
         above, below = picture.rows[:place], picture.rows[place:]
-        asked = replace(
-            scene, before=picture, after=picture, change=1, flying=(), sentence="Where should the network be cut?",
-            reason=f"{leader} leads." if leader else "There is no leader.",
+        asked = Scene(
+            "Where should the network be cut?", f"{leader} leads." if leader else "There is no leader.",
+            picture, picture, 1, (), scene.terms, scene.beat, scene.at_us,
         )  # fmt: skip
         frame = self._drawing.frame(asked)
         _, y1 = self._drawing.row_of(picture, above[-1].name)
@@ -132,7 +135,9 @@ class Hall:
             rim = theme.ink if lit else theme.lane
             found.append(Box(f"scene {place}", 1, x, y, 568, 272, 24, theme.lane, rim, 6))
             frame = self._drawing.frame(scene)
-            found += moved(frame.still, x + 8, y - 52, 0.288, f"scene {place} ")
+            found += moved(
+                [it for it in frame.still if not it.key.startswith("text")], x + 8, y - 52, 0.288, f"scene {place} "
+            )
             number = str(place + 1)
             size = size_to_fit(name, 40, 508, bold=True)
             found.append(Text(f"scene {place} number", 1, x + 4, y + 326, number, 38, theme.muted))

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from typing import Final
 
 # From " " to "~", measured in assets/fonts. JetBrains Mono has one width.
@@ -50,3 +51,16 @@ def two_lines(text: str) -> list[str]:
         return [text]
     middle = min(places, key=lambda place: abs(width_of(text[:place], 1) - width_of(text[place + 1 :], 1)))
     return [text[:middle], text[middle + 1 :]]
+
+
+def wrapped(text: str, size: float, room: float) -> list[str]:
+    """Return a text in lines that fit into a room. Code stays in one piece."""
+    lines, used = list[str](), 0.0
+    for word in re.findall(r"(?:`[^`]*`|\S)+", text):
+        used += width_of(f" {word}", size)
+        if lines and used <= room:
+            lines[-1] += f" {word}"
+        else:
+            lines.append(word)
+            used = width_of(word, size)
+    return lines

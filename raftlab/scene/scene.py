@@ -157,6 +157,10 @@ class Show:
             arrived = min(arrived, timeline.index_at(next_us - 1))
         return max(last, arrived)
 
+    def moment(self, number: int) -> tuple[Timeline, int] | None:
+        """Return the run of a beat and its last event. None: the beat doesn't show one run."""
+        return self.timeline, self.last_of(number)
+
     def reading_ms(self, number: int, *, by_key: bool = False) -> int:
         """Return how long the sentence stands before anything moves."""
         words = len(self.beats[number].sentence.split())

@@ -1,7 +1,8 @@
-"""What `raftlab show` can show: a scenario, a trace, a lesson's clusters, a lecture, or a few scenes to choose from."""
+"""What `raftlab show` can show: a scenario, a trace, a lesson, a lecture, or a few scenes to choose from."""
 
 from __future__ import annotations
 
+from functools import partial
 from pathlib import Path
 from typing import TYPE_CHECKING, Final
 
@@ -17,12 +18,11 @@ from raftlab.session.opening import open_scenario, open_traces, scenario_names
 from raftlab.session.player import Player
 from raftlab.session.presenter import Part
 from raftlab.session.time_of_day import known_events, parse_position
+from raftlab.trace import Timeline
 
 if TYPE_CHECKING:
     from raftlab.core.scenario import Scenario
     from raftlab.documents.lecture import LectureScene
-    from raftlab.session.lesson_play import LessonPlay
-    from raftlab.trace import Timeline
 
 FAMOUS: Final = ("healthy-cluster", "split-vote", "symmetric-partition", "figure-7", "figure-8", "snapshot-install")
 """The scenes to choose from when nobody names one."""
@@ -102,54 +102,29 @@ def _range(timeline: Timeline, first: str | None, last: str | None) -> tuple[int
 
 
 def lesson_parts(name: str) -> list[Part]:
-    """Return the steps of a lesson in which something is asked or happens. Tasks are solved as the lesson solves them.
+    """Return the steps of a lesson. Tasks are solved as the lesson solves them.
 
     Raises:
         LessonError: there is none of that name, or its files have mistakes.
     """
+    from raftlab.boards.result import Result
+    from raftlab.scene.slides import SlideShow
     from raftlab.session.lesson_play import LessonPlay
+    from raftlab.session.lesson_slides import plain, solve_on_slides
     from raftlab.tutor.library import open_lesson
     from raftlab.tutor.progress import Progress
 
     play = LessonPlay(*open_lesson(name), Progress())
     found = []
     while True:
-        play.let_pass(1_000)  # so that the question comes before the first event of the answer
-        first = play.session.position if play.session.lanes else 0
-        play.follow(play.step.solution)
-        play.conclude()
-        one_cluster = len(play.session.lanes) == 1  # the window has no room for two
-        if one_cluster and (play.choices or play.session.position > first):
-            found.append(_lesson_part(play, first))
+        show = SlideShow(solve_on_slides(play))
+        # A player needs a lane, even for a board. The slides say which run they show.
+        lane = play.session.lanes[0] if play.session.lanes else Lane(Timeline())
+        title = plain(play.goal_text) or play.words.title
+        if not any(isinstance(it, Result) for it in play.boards):  # a hall has no result of its own
+            found.append(Part(play.step.id, title, partial(Player, lane, show), notes=play.text))
         if not play.next():
             return found
-
-
-def _lesson_part(play: LessonPlay, first: int) -> Part:
-    """Return the step that was just solved. Its clusters did so from the event `first` on."""
-    timeline, last, words = play.session.timeline, play.session.position, play.words.steps[play.step.id]
-    goal = _plain(words.goal)
-    at_us = timeline.time_of(first) - timeline.time_of(0)
-    line = StoryLine(at_us=at_us, say=f"The task: {goal}" if play.step.allow else goal)
-    if play.choices:
-        options = tuple(_plain(choice.label) for choice in play.choices)
-        right = play.step.options.index(play.step.answer) + 1
-        because = _plain(words.right).partition(". ")[0].rstrip(".") + "."
-        line = StoryLine(at_us=at_us, ask=goal, options=options, right=right, because=because)
-
-    def begin() -> Player:
-        lane = Lane(timeline, title=play.words.title)
-        lane.position = last
-        # The question comes first. The story begins with the event after it.
-        asked = Show(timeline, lines=(line,), only_lines=True)
-        return Player(lane, asked if last == first else Show(timeline, lines=(line,), start=first, stop=last + 1))
-
-    return Part(play.step.id, goal, begin, notes=words.text)
-
-
-def _plain(text: str) -> str:
-    """Return a text of a lesson in one line, without bold words. Code keeps its backticks."""
-    return " ".join(text.replace("**", "").split())
 
 
 def lecture_parts(path: Path, *, short: bool = False) -> list[Part]:

@@ -9,6 +9,7 @@ from __future__ import annotations
 from threading import Thread
 from typing import TYPE_CHECKING, Final
 
+from raftlab.core.errors import CommandError
 from raftlab.core.scenario import StoryLine
 from raftlab.scene.scene import Show
 
@@ -19,6 +20,7 @@ if TYPE_CHECKING:
     from raftlab.core.model import Cluster
     from raftlab.scene.scene import Scene
     from raftlab.session.lane import Lane
+    from raftlab.trace import Timeline
 
 AHEAD_US: Final = 3_000_000
 """After an action, at least so much time is simulated at once: beats need to know what comes next."""
@@ -86,7 +88,7 @@ class Player:
     @property
     def can_act(self) -> bool:
         """Whether a person can do something to this cluster. A real cluster's log only shows what happened."""
-        return self.lane.can_fork
+        return self.show.moment(self.beat) is not None and self.lane.can_fork
 
     def _result_ms(self) -> int:
         return self.show.result_ms(self.beat, by_key=self._by_key)
@@ -102,7 +104,14 @@ class Player:
 
     def state(self) -> Cluster:
         """Return the cluster after the beat that is shown."""
-        return self.show.timeline.state(self.show.last_of(self.beat))
+        timeline, position = self._moment()
+        return timeline.state(position)
+
+    def _moment(self) -> tuple[Timeline, int]:
+        moment = self.show.moment(self.beat)
+        if moment is None:
+            raise CommandError("this picture doesn't show one cluster")
+        return moment
 
     def tick(self, elapsed_ms: float) -> None:
         """Let time pass."""
@@ -207,10 +216,10 @@ class Player:
         Raises:
             CommandError: it can't be done. Nothing has changed then.
         """
-        position = self.show.last_of(self.beat)
-        lane = type(self.lane)(self.lane.timeline, title=self.lane.title)
+        timeline, position = self._moment()
+        lane = type(self.lane)(timeline, title=self.lane.title)
         lane.position, lane.scripted = position, False  # what a person wants to see must not be overwritten
-        at_us = self.lane.timeline.time_of(position)
+        at_us = timeline.time_of(position)
         if command is None:
             lane.fork()
         else:

@@ -229,10 +229,14 @@ class Presenter:
     def _names(self) -> list[str]:
         return [row.name for row in self.player.scene().after.rows]
 
+    def _refuse(self) -> None:
+        is_run = self.player.show.moment(self.player.beat) is not None
+        self._message = "This is a recording. You can't change it." if is_run else "You can't change this picture."
+
     def _choose_node(self, number: int) -> None:
         names = self._names()
         if not self.player.can_act:
-            self._message = "This is a recording. You can't change it."
+            self._refuse()
         elif number < len(names):
             self.player.finish()
             self._node = names[number]
@@ -269,7 +273,7 @@ class Presenter:
         if key == "u":
             self.player.undo()
         elif not self.player.can_act:
-            self._message = "This is a recording. You can't change it."
+            self._refuse()
         elif key == "/":
             self.player.finish()
             self._cut = max(1, len(self._names()) // 2)

@@ -108,6 +108,15 @@ class Step(Struct, frozen=True, kw_only=True):
         """Return the lines that show a typed answer, in Markdown. `labels` are the words of the options."""
         return [f"Your answer: {_bold(typed)}{cursor}"]
 
+    @property
+    def spoken_answer(self) -> str:
+        """The right typed answer, with commas between its numbers."""
+        return ", ".join(self.answer.split())
+
+    def lines_for_a_hall(self, labels: Mapping[str, str], *, solved: bool) -> list[str]:
+        """Return the parts of a typed question, with or without their answers."""
+        return []
+
     def mistake(self, answer: str) -> str:
         """Return the name of the words for a wrong answer."""
         return answer
@@ -256,6 +265,13 @@ class OrderStep(AskStep, frozen=True, kw_only=True):
         rest = ["", "Type the number of the next sentence:", *left.values()] if left else []
         return [f"Your order: {_bold(' '.join(typed))}{cursor}", *chosen, *rest]
 
+    @property
+    def spoken_answer(self) -> str:
+        return ", ".join(self.answer)
+
+    def lines_for_a_hall(self, labels: Mapping[str, str], *, solved: bool) -> list[str]:
+        return [f"{it}. {labels[self.cards[int(it) - 1]]}" for it in (self.answer if solved else sorted(self.answer))]
+
     def mistake(self, answer: str) -> str:
         """Return the name of the first sentence that comes too early."""
         return next(self.cards[int(it) - 1] for it, right in zip(answer, self.answer, strict=True) if it != right)
@@ -300,6 +316,9 @@ class NumbersStep(AskStep, frozen=True, kw_only=True):
         values = [_bold(number) for number in typed.split(" ")]
         values[-1] += cursor
         return [f"- {labels[name]} {value}" for name, value in zip_longest(self.parts, values, fillvalue="")]
+
+    def lines_for_a_hall(self, labels: Mapping[str, str], *, solved: bool) -> list[str]:
+        return self.form(self.answer if solved else " ".join("_" * len(self.parts)), labels, "")
 
     def mistake(self, answer: str) -> str:
         """Return the name of the first wrong number."""

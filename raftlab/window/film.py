@@ -14,7 +14,7 @@ from typing import IO, TYPE_CHECKING, Final
 
 from raftlab.core.errors import RaftlabError
 from raftlab.files import whole_file
-from raftlab.scene.drawing import Drawing
+from raftlab.scene.slide_drawing import SlideDrawing
 from raftlab.window.paint import Painter
 
 # Set before pygame is used: nothing here needs a display.
@@ -69,7 +69,7 @@ class Film:
 
     def __init__(self, show: Show, theme: Theme, size: tuple[int, int]) -> None:
         self.show = show
-        self._drawing = Drawing(theme)
+        self._drawing = SlideDrawing(theme)
         self._painter = Painter(size, theme.ground)
         self._surface = pygame.Surface(size)
 

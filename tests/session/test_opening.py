@@ -14,7 +14,7 @@ from raftlab.core.errors import RaftlabError, ScenarioError, TraceError
 from raftlab.core.events import InvariantBroken, NodeCrashed
 from raftlab.session import open_scenario, open_traces, opening
 from raftlab.session.opening import is_ours, scenario_names
-from raftlab.session.parts import lecture_parts, lesson_parts, recorded, scenario_part, trace_part
+from raftlab.session.parts import lecture_parts, recorded, scenario_part, trace_part
 from raftlab.session.time_of_day import parse_position, parse_time
 from raftlab.trace import Timeline, TraceHeader
 from raftlab.trace.codec import VERSION
@@ -166,14 +166,6 @@ def test_a_part_needs_an_event(ours: str) -> None:
         trace_part([ours], first="5", last="4")
     with pytest.raises(RaftlabError, match=r"there is no event in this part\. The events are 0 to"):
         trace_part([ours], first="99999")
-
-
-def test_a_lesson_has_one_part_for_each_cluster() -> None:
-    parts = lesson_parts("odd-node-sizing")
-
-    assert len(parts) > 1
-    assert all(part.title.startswith(parts[0].title.partition(":")[0] + ": ") for part in parts)
-    assert len({part.name for part in parts}) == len(parts)
 
 
 LECTURE = """

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from itertools import combinations
 from pathlib import Path
 from typing import Any
 
@@ -11,15 +10,10 @@ import pytest
 from raftlab.content import data_path
 from raftlab.core.commands import Crash, Heal, Partition, Pause, Propose, Restart, Resume
 from raftlab.core.events import CommandGiven
-from raftlab.scene.colours import DARK
-from raftlab.scene.drawing import Drawing
-from raftlab.scene.shapes import Text
 from raftlab.session import open_scenario, parts
-from raftlab.session.parts import lecture_parts, lesson_parts, recorded, scenario_part, trace_part
+from raftlab.session.parts import lecture_parts, recorded, scenario_part, trace_part
 from raftlab.session.presenter import Presenter
 from raftlab.trace.writer import TraceWriter
-from raftlab.tutor.library import lesson_names, open_lesson
-from tests.scene.test_drawing import box, covers
 from tests.session.talks import lecture, played, player
 
 
@@ -545,23 +539,3 @@ def test_a_majority_must_be_on_one_side_of_the_cut() -> None:
     scene = it.view().scene
     assert scene is not None
     assert scene.reason == "n3, n4 and n5 reach each other. They are a majority."
-
-
-@pytest.mark.parametrize("name", lesson_names())
-def test_a_lesson_shows_its_questions_and_then_what_happens(name: str) -> None:
-    """All texts of a question stay in the picture, and the options are large enough to read."""
-    lesson, words = open_lesson(name)
-    found = lesson_parts(name)
-    asked = [part.name for part in found if part.begin().show.beats[0].question is not None]
-    drawing = Drawing(DARK)
-    for part in found:
-        if part.name in asked:
-            scene = part.begin().show.scene(0, 0)
-            frame = drawing.frame(scene)
-            texts = [it for it in (*frame.still, *frame.moving) if isinstance(it, Text) and it.text.strip()]
-            boxes = [(it, box(it)) for it in texts if it.opacity > 0.2]
-            assert [it.text for it, (left, _, right, _) in boxes if left < 0 or right > 1920] == []
-            assert [(a.text, b.text) for (a, _), (b, _) in combinations(boxes, 2) if covers(a, b)] == []
-            assert min(it.size for it in texts if it.key.startswith("option") and " text " in it.key) >= 24
-    assert asked == [step.id for step in lesson.steps if step.options and len(step.show) == 1]
-    assert all(part.notes == words.steps[part.name].text for part in found)

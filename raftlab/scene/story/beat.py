@@ -6,7 +6,7 @@ from typing import Any, Final
 
 from msgspec import Struct
 
-LETTERS: Final = "ABCDEF"
+LETTERS: Final = "ABCDEFGHIJKLMNOPQRSTUVWXYZ"
 """The names of a question's options."""
 
 

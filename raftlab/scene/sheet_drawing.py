@@ -1,0 +1,68 @@
+"""Draw the table of a sheet as shapes."""
+
+from __future__ import annotations
+
+from itertools import accumulate
+from typing import TYPE_CHECKING, Final
+
+from raftlab.scene.colours import term_colour, term_line, text_on_term
+from raftlab.scene.measure import width_of
+from raftlab.scene.shapes import DASHED, Box, Shape, Text, moved
+
+if TYPE_CHECKING:
+    from raftlab.scene.colours import Theme
+    from raftlab.scene.sheet import Sheet
+
+ROW: Final = 52
+"""The height that a row needs for text of the usual size."""
+_SIZE: Final = 36
+_ENTRIES: Final = ("filled", "dashed")
+_LEAST_BAR: Final = 500
+_LETTERS: Final = 80
+
+
+def draw_table(sheet: Sheet, theme: Theme, width: float, height: float) -> list[Shape]:
+    """Return a table that begins at (0, 0) and fits into a room. A long one shows the rows around its cursor."""
+    count = len(sheet.rows) if sheet.cursor is None else max(3, int(height / ROW / 0.85))
+    first = max(0, min((sheet.cursor or 0) - count // 2, len(sheet.rows) - count))
+    rows = sheet.rows[first : first + count]
+    if not any(rows):
+        return []
+    fields = [
+        (line, column, box, width_of(_short(box.text), _SIZE, mono=True) + 32)
+        for line, row in enumerate(rows)
+        for column, box in enumerate(row)
+    ]
+    widths = [0.0] * max(map(len, rows))
+    for line, column, box, length in fields:
+        if box.look in _ENTRIES or column + 1 < len(rows[line]):
+            widths[column] = max(widths[column], length)
+    lefts = list(accumulate((it + 8 for it in widths), initial=0.0))
+    needed = max(lefts[column] + length + _LEAST_BAR * (box.look == "bar") for _, column, box, length in fields)
+    scale = min(1.2, width / needed, height / ROW / len(rows))
+    step = min(84.0, height / scale / len(rows))
+    bar_end = width / scale - max((length for *_, box, length in fields if box.look == "bar"), default=0)
+    found: list[Shape] = []
+    if sheet.cursor is not None:
+        found.append(Box("cursor", 1, -16, (sheet.cursor - first) * step, width / scale + 32, step, 11, theme.lit))
+    for line, column, box, length in fields:
+        key, x, top = f"field {first + line} {column}", lefts[column], (line + 0.08) * step
+        fill, rim = term_colour(box.colour), term_line(box.colour, theme)
+        if box.look in _ENTRIES:
+            look = (fill, fill, 3, 0) if box.look == "filled" else (theme.ground, rim, 4, DASHED)
+            found.append(Box(key, 1, x, top, widths[column], step * 0.84, 11, *look))
+            x += (widths[column] - length) / 2 + 16
+        elif box.look == "bar" and box.part > 0:
+            bar = max(8.0, min(1.0, box.part) * (bar_end - x))
+            found.append(Box(key, 1, x, top, bar, step * 0.84, 4, fill))
+            x += bar + 16
+        ink = {"muted": theme.muted, "bad": theme.bad, "filled": text_on_term(box.colour)}.get(box.look, theme.ink)
+        if box.text:
+            y, strong = (line + 0.5) * step + 13, box.look == "strong"
+            found.append(Text(f"{key} text", 1, x, y, _short(box.text), _SIZE, ink, bold=strong, mono=not strong))
+    return moved(found, 0, 0, scale)
+
+
+def _short(text: str) -> str:
+    """Return the beginning of a long text, which would make the whole table too small."""
+    return text if len(text) <= _LETTERS else text[: _LETTERS - 1] + "…"

@@ -1,0 +1,111 @@
+"""Draw a slide as shapes. From the top: sentence, text, title, nodes, table, and the options of a question."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, Final
+
+from msgspec.structs import replace
+
+from raftlab.scene.drawing import Drawing, Frame, Painting, options_top
+from raftlab.scene.measure import size_to_fit, wrapped
+from raftlab.scene.picture import COLUMNS
+from raftlab.scene.places import GAP, WIDTH, narrow, wide
+from raftlab.scene.shapes import Shape, Text, moved
+from raftlab.scene.sheet_drawing import ROW, draw_table
+from raftlab.scene.slides import SlideScene
+
+if TYPE_CHECKING:
+    from collections.abc import Sequence
+
+    from raftlab.scene.colours import Theme
+    from raftlab.scene.picture import Picture
+    from raftlab.scene.scene import Scene
+    from raftlab.scene.slides import Slide
+
+_ROOM: Final = WIDTH - 144
+_ABOVE: Final = 64
+"""The room above the first node, for its crown and the numbers of the entries."""
+_BELOW: Final = 36
+"""The room below the last node, for the count of its bar."""
+_READABLE: Final = 0.65
+"""A question keeps the whole text only if nodes and table keep this part of their size."""
+
+
+class SlideDrawing(Drawing):
+    """Draws slides, and all other scenes as `Drawing` does."""
+
+    def __init__(self, theme: Theme) -> None:
+        super().__init__(theme)
+        self._nodes: Drawing | None = None
+        self._room = (0.0, 0.0, 1.0)  # the top, the bottom and the scale of the nodes
+        self._still: tuple[object, list[Shape]] = (None, [])
+
+    def frame(self, scene: Scene) -> Frame:
+        if not isinstance(scene, SlideScene):
+            self._nodes = None
+            return super().frame(scene)
+        slide, question = scene.slide, scene.question
+        pictures = [picture for _, picture in slide.clusters] or [scene.after]
+        nodes = max((_ABOVE + 76 * len(it.rows) + GAP * len(it.cuts) + _BELOW for it in pictures if it.rows), default=0)
+        table = ROW * len(slide.sheet.rows[: None if slide.sheet.cursor is None else 6])
+        bottom = options_top(question) - 12 if question else 990.0
+        still, top = self._words(slide, slide.text)
+        if question and bottom - top < _READABLE * (nodes + table):
+            still, top = self._words(slide, [it for it in slide.text if it.startswith(" ")])
+        scale = min(1.0, (bottom - top) / max(1, nodes + table))
+        middle = bottom - table * scale if nodes else top + 12
+        frame = self._nodes_in(top, middle, scale).nodes(scene)
+        left = WIDTH * (1 - scale) / 2
+        if self._still[0] != (slide, frame.still):
+            still += moved(frame.still, left, 0, scale) + self._clusters(slide)
+            still += moved(draw_table(slide.sheet, self.theme, _ROOM, bottom - middle), 72, middle)
+            self._still = (slide, frame.still), still
+        words = [*self._header(scene), *(it for it in self._foot(scene) if slide.moment or it.key != "clock")]
+        if question and question.options:
+            words += self._question(scene, question, options_top(question))
+        return Frame(self._still[1], words + moved(frame.moving, left, 0, scale))
+
+    def row_of(self, picture: Picture, name: str) -> tuple[float, float]:
+        if self._nodes is None:
+            return super().row_of(picture, name)
+        height, y = self._nodes.row_of(picture, name)
+        return height * self._room[2], y * self._room[2]
+
+    def _nodes_in(self, top: float, bottom: float, scale: float) -> Drawing:
+        """Return a drawing whose nodes fill this room after they are scaled."""
+        scale = max(0.1, scale)
+        top, bottom = top / scale + _ABOVE, bottom / scale - _BELOW
+        if self._nodes is None or self._room != (top, bottom, scale):
+            self._room = (top, bottom, scale)
+            self._nodes = Drawing(self.theme, lambda columns: replace(wide(columns), top=top, bottom=bottom))
+        return self._nodes
+
+    def _words(self, slide: Slide, text: Sequence[str]) -> tuple[list[Shape], float]:
+        """Return the text and the titles of a slide, and where they end."""
+        found, y = list[Shape](), 144.0 if text and not slide.question else 184.0
+        for paragraph in (*text, *slide.items):
+            is_code = paragraph.startswith(" ")
+            for line in [paragraph] if is_code else wrapped(paragraph, 38, _ROOM):
+                y += 42 if is_code else 48
+                size = size_to_fit(line, 38, _ROOM, mono=is_code)
+                found.append(Text(f"text {len(found)}", 1, 72, y, line, size, self.theme.ink, mono=is_code))
+            y += 0 if is_code else 10
+        titles = [title for title, _ in slide.clusters] or [slide.title]
+        y += 52 * any(titles)
+        for place, title in enumerate(titles):
+            room = _ROOM / len(titles)
+            size = size_to_fit(title, 36, room - 32, bold=True)
+            found.append(Text(f"title {place}", 1, 72 + place * room, y, title, size, self.theme.muted, bold=True))
+        return found, y + 16
+
+    def _clusters(self, slide: Slide) -> list[Shape]:
+        """Draw clusters side by side, without their bars."""
+        found, (top, bottom, scale) = list[Shape](), self._room
+        for place, (_, whole) in enumerate(slide.clusters):
+            picture = replace(whole, bars=(), client=None)
+            places = replace(narrow(len(picture.columns)), top=top, bottom=bottom)
+            if 2 < len(picture.columns) <= COLUMNS:  # nothing flies here, so there is room for one more entry
+                places = replace(places, line_x=250, log_x=342, columns=3)
+            shapes = Painting(self.theme, picture, picture, places).shapes()
+            found += moved(shapes, 72 + place * _ROOM / len(slide.clusters), 0, scale, f"cluster {place} ")
+        return found

@@ -1,0 +1,86 @@
+"""A lesson in a lecture hall: the situation, the question, what happens, and why."""
+
+from functools import cache
+from itertools import combinations
+
+import pytest
+
+from raftlab.scene.colours import DARK
+from raftlab.scene.hall import Hall, View
+from raftlab.scene.shapes import Text
+from raftlab.session.lesson_slides import paragraphs
+from raftlab.session.parts import lesson_parts
+from raftlab.session.presenter import Presenter
+from raftlab.tutor.library import lesson_names, open_lesson
+from tests.scene.test_drawing import box, covers
+
+parts_of = cache(lesson_parts)
+
+
+def texts(view: View) -> list[Text]:
+    frame = Hall(DARK).frame(view)
+    return [it for it in (*frame.still, *frame.moving) if isinstance(it, Text) and it.text.strip() and it.opacity > 0.2]
+
+
+def words_on(view: View) -> str:
+    return " ".join(it.text for it in texts(view))
+
+
+@pytest.mark.parametrize("name", lesson_names())
+def test_each_question_comes_after_its_situation_and_before_its_whole_reason(name: str) -> None:
+    lesson, words = open_lesson(name)
+    shows = {part.name: part.open().show for part in parts_of(name)}
+
+    for step in (it for it in lesson.steps if it.answer):
+        show, own = shows[step.id], words.steps[step.id]
+        first, asked, last = (words_on(View(show.scene(it, 0))) for it in (0, 1, len(show.beats) - 1))
+        assert show.beats[1].question is not None
+        assert " ".join(paragraphs(own.text)) in first
+        assert all(paragraphs(it)[0] in asked for it in (own.goal, *own.options.values()))
+        assert " ".join(paragraphs(own.right)) in last
+
+
+@pytest.mark.parametrize("name", lesson_names())
+def test_no_text_leaves_a_slide_or_covers_another_one(name: str) -> None:
+    wrong: list[object] = []
+    for part in parts_of(name):
+        show = part.open().show
+        for beat in range(len(show.beats)):
+            found = texts(View(show.scene(beat, show.duration_ms(beat))))
+            near = ((a, b) for a, b in combinations(found, 2) if abs(a.y - b.y) < 50)
+            wrong += [(part.name, beat, a.text, b.text) for a, b in near if covers(a, b)]
+            wrong += [(part.name, it.text) for it in found if min(box(it)) < 0 or box(it)[2] > 1920 or it.y > 1060]
+            wrong += [(part.name, it.text) for it in found if it.key.startswith(("option", "text")) and it.size < 24]
+
+    assert wrong == []
+
+
+def test_a_typed_answer_appears_only_after_one_more_key() -> None:
+    step = next(it for it in open_lesson("final-exam")[0].steps if it.kind == "order")
+    it = Presenter([part for part in parts_of("final-exam") if part.name == step.id])
+    it.player.go(1)
+    assert "The answer" not in words_on(it.view())
+
+    it.press("pagedown")
+
+    assert f"The answer is {', '.join(step.answer)}." in words_on(it.view())
+
+
+def test_a_teacher_can_change_the_cluster_that_is_shown_alone() -> None:
+    it = Presenter(parts_of("odd-node-sizing")[:1])
+    it.press("w")
+    assert it.view().message == "You can't change this picture."
+
+    it.player.go(len(it.player.show.beats) - 2)
+    assert "Four nodes" in words_on(it.view())
+    it.press("1")
+    it.press("c")
+
+    assert it.player.has_acted
+    assert len(it.player.state().nodes) == 4
+
+
+def test_a_hall_reads_nothing_about_the_keys_of_the_terminal() -> None:
+    text = "Is it **safe**? Press `enter`, and watch. Send an\nentry with `p`.\n\n    a  1\n    b  2"
+
+    assert paragraphs(text) == ("Is it safe? Send an entry.", "    a  1", "    b  2")
