@@ -25,10 +25,16 @@ if TYPE_CHECKING:
 _ROOM: Final = WIDTH - 144
 _ABOVE: Final = 64
 """The room above the first node, for its crown and the numbers of the entries."""
-_BELOW: Final = 36
+_BELOW: Final = 48
 """The room below the last node, for the count of its bar."""
 _READABLE: Final = 0.65
 """A question keeps the whole text only if nodes and table keep this part of their size."""
+
+
+def _height(picture: Picture) -> float:
+    """Return the height that nodes and their bars need for text of the usual size."""
+    rows = max(74 * len(picture.rows), 118 * len(picture.bars))
+    return rows and _ABOVE + rows + GAP * len(picture.cuts) + _BELOW
 
 
 class SlideDrawing(Drawing):
@@ -46,7 +52,7 @@ class SlideDrawing(Drawing):
             return super().frame(scene)
         slide, question = scene.slide, scene.question
         pictures = [picture for _, picture in slide.clusters] or [scene.after]
-        nodes = max((_ABOVE + 76 * len(it.rows) + GAP * len(it.cuts) + _BELOW for it in pictures if it.rows), default=0)
+        nodes = max(map(_height, pictures))
         table = ROW * len(slide.sheet.rows[: None if slide.sheet.cursor is None else 6])
         bottom = options_top(question) - 12 if question else 990.0
         still, top = self._words(slide, slide.text)

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+from textwrap import indent
 from typing import TYPE_CHECKING, Final
 
 from msgspec.structs import replace
@@ -16,12 +17,10 @@ from raftlab.session.lesson_show import LessonShow
 if TYPE_CHECKING:
     from raftlab.session.lesson_play import LessonPlay
 
-_KEY: Final = r"`(?:[a-w/↑↓←→]|enter|space|tab)`"
-_KEYS: Final = re.compile(
-    rf" with {_KEY}| \({_KEY}[^)]*\)|[:,] {_KEY} [^.]*| Press \d.*"
-    rf"|(?:^|(?<=[.?!] ))(?:{_KEY}|`x` repairs|[^.?!]*\b[Pp]ress `).*?(?:[.?!](?: |$)|$)"
-)
-"""Words about the keys of the terminal. A hall has no keys."""
+_KEY: Final = r"`(?:[a-z/]|enter|space)`"
+_KEYS: Final = re.compile(rf" with {_KEY}(?: and {_KEY})?| \((?:Press )?{_KEY}[^)]*\)| Press \d.*|`↑`.*|▸ ")
+_PRESS: Final = re.compile(rf"(?:Then press|Press) {_KEY},? (?:and |to )?(\w)")
+"""Words about the keys of the terminal. This could be better, because a key that is the subject of a sentence stays."""
 
 
 def solve_on_slides(play: LessonPlay) -> list[Slide]:
@@ -41,7 +40,8 @@ def solve_on_slides(play: LessonPlay) -> list[Slide]:
     resting = list(show.players)
     show.solve()
     if show.board is not None:
-        slides += [Slide(replace(it, reason=_KEYS.sub("", it.reason))) for it in show.board.show.sheets[1:]]
+        title = play.words.clusters[step.board] if show.players else ""
+        slides += [Slide(replace(it, reason=plain(it.reason)), title) for it in show.board.show.sheets[1:]]
     for number, player in enumerate(show.players):
         if player is not resting[number]:
             slides += [_beat(show, number, beat) for beat in range(len(player.show.beats))]
@@ -55,33 +55,38 @@ def _beat(show: LessonShow, cluster: int, number: int) -> Slide:
     play, lane, story = show.play, show.play.session.lanes[cluster], show.players[cluster].show
     beat, moment = story.beats[number], (story.timeline, min(story.last_of(number), lane.position))
     rows = tuple(row for table in play.step.tables for row in table.rows(*moment, heading=True) if row)
-    title = lane.title if len(show.players) > 1 else play.label
+    title = lane.title if len(show.players) > 1 or (show.board and show.board.sheet.act) else play.label
     return Slide(Sheet(beat.sentence, beat.reason, rows, act=story.act(number)), title, moment)
 
 
 def _page(show: LessonShow, sentence: str, text: tuple[str, ...]) -> Slide:
     """Return a text above the last picture of the step's clusters and board."""
     lasts = [_beat(show, number, len(it.show.beats) - 1) for number, it in enumerate(show.players)]
-    slide = lasts[show.play.session.focus] if lasts else Slide(Sheet())
+    board = show.board.show.sheets[-1] if show.board else None
+    if board and not lasts:
+        lasts = [Slide(board, board.sentence)]
+    elif board and board.act:
+        lasts.insert(0, Slide(replace(board, rows=()), show.play.words.clusters[show.play.step.board]))
+    slide = lasts[0] if lasts else Slide(Sheet())
     if len(lasts) > 1:
         clusters = tuple((it.title, it.sheet.act.end) for it in lasts if it.sheet.act)
         rows = tuple((Box(it.title, "muted"), *row) for it in lasts for row in it.sheet.rows if len(row) > 1)
         slide = Slide(Sheet(rows=rows), clusters=clusters)
-    if show.board is not None:
-        sheet = show.board.show.sheets[-1]
-        is_below = lasts and not sheet.act
-        slide = replace(slide, sheet=replace(sheet, act=slide.sheet.act)) if is_below else Slide(sheet, sheet.sentence)
+    if board and not board.act:
+        slide = replace(slide, sheet=replace(board, act=slide.sheet.act))
     act = slide.sheet.act and Act(slide.sheet.act.end, slide.sheet.act.end)
     return replace(slide, sheet=replace(slide.sheet, sentence=sentence, reason="", act=act), text=text)
 
 
 def paragraphs(text: str) -> tuple[str, ...]:
     """Return the paragraphs, list items and lines of code of a lesson's text, without the words about keys."""
+    text = re.sub(r"(?s)```\w*\n(.*?)```", lambda it: indent(it[1], "    ") + "\n", text)
     parts = re.split(r"\n\n+|\n(?= {4}|- |\d\. )", text)
-    found = (it if it.startswith("    ") else _KEYS.sub("", plain(it)).strip() for it in parts)
+    found = (it if it.startswith("    ") else plain(it) for it in parts)
     return tuple(it for it in found if it)
 
 
 def plain(text: str) -> str:
-    """Return a text in one line, without bold words. Code keeps its backticks."""
-    return " ".join(text.replace("**", "").split())
+    """Return a text in one line, without bold words and the keys of the terminal. Code keeps its backticks."""
+    line = _KEYS.sub("", " ".join(text.replace("**", "").split()))
+    return _PRESS.sub(lambda it: it[1].upper(), line).strip()

@@ -80,7 +80,7 @@ def test_a_teacher_can_change_the_cluster_that_is_shown_alone() -> None:
     assert len(it.player.state().nodes) == 4
 
 
-def test_a_hall_reads_nothing_about_the_keys_of_the_terminal() -> None:
-    text = "Is it **safe**? Press `enter`, and watch. Send an\nentry with `p`.\n\n    a  1\n    b  2"
+def test_a_hall_reads_what_to_do_without_the_keys_of_the_terminal() -> None:
+    text = "Is it **safe**? Press `enter`, and watch. Send an\nentry with `p`.\n\n    a  1\n\n```\nb  2\n```"
 
-    assert paragraphs(text) == ("Is it safe? Send an entry.", "    a  1", "    b  2")
+    assert paragraphs(text) == ("Is it safe? Watch. Send an entry.", "    a  1", "    b  2")
