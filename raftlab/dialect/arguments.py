@@ -5,8 +5,8 @@ from __future__ import annotations
 from typing import Final
 
 from raftlab.dialect.member import UNBOUNDED, Options
+from raftlab.dialect.script import Block
 from raftlab.dialect.world import World
-from raftlab.importers.etcd_script import Block
 
 
 class Unsupported(Exception):
@@ -56,6 +56,7 @@ def named_nodes(world: World, block: Block, *, exactly: int | None = None, most:
         TraceError: there is no such node, or the command doesn't name `exactly` so many.
     """
     words = block.words if most is None else block.words[:most]
+    exactly = exactly or most
     if exactly is not None and len(words) != exactly:
         raise block.mistake(f"name {exactly} node{'s' * (exactly > 1)} here, not {len(words)}")
     return tuple(known_node(world, block, word) for word in words)
@@ -74,8 +75,15 @@ def known_node(world: World, block: Block, name: str) -> str:
 
 
 def names_of(block: Block, key: str) -> tuple[str, ...]:
-    """Return all names in the arguments of a key. Both (1,2) and (1 2) contain two."""
-    return tuple(name for value in block.values(key) for name in value.split())
+    """Return all names in the arguments of a key. Both (1,2) and (1 2) contain two.
+
+    Raises:
+        TraceError: a name is no number.
+    """
+    names = tuple(name for value in block.values(key) for name in value.split())
+    if not all(map(_is_number, names)):
+        raise block.mistake(f"write the nodes as numbers, such as {key}=(1,2)")
+    return names
 
 
 def number_of(block: Block, key: str, default: int) -> int:
@@ -87,7 +95,7 @@ def number_of(block: Block, key: str, default: int) -> int:
     value = block.value(key)
     if not value:
         return default
-    if not value.isdecimal():
+    if not _is_number(value):
         raise block.mistake(f"{key} must be a number such as {key}=3, not {value}")
     return int(value)
 
@@ -99,6 +107,10 @@ def number_at(block: Block, place: int, what: str) -> int:
         TraceError: there is no number.
     """
     word = block.words[place] if len(block.words) > place else ""
-    if not word.isdecimal():
+    if not _is_number(word):
         raise block.mistake(f"write {what} here, as a number")
     return int(word)
+
+
+def _is_number(word: str) -> bool:
+    return word.isdecimal() and len(word) <= 18  # A longer number may need more than 64 bits.

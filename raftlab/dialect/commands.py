@@ -14,10 +14,13 @@ from raftlab.dialect.arguments import Unsupported, known_node, named_nodes, name
 from raftlab.dialect.changes import TRANSITIONS
 from raftlab.dialect.member import Envelope
 from raftlab.dialect.ready import next_ready, process_append, process_apply, process_ready
+from raftlab.dialect.script import Block
 from raftlab.dialect.world import World
 from raftlab.engine.progress import believe
-from raftlab.importers.etcd_script import Block
-from raftlab.importers.etcd_script.printed import PrintedProgress
+
+_MOST_NODES: Final = 50
+_MOST_ROUNDS: Final = 1_000
+"""The limit for the ticks of one command and the rounds of one `stabilize`, so that each script ends."""
 
 # -- new nodes ------------------------------------------------------------------------------------
 
@@ -27,6 +30,8 @@ def _add_nodes(world: World, block: Block) -> None:
     config = Config(voters=names_of(block, "voters"), learners=names_of(block, "learners"))
     if index <= 1 and (index or config.members() or block.value("content")):
         return  # etcd says: "index must be specified as > 1 due to bootstrap"
+    if len(world.members) + count > _MOST_NODES:
+        raise Unsupported(f"unsupported: more than {_MOST_NODES} nodes")
     options = options_of(block)
     for _ in range(count):
         world.join(options, config, index)
@@ -117,6 +122,8 @@ def _tick(world: World, block: Block) -> None:
     else:
         (name,) = named_nodes(world, block, most=1)
         count = number_at(block, 1, "how many ticks")
+    if count > _MOST_ROUNDS:
+        raise Unsupported(f"unsupported: more than {_MOST_ROUNDS} ticks in one command")
     for _ in range(count):
         if world.cluster.nodes[name].role is LEADER:
             _leader_ticks(world, name)
@@ -186,9 +193,10 @@ def _deliver(world: World, block: Block) -> None:
 def _stabilize(world: World, block: Block) -> None:
     names = named_nodes(world, block) or tuple(world.members)
     before = world.facts.level
-    world.facts.level = block.value("log-level", before).lower()
-    while _settle(world, names):
-        pass
+    level = block.value("log-level", before).lower()
+    world.facts.level = level if level in facts.LEVELS else before
+    if all(_settle(world, names) for _ in range(_MOST_ROUNDS)):
+        raise Unsupported(f"unsupported: the nodes still have work after {_MOST_ROUNDS} rounds")
     world.facts.level = before
 
 
@@ -245,11 +253,11 @@ def _status(world: World, block: Block) -> None:
     for peer in sorted(node.config.members(), key=int):
         if peer == name:
             match = member.own_match
-            world.facts.add(facts.progress(PrintedProgress(0, peer, "replicate", match, match + 1)))
+            world.facts.add(facts.progress(facts.Progress(0, peer, "replicate", match, match + 1)))
             continue
         it = node.progress[peer]
         inflight = len(it.inflight) if it.state == "replicate" else 0
-        world.facts.add(facts.progress(PrintedProgress(
+        world.facts.add(facts.progress(facts.Progress(
             0, peer, it.state, it.match_index, it.next_index,
             learner=peer in node.config.learners,
             paused=it.state == "snapshot" or inflight >= most or (it.state == "probe" and bool(it.inflight)),

@@ -6,22 +6,15 @@ logs, configurations, progress), not the words of messages and log lines.
 
 from __future__ import annotations
 
-import re
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable
 from typing import Final
 
 from msgspec import Struct
 
 from raftlab.core.log import Entry
 from raftlab.core.model import Config, Role
-from raftlab.importers.etcd_script import Block, printed
-from raftlab.importers.etcd_script.printed import LogLine, PrintedEntry, PrintedProgress, RaftState
-from raftlab.importers.etcd_script.reading import EmptyLog, Heading, Ready, read_output
 
 LEVELS: Final = ("debug", "info", "warn", "error", "fatal", "none")
-
-_BECAME: Final = re.compile(r"([0-9a-f]+) became (follower|pre-candidate|candidate|leader) at term (\d+)")
-_SWITCHED: Final = re.compile(r"([0-9a-f]+) switched to configuration (.*)")
 
 
 class Fact(Struct, frozen=True):
@@ -33,6 +26,22 @@ class Fact(Struct, frozen=True):
     about: str
     text: str
     line: int = 0
+
+
+class Progress(Struct, frozen=True):
+    """What a leader believes about a node. `inflight` counts messages without an answer. `full`: no more can leave."""
+
+    line: int
+    node: str
+    state: str
+    match_index: int
+    next_index: int
+    learner: bool = False
+    paused: bool = False
+    pending_snapshot: int = 0
+    inactive: bool = False
+    inflight: int = 0
+    full: bool = False
 
 
 class Facts:
@@ -118,7 +127,7 @@ def empty_log(first_index: int, last_index: int, line: int = 0) -> Fact:
     return Fact("raft-log", f"the log is empty, from {first_index} to {last_index}", line)
 
 
-def progress(it: PrintedProgress) -> Fact:
+def progress(it: Progress) -> Fact:
     """A line of status."""
     said = [f"node {it.node}: {it.state}, match {it.match_index}, next {it.next_index}"]
     said += ["learner"] * it.learner + ["paused"] * it.paused
@@ -153,57 +162,3 @@ def _config(config: Config) -> str:
 def _entry(entry: Entry) -> str:
     what = f'"{entry.text}"' if entry.kind == "normal" else entry.kind
     return f"entry {entry.index}:{entry.term} {what}"
-
-
-# -- what etcd printed -------------------------------------------------------------------------------------------------
-
-
-def printed_facts(block: Block, handlers: Iterable[str]) -> Iterator[Fact]:
-    """Yield the facts in what a command printed. `handlers` are the nodes whose Readys have no heading there."""
-    following = iter(handlers)
-    name: str | None = None
-    for item in read_output(block.expected, block.expected_line):
-        match item:
-            case Heading():
-                name = item.node
-            case Ready():
-                yield from _ready(next(following, "?") if name is None else name, item)
-                name = None
-            case RaftState():
-                yield state(item.node, item.role, item.voter, item.term, item.leader, item.line)
-            case PrintedEntry():
-                yield logged(item.entry(), item.line)
-            case EmptyLog():
-                yield empty_log(item.first_index, item.last_index, item.line)
-            case PrintedProgress():
-                yield progress(item)
-            case LogLine():
-                yield from _log_line(item)
-
-
-def _ready(name: str, ready: Ready) -> Iterator[Fact]:
-    if ready.soft is not None:
-        yield soft(name, ready.soft.leader, ready.soft.role, ready.soft.line)
-    if ready.hard is not None:
-        yield hard(name, ready.hard.term, ready.hard.vote, ready.hard.commit, ready.hard.line)
-    for one in ready.entries:
-        yield stores(name, one.entry(), one.line)
-    if ready.snapshot is not None:
-        it = ready.snapshot
-        yield restores(name, it.index, it.term, it.config, ready.snapshot_line)
-    for one in ready.committed:
-        yield applies(name, one.entry(), one.line)
-
-
-def _log_line(line: LogLine) -> Iterator[Fact]:
-    new = printed.new_raft(line.text)
-    turned, switched = _BECAME.fullmatch(line.text), _SWITCHED.fullmatch(line.text)
-    if new is not None:
-        yield started(new.node, new.peers, new.term, new.commit, new.last_index, new.last_term, line.line)
-    elif turned is not None:
-        role = Role(turned[2].replace("-", "_"))
-        yield became(printed.node_name(turned[1]), role, int(turned[3]), line.line)
-    elif switched is not None:
-        config = printed.configuration(switched[2])
-        if config is not None:
-            yield configuration(printed.node_name(switched[1]), config, line.line)

@@ -14,9 +14,10 @@ from raftlab.core.model import Parameters
 from raftlab.core.settings import ETCD
 from raftlab.dialect.arguments import Unsupported, options_of
 from raftlab.dialect.commands import COMMANDS
-from raftlab.dialect.facts import Fact, printed_facts
+from raftlab.dialect.facts import Fact
+from raftlab.dialect.printed import printed_facts
+from raftlab.dialect.script import Block, parse_script
 from raftlab.dialect.world import World
-from raftlab.importers.etcd_script import Block, parse_script
 
 AGREES, DIFFERS, UNSUPPORTED = "agrees", "differs", "unsupported"
 
@@ -39,8 +40,10 @@ class Outcome(Struct, frozen=True):
     lines: tuple[int, ...]
 
 
-def run_script(text: str, file: str) -> Outcome:
+def run_script(text: str, file: str, *, only_agreeing: bool = False) -> Outcome:
     """Run a script. `file` is its name for error messages.
+
+    With `only_agreeing`, the events end before the first command whose output differs.
 
     Raises:
         TraceError: the text is no such script, or a command names a node that doesn't exist.
@@ -51,6 +54,7 @@ def run_script(text: str, file: str) -> Outcome:
     world = World(_parameters(blocks))
     found: tuple[str, int | None, str] | None = None
     compared = 0
+    agreeing = 0
     for block in blocks:
         try:
             handlers = _carry_out(world, block)
@@ -61,6 +65,12 @@ def run_script(text: str, file: str) -> Outcome:
         if found is None:
             compared += count
             found = difference
+        if found is None:
+            agreeing = len(world.events)
+        elif only_agreeing:
+            break
+    if only_agreeing:
+        del world.events[agreeing:], world.lines[agreeing:]
     verdict, line, words = found or (AGREES, None, f"all {compared} states agree")
     return Outcome(file, verdict, line, words, compared, tuple(world.members), tuple(world.events), tuple(world.lines))
 

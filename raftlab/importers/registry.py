@@ -15,6 +15,7 @@ from raftlab.core.errors import TraceError
 from raftlab.importers import shiviz
 from raftlab.importers.dragonboat import importer as dragonboat
 from raftlab.importers.etcd import log as etcd_log
+from raftlab.importers.etcd import script as etcd_script
 from raftlab.importers.etcd.names import Names
 from raftlab.importers.etcd.ndjson import reader as etcd_ndjson
 from raftlab.importers.etcd.rotation import join_rotated
@@ -22,7 +23,6 @@ from raftlab.importers.etcd.status import reader as etcd_status
 from raftlab.importers.etcd.trace import tell
 from raftlab.importers.etcd.wal import reader as etcd_wal
 from raftlab.importers.etcd.wire import reader as etcd_wire
-from raftlab.importers.etcd_script import importer as etcd_script
 from raftlab.importers.hashicorp import importer as hashicorp
 from raftlab.importers.imported import FileReport, Imported
 from raftlab.importers.kafka_kraft import importer as kafka_kraft

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from functools import cache
 
+from tests.dialect.scripts import FILES as SCRIPTS
 from tests.importers.wals import Writer
 from tests.test_house import ROOT
 
@@ -13,7 +14,7 @@ PATTERNS = FOLDER / "patterns.yaml"
 FAMILIES: dict[str, tuple[str, ...]] = {
     "etcd": ("zap-1.log", "zap-2.log", "capnslog-1.log", "envelopes.log", "wire.jsonl", "status.jsonl", "wal"),
     "ndjson": ("trace.ndjson",),
-    "script": ("script.txt", "script-joint.txt"),
+    "script": tuple(path.name for path in SCRIPTS),
     "hashicorp": ("hashicorp-old.log", "hashicorp-new.log", "hashicorp-json.log"),
     "kafka": ("kafka-1.log", "kafka-2.log"),
     "ra": ("ra-1.log", "ra-2.log"),
@@ -31,7 +32,8 @@ OFTEN: dict[str, int] = {"etcd": 5}
 @cache
 def sample(name: str) -> bytes:
     """The bytes of one file of the corpus; "wal" is made here."""
-    return _wal() if name == "wal" else (FOLDER / name).read_bytes()
+    folder = SCRIPTS[0].parent if name in FAMILIES["script"] else FOLDER
+    return _wal() if name == "wal" else (folder / name).read_bytes()
 
 
 def _wal() -> bytes:

@@ -1,110 +1,75 @@
-"""The form of a data-driven script, with none of Raft in it."""
+"""An interaction script is imported by running it."""
 
 from __future__ import annotations
+
+from pathlib import Path
 
 import pytest
 
 from raftlab.core.errors import TraceError
-from raftlab.importers.etcd_script.script import Argument, Block, parse_command, parse_script
+from raftlab.core.events import BecameLeader, MessageSent, SourceNoted
+from raftlab.dialect import run_script
+from raftlab.importers import read
+from tests.dialect.scripts import ELECTION, FILES
+from tests.importers.lines import write
+from tests.importers.looking import of
+from tests.importers.mutating import check_account, check_events
+from tests.importers.recordings import SHARED
+
+START = "log-level none\n----\nok\n\nadd-nodes 2 voters=(1,2) index=2\n----\nok\n\n"
 
 
-def one(text: str) -> Block:
-    (block,) = parse_script(text, "s.txt")
-    return block
+@pytest.mark.parametrize("path", [*FILES, *sorted(SHARED.glob("third-party/etcd-raft/*.txt"))], ids=lambda it: it.stem)
+def test_the_trace_is_the_run_of_the_script(path: Path) -> None:
+    run = run_script(path.read_text(), str(path))
+
+    imported = read([path])
+
+    assert tuple(imported.events) == run.events
+    assert tuple(origin.line for origin in imported.origins if origin) == run.lines[1:]
+    assert (imported.nodes, imported.unit) == (run.nodes, "step")
+    check_account(imported)
+    check_events(imported)
 
 
-def test_a_block_knows_its_lines() -> None:
-    text = "# why\n\ngreet 1 loud=true\nto whom\n----\nhello\n  there\n\nleave\n----\nok\n"
+def test_the_trace_ends_before_a_command_that_differs(tmp_path: Path) -> None:
+    line = ELECTION.partition("became leader at term 1")[0].count("\n") + 1
+    text = ELECTION.replace("became leader at term 1", "became leader at term 7") + "\ncampaign 9\n----\nok\n"
 
-    greet, leave = parse_script(text, "s.txt")
+    imported = read([write(tmp_path / "script.txt", text)])
 
-    assert (greet.line, greet.command, greet.body, greet.expected) == (3, "greet", ("to whom",), ("hello", "  there"))
-    assert (greet.body_line, greet.expected_line, greet.end_line) == (4, 6, 7)
-    assert (leave.line, leave.expected, leave.end_line) == (9, ("ok",), 11)
-
-
-@pytest.mark.parametrize(
-    ("text", "arguments"),
-    [
-        ("add 3", (Argument("3"),)),
-        ("add a=1 b", (Argument("a", ("1",)), Argument("b"))),
-        ("add v=(1,2, 3)", (Argument("v", ("1", "2", "3")),)),
-        ("add v=()", (Argument("v", ()),)),
-        ("add v=", (Argument("v", ("",)),)),
-        ("add  v=(a(b,c),d)  w=x=y", (Argument("v", ("a(b,c)", "d")), Argument("w", ("x=y",)))),
-    ],
-)
-def test_arguments(text: str, arguments: tuple[Argument, ...]) -> None:
-    assert parse_command(text) == ("add", arguments)
+    last, origin = imported.events[-1], imported.origins[-1]
+    assert isinstance(last, SourceNoted)
+    assert f"at line {line} (we have: " in last.text
+    assert origin is not None
+    assert origin.line == line
+    assert not of(imported, BecameLeader)
+    assert f"{len(text.splitlines()) - line} not read, because" in imported.files[0].reasons()
+    check_account(imported)
 
 
-def test_arguments_are_found_by_name_and_in_order() -> None:
-    block = one("go 2 drop=(3,4) 1 type=MsgApp drop=5 fast=T slow=0\n----\n")
+def test_commands_that_print_nothing_have_their_messages(tmp_path: Path) -> None:
+    imported = read([write(tmp_path / "script.txt", START, "campaign 1\nstabilize\n----\nok\n")])
 
-    assert block.words == ("2", "1")
-    assert block.values("drop") == ("3", "4", "5")
-    assert block.values("nothing") == ()
-    assert (block.value("type"), block.value("nothing", "all")) == ("MsgApp", "all")
-    assert (block.flag("fast"), block.flag("slow"), block.flag("nothing")) == (True, False, False)
+    assert of(imported, MessageSent, "2")
 
 
-def test_a_flag_that_is_neither_says_where_it_stands() -> None:
-    block = one("\ngo fast=maybe\n----\n")
+@pytest.mark.parametrize("command", ["dance 1", "add-nodes 51", "tick 1 1001"])
+def test_the_trace_ends_at_a_command_that_raftlab_cannot_run(command: str, tmp_path: Path) -> None:
+    imported = read([write(tmp_path / "script.txt", START, f"{command}\n----\nok\n")])
 
-    with pytest.raises(TraceError, match=r"^s\.txt:2: go: fast must be true or false, not maybe$"):
-        block.flag("fast")
-
-
-def test_a_command_goes_on_after_a_backslash() -> None:
-    block = one("go a \\\n  b \\\n  c\n----\nok\n")
-
-    assert block.words == ("a", "b", "c")
-    assert (block.line, block.expected_line) == (1, 5)
-
-
-def test_output_between_doubled_dashes_holds_empty_lines() -> None:
-    first, second = parse_script("go\n----\n----\na\n\nb\n----\n----\n\nnext\n----\nok\n", "s.txt")
-
-    assert first.expected == ("a", "", "b")
-    assert (first.expected_line, first.end_line) == (4, 8)
-    assert (second.line, second.expected) == (10, ("ok",))
-
-
-def test_a_body_of_commands() -> None:
-    block = one("log-level none\nadd 2 v=(1,2)\n\n# a comment\n  run\n----\nok\n")
-
-    assert [(it.line, it.command, it.words) for it in block.subblocks] == [(2, "add", ("2",)), (5, "run", ())]
-    assert block.subblocks[0].values("v") == ("1", "2")
-
-
-def test_a_subtest_has_no_output() -> None:
-    subtest, go = parse_script("subtest first\n\ngo\n----\nok\n", "s.txt")
-
-    assert (subtest.command, subtest.words, subtest.expected) == ("subtest", ("first",), ())
-    assert go.line == 3
-
-
-def test_output_may_be_empty_or_end_with_the_file() -> None:
-    empty, last = parse_script("go\n----\n\ngo\n----\nok", "s.txt")
-
-    assert empty.expected == ()
-    assert last.expected == ("ok",)
+    assert "at line 9 (unsupported" in str(imported.events[-1])
 
 
 @pytest.mark.parametrize(
     ("text", "message"),
     [
-        ("\ngo\nbody\n", r"^s\.txt:2: the line '----' is missing below the command 'go'"),
-        ("go v=(1,2\n----\n", r"^s\.txt:1:6: v=\( needs a \) after its last value"),
-        ("go =3\n----\n", r"^s\.txt:1:4: write an argument as a word, key=value or"),
+        ("log-level info\n----\nok\n", "creates no nodes"),
+        ("add-nodes 1\n----\nok\n", "can't follow the script at line 3"),
+        ("add-nodes 1 voters=(a) index=2\n----\nok\n", "write the nodes as numbers"),
+        (f"{START}propose\n----\nok\n", "name 1 node here"),
     ],
 )
-def test_what_cannot_be_read_is_named_with_its_place(text: str, message: str) -> None:
+def test_a_wrong_script_gets_a_message(text: str, message: str, tmp_path: Path) -> None:
     with pytest.raises(TraceError, match=message):
-        parse_script(text, "s.txt")
-
-
-def test_a_script_of_another_system_with_windows_lines() -> None:
-    block = one("go 1\r\n----\r\nok\r\n")
-
-    assert (block.words, block.expected) == (("1",), ("ok",))
+        read([write(tmp_path / "script.txt", text)])

@@ -176,5 +176,5 @@ def test_a_script_cannot_ask_for_any_number_of_nodes(tmp_path: Path) -> None:
     path = tmp_path / "script.txt"
     path.write_text("add-nodes 999999999 voters=(1,2,3) index=2\n----\nok\n")
 
-    with pytest.raises(TraceError, match="a cluster of 999999999 nodes"):
+    with pytest.raises(TraceError, match="more than 50 nodes"):
         read([path])

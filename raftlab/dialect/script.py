@@ -1,7 +1,4 @@
-"""A data-driven script: commands, what goes into each, and what each is expected to print.
-
-What lives here: the form of such a file and nothing else. It knows nothing of Raft: which commands there are, what
-their arguments mean and how their output reads is for others (printed.py, the importer, a runner).
+"""Read a script into blocks: a command, its body, and the output that it must print.
 
 The form, as Go's `datadriven` package reads it: a command stands on a line of its own with its arguments; the lines
 below it, up to `----`, are its body; the lines below that, up to an empty one, are what it prints. Output that has

@@ -1,0 +1,60 @@
+"""Import an interaction script of etcd's Raft library: run it on our engine, as far as the printed states agree."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Sequence
+from typing import TYPE_CHECKING, Final
+
+from raftlab.core.errors import TraceError
+from raftlab.core.events import SourceNoted
+from raftlab.core.origin import Origin
+from raftlab.importers.imported import FileReport, Imported
+from raftlab.importers.printable import printable
+
+if TYPE_CHECKING:
+    from raftlab.importers.source import Progress, Source
+
+KIND: Final = "etcd-raft-script"
+KNOWS: Final = ("roles", "terms", "votes", "leaders", "entries", "commits", "messages", "config", "progress")
+
+_COMMAND: Final = re.compile(
+    rb"^(?:add-nodes \d|log-level \w+$|campaign \d|stabilize\b|process-ready \d|deliver-msgs\b|raft-(?:log \d|state$))",
+    re.MULTILINE,
+)
+_SEPARATOR: Final = re.compile(rb"^----\r?$", re.MULTILINE)
+
+
+def recognises(head: bytes) -> bool:
+    """Return whether the start of a file has a command and a line of four dashes."""
+    return _COMMAND.search(head) is not None and _SEPARATOR.search(head) is not None
+
+
+def read(sources: Sequence[Source], progress: Progress | None = None) -> Imported:
+    """Return the trace of one script. If our run differs from the printed output, the last event says where.
+
+    Raises:
+        TraceError: there are several files, a command is wrong, or the trace would have no nodes.
+    """
+    from raftlab.dialect import run_script  # No other format needs the engine.
+
+    if len(sources) > 1:
+        raise TraceError("a script contains a whole cluster. Open one script at a time", file=sources[1].name)
+    file = sources[0].name
+    texts = [line.removesuffix(b"\n").decode(errors="replace") for _, line in sources[0].lines(progress)]
+    text = "\n".join(printable(text.expandtabs().removesuffix("\r")) for text in texts)
+    run = run_script(text, file, only_agreeing=True)
+    events, lines = list(run.events), list(run.lines[1:])
+    nodes = tuple(dict.fromkeys(event.node for event in events if event.node is not None))
+    stop = printable(f"raftlab can't follow the script at line {run.line} ({run.text})")
+    if not nodes:
+        no_nodes = "this script creates no nodes. It needs a command such as: add-nodes 3"
+        raise TraceError(no_nodes if run.line is None else stop, file=file, line=run.line)
+    if run.line is not None:
+        events.append(SourceNoted(len(events), None, None, None, f"The trace ends here: {stop}"))
+        lines.append(run.line)
+    report = FileReport(file, KIND, len(texts), len(set(lines)), len(lines))
+    for line in sorted(set(range(1, len(texts) + 1)) - set(lines)):
+        is_unread = run.line is not None and line > run.line
+        report.skip(f"not read, because {stop}" if is_unread else "output, a comment or a command without events")
+    return Imported(events, [None, *(Origin(file, line, "") for line in lines)], KNOWS, nodes, "step", [report])
