@@ -12,6 +12,7 @@ from msgspec import Struct
 
 from raftlab.core import events as e
 from raftlab.core.model import CRASHED, REMOVED
+from raftlab.scene.reach import groups, reached
 from raftlab.scene.sheet import Box, Rows
 
 if TYPE_CHECKING:
@@ -54,6 +55,21 @@ def _on_each_node(cluster: Cluster, name: str, read: Callable[[Machine, str], st
     nodes = [node for node in cluster.nodes.values() if node.status is not REMOVED]
     found = [f"{it.name}: {'down' if it.status is CRASHED else read(it.machine, name) or '-'}" for it in nodes]
     return (Box("  ".join(text.ljust(14 if len(nodes) < 5 else 8) for text in found).rstrip(), "strong"),)
+
+
+def _voters(table: Table, timeline: Timeline, position: int) -> Iterator[tuple[Box, ...]]:
+    cluster = timeline.state(position)
+    for name in table.names:
+        node = cluster.nodes.get(name)
+        if node is None or not node.config.voters:
+            yield (Box("has no list of voters", "muted"),)
+        elif node.status in (CRASHED, REMOVED):
+            yield (Box("down", "muted"),)
+        else:
+            lists, near = groups(node.config), set(reached(cluster, name))
+            names = ", ".join(title + " ".join(voters) for title, voters in lists)
+            counts = ", ".join(f"{len(near & set(voters))} of {len(voters)} {title}".strip() for title, voters in lists)
+            yield Box(f"counts {names}", "strong"), Box(f"reaches {counts} voters")
 
 
 def _keys(table: Table, timeline: Timeline, position: int) -> Iterator[tuple[Box, ...]]:
@@ -145,6 +161,7 @@ KINDS: Final = {
     "values": ("The value on each node", _values),
     "keys": ("The keys in the store", _keys),
     "sessions": ("The last request that each node has applied", _sessions),
+    "voters": ("The list of voters that each node uses", _voters),
     "clients": ("What the clients know", _clients),
 }
 """The word in lesson.yaml for each table, its heading, and the function that makes its rows."""

@@ -42,6 +42,12 @@ def words(show: LessonShow) -> str:
     [
         ("values: [x]", "{crash: n3}, {propose: x=1}", "x n1: 1 n2: 1 n3: down"),
         ("keys: [x]", "{propose: lease grant L 2s}, {propose: x=1 @L}", "x = 1 revision 2, lease L: 1.8 s left"),
+        ("voters: [n3, n4]", "{crash: n3}", "n3 down n4 has no list of voters"),
+        (
+            "voters: [n1, n2]",
+            "{partition: [[n1], [n2, n3]]}, {members: [n1, n2]}",
+            "n1 counts old n1 n2 n3, new n1 n2 reaches 1 of 3 old, 1 of 2 new voters n2 counts n1 n2 n3 reaches 2 of 3",
+        ),
         ("sessions: [you]", "{propose: {text: x=1, retry: 1s}}", "n3: request 1"),
         ("clients: [you]", "{propose: if x==1 then x=2}", "check failed after 20 ms"),
         ("clients: [you]", "{propose: {text: x=1, node: n2}}", "x=1 → n2 refused at once"),
