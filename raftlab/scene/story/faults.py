@@ -152,7 +152,8 @@ class Faults:
 
     def _cut_off(self, away: list[str], rest: list[str]) -> tuple[str, str]:
         """A few nodes are cut off from the others."""
-        cluster, voters = self.walk.cluster, voters_of(self._config)
+        cluster = self.walk.cluster
+        voters = voters_of(configuration(self.walk.timeline.state(self._first), rest))  # this side's list at the cut
         away = [name for name in away if runs(cluster, name)] or away
         text = f"{listed(away)} {one_or_more(away, 'is', 'are')} cut off from the others"
         leaders = [name for name in away if cluster.nodes[name].role is LEADER]

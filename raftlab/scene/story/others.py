@@ -60,6 +60,11 @@ class Members:
             less = [name for name in before if name not in config.voters]
             self._voters, self._joint = config.voters, None
             if not more and not less and not walk.before.config.outgoing:
+                if new := [name for name in config.learners if name not in walk.before.config.learners]:
+                    walk.note(
+                        "conf.learner", node=event.node, role="learners" if new[1:] else "a learner", **subject(new)
+                    )
+                    walk.returned |= set(new)
                 return
             text = f"Only {listed(config.voters)} can vote now."
             if not less:
@@ -142,6 +147,9 @@ class Members:
         if not new:
             return
         self.walk.returned -= set(new)
+        for beat in self.walk.noted("conf.learner")[-1:]:
+            if beat.at_us == event.at_us:  # the leader has made them learners by itself
+                self.walk.forget("conf.learner", beat)
         self.walk.note("conf.learn", node=event.node, **subject(new))
 
 

@@ -100,6 +100,7 @@ TEXTS: Final[dict[str, tuple[int, str, str]]] = {
     ),
     # Members
     "conf.learn": (7, "{node} first sends the log to {who}.", "A new node can vote only after it has caught up."),
+    "conf.learner": (7, "{who} join{s} as {role}.", "A learner gets all entries, but it has no vote."),
     "conf.joint": (
         9, "{node} sends the new list of voters: {list}.",
         "{need} of {n} old voters and {need2} of {n2} new voters must confirm it.",

@@ -1,0 +1,28 @@
+"""Sentences about nodes whose lists of voters differ."""
+
+from __future__ import annotations
+
+import pytest
+
+from raftlab.session.lesson_show import LessonShow
+from tests.session.test_lesson_tables import STRUCTURE, play
+
+
+@pytest.mark.parametrize(
+    ("actions", "expected"),
+    [
+        ("{members: {voters: [n1, n2, n3, n4, n5], learners: [n6], mode: single}}", "n6 joins as a learner."),
+        (
+            "{partition: [[n1], [n2, n3, n4, n5]]}, {members: {voters: [n1, n2, n3, n4], mode: single}}, {wait: 50ms}, "
+            "{partition: [[n1], [n2], [n3, n4, n5]]}",
+            "On the other side, 3 of 5 voters run. That is a majority.",
+        ),
+    ],
+)
+def test_the_story_follows_the_list_of_each_node(actions: str, expected: str) -> None:
+    five = STRUCTURE.replace("[three, words]", "[five]")
+    show = LessonShow(play("voters: [n1]", "{propose: x=1}, {wait: 30ms}, " + actions, five))
+
+    show.watch()
+
+    assert expected in [text for beat in show.players[0].show.beats for text in (beat.sentence, beat.reason)]
