@@ -160,7 +160,9 @@ class StepFields:
         self.clusters = tuple(name for name in self.show if name in clusters)
         self.board = next((name for name in self.show if name in boards), "")
         # The actions are read first, because a goal can name a node that they add.
-        self._scripts = {name: self._actions(fields[name]) for name in ("do", "then", "solution") if name in fields}
+        self._scripts: dict[str, tuple[Action, ...]] = {
+            name: self._actions(fields[name]) for name in ("do", "then", "solution") if name in fields
+        }
 
     @property
     def commands(self) -> tuple[str, ...]:
