@@ -88,7 +88,10 @@ def _carry_out(world: World, block: Block) -> list[str]:
             if "unknown command" not in block.expected:
                 raise Unsupported(f"unsupported command: {command.command}")
         else:
-            action(world, command)
+            try:
+                action(world, command)
+            except AssertionError as error:  # A script can give its nodes first logs that contradict each other.
+                raise Unsupported(f"unsupported: our engine can't go on from this state: {error}") from None
     return handlers
 
 

@@ -15,7 +15,7 @@ from raftlab.core.events import EntryAppended, NodeObserved, SnapshotInstalled, 
 from raftlab.core.invariants import Checker
 from raftlab.core.model import Cluster
 from raftlab.importers import Imported, detect, read
-from raftlab.importers.etcd.wal.crc32c import crc32c, first_wrong
+from raftlab.importers.etcd.wal.crc32c import extend, fastest_extend
 from tests.importers.lines import write, zap34
 from tests.importers.looking import of, state_of
 from tests.importers.wals import Writer, number
@@ -79,7 +79,7 @@ def test_a_flipped_bit_ends_what_is_used(tmp_path: Path, packed: bool) -> None:
 
     assert _entries(imported) == list(range(1, 7))
     assert f"record {record}, at offset {wal.offsets[record - 1]}, is damaged" in _said(imported)
-    assert "checksum doesn't hold" in _said(imported)
+    assert "checksum is wrong" in _said(imported)
     assert imported.files[0].skipped["damaged from here on"] == 1
     assert state_of(imported).nodes["a"].commit_index == 6
     _accounted(imported)
@@ -269,7 +269,7 @@ def test_a_checksum_of_more_than_32_bits_is_damage(tmp_path: Path) -> None:
 
     imported = read([tmp_path])
 
-    assert "longer than 32 bits" in _said(imported)
+    assert "checksum is wrong" in _said(imported)
     assert _entries(imported) == list(range(1, 13))
 
 
@@ -349,26 +349,10 @@ def test_whatever_is_done_to_the_bytes_nothing_is_lost_silently(
     assert all(f"lacks the entries {before + 1} to {after - 1}" in _said(imported) for before, after in holes)
 
 
-@given(st.lists(st.binary(max_size=60), min_size=1, max_size=20), st.integers(0, 0xFFFFFFFF), st.data())
-def test_checksums_side_by_side_are_those_one_by_one(datas: list[bytes], start: int, data: st.DataObject) -> None:
-    before, after, running = [], [], start
-    for each in datas:
-        before.append(running)
-        running = plain_crc32c(each, running)
-        after.append(running)
-
-    assert first_wrong(datas, before, after) is None
-    place = data.draw(st.integers(0, len(datas) - 1))
-    after[place] ^= 1 << data.draw(st.integers(0, 31))
-    assert first_wrong(datas, before, after) == place
-
-
-def test_the_checksum_of_long_data_is_the_plain_one() -> None:
-    long = bytes(range(256)) * 40 + b"odd"
-
-    assert crc32c(b"123456789") == 0xE3069283
-    assert crc32c(long, 7) == plain_crc32c(long, 7)
-    assert first_wrong([b"x", long], [0, 7], [crc32c(b"x"), crc32c(long, 7) ^ 1]) == 1
+@given(st.binary(), st.integers(0, 0xFFFFFFFF))
+def test_the_checksum_is_the_same_with_and_without_the_library(data: bytes, start: int) -> None:
+    assert extend(0, b"123456789") == 0xE3069283
+    assert extend(start, data) == fastest_extend()(start, data) == plain_crc32c(data, start)
 
 
 def test_two_wals_of_one_member_are_not_mixed(tmp_path: Path) -> None:

@@ -9,7 +9,7 @@ import pytest
 from raftlab.core.events import CommitAdvanced, EntriesAppended, EntryAppended
 from raftlab.core.model import UNKNOWN, Cluster, Config
 from raftlab.importers import Imported, read
-from raftlab.importers.etcd.wal.payload import changed
+from raftlab.importers.etcd.wal.records import changed
 from tests.importers.lines import write, zap34
 from tests.importers.looking import of
 from tests.importers.recordings import NO_SHARED, SHARED, logs

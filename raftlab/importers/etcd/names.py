@@ -3,7 +3,7 @@
 A member's key is the name that a source gives it, also when another member's file tells it; else its id as printed.
 """
 
-from __future__ import annotations
+from raftlab.core.model import Config
 
 
 class Names:
@@ -57,6 +57,12 @@ class Names:
             self._taken.add(key)
             self._keys[identifier] = key
         return key
+
+    def named(self, config: Config) -> Config:
+        """Return a configuration with sorted keys instead of ids."""
+        groups = (config.voters, config.outgoing, config.learners, config.learners_next)
+        voters, outgoing, learners, learners_next = (tuple(sorted(map(self.key, group))) for group in groups)
+        return Config(voters, outgoing, learners, learners_next, config.auto_leave)
 
     def identifiers(self) -> list[str]:
         """The ids that have been named."""

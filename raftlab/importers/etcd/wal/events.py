@@ -1,130 +1,94 @@
-"""Tellers of a WAL's records: terms, votes, entries and commits as they were put on disk.
-
-Where the same member's log is there too, it has mostly told terms and votes before: a record then tells what is left.
-A WAL can't tell roles, nor who leads.
-"""
-
-from __future__ import annotations
-
-from typing import TYPE_CHECKING, Any
+"""Turn the records of a WAL into events. A WAL has no roles and no leaders."""
 
 from raftlab.core import events as e
-from raftlab.core.model import UNKNOWN, UP, Config
-from raftlab.importers.etcd.wal.records import REPEATS
-
-if TYPE_CHECKING:
-    from raftlab.importers.etcd.cluster import Member, Telling
-    from raftlab.importers.etcd.wal.payload import HardState, Opened, SnapshotMark, State, Stored
-    from raftlab.importers.fact import Fact
+from raftlab.core.model import UNKNOWN, UP, Entry
+from raftlab.importers.etcd.cluster import Member, Telling
+from raftlab.importers.etcd.wal.records import REPEATS, HardState, Payload, SnapshotMark, State, Stored
+from raftlab.importers.fact import Fact
 
 
-def wal_opened(telling: Telling, member: Member, fact: Fact) -> str | None:
-    """A member starts with nothing: unless its log has said so before, this is its first state."""
-    payload: Opened = fact.payload
-    member.last = 0
-    _notes(telling, member, payload.notes)
-    if member.term is not None:
-        return REPEATS
-    member.introduced = member.up = True
-    telling.emit(
-        member, e.NodeObserved, id=member.id, status=UP, term=0, vote=None, commit=0, last_index=0, last_term=0
-    )  # fmt: skip
-    member.term, member.vote_known, member.voted, member.saved, member.tail_told = 0, True, None, (0, None), True
-    return None
-
-
-def wal_state(telling: Telling, member: Member, fact: Fact) -> str | None:
-    """A term, a vote, a commit index."""
-    payload: HardState = fact.payload
-    _notes(telling, member, payload.notes)
-    reach(telling, member, payload.state)
-    telling.knows_commits = telling.knows_commits or member.timed
-    if (payload.commit > member.commit or (not member.timed and not member.tail_told)) and not telling.sees_log(member):
-        member.commit, member.tail_told = payload.commit, True
-        telling.emit(member, e.CommitAdvanced, index=payload.commit)
-    if not member.logged:
-        # What the member's log says of its configurations is said when they count, so it is the better witness.
-        for index, config in payload.configs:
-            telling.emit(member, e.ConfigChanged, config=_named(telling, config), index=index)
+def record(telling: Telling, member: Member, fact: Fact) -> str:
+    """Emit what is new in a record. The node's log file has often shown its term and vote before."""
+    payload: Payload = fact.payload
+    for text in payload.notes:
+        telling.emit(member, e.SourceNoted, text=text)
+    if payload.state is not None and payload.state.term >= (member.term or 0):
+        _reach(telling, member, payload.state)
+    match payload:
+        case Stored(entry):
+            if telling.onlooker is not None and telling.onlooker.state(member).log.entry(entry.index) == entry:
+                return "an entry that the wire shows, when it was sent"
+            _store(telling, member, entry)
+        case HardState():
+            _commit(telling, member, payload)
+        case SnapshotMark():
+            _snapshot(telling, member, payload)
+        case _:
+            _open(telling, member)
     return REPEATS
 
 
-def reach(telling: Telling, member: Member, state: State) -> None:
-    """The node is in this term at least, and has cast this vote in it."""
-    if member.term is not None and state.term < member.term:
+def _open(telling: Telling, member: Member) -> None:
+    member.last = 0
+    if member.term is not None:
         return
+    member.introduced = member.up = True
+    telling.emit(
+        member, e.NodeObserved, id=member.id, status=UP, term=0, vote=None, commit=0, last_index=0, last_term=0
+    )
+    member.term, member.vote_known, member.voted, member.saved, member.tail_told = 0, True, None, (0, None), True
+
+
+def _reach(telling: Telling, member: Member, state: State) -> None:
     vote = UNKNOWN if state.vote is None else telling.name(state.vote)
-    if vote is not UNKNOWN:
-        member.saved = (state.term, vote)
     if member.term is None:
-        known: dict[str, Any] = {} if vote is UNKNOWN else {"vote": vote}
-        telling.emit(member, e.NodeObserved, term=state.term, **known)
+        telling.emit(member, e.NodeObserved, term=state.term, vote=vote)
+        member.term, member.vote_known, member.voted = state.term, vote is not UNKNOWN, vote
     elif state.term > member.term:
         telling.advance(member, state.term, None)
         if not member.logged:
-            # A WAL tells neither; and what messages and polls had shown is past.
             telling.emit(member, e.NodeObserved, unknown=("role", "leader"))
         if vote is UNKNOWN:
             telling.emit(member, e.NodeObserved, unknown=("vote",))
-        elif vote is not None:
-            telling.emit(member, e.VoteGranted, candidate=vote, term=state.term)
-    elif vote is not UNKNOWN and (not member.vote_known or vote != member.voted):
-        if vote is not None and member.vote_known:
-            telling.emit(member, e.VoteGranted, candidate=vote, term=state.term)
-        elif not member.vote_known:
-            telling.emit(member, e.NodeObserved, vote=vote)
-        else:
-            return
-    else:
+            member.vote_known = False
+    if vote is UNKNOWN:
         return
-    member.term, member.vote_known, member.voted = state.term, vote is not UNKNOWN, vote
+    member.saved = (state.term, vote)
+    if not member.vote_known:
+        telling.emit(member, e.NodeObserved, vote=vote)
+        member.vote_known, member.voted = True, vote
+    elif vote not in (None, member.voted):
+        telling.emit(member, e.VoteGranted, candidate=vote, term=state.term)
 
 
-def wal_entry(telling: Telling, member: Member, fact: Fact) -> str | None:
-    """An entry; one at an index that the log holds replaces it, and all after it go."""
-    payload: Stored = fact.payload
-    _notes(telling, member, payload.notes)
-    if payload.state is not None:
-        reach(telling, member, payload.state)
-    entry = payload.entry
-    if telling.onlooker is not None and telling.onlooker.state(member).log.entry(entry.index) == entry:
-        return "an entry that the wire shows, when it was sent"
+def _commit(telling: Telling, member: Member, hard: HardState) -> None:
+    telling.knows_commits = telling.knows_commits or member.timed
+    if (hard.commit > member.commit or (not member.timed and not member.tail_told)) and not telling.sees_log(member):
+        member.commit, member.tail_told = hard.commit, True
+        telling.emit(member, e.CommitAdvanced, index=hard.commit)
+    if not member.logged:  # A log file is better: it has the time of each configuration.
+        for index, config in hard.configs:
+            telling.emit(member, e.ConfigChanged, config=telling.names.named(config), index=index)
+
+
+def _store(telling: Telling, member: Member, entry: Entry) -> None:
     if member.last is not None and entry.index <= member.last:
         telling.emit(member, e.LogTruncated, from_index=entry.index, last_index=member.last)
-    fact.position = telling.emit(member, e.EntryAppended, entry=entry)
+    telling.emit(member, e.EntryAppended, entry=entry)
     member.last, member.end = entry.index, (entry.term, entry.index)
     if not member.timed and not telling.sees_log(member):
-        telling.lose_tail(member)  # somebody commits it, and no line tells when
-    return None
+        telling.lose_tail(member)  # No file says when this entry is committed.
 
 
-def wal_snapshot(telling: Telling, member: Member, fact: Fact) -> str | None:
-    """A snapshot, taken or sent by the leader. What is before one that was taken stays in the WAL, so in the log."""
-    payload: SnapshotMark = fact.payload
-    _notes(telling, member, payload.notes)
-    index, term, config = payload.index, payload.term, payload.config
-    if payload.installed:
-        member.last, member.end = index, (term, index)
-        if member.snapshot >= index:
-            return REPEATS
-        member.snapshot, member.commit = index, max(index, member.commit)
-        known = UNKNOWN if config is None or member.logged else _named(telling, config)
-        telling.emit(member, e.SnapshotInstalled, index=index, term=term, config=known)
-        return None
-    if member.snapshot >= index:
-        return REPEATS
-    member.snapshot = index
-    telling.emit(member, e.SnapshotTaken, index=index, term=term, compacted_index=0, compacted_term=0)
-    return None
-
-
-def _named(telling: Telling, config: Config) -> Config:
-    """A configuration by name."""
-    halves = (config.voters, config.outgoing, config.learners, config.learners_next)
-    named = [tuple(sorted(telling.names.key(each) for each in half)) for half in halves]
-    return Config(named[0], named[1], named[2], named[3], config.auto_leave)
-
-
-def _notes(telling: Telling, member: Member, notes: tuple[str, ...]) -> None:
-    for text in notes:
-        telling.emit(member, e.SourceNoted, text=text)
+def _snapshot(telling: Telling, member: Member, mark: SnapshotMark) -> None:
+    if mark.installed:
+        member.last, member.end = mark.index, (mark.term, mark.index)
+    if member.snapshot >= mark.index:
+        return
+    member.snapshot = mark.index
+    if mark.installed:
+        member.commit = max(mark.index, member.commit)
+        config = UNKNOWN if mark.config is None or member.logged else telling.names.named(mark.config)
+        telling.emit(member, e.SnapshotInstalled, index=mark.index, term=mark.term, config=config)
+    else:  # The older entries stay in the WAL, so they stay in the log.
+        telling.emit(member, e.SnapshotTaken, index=mark.index, term=mark.term, compacted_index=0, compacted_term=0)

@@ -1,249 +1,132 @@
-"""The frames of a write-ahead log: from segments of bytes to records whose checksums hold.
+"""Read the records from the files (segments) of a WAL, and check their checksums.
 
 A frame is a little-endian 64-bit word, the record, and padding to eight bytes. The word's lower 56 bits are the
-record's length; if the highest bit is set, bits 56 to 58 count the padding. A word of 0 is the end: etcd reserves its
-64 MB ahead, and what follows is zeros. A record is a message: 1 type, 2 checksum, 3 data. The checksum is CRC-32C over
-the data of all records so far; each segment opens with a record (type 4) that repeats the running value.
-
-Reading never fails on what the bytes hold: it stops, and `troubles` says where and why. Memory is bounded by the
-longest record, and that by RECORD_BYTES.
+record's length. If the highest bit is set, bits 56 to 58 count the padding. A word of 0 is the end of the segment.
+A record has three fields: type, checksum and data. The checksum covers the data of all records so far.
 """
 
 from __future__ import annotations
 
 import re
 import zlib
+from collections.abc import Iterator, Sequence
+from pathlib import Path
 from typing import TYPE_CHECKING, BinaryIO, Final, NamedTuple
 
+from raftlab.importers.etcd.wal.crc32c import fastest_extend
 from raftlab.importers.etcd.wal.proto import integer, message, octets
 from raftlab.importers.source import open_unpacked
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator
-    from pathlib import Path
-
-    from raftlab.importers.source import Progress, Source
+    from raftlab.importers.source import Progress
 
 METADATA, ENTRY, HARD_STATE, CRC, SNAPSHOT = 1, 2, 3, 4, 5
+GAP: Final = "segments are missing"
 
-RECORD_BYTES: Final = 64 << 20
-"""Longer than any record of etcd's (its segments are no longer): a frame that claims more is damaged."""
-
-_REST_BYTES: Final = 2 * RECORD_BYTES
-_SECTOR: Final = 512
-_BATCH_RECORDS, _BATCH_BYTES = 2048, 1 << 20
-_CHUNK: Final = 1 << 20
-_NAME: Final = re.compile(r"([0-9a-f]{16})-([0-9a-f]{16})\.wal")
+_SEGMENT_BYTES: Final = 64 << 20
+_CHUNK_BYTES: Final = 1 << 20
+_SECTOR_BYTES: Final = 512
 
 
 class Record(NamedTuple):
-    """One record: its number (from 1, over all segments), the file and the offset of its frame, and what it holds."""
+    """One record. `number` counts from 1, over all segments."""
 
     number: int
-    segment: str
-    offset: int
     kind: int
     data: bytes
 
 
-class Trouble(NamedTuple):
-    """Something that a reader has to know: a short reason to count it under, and the whole sentence.
+class Trouble(Exception):
+    """Something is wrong with a WAL. The file's report counts the short `reason`, and the trace shows the `text`."""
 
-    `gap`: records are missing between those that were read before it and those after it.
-    """
-
-    reason: str
-    text: str
-    gap: bool = False
+    def __init__(self, reason: str, text: str) -> None:
+        self.reason, self.text = reason, text
 
 
-_Unchecked = tuple[int, int, int, bytes, int]
-"""(offset of the frame, type, checksum, data, offset of the data)"""
+def sequence_of(segment: Path) -> int | None:
+    """Return the number of a segment (from 0), if its name has one."""
+    found = re.match(r"([0-9a-f]{16})-[0-9a-f]{16}\.wal", segment.name)
+    return int(found[1], 16) if found else None
 
 
 class Frames:
-    """The records of one WAL, in order; `troubles` is whole once all are read."""
+    """The frames of one WAL. `unread` counts the segments after the current one."""
 
-    def __init__(self, source: Source) -> None:
-        self.troubles: list[Trouble] = []
-        self.number = 0
-        self.first_sequence: int | None = None
-        self._source = source
+    def __init__(self, segments: Sequence[Path]) -> None:
+        self.unread = len(segments)
+        self._segments = segments
+        self._name, self._number, self._offset = "", 1, 0
         self._crc: int | None = None
-        self._stopped = False
+        self._extend = fastest_extend()
 
-    def records(self, progress: Progress | None = None) -> Iterator[Record]:
-        """Every record up to the end, or to the first damage."""
-        expected: int | None = None
-        for place, path in enumerate(self._source.segments):
-            found = _NAME.match(path.name)
-            sequence = int(found[1], 16) if found else None
-            if place == 0:
-                self.first_sequence = sequence
-            elif sequence is not None and expected is not None and sequence != expected:
+    def records(self, progress: Progress | None = None) -> Iterator[Record | Trouble]:
+        """Yield all records, and each trouble after which reading can go on.
+
+        Raises:
+            Trouble: the rest of the WAL can't be used.
+        """
+        before = None
+        for path in self._segments:
+            sequence = sequence_of(path)
+            if sequence is not None and before is not None and (missing := sequence - before - 1):
                 self._crc = None
-                missing = sequence - expected
-                self._trouble(
-                    "segments are missing",
-                    f"{missing} segment{'s' if missing > 1 else ''} of the WAL before {path.name} "
-                    f"{'are' if missing > 1 else 'is'} missing",
-                    gap=True,
-                )
-            expected = None if sequence is None else sequence + 1
-            yield from self._segment(path, is_last=place == len(self._source.segments) - 1)
-            if progress is not None:
-                progress(place + 1, len(self._source.segments))
-            if self._stopped:
-                rest = self._source.segments[place + 1 :]
-                if rest:
-                    self._trouble("segments after damage", f"{len(rest)} later segments of the WAL aren't used")
-                return
-
-    def _segment(self, path: Path, *, is_last: bool) -> Iterator[Record]:
-        try:
-            with open_unpacked(path) as file:
-                yield from self._checked(_Bytes(file), path.name, is_last)
-        except (OSError, EOFError, zlib.error, ValueError) as error:
-            self._stop("the file can't be read to its end", f"{path.name} can't be read to its end: {error}")
-
-    def _checked(self, file: _Bytes, name: str, is_last: bool) -> Iterator[Record]:
-        """The segment's records, whose checksums are looked at a batch at a time."""
-        while not self._stopped:
-            batch, ended, torn_or_damaged = self._batch(file, name, is_last)
-            wrong = self._first_wrong(batch)
-            for place, (offset, kind, _, data, at) in enumerate(batch):
-                if place == wrong:
-                    number, is_end = self.number + 1, place == len(batch) - 1 and ended is not None
-                    if is_last and is_end and _has_zero_sector(data, at):
-                        self._stop(*_torn(name, offset, number))
-                    else:
-                        self._stop(*_damaged(name, offset, number, "its checksum doesn't hold"))
-                    return
-                self.number += 1
-                yield Record(self.number, name, offset, kind, data)
-            if batch:
-                self._crc = batch[-1][2]
-            if torn_or_damaged is not None:
-                self._stop(*torn_or_damaged)
-            if ended is not None:
-                rest = file.count_nonzero_rest()
-                if rest:
-                    self._trouble(
-                        "bytes after the end",
-                        f"{name}: after its end, at offset {ended}, stand {rest} bytes that aren't zero",
-                    )
-                return
-
-    def _batch(
-        self, file: _Bytes, name: str, is_last: bool
-    ) -> tuple[list[_Unchecked], int | None, tuple[str, str] | None]:
-        """(records, the offset where the segment ends or None, what is wrong with what follows them)."""
-        batch: list[_Unchecked] = []
-        held = 0
-        while len(batch) < _BATCH_RECORDS and held < _BATCH_BYTES:
-            offset = file.offset
-            word = file.take(8)
-            if not word.strip(b"\0"):
-                return batch, offset, None
-            if len(word) < 8:
-                return batch, None, _torn(name, offset, self.number + len(batch) + 1)
-            length, padding = int.from_bytes(word[:7], "little"), word[7] & 7 if word[7] & 128 else 0
-            number = self.number + len(batch) + 1
-            if length > RECORD_BYTES or not length:
-                return batch, None, _damaged(name, offset, number, f"it claims a length of {length:,} bytes")
-            data = file.take(length + padding)
-            if len(data) < length + padding:
-                reason = _torn(name, offset, number) if is_last else _damaged(name, offset, number, "it breaks off")
-                return batch, None, reason
+                noun, verb = ("segments", "are") if missing > 1 else ("segment", "is")
+                yield Trouble(GAP, f"{missing} {noun} of the WAL before {path.name} {verb} missing")
+            before, self._name, self._offset = sequence, path.name, 0
+            self.unread -= 1
             try:
-                record = message(data[:length])
-                kind, crc, content = integer(record, 1), integer(record, 2), octets(record, 3)
-                if crc >> 32:
-                    raise ValueError("its checksum is longer than 32 bits")
-            except ValueError as error:
-                torn = is_last and _has_zero_sector(data, offset + 8)
-                reason = _torn(name, offset, number) if torn else _damaged(name, offset, number, str(error))
-                return batch, None, reason
-            batch.append((offset, kind, crc, content, offset + 8 + length - len(content)))
-            held += len(content)
-        return batch, None, None
+                with open_unpacked(path) as file:
+                    yield from self._segment(file)
+            except (OSError, EOFError, zlib.error, ValueError) as error:
+                text = f"{path.name} can't be read to its end: {error}"
+                raise Trouble("the file can't be read to its end", text) from None
+            if progress is not None:
+                progress(len(self._segments) - self.unread, len(self._segments))
 
-    def _first_wrong(self, batch: list[_Unchecked]) -> int | None:
-        """The first record whose checksum doesn't follow from the one before it."""
-        from raftlab.importers.etcd.wal.crc32c import first_wrong  # numpy, which other files' readers needn't load
+    def damage(self, why: str, *, looks_torn: bool = False) -> Trouble:
+        """Return the trouble with the current record. A crash can tear a record only in the last segment."""
+        record = f"{self._name}: record {self._number}, at offset {self._offset},"
+        if looks_torn and not self.unread:
+            return Trouble("torn last record", f"{record} breaks off: etcd didn't finish it (normal after a crash)")
+        return Trouble("damaged from here on", f"{record} is damaged ({why}): nothing from there on is used")
 
-        before, after, datas = [], [], []
-        for _, kind, crc, data, _ in batch:
-            # A record of the running value itself carries no data; without one before it, it says where to begin.
-            start = crc if self._crc is None and kind == CRC else (self._crc or 0)
-            before.append(start)
-            after.append(crc)
-            datas.append(b"" if kind == CRC else data)
-            self._crc = crc
-        return first_wrong(datas, before, after)
+    def _segment(self, file: BinaryIO) -> Iterator[Record | Trouble]:
+        while any(word := file.read(8)):
+            length, padding = int.from_bytes(word[:7], "little"), word[-1] & 7 if word[-1] & 128 else 0
+            if not 0 < length <= _SEGMENT_BYTES:
+                raise self.damage(f"it claims a length of {length:,} bytes")
+            frame = b"".join(_chunks(file, length + padding))
+            if len(frame) < length + padding:
+                raise self.damage("it breaks off", looks_torn=True)
+            yield self._checked(frame[:length], file)
+            self._number += 1
+            self._offset += 8 + len(frame)
+        if rest := sum(len(chunk) - chunk.count(0) for chunk in _chunks(file, 2 * _SEGMENT_BYTES)):
+            text = f"{self._name}: after its end, at offset {self._offset}, there are {rest} bytes that aren't zero"
+            yield Trouble("bytes after the end", text)
 
-    def _stop(self, reason: str, text: str) -> None:
-        self._stopped = True
-        self._trouble(reason, text)
+    def _checked(self, frame: bytes, file: BinaryIO) -> Record:
+        try:
+            fields = message(frame)
+            kind, crc, data = integer(fields, 1), integer(fields, 2), octets(fields, 3)
+        except ValueError as error:
+            raise self.damage(str(error), looks_torn=self._has_zero_sector(frame)) from None
+        # A record of the type CRC repeats the checksum so far. After a gap, any value can be right.
+        expected = self._crc if kind == CRC else self._extend(self._crc or 0, data)
+        if crc >> 32 or expected not in (None, crc):
+            is_last = not any(file.read(8))
+            raise self.damage("its checksum is wrong", looks_torn=is_last and self._has_zero_sector(frame))
+        self._crc = crc
+        return Record(self._number, kind, data)
 
-    def _trouble(self, reason: str, text: str, *, gap: bool = False) -> None:
-        self.troubles.append(Trouble(reason, text, gap))
-
-
-class _Bytes:
-    """A file's bytes, a piece at a time."""
-
-    def __init__(self, file: BinaryIO) -> None:
-        self._file = file
-        self._held = b""
-        self._at = 0
-        self.offset = 0
-
-    def take(self, count: int) -> bytes:
-        """The next bytes; fewer at the end."""
-        if len(self._held) - self._at < count:
-            pieces = [self._held[self._at :]]
-            have = len(pieces[0])
-            # Piece by piece: a length that lies must not cost memory that no byte stands for.
-            while have < count and (piece := self._file.read(_CHUNK)):
-                pieces.append(piece)
-                have += len(piece)
-            self._held, self._at = b"".join(pieces), 0
-        taken = self._held[self._at : self._at + count]
-        self._at += len(taken)
-        self.offset += len(taken)
-        return taken
-
-    def count_nonzero_rest(self) -> int:
-        """How many of the bytes that are left aren't zero; two segments' worth is looked at (it may be packed)."""
-        count, start = 0, self.offset
-        while self.offset - start < _REST_BYTES and (piece := self.take(_CHUNK)):
-            if piece.strip(b"\0"):
-                count += len(piece) - piece.count(0)
-        return count
+    def _has_zero_sector(self, frame: bytes) -> bool:
+        """Return whether the frame's part in one sector of the disk is all zeros: that part was never written."""
+        starts = range(-((self._offset + 8) % _SECTOR_BYTES), len(frame), _SECTOR_BYTES)
+        return not all(any(frame[max(start, 0) : start + _SECTOR_BYTES]) for start in starts)
 
 
-def _has_zero_sector(data: bytes, offset: int) -> bool:
-    """Whether a whole sector of the disk in it (or the piece of one) is zero: it never got there."""
-    at = 0
-    while at < len(data):
-        size = min(_SECTOR - (offset + at) % _SECTOR, len(data) - at)
-        if not data[at : at + size].strip(b"\0"):
-            return True
-        at += size
-    return False
-
-
-def _torn(name: str, offset: int, number: int) -> tuple[str, str]:
-    return (
-        "torn last record",
-        f"{name}: record {number}, at offset {offset}, breaks off: its process ended while it was written "
-        "(normal after a crash)",
-    )
-
-
-def _damaged(name: str, offset: int, number: int, why: str) -> tuple[str, str]:
-    return (
-        "damaged from here on",
-        f"{name}: record {number}, at offset {offset}, is damaged ({why}): nothing from there on is used",
-    )
+def _chunks(file: BinaryIO, count: int) -> Iterator[bytes]:
+    """Yield up to `count` bytes in pieces, so that a wrong length doesn't reserve memory."""
+    while count and (chunk := file.read(min(count, _CHUNK_BYTES))):
+        count -= len(chunk)
+        yield chunk

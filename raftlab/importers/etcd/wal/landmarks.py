@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from bisect import bisect_left
 from typing import TYPE_CHECKING
 
 if TYPE_CHECKING:
@@ -12,7 +13,7 @@ if TYPE_CHECKING:
 End = tuple[int, int]
 """Where a log ends: (term, index)."""
 
-_VOTES = frozenset({"vote_cast", "vote_rejected", "vote_ignored_lease", "vote_ignored_learner"})
+_VOTES = frozenset({"vote_sent", "vote_cast", "vote_rejected", "vote_ignored_lease", "vote_ignored_learner"})
 _BEGINS = frozenset({"process_started", "new_raft", "process_ended", "fatal", "removed_itself"})
 _LOSES_LEADER = frozenset({"became_candidate", "became_pre_candidate", "leader_lost", "leader_forgotten", "new_raft"})
 
@@ -68,8 +69,6 @@ class Landmarks:
                 end = (int(args[5]), int(args[4]))
                 self.ends[end] = place
                 self.boots[int(args[1]), int(args[2]), end] = place
-            case "vote_sent":
-                self.ends[int(args[0]), int(args[1])] = place
             case form if form in _VOTES:
                 self.ends[int(args[0]), int(args[1])] = place
                 if form == "vote_cast" and args[3] in ("MsgVote", "vote", ""):
@@ -110,9 +109,6 @@ class Landmarks:
                 return place
         return start
 
-    def at_time(self, at_us: int, start: int) -> int:
-        """The last position whose time is at most this, but no earlier than `start`."""
-        place = start
-        while place + 1 < len(self.facts) and self.facts[place + 1].at_us <= at_us:
-            place += 1
-        return place
+    def before_time(self, at_us: int, start: int) -> int:
+        """Return the last position before a time, but at least `start`."""
+        return max(start, bisect_left(self.facts, at_us, key=lambda fact: fact.at_us) - 1)

@@ -1,20 +1,11 @@
-"""Protocol buffers as bytes: the fields of a message by number. No schema, no code generation.
-
-Kept are the three wire types that etcd's messages use (varint, fixed, length-delimited); groups are malformed here.
-"""
-
-from __future__ import annotations
+"""Read protocol buffers without a schema. Each function raises ValueError if the bytes don't fit."""
 
 Value = int | bytes
 Fields = dict[int, list[Value]]
 
 
 def message(data: bytes) -> Fields:
-    """A message's fields by number, each with all its values: an int for a varint, bytes for all else.
-
-    Raises:
-        ValueError: this is no message.
-    """
+    """Return all values of each field: an int for a varint, and bytes for all other types."""
     found: Fields = {}
     value: Value
     at, end = 0, len(data)
@@ -40,27 +31,21 @@ def message(data: bytes) -> Fields:
     return found
 
 
-def integer(found: Fields, number: int) -> int:
-    """An unsigned integer; 0 where it is left out. The last one counts, as the format has it.
+def messages(found: Fields, number: int) -> list[Fields]:
+    """Return a repeated message."""
+    return [message(value) for value in found.get(number, ()) if isinstance(value, bytes)]
 
-    Raises:
-        ValueError: the field is no integer.
-    """
-    values = found.get(number)
-    if values is None:
-        return 0
-    value = values[-1]
+
+def integer(found: Fields, number: int) -> int:
+    """Return the last value of an unsigned integer, or 0."""
+    value = found[number][-1] if number in found else 0
     if not isinstance(value, int):
         raise ValueError(f"field {number} is no integer")
     return value
 
 
 def integers(found: Fields, number: int) -> tuple[int, ...]:
-    """A repeated integer, packed or not.
-
-    Raises:
-        ValueError: the field is neither.
-    """
+    """Return a repeated integer, packed or not."""
     kept: list[int] = []
     for value in found.get(number, ()):
         if isinstance(value, int):
@@ -74,15 +59,8 @@ def integers(found: Fields, number: int) -> tuple[int, ...]:
 
 
 def octets(found: Fields, number: int) -> bytes:
-    """Bytes (text, a message); empty where they are left out.
-
-    Raises:
-        ValueError: the field is an integer.
-    """
-    values = found.get(number)
-    if values is None:
-        return b""
-    value = values[-1]
+    """Return the last value of a text or a message, or no bytes."""
+    value = found[number][-1] if number in found else b""
     if isinstance(value, int):
         raise ValueError(f"field {number} is an integer")
     return value
@@ -95,18 +73,13 @@ def signed(value: int) -> int:
 
 def _varint(data: bytes, at: int) -> tuple[int, int]:
     value = shift = 0
-    try:
-        while True:
-            byte = data[at]
-            at += 1
-            value |= (byte & 127) << shift
-            if byte < 128:
-                break
-            shift += 7
-            if shift > 63:
-                raise ValueError("an integer is longer than 64 bits")
-    except IndexError:
-        raise ValueError("an integer breaks off") from None
-    if value >> 64:
-        raise ValueError("an integer is longer than 64 bits")
-    return value, at
+    while at < len(data):
+        byte = data[at]
+        at += 1
+        value |= (byte & 127) << shift
+        if shift > 63 or value >> 64:
+            raise ValueError("an integer is longer than 64 bits")
+        if byte < 128:
+            return value, at
+        shift += 7
+    raise ValueError("an integer breaks off")

@@ -1,15 +1,11 @@
-"""A WAL, or the directory of one, as a part of an etcd cluster's files (see registry.Part).
-
-A WAL has no clock: its stream has none, and placing.py finds where its records belong. An origin's `line` is the
-record's number (from 1, over all segments), its file the WAL's first segment.
-"""
+"""Read the WAL of one node. An origin's `line` is the number of the record, and its file is the first segment."""
 
 from __future__ import annotations
 
 from typing import TYPE_CHECKING, Final
 
 from raftlab.core.errors import TraceError
-from raftlab.importers.etcd.wal.frames import CRC, Frames, Trouble
+from raftlab.importers.etcd.wal.frames import CRC, Frames, Trouble, sequence_of
 from raftlab.importers.etcd.wal.proto import integer, message
 from raftlab.importers.etcd.wal.records import Reading
 from raftlab.importers.fact import Stream
@@ -42,47 +38,26 @@ def gather(
     Raises:
         TraceError: nothing in it can be read (in a directory that is looked through, it is counted instead).
     """
-    frames = Frames(source)
-    reading: Reading | None = None
-    troubles = 0
-    for record in frames.records(progress):
-        if reading is None:
-            reading = Reading(number, report, names)
-            if frames.first_sequence:
-                gone = frames.first_sequence
-                gone_are = f"{gone} segments were" if gone > 1 else "segment was"
-                reading.note(f"the WAL's first {gone_are} purged: what was before isn't known")
-        troubles = _note(frames.troubles, troubles, reading, report)
-        try:
+    reading = Reading(number, report, names)
+    if purged := sequence_of(source.segments[0]):
+        were = f"{purged} segments were" if purged > 1 else "segment was"
+        reading.notes.append(f"the WAL's first {were} purged: the records before aren't known")
+    frames = Frames(source.segments)
+    why = "no record says whose it is"
+    try:
+        for record in frames.records(progress):
             reading.take(record)
-        except ValueError as error:
-            text = f"{record.segment}: record {record.number}, at offset {record.offset}, makes no sense ({error}): "
-            frames.troubles.append(Trouble("damaged from here on", f"{text}nothing from there on is used"))
-            frames.number -= 1  # it is counted with the trouble
-            break
-    report.lines = frames.number + len(frames.troubles)
-    if reading is None or not reading.node:
-        return _nothing(source, frames, report)
-    _note(frames.troubles, troubles, reading, report)
-    facts = reading.finish()
-    return [Stream(facts, clock=None, node=reading.node)]
-
-
-def _note(troubles: list[Trouble], noted: int, reading: Reading, report: FileReport) -> int:
-    """Pass on what has come up since; returns how many troubles have been noted."""
-    for trouble in troubles[noted:]:
-        reading.note(trouble.text)
-        if trouble.gap:
-            reading.gap()
-        report.skip(trouble.reason)
-    return len(troubles)
-
-
-def _nothing(source: Source, frames: Frames, report: FileReport) -> list[Stream]:
-    why = frames.troubles[0].text if frames.troubles else "it holds no record that says whose it is"
+    except (Trouble, ValueError) as error:
+        trouble = error if isinstance(error, Trouble) else frames.damage(str(error))
+        why = trouble.text
+        reading.take(trouble)
+        if frames.unread:
+            reading.take(Trouble("segments after damage", f"{frames.unread} later segments of the WAL aren't used"))
+    if reading.node:
+        return [Stream(reading.finish(), clock=None, node=reading.node)]
+    nothing = f"nothing of this WAL can be read: {why}"
     if not source.found_in_directory:
-        raise TraceError(f"nothing of this WAL can be read: {why}", file=source.name)
-    report.skipped.clear()
-    report.skip(f"nothing of this WAL can be read: {why}", report.lines or 1)
+        raise TraceError(nothing, file=source.name)
     report.lines = report.lines or 1
+    report.skipped = {nothing: report.lines}
     return []

@@ -8,30 +8,59 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Final
 
+from msgspec import Struct
+
 from raftlab.core.model import Config, Entry
 from raftlab.importers.etcd.wal import frames
-from raftlab.importers.etcd.wal.payload import (
-    EntryRecord,
-    HardState,
-    Opened,
-    Payload,
-    SnapshotMark,
-    State,
-    Stored,
-    changed,
-    config_of,
-)
-from raftlab.importers.etcd.wal.proto import integer, message, octets
-from raftlab.importers.etcd.wal.requests import describe
+from raftlab.importers.etcd.wal.frames import Record, Trouble
+from raftlab.importers.etcd.wal.proto import integer, integers, message, octets
+from raftlab.importers.etcd.wal.requests import changes_of, describe
 from raftlab.importers.fact import Fact
 
 if TYPE_CHECKING:
     from raftlab.importers.etcd.names import Names
-    from raftlab.importers.etcd.wal.frames import Record
     from raftlab.importers.imported import FileReport
 
 FRAMEWORK: Final = "a WAL's own record (checksum, who writes)"
 REPEATS: Final = "a WAL's record that repeats what earlier ones said"
+
+
+class State(Struct):
+    """A term and the vote in it ("0": nobody, None: unknown)."""
+
+    term: int
+    vote: str | None
+
+
+class Payload(Struct, kw_only=True):
+    """The content of a record. A bare Payload is the start of a new node's WAL. `notes` describe troubles."""
+
+    state: State | None = None
+    notes: tuple[str, ...] = ()
+
+
+class HardState(Payload):
+    """A state and a commit index. `configs` are the configurations that this record commits, each with its index."""
+
+    term: int
+    commit: int
+    configs: tuple[tuple[int, Config], ...]
+
+
+class Stored(Payload):
+    """An entry. `overwrites`: the log already had an entry at its index."""
+
+    entry: Entry
+    overwrites: bool
+
+
+class SnapshotMark(Payload):
+    """A snapshot that the node took, or (`installed`) one that its leader sent."""
+
+    index: int
+    term: int
+    installed: bool
+    config: Config | None
 
 
 class Reading:
@@ -47,55 +76,54 @@ class Reading:
         self._last: int | None = None
         self._terms: dict[int, int] = {}
         self._config: Config | None = None
-        self._changes: dict[int, EntryRecord] = {}
+        self._changes: dict[int, tuple[int, bytes]] = {}
         self._ahead: Stored | None = None
-        self._notes: list[str] = []
+        self.notes: list[str] = []
 
-    def take(self, record: Record) -> None:
+    def take(self, record: Record | Trouble) -> None:
         """One record whose checksum holds.
 
         Raises:
             ValueError: it doesn't make sense after those before it.
         """
-        match record.kind:
-            case frames.CRC:
+        match record:
+            case Trouble():
+                self._trouble(record)
+            case Record(kind=frames.CRC):
                 self._report.skip(FRAMEWORK)
-            case frames.METADATA:
+            case Record(kind=frames.METADATA):
                 self._metadata(record)
-            case frames.ENTRY:
+            case Record(kind=frames.ENTRY):
                 self._entry(record)
-            case frames.HARD_STATE:
+            case Record(kind=frames.HARD_STATE):
                 self._hard_state(record)
-            case frames.SNAPSHOT:
+            case Record(kind=frames.SNAPSHOT):
                 self._snapshot(record)
             case _:
                 raise ValueError(f"there is no record of type {record.kind}")
+        self._report.lines += 1
 
-    def note(self, text: str) -> None:
-        """Something that the next fact shall say too."""
-        self._notes.append(text)
-
-    def gap(self) -> None:
-        """Records are missing here: whatever stood before, it may be otherwise now."""
-        self._state_known, self._last, self._config = False, None, None
-        self._terms.clear()
-        self._changes.clear()
+    def _trouble(self, trouble: Trouble) -> None:
+        self.notes.append(trouble.text)
+        self._report.skip(trouble.reason)
+        if trouble.reason == frames.GAP:
+            self._state_known, self._last, self._config = False, None, None
+            self._terms, self._changes = {}, {}
 
     def finish(self) -> list[Fact]:
         """The facts; what is left to note goes with the last one."""
         if self._ahead is not None:
             self._ahead.state = State(self._ahead.entry.term, None)
-        if self._notes and self.facts:
-            payload: Payload = self.facts[-1].payload
-            payload.notes = (*payload.notes, *self._notes)
+        if self.notes and self.facts:
+            self.facts[-1].payload.notes += tuple(self.notes)
         for fact in self.facts:
             fact.node = self.node
         return self.facts
 
-    def _tell(self, record: Record, form: str, payload: Payload) -> None:
-        payload.notes = tuple(self._notes)
-        self._notes.clear()
-        self.facts.append(Fact(self._number, record.number, 0, "", self.node, form, (), payload=payload))
+    def _add(self, record: Record, payload: Payload) -> None:
+        payload.notes = tuple(self.notes)
+        self.notes.clear()
+        self.facts.append(Fact(self._number, record.number, 0, "", self.node, "wal", payload=payload))
 
     def _metadata(self, record: Record) -> None:
         found = message(record.data)
@@ -107,31 +135,31 @@ class Reading:
         self._report.skip(FRAMEWORK)
 
     def _entry(self, record: Record) -> None:
-        found = EntryRecord.parse(record.data)
-        index, term, last = found.index, found.term, self._last
+        found = message(record.data)
+        entry_type, term, index, data = integer(found, 1), integer(found, 2), integer(found, 3), octets(found, 4)
+        last = index - 1 if self._last is None else self._last
         if not index or not term:
             raise ValueError(f"there is no entry {index} of term {term}")
         if index <= self._commit and self._terms.get(index, term) != term:
             raise ValueError(f"it overwrites entry {index}, which is committed")
-        kind, text, member = describe(found.type, found.data)
+        kind, text, member = describe(entry_type, data)
         if member is not None:
             self._names.say(member.id, member.name)
             self._names.lives_at(member.id, member.urls)
-        if last is not None:
-            if index > last + 1:
-                self.note(f"the WAL lacks the entries {last + 1} to {index - 1}")
-            if index <= last:
-                for old in [each for each in self._terms if each >= index]:
-                    del self._terms[old]
-                    self._changes.pop(old, None)
-        stored = Stored(Entry(index, term, kind, text), last)
+        if index > last + 1:
+            self.notes.append(f"the WAL lacks the entries {last + 1} to {index - 1}")
+        if index <= last:
+            for old in [each for each in self._terms if each >= index]:
+                del self._terms[old]
+                self._changes.pop(old, None)
+        stored = Stored(Entry(index, term, kind, text), overwrites=index <= last)
         if term > self._state.term and self._ahead is None:
             self._ahead = stored
         self._terms[index] = term
         self._last = index
-        if found.type:
-            self._changes[index] = found
-        self._tell(record, "wal_entry", stored)
+        if entry_type:
+            self._changes[index] = entry_type, data
+        self._add(record, stored)
 
     def _hard_state(self, record: Record) -> None:
         found = message(record.data)
@@ -149,7 +177,7 @@ class Reading:
         if same:
             self._report.skip(REPEATS)
         else:
-            self._tell(record, "wal_state", HardState(state, commit, self._applied(commit)))
+            self._add(record, HardState(state.term, commit, self._applied(commit), state=state))
 
     def _applied(self, commit: int) -> tuple[tuple[int, Config], ...]:
         """The configurations that count once all up to `commit` is applied."""
@@ -157,7 +185,7 @@ class Reading:
         for index in sorted(index for index in self._changes if index <= commit):
             change = self._changes.pop(index)
             if self._config is not None:
-                self._config = changed(self._config, change.type, change.data)
+                self._config = changed(self._config, *change)
             if self._config is not None:
                 applied.append((index, self._config))
         return tuple(applied)
@@ -168,15 +196,37 @@ class Reading:
         if not index:
             # Only a WAL that is made for a new member begins so.
             self._state_known, self._last, self._config = True, 0, Config()
-            self._tell(record, "wal_opened", Opened())
+            self._add(record, Payload())
             return
-        config = config_of(octets(found, 3)) if 3 in found else None
-        held = self._last is None or self._terms.get(index) == term
-        installed = not held
+        config = _config_of(octets(found, 3)) if 3 in found else None
+        installed = self._last is not None and self._terms.get(index) != term
         if installed:
             self._terms, self._changes, self._last = {index: term}, {}, index
             self._config = config
             self._commit = max(self._commit, index)
         elif self._config is None:
             self._config = config
-        self._tell(record, "wal_snapshot", SnapshotMark(index, term, installed, config))
+        self._add(record, SnapshotMark(index, term, installed, config))
+
+
+def _config_of(conf_state: bytes) -> Config:
+    found = message(conf_state)
+    voters, learners, outgoing, following = (
+        tuple(f"{identifier:x}" for identifier in integers(found, number)) for number in (1, 2, 3, 4)
+    )
+    return Config(voters, outgoing, learners, following, bool(integer(found, 5)))
+
+
+def changed(config: Config, entry_type: int, data: bytes) -> Config | None:
+    """Return the configuration after a membership change, or None after a joint one."""
+    changes, is_joint, _ = changes_of(entry_type, data)
+    if is_joint:
+        return None
+    ((kind, node),) = changes
+    voters = tuple(each for each in config.voters if each != node)
+    learners = tuple(each for each in config.learners if each != node)
+    if kind == 0:
+        return Config((*voters, node), (), learners)
+    if kind == 1:
+        return Config(voters, (), learners)
+    return Config(voters, (), (*learners, node)) if kind == 3 else config

@@ -19,7 +19,7 @@ import hashlib
 import json
 from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
-from raftlab.importers.etcd.wal.proto import Fields, integer, message, octets, signed
+from raftlab.importers.etcd.wal.proto import Fields, integer, message, messages, octets, signed
 
 if TYPE_CHECKING:
     from collections.abc import Callable
@@ -83,9 +83,9 @@ def _request(data: bytes) -> Described:
         return _v2(found)  # a request of the v2 store, bare
     if 2 in found:
         return _v2(message(octets(found, 2)))
-    for number, tell in _REQUESTS.items():
+    for number, words in _REQUESTS.items():
         if number in found:
-            return Described("normal", tell(message(octets(found, number))))
+            return Described("normal", words(message(octets(found, number))))
     if 1301 in found:
         return _member_attributes(message(octets(found, 1301)))
     rest = ", ".join(str(number) for number in found if number not in (1, 100))
@@ -134,8 +134,7 @@ _RELATIONS: Final = ("==", ">", "<", "!=")
 _TARGETS: Final = (("version", 4), ("create", 5), ("mod", 6), ("value", 7), ("lease", 8))
 
 
-def _comparison(data: bytes) -> str:
-    found = message(data)
+def _comparison(found: Fields) -> str:
     target, field = _TARGETS[integer(found, 2)] if integer(found, 2) < len(_TARGETS) else ("?", 0)
     relation = _RELATIONS[integer(found, 1)] if integer(found, 1) < len(_RELATIONS) else "?"
     against = shown(octets(found, 7)) if field == 7 else str(signed(integer(found, field)))
@@ -143,9 +142,9 @@ def _comparison(data: bytes) -> str:
 
 
 def _txn(found: Fields) -> str:
-    compares = [_comparison(each) for each in found.get(1, ()) if isinstance(each, bytes)]
-    then = [_operation(each) for each in found.get(2, ()) if isinstance(each, bytes)]
-    otherwise = [_operation(each) for each in found.get(3, ()) if isinstance(each, bytes)]
+    compares = [_comparison(each) for each in messages(found, 1)]
+    then = [_operation(each) for each in messages(found, 2)]
+    otherwise = [_operation(each) for each in messages(found, 3)]
     text = "txn"
     if compares:
         text += f" if {' and '.join(compares)} then"
@@ -155,21 +154,15 @@ def _txn(found: Fields) -> str:
     return text
 
 
-_OPERATIONS: Final = (3, 4, 5, 6)
-"""The requests that a txn may hold: its n-th kind of operation has the n-th of these numbers."""
-
-
-def _operation(data: bytes) -> str:
-    found = message(data)
-    for number, request in enumerate(_OPERATIONS, 1):
+def _operation(found: Fields) -> str:
+    for number in (1, 2, 3, 4):  # These are the requests 3 to 6: get, put, del and txn.
         if number in found:
-            return _REQUESTS[request](message(octets(found, number)))
+            return _REQUESTS[number + 2](message(octets(found, number)))
     return "nothing"
 
 
 def _lease_checkpoint(found: Fields) -> str:
-    each = [message(data) for data in found.get(1, ()) if isinstance(data, bytes)]
-    left = ", ".join(f"{integer(one, 1):x} has {signed(integer(one, 2))} s left" for one in each)
+    left = ", ".join(f"{integer(one, 1):x} has {signed(integer(one, 2))} s left" for one in messages(found, 1))
     return f"lease checkpoint {left}"
 
 
@@ -194,11 +187,7 @@ def _downgrade(found: Fields) -> str:
 
 def _auth(words: str, *numbers: int) -> Callable[[Fields], str]:
     """A request of authentication: its words, and those of its fields that are no secret."""
-
-    def tell(found: Fields) -> str:
-        return " ".join([words, *(shown(octets(found, number)) for number in numbers)])
-
-    return tell
+    return lambda found: " ".join([words, *(shown(octets(found, number)) for number in numbers)])
 
 
 _REQUESTS: Final[dict[int, Callable[[Fields], str]]] = {
@@ -240,24 +229,28 @@ _REQUESTS: Final[dict[int, Callable[[Fields], str]]] = {
 _CHANGES: Final = ("add", "remove", "update", "add")
 
 
-def _change_of_members(entry_type: int, data: bytes) -> Described:
+def changes_of(entry_type: int, data: bytes) -> tuple[list[tuple[int, str]], bool, bytes]:
+    """Return the steps (type, id) of a membership change, whether it is joint, and its context."""
     found = message(data)
     if entry_type == CONFIG_CHANGE:
-        return _one_change(integer(found, 2), f"{integer(found, 3):x}", octets(found, 4))
-    changes = [message(each) for each in found.get(2, ()) if isinstance(each, bytes)]
-    if not changes:
-        return Described("config", "leave the joint configuration")
+        return [(integer(found, 2), f"{integer(found, 3):x}")], False, octets(found, 4)
+    changes = [(integer(each, 1), f"{integer(each, 2):x}") for each in messages(found, 2)]
+    return changes, len(changes) != 1 or bool(integer(found, 1)), octets(found, 3)
+
+
+def _change_of_members(entry_type: int, data: bytes) -> Described:
+    changes, _, context = changes_of(entry_type, data)
     if len(changes) == 1:
-        return _one_change(integer(changes[0], 1), f"{integer(changes[0], 2):x}", octets(found, 3))
-    each = "; ".join(_one_change(integer(change, 1), f"{integer(change, 2):x}", b"").text for change in changes)
-    return Described("config", each)
+        return _one_change(*changes[0], context)
+    text = "; ".join(_one_change(*change, b"").text for change in changes)
+    return Described("config", text or "leave the joint configuration")
 
 
 def _one_change(kind: int, identifier: str, context: bytes) -> Described:
-    told: Any = json.loads(context) if context.startswith(b"{") else {}
-    name = str(told.get("name", ""))
-    urls = tuple(str(url) for url in told.get("peerURLs") or ())
+    details: Any = json.loads(context) if context.startswith(b"{") else {}
+    name = str(details.get("name", ""))
+    urls = tuple(str(url) for url in details.get("peerURLs") or ())
     what = _CHANGES[kind] if kind < len(_CHANGES) else f"change {kind}"
-    words = ["member", "promote" if told.get("isPromote") else what, *([name] if name else []), identifier, *urls]
+    words = ["member", "promote" if details.get("isPromote") else what, *([name] if name else []), identifier, *urls]
     learner = " (learner)" if kind == 3 else ""
     return Described("config", " ".join(words) + learner, Member(identifier, name, urls))

@@ -19,6 +19,7 @@ from typing import TYPE_CHECKING, Final
 
 from raftlab.core.events import AppendRefused, NodeObserved
 from raftlab.core.model import LEADER, UNKNOWN, Cluster, Node
+from raftlab.importers.etcd.wal.records import Stored
 from raftlab.importers.etcd.wire import roles
 from raftlab.importers.etcd.wire.reader import BY_LEADER, HEARTBEAT_US, WITHOUT_TERM, Wire, message_of
 from raftlab.importers.etcd.wire.replication import Replicas
@@ -73,7 +74,7 @@ class Onlooker:
         self._due: dict[str, int] = {}
         self._next_due = 0
         self._later: dict[str, tuple[Fact, Fact, int]] = {}
-        stored = (fact.payload.entry for fact in facts if fact.form == "wal_entry")
+        stored = (fact.payload.entry for fact in facts if isinstance(fact.payload, Stored))
         self.replicas = Replicas(self, wires, {(entry.index, entry.term): entry for entry in stored})
 
     def _look_through(self, wires: Iterable[Fact]) -> int:

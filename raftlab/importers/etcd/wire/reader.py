@@ -131,10 +131,7 @@ def _snapshot(wire: Wire, names: Names) -> InstallSnapshot:
     if held is None:
         return InstallSnapshot(wire.term)
     conf = held.conf
-    voters, outgoing, learners = (
-        tuple(sorted(names.key(each) for each in half)) for half in (conf.voters, conf.outgoing, conf.learners)
-    )
-    config = Config(voters, outgoing, learners) if voters else None
+    config = names.named(Config(conf.voters, conf.outgoing, conf.learners)) if conf.voters else None
     return InstallSnapshot(wire.term, held.index, held.term, config=config)
 
 

@@ -1,0 +1,58 @@
+"""Say what must come before each record of a WAL, in the `needs` of its fact."""
+
+from bisect import bisect_left
+from collections import Counter
+from collections.abc import Sequence
+
+from raftlab.importers.etcd.wal.records import HardState, Stored
+from raftlab.importers.fact import Fact
+
+
+def link_causes(records: Sequence[Fact], others: Sequence[Fact]) -> None:
+    """Link the records of all WALs with each other, and with the other facts, which are in the order of time."""
+    leaders = _leaders(records, others)
+    _link_entries(records, others, leaders)
+    states: dict[tuple[str, int], list[Fact]] = {}
+    for fact in records:
+        if isinstance(fact.payload, HardState):
+            states.setdefault((fact.node, fact.payload.term), []).append(fact)
+    for (node, term), facts in states.items():
+        candidate, leader = facts[0].payload.state.vote, leaders.get(term, node)
+        if candidate != node:  # The candidate votes first.
+            facts[0].needs += tuple(states.get((candidate, term), [])[:1])
+        if leader != node and not others:  # The leader commits first. Where there are clocks, they know better.
+            commits = states.get((leader, term), [])
+            for fact in facts:
+                at = bisect_left(commits, fact.payload.commit, key=lambda it: it.payload.commit)
+                fact.needs += tuple(commits[at : at + 1])
+
+
+def _leaders(records: Sequence[Fact], others: Sequence[Fact]) -> dict[int, str]:
+    """Return the leader of each term: as the log files say, or else the node with the most votes in the WALs."""
+    votes = {(state.term, state.vote, it.node) for it in records if (state := it.payload.state) and state.vote}
+    leaders: dict[int, str] = {}
+    for (term, vote), _ in Counter((term, vote) for term, vote, _ in sorted(votes) if vote != "0").most_common():
+        leaders.setdefault(term, vote)
+    for fact in others:
+        if fact.form == "became_leader":
+            leaders[int(fact.args[0])] = fact.node
+        elif fact.form == "leader_learned" and fact.args[0] not in ("0", ""):
+            leaders[int(fact.args[1])] = fact.args[0]
+    return leaders
+
+
+def _link_entries(records: Sequence[Fact], others: Sequence[Fact], leaders: dict[int, str]) -> None:
+    """Let an entry wait for the same entry of its leader, and for the first message that carries it."""
+    entries = [(fact, fact.payload.entry) for fact in records if isinstance(fact.payload, Stored)]
+    created = {(entry.term, entry.index): fact for fact, entry in entries if leaders.get(entry.term) == fact.node}
+    carried: dict[tuple[str, int, int], Fact] = {}
+    for fact in others:
+        if fact.form == "wire" and fact.payload.type == "MsgApp":
+            for _, term, index, _ in fact.payload.entries:
+                if leaders.get(term) == fact.node and fact.payload.term == term:
+                    carried.setdefault((fact.node, term, index), fact)
+                if leaders.get(term) != fact.args[0]:
+                    carried.setdefault((fact.args[0], term, index), fact)
+    for fact, entry in entries:
+        causes = created.get((entry.term, entry.index)), carried.get((fact.node, entry.term, entry.index))
+        fact.needs += tuple(cause for cause in causes if cause is not None and cause is not fact)
