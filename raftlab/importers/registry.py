@@ -9,11 +9,12 @@ All others stand alone: a module with KIND, `recognises(head)` and `read(sources
 
 from __future__ import annotations
 
+from functools import cache
+from pathlib import Path
 from typing import TYPE_CHECKING, Final, Protocol, cast
 
 from raftlab.core.errors import TraceError
 from raftlab.importers import shiviz
-from raftlab.importers.dragonboat import importer as dragonboat
 from raftlab.importers.etcd import log as etcd_log
 from raftlab.importers.etcd import script as etcd_script
 from raftlab.importers.etcd.names import Names
@@ -23,18 +24,14 @@ from raftlab.importers.etcd.status import reader as etcd_status
 from raftlab.importers.etcd.trace import tell
 from raftlab.importers.etcd.wal import reader as etcd_wal
 from raftlab.importers.etcd.wire import reader as etcd_wire
-from raftlab.importers.hashicorp import importer as hashicorp
 from raftlab.importers.imported import FileReport, Imported
-from raftlab.importers.kafka_kraft import importer as kafka_kraft
-from raftlab.importers.patterns.importer import read_with
-from raftlab.importers.patterns.reading import read_patterns
-from raftlab.importers.rabbitmq_ra import importer as rabbitmq_ra
-from raftlab.importers.raft_rs import importer as raft_rs
+from raftlab.importers.pasted import clean_head
+from raftlab.importers.patterns.events import check_samples, read_with
+from raftlab.importers.patterns.format_file import read_detect, read_format
 from raftlab.importers.source import Source, Unread, gather_sources, head_of
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
-    from pathlib import Path
 
     from raftlab.importers.fact import Stream
     from raftlab.importers.source import Progress
@@ -71,13 +68,29 @@ class Importer(Kind, Protocol):
         """The trace of one cluster, from the files of its nodes."""
 
 
+class FormatFile:
+    """A format that one of our YAML files describes. The file is read when it is first needed."""
+
+    def __init__(self, path: Path) -> None:
+        self.KIND = path.stem
+        self.format = cache(lambda: read_format(path))
+        self._signs = cache(lambda: read_detect(path))
+
+    def recognises(self, head: bytes) -> bool:
+        """Return whether a file that begins with these bytes has this format."""
+        return any(sign.search(head) for sign in self._signs())
+
+    def read(self, sources: Sequence[Source], progress: Progress | None = None) -> Imported:
+        """Return the trace of one cluster."""
+        return read_with(self.format(), sources, progress)
+
+
+FORMATS: Final = tuple(map(FormatFile, sorted(Path(__file__).with_name("formats").glob("*.yaml"))))
+
 PARTS: Final = tuple(cast("Part", module) for module in (etcd_wal, etcd_wire, etcd_status, etcd_log))
 """What tells of an etcd cluster, the narrower ones first."""
 
-IMPORTERS: Final = tuple(
-    cast("Importer", module)
-    for module in (etcd_ndjson, etcd_script, dragonboat, kafka_kraft, rabbitmq_ra, hashicorp, raft_rs, shiviz)
-)
+IMPORTERS: Final = tuple(cast("Importer", module) for module in (etcd_ndjson, etcd_script, *FORMATS, shiviz))
 """What stands alone, the narrower ones first: the first that recognises a file has it, and before the PARTS."""
 
 _ALL: Final[tuple[Importer | Part, ...]] = (*IMPORTERS, *PARTS)
@@ -97,7 +110,15 @@ def detect(source: Path | str | bytes) -> str | None:
         TraceError: the file can't be read.
     """
     head = head_of(source) if isinstance(source, bytes) else Source(source).head
-    return next((each.KIND for each in _ALL if each.recognises(head)), None)
+    found = _reader_for(head)
+    return found.KIND if found else None
+
+
+def _reader_for(head: bytes) -> Importer | Part | None:
+    found = next((each for each in _ALL if each.recognises(head)), None)
+    if found is None and (cleaned := clean_head(head)) != head:
+        return next((each for each in _ALL if each.recognises(cleaned)), None)
+    return found
 
 
 def read(paths: Sequence[Path | str], kind: str | None = None, progress: Progress | None = None) -> Imported:
@@ -117,13 +138,15 @@ def read(paths: Sequence[Path | str], kind: str | None = None, progress: Progres
         raise TraceError("name at least one log file")
     sources, unread = gather_sources(paths)
     if kind is not None and kind.endswith((".yaml", ".yml")):
-        return _accounted(read_with(read_patterns(kind), sources, progress), sources, unread)
+        own = read_format(kind)
+        check_samples(own)
+        return _accounted(read_with(own, sources, progress), sources, unread)
     kind = ALIASES.get(kind, kind) if kind is not None else None
     if kind is not None and kind not in KINDS:
         raise TraceError(f"raftlab doesn't know the format {kind!r}. {_KNOWN}", file=str(paths[0]))
     chosen: list[tuple[Source, Importer | Part]] = []
     for source in sources:
-        found = next((each for each in _ALL if (kind == each.KIND if kind else each.recognises(source.head))), None)
+        found = _ALL[KINDS.index(kind)] if kind else _reader_for(source.head)
         if found is not None:
             chosen.append((source, found))
         elif source.found_in_directory:

@@ -22,7 +22,7 @@ from raftlab.core.model import UP
 from raftlab.core.origin import Origin
 from raftlab.importers.imported import FileReport, Imported, Story
 from raftlab.importers.regexes import compiled, patience
-from raftlab.importers.text_log import ClockedLine, wait_for_known
+from raftlab.importers.text_log import Line, wait_for_known
 from raftlab.importers.weave import weave
 
 if TYPE_CHECKING:
@@ -65,7 +65,7 @@ def read(sources: Sequence[Source], progress: Progress | None = None) -> Importe
         TraceError: a file breaks off, is too large, has a bad regular expression, or none holds a record.
     """
     reports = [FileReport(source.name, KIND) for source in sources]
-    hosts: dict[str, list[ClockedLine]] = {}
+    hosts: dict[str, list[Line]] = {}
     for number, (source, report) in enumerate(zip(sources, reports, strict=True)):
         with patience(lambda report=report: report.lines + report.told, report.file):  # type: ignore[misc]
             for record in _records(source, number, report, progress):
@@ -82,7 +82,7 @@ def read(sources: Sequence[Source], progress: Progress | None = None) -> Importe
     )
 
 
-def _records(source: Source, number: int, report: FileReport, progress: Progress | None) -> Iterable[ClockedLine]:
+def _records(source: Source, number: int, report: FileReport, progress: Progress | None) -> Iterable[Line]:
     text = _text(source, report, progress)
     starts = [0, *(found.end() for found in re.finditer("\n", text))]
     pattern, cut, begin = _how(text, source.name)
@@ -144,7 +144,7 @@ def _fit(pattern: re.Pattern[str], text: str) -> tuple[int, int]:
     return len(fitting), sum(found.end() - found.start() for found in fitting)
 
 
-def _record(found: re.Match[str], source: int, line: int) -> ClockedLine | str:
+def _record(found: re.Match[str], source: int, line: int) -> Line | str:
     """A record, or why it is none."""
     host, text = found["host"] or "", (found["event"] or "").strip()
     try:
@@ -154,10 +154,10 @@ def _record(found: re.Match[str], source: int, line: int) -> ClockedLine | str:
     own = clock.get(host)
     if not host or own is None:
         return "a vector clock that doesn't count the record's own host"
-    return ClockedLine(str(own), line, host, text, source=source, line=line, clock=clock)
+    return Line(str(own), line, host, text, source=source, line=line, clock=clock)
 
 
-def _tell(hosts: dict[str, list[ClockedLine]], reports: Sequence[FileReport]) -> Story:
+def _tell(hosts: dict[str, list[Line]], reports: Sequence[FileReport]) -> Story:
     story = Story()
     for step, record in enumerate(weave(list(hosts.values()))):
         report = reports[record.source]

@@ -8,7 +8,7 @@ from functools import lru_cache
 from typing import Final
 
 _ISO: Final = re.compile(
-    r"(\d{4}[-/]\d\d[-/]\d\d)[T ](\d\d:\d\d:\d\d)(?:[.,](\d{1,9}))?(?:Z|([+-])(\d\d):?(\d\d))?", re.ASCII
+    r"(\d{4}[-/]\d\d[-/]\d\d)[T ](\d\d:\d\d:\d\d)(?:[.,](\d{1,9}))?(?:Z| ?([+-])(\d\d):?(\d\d))?", re.ASCII
 )
 _SECONDS: Final = re.compile(r"(\d{9,11})(?:\.(\d{1,9})\d*)?", re.ASCII)
 _IN_A_LINE: Final = re.compile(
@@ -16,6 +16,12 @@ _IN_A_LINE: Final = re.compile(
 )
 
 MONTHS: Final = ("Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec")
+STAMP: Final = re.compile(
+    rf"(?:\d{{4}}[-/]\d\d[-/]\d\d[T ]|(?:{'|'.join(MONTHS)}) [ \d]\d |\b)"
+    r"\d\d:\d\d:\d\d(?:[.,]\d{1,9})?(?:Z| ?[+-]\d\d:?\d\d)?",
+    re.ASCII,
+)
+"""Finds each time in a line that `micros_without_date` can read."""
 
 
 _FIRST_S: Final = -62_135_596_800

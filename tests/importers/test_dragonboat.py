@@ -116,7 +116,7 @@ def test_an_election_in_both_forms(form: str, tmp_path: Path) -> None:
     assert one.votes == {"n00001": True, "n00002": True, "n00003": False}
     assert broken(imported) == set()
     assert all(it.lines == it.told + sum(it.skipped.values()) for it in imported.files)
-    assert imported.files[0].skipped == {"not about raft": 1, "raft line that repeats what others say": 1}
+    assert imported.files[0].skipped == {"not about raft": 1, "repeats what other lines say": 1}
     assert imported.knows == ("roles", "terms", "votes")
 
 
@@ -263,10 +263,10 @@ def test_a_leader_that_made_it_follow_once_is_not_taken_for_the_next(tmp_path: P
     assert last.reason == ""  # type: ignore[attr-defined]
 
 
-def test_a_line_without_a_time_is_counted(tmp_path: Path) -> None:
+def test_a_line_without_a_time_has_the_time_of_the_line_above(tmp_path: Path) -> None:
     imported = import_of(tmp_path, ONE + says(9, 1, 3, "has lost quorum")[26:])
 
-    assert imported.files[0].skipped["no time that can be read in it"] == 1
+    assert (imported.events[-1].text, imported.events[-1].at_us % 60_000_000) == ("has lost quorum", 1_800_000)
 
 
 def test_of_several_shards_the_one_told_most_of(tmp_path: Path) -> None:
@@ -276,7 +276,7 @@ def test_of_several_shards_the_one_told_most_of(tmp_path: Path) -> None:
 
     assert at_the_end(imported).nodes["n00001"].role is LEADER
     report = imported.files[0]
-    assert report.skipped["of another shard than 00040, of which the files tell most"] == 1
+    assert report.skipped["from another group than 00040, which has the most lines"] == 1
     assert report.lines == report.told + sum(report.skipped.values())
 
 

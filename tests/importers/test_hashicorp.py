@@ -182,4 +182,4 @@ def test_two_leaders_of_one_term_are_noticed(tmp_path: Path) -> None:
 def test_a_note_says_whom_it_could_not_reach(tmp_path: Path) -> None:
     notes = [event.text for event in import_of(tmp_path, NEW).events if isinstance(event, SourceNoted)]
 
-    assert notes[0] == "failed to contact (server-id: s3, time: 500.180874ms)"
+    assert notes[0] == "failed to contact: server-id=s3 time=500.180874ms"

@@ -12,7 +12,6 @@ from raftlab.core.events import ConfigChanged, SourceNoted, VoteCounted
 from raftlab.core.invariants import Checker
 from raftlab.core.model import CANDIDATE, FOLLOWER, LEADER, PRE_CANDIDATE, UNKNOWN, Cluster
 from raftlab.importers import detect, read
-from raftlab.importers.kafka_kraft.lines import state_of
 from raftlab.importers.stamps import micros
 
 if TYPE_CHECKING:
@@ -130,7 +129,7 @@ def test_an_election_in_every_form(form: type[str], tmp_path: Path) -> None:
     }
     assert broken(imported) == set()
     assert all(it.lines == it.told + sum(it.skipped.values()) for it in imported.files)
-    assert imported.files[0].skipped == {"not about raft": 2}
+    assert imported.files[0].skipped == {"not about raft": 1}
     assert [event.config.voters for event in imported.events if isinstance(event, ConfigChanged)] == [
         ("1", "2", "3")
     ] * 3
@@ -174,8 +173,8 @@ def test_the_newest_states_with_pre_votes(tmp_path: Path) -> None:
     node = at_the_end(imported).nodes["1"]
     assert (node.role, node.current_term, node.voted_for, node.leader) == (CANDIDATE, 1, "1", None)
     counted = [(it.voter, it.pre) for it in imported.events if isinstance(it, VoteCounted)]
-    assert counted == [("2", True), ("1", False)]
-    assert imported.files[0].skipped == {"announces a quorum state that a line below says is entered": 1}
+    assert counted == [("1", True), ("2", True), ("1", False)]
+    assert imported.files[0].skipped == {"repeats what other lines say": 1}
 
 
 @pytest.mark.parametrize(
@@ -218,13 +217,13 @@ def test_a_leader_that_resigns_and_starts_again(tmp_path: Path) -> None:
     assert (node.role, node.current_term, node.voted_for, node.leader) == (FOLLOWER, 5, "1", None)
 
 
-def test_the_raft_clients_other_lines_are_notes_and_the_networks_are_not(tmp_path: Path) -> None:
+def test_the_raft_clients_other_lines_are_notes(tmp_path: Path) -> None:
     notes = [event.text for event in import_of(tmp_path, ONE).events if isinstance(event, SourceNoted)]
 
-    assert notes == ["Election has timed out, backing off for 0ms"]
+    assert notes == ["Election has timed out, backing off for 0ms", "Node 3 disconnected."]
 
 
-def test_who_has_not_answered_is_not_counted_nor_who_answered_in_another_epoch(tmp_path: Path) -> None:
+def test_only_answers_are_counted_and_each_in_its_own_epoch(tmp_path: Path) -> None:
     again = CANDIDATE_5.format("UNRECORDED", "UNRECORDED", TAIL).replace("epoch=5", "epoch=6")
     text = enters(1, 1, STANDS) + enters(2, 1, again, CANDIDATE_5.format("UNRECORDED", "REJECTED", TAIL))
     text += enters(3, 1, again.replace("epoch=6", "epoch=7"), CANDIDATE_5.format("GRANTED", "GRANTED", TAIL))
@@ -232,7 +231,7 @@ def test_who_has_not_answered_is_not_counted_nor_who_answered_in_another_epoch(t
     counted = [it for it in import_of(tmp_path, text).events if isinstance(it, VoteCounted)]
 
     told = [(it.voter, it.granted, it.term) for it in counted]
-    assert told == [("1", True, 5), ("3", False, 5), ("1", True, 6), ("1", True, 7)]
+    assert told == [("1", True, 5), ("3", False, 5), ("1", True, 6), ("2", True, 5), ("3", True, 5), ("1", True, 7)]
 
 
 def test_states_at_the_beginning_of_a_log_tell_their_vote(tmp_path: Path) -> None:
@@ -256,7 +255,7 @@ def test_a_high_watermark_is_told_when_it_rises_and_anew_after_a_restart(tmp_pat
 
     kinds = [type(event).__name__ for event in imported.events]
     assert kinds.count("CommitAdvanced") == 2
-    assert imported.files[0].skipped["a high watermark that repeats what earlier lines said"] == 1
+    assert imported.files[0].skipped["repeats what other lines say"] == 1
 
 
 def test_a_state_that_is_cut_off_is_counted(tmp_path: Path) -> None:
@@ -265,8 +264,7 @@ def test_a_state_that_is_cut_off_is_counted(tmp_path: Path) -> None:
         ONE + "[2024-02-03 11:00:09,000] INFO [RaftManager id=1] Completed transition to Leader(localId=1, ep\n",
     )
 
-    assert imported.files[0].skipped["a quorum state that can't be read"] == 1
-    assert state_of("Leader(localId=1, ep") is None
+    assert imported.files[0].skipped["a state that is cut off"] == 1
 
 
 def test_two_leaders_of_one_epoch_are_noticed(tmp_path: Path) -> None:

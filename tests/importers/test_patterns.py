@@ -128,7 +128,7 @@ def test_every_line_is_accounted_for(tmp_path: Path) -> None:
     assert first.skipped == {
         "a request of a client": 1,
         "matches no pattern": 1,
-        "doesn't look like the pattern of a line": 1,
+        "not about raft": 1,
     }
     assert second.lines == second.told + sum(second.skipped.values())
     assert any("granted can't be 'maybe'" in reason for reason in second.skipped)

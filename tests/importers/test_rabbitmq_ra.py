@@ -138,7 +138,7 @@ def test_every_line_is_accounted_for(tmp_path: Path) -> None:
     one, _, three = import_of(tmp_path, ONE, TWO, THREE).files
 
     assert one.skipped == {
-        "tells who is who, no state": 1, "not about raft": 1, "raft line that repeats what earlier ones said": 2,
+        "tells who is who, no state": 1, "not about raft": 1, "repeats what other lines say": 2,
     }  # fmt: skip
     assert three.skipped == {"tells who is who, no state": 1, "not about raft": 1}
 
@@ -297,7 +297,7 @@ def test_of_several_clusters_the_one_told_most_of(tmp_path: Path) -> None:
 
     assert at_the_end(imported).nodes[A].current_term == 7
     report = imported.files[0]
-    assert report.skipped[f"of another cluster than {QUEUE}, of which the files tell most"] == 2
+    assert [it.node for it in imported.events if isinstance(it, SourceNoted) and "another group" in it.text] == [A, A]
     assert report.lines == report.told + sum(report.skipped.values())
 
 

@@ -1,1 +1,0 @@
-"""Kafka's own Raft (KRaft): the quorum states that brokers and controllers log."""

@@ -1,0 +1,68 @@
+"""Clean a log that somebody has copied from an editor, a terminal or a web page. Each line keeps its number.
+
+The beginning of a file decides if it needs cleaning. So a log that is as its program wrote it costs no time here.
+"""
+
+from __future__ import annotations
+
+import re
+from itertools import pairwise
+from typing import TYPE_CHECKING, Final
+
+from raftlab.importers.stamps import STAMP, micros_without_date
+
+if TYPE_CHECKING:
+    from collections.abc import Iterable, Iterator
+
+    from raftlab.importers.source import Progress, Source
+
+_COLOUR: Final = re.compile(rb"\x1b\[[\d;]*[mK]")
+_MARGIN: Final = re.compile(
+    rb"""(?: \xef\xbb\xbf | \xff\xfe | \xfe\xff       # the mark of an encoding
+           | [ \t]*Line\ +\d+:[ \t]*                  # the search results of an editor
+           | \d{1,8}:(?!\d\d:\d\d[ .,])(?=\S)         # grep -n, but not the hour of a time
+           | \ +\d{1,6}\t                             # cat -n
+           | \ *>\ ? | \ *[-*]\ | \ *`+               # Markdown: a quote, a list, code
+        )+""",
+    re.VERBOSE,
+)
+_LINES_FOR_ORDER: Final = 300
+
+
+def clean_head(head: bytes) -> bytes:
+    """Return the beginning of a file, cleaned."""
+    if not _needs_cleaning(head):
+        return head
+    return b"".join(_clean(line) for line in head.splitlines(keepends=True))
+
+
+def clean_lines(source: Source, progress: Progress | None = None) -> Iterator[tuple[int, bytes]]:
+    """Return all lines of a file with their numbers, cleaned, and the oldest first."""
+    lines = source.lines(progress)
+    if _needs_cleaning(source.head):
+        lines = ((number, _clean(line)) for number, line in lines if line != b"\0")
+    if _newest_first(clean_head(source.head).splitlines()[:_LINES_FOR_ORDER]):
+        return reversed(list(lines))
+    return lines
+
+
+def _needs_cleaning(head: bytes) -> bool:
+    return b"\x1b[" in head or any(map(_MARGIN.match, head.splitlines()))
+
+
+def _clean(line: bytes) -> bytes:
+    line = _COLOUR.sub(b"", line.replace(b"\0", b""))  # without its zeros, English text in UTF-16 is ASCII
+    margin = _MARGIN.match(line)
+    if margin is None:
+        return line
+    rest = line[margin.end() :]
+    return rest.rstrip(b"`\r\n") + b"\n" if b"`" in margin[0] else rest
+
+
+def _newest_first(lines: Iterable[bytes]) -> bool:
+    """Return whether the time nearly always falls. One fall proves nothing: a new day or another log can begin."""
+    stamps = (STAMP.search(line[:200].decode("latin-1")) for line in lines)
+    times = [at_us for stamp in stamps if stamp and (at_us := micros_without_date(stamp[0])) is not None]
+    falls = sum(later < earlier for earlier, later in pairwise(times))
+    rises = sum(later > earlier for earlier, later in pairwise(times))
+    return falls >= 2 and falls > 2 * rises

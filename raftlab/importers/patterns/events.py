@@ -1,0 +1,280 @@
+"""Apply the patterns of a format to the lines of a log, and make the events."""
+
+from __future__ import annotations
+
+import re
+from typing import TYPE_CHECKING, Any, Final
+
+import msgspec
+from msgspec import Struct
+
+from raftlab.core import events as e
+from raftlab.core.errors import TraceError
+from raftlab.core.log import UNKNOWN
+from raftlab.core.model import CANDIDATE, UP
+from raftlab.importers.imported import FileReport, Imported, Story
+from raftlab.importers.known_node import KnownNode
+from raftlab.importers.pasted import clean_lines
+from raftlab.importers.patterns.fields import own_state, split_names
+from raftlab.importers.patterns.format_file import UNITS_US
+from raftlab.importers.patterns.lines import Log, LogLine, groups_of
+from raftlab.importers.regexes import patience
+from raftlab.importers.text_log import NOTHING_NEW, in_order
+
+if TYPE_CHECKING:
+    from collections.abc import Callable, Iterator, Sequence
+
+    from raftlab.importers.patterns.format_file import Format, Rule, Step
+    from raftlab.importers.source import Progress, Source
+
+_YEAR_US: Final = 365 * 86_400_000_000
+"""A smaller time counts from the start of the program, not from 1970."""
+
+_GROUP: Final = re.compile(r"\{(\w+)\}")
+_clock: Final = msgspec.json.Decoder(dict[str, int]).decode
+_HEARD_BY: Final[dict[type[e.Event], Callable[..., None]]] = {
+    e.BecameFollower: KnownNode.follow,
+    e.BecamePreCandidate: KnownNode.start_pre_vote,
+    e.BecameCandidate: KnownNode.start_election,
+    e.BecameLeader: KnownNode.lead,
+    e.VoteGranted: KnownNode.vote,
+    e.LeaderLearned: KnownNode.learn_leader,
+}
+_KNOWS: Final = {
+    "roles": (e.BecameFollower, e.BecameCandidate, e.BecamePreCandidate, e.BecameLeader),
+    "terms": (e.TermAdvanced,),
+    "votes": (e.VoteGranted,),
+    "leaders": (e.LeaderLearned, e.BecameLeader),
+    "entries": (e.EntryAppended, e.EntriesAppended),
+    "commits": (e.CommitAdvanced,),
+    "messages": (e.MessageSent, e.MessageReceived),
+    "timers": (e.TimerSet,),
+    "config": (e.ConfigChanged,),
+    "progress": (e.ProgressChanged,),
+}
+
+
+def read_with(format_: Format, sources: Sequence[Source], progress: Progress | None = None) -> Imported:
+    """Return the trace of one cluster. Raise TraceError if no line gives an event."""
+    reports = [FileReport(source.name, format_.name) for source in sources]
+    log = Log(format_, reports)
+    for number, (source, report) in enumerate(zip(sources, reports, strict=True)):
+        with patience(lambda report=report: report.lines, report.file):  # type: ignore[misc]
+            log.add(number, clean_lines(source, progress))
+    maker = _EventMaker(log)
+    trace = maker.run()
+    lacks = f"these patterns find no event (skipped: {reports[0].reasons()})"
+    if format_.samples:
+        lacks = f"this file has no lines about Raft. {format_.name} has lines such as `{format_.samples[0].text}`"
+    unit = (
+        "step" if not log.has_times else "us" if 0 <= trace.now_us < _YEAR_US and format_.time in UNITS_US else "clock"
+    )
+    return trace.imported(reports, maker.knows(), lacks, unit)
+
+
+def check_samples(format_: Format) -> None:
+    """Raise TraceError at the first sample that doesn't give its event."""
+    for sample in format_.samples:
+        log = Log(format_, [FileReport("sample", format_.name)])
+        with patience(lambda sample=sample: sample.line, format_.file):  # type: ignore[misc]
+            log.add(0, enumerate(sample.text.encode(errors="replace").splitlines(), 1))
+        found = [_as_texts(event) for event in _EventMaker(log).run().events[1:]]
+        if not any(sample.gives.items() <= event.items() for event in found):
+            shown = ", ".join(str({key: event[key] for key in sample.gives if key in event}) for event in found)
+            message = f"this sample gives {shown or 'no event'}. Correct the pattern or the sample"
+            raise TraceError(message, file=format_.file, line=sample.line)
+
+
+def _as_texts(event: e.Event) -> dict[str, str]:
+    fields = {"event": type(event).__name__, **msgspec.structs.asdict(event)}
+    return {key: str(value).lower() if isinstance(value, bool) else str(value) for key, value in fields.items()}
+
+
+class _Planned(Struct, eq=False):
+    """An event that a line will give. A sent message and its arrival are each other's `partner`."""
+
+    step: Step
+    fields: dict[str, Any]
+    values: dict[str, str]
+    partner: _Planned | None = None
+    position: int | None = None
+
+
+class _EventMaker:
+    """Plans the events of all lines, puts the lines in order, and then makes the events."""
+
+    def __init__(self, log: Log) -> None:
+        self.log, self.format, self.trace = log, log.format, Story()
+        self.nodes: dict[str, KnownNode] = {}
+        self.has_run: set[str] = set()
+        self.plans: dict[LogLine, tuple[dict[str, Any], list[_Planned], str]] = {}
+        self.line_number = 0
+
+    def run(self) -> Story:
+        self.log.finish()
+        by_node: dict[str, list[LogLine]] = {}
+        for line in self.log.lines:
+            by_node.setdefault(line.node, []).append(line)
+        for lines in by_node.values():
+            with patience(lambda: self.line_number, self.log.reports[lines[0].source].file):
+                rules = [rule for rule in self.format.rules if rule.applies(line.text for line in lines)]
+                for line in lines:
+                    self.line_number = line.line
+                    self._plan(line, rules if line.about_raft else [])
+        self._pair_messages()
+        for step, line in enumerate(in_order([line for line in self.log.lines if line in self.plans])):
+            line.at_us = line.at_us if self.log.has_times else step
+            self.trace.tell(self.log.reports[line.source], line, self._make_events)
+        return self.trace
+
+    def knows(self) -> tuple[str, ...]:
+        """Return what the trace shows at every moment."""
+        if self.format.knows is None:
+            kinds = {type(event) for event in self.trace.events}
+            return tuple(word for word, events in _KNOWS.items() if kinds.intersection(events))
+        proof = self.format.knows_if
+        return self.format.knows if not proof or any(proof.search(line.text) for line in self.log.lines) else ()
+
+    def _plan(self, line: LogLine, rules: list[Rule]) -> None:
+        values, reason = line.values, "matches no pattern"
+        matched: list[tuple[Step, dict[str, str]]] = []
+        for rule in rules:
+            if found := rule.match.search(line.text):
+                groups = {"text": line.text, "node": line.node, **line.values, **groups_of(found)}
+                values, reason = values | groups, rule.skip or NOTHING_NEW
+                matched += [(step, groups) for step in rule.steps]
+                if not rule.go_on:
+                    break
+        try:
+            state = own_state(values)
+            events = [event for step, groups in matched for event in self._plan_step(line, step, groups)]
+            for event in events:
+                _note_order(line, event.step.event, event.fields, event.fields.get("term", state.get("term")))
+            if "clock" in values:
+                line.clock = _clock(values["clock"])
+        except ValueError as error:
+            state, events, reason = {}, [], f"a value that doesn't fit its field ({error})"[:200]
+        if state or events or line.trouble:
+            self.plans[line] = (state, events, reason)
+        else:
+            self.log.reports[line.source].skip(reason)
+
+    def _plan_step(self, line: LogLine, step: Step, groups: dict[str, str]) -> Iterator[_Planned]:
+        values = groups | {key: _GROUP.sub(lambda it: groups.get(it[1], ""), text) for key, text in step.given.items()}
+        for key, pattern in step.find_all.items():
+            values[key] = " ".join(dict.fromkeys(it[it.lastindex or 0] for it in pattern.finditer(line.text)))
+        # One line can name several receivers or voters. Each of them gets its own event.
+        key = "to" if step.event is e.MessageSent else "voter" if step.event is e.VoteCounted else ""
+        for each in [values | {key: name} for name in split_names(values[key])] if key in values else [values]:
+            yield _Planned(step, step.fields.build(each, self.log.name), each)
+
+    def _pair_messages(self) -> None:
+        """From the last arrival backwards, give each one the latest equal message that was sent before it."""
+        sent: dict[object, list[tuple[LogLine, _Planned]]] = {}
+        arrived: dict[object, list[tuple[LogLine, _Planned]]] = {}
+        for line in sorted(self.plans, key=lambda line: line.at_us):
+            for event in self.plans[line][1]:
+                what = event.values.get("id", event.fields.get("message"))
+                if event.step.event is e.MessageSent:
+                    sent.setdefault((line.node, event.fields["to"], what), []).append((line, event))
+                elif event.step.event is e.MessageReceived:
+                    arrived.setdefault((event.fields["sender"], line.node, what), []).append((line, event))
+        for key, arrivals in arrived.items():
+            left = sent.get(key, [])
+            alone = len(left) == len(arrivals) == 1  # then clocks that disagree don't matter
+            for line, arrival in reversed(arrivals):
+                while left and left[-1][0].at_us > line.at_us and not alone:
+                    left.pop()
+                if left:
+                    senders_line, sending = left.pop()
+                    arrival.partner, sending.partner = sending, arrival
+                    line.needs += (senders_line,)
+
+    def _make_events(self, line: LogLine) -> str:
+        """Make the events of a line. Return the reason to count if there is none."""
+        state, events, reason = self.plans.pop(line)
+        if not line.node:
+            self.trace.emit(e.SourceNoted, None, text=line.text)
+            return reason
+        node = self.nodes.get(line.node)
+        if node is None:
+            node = self.nodes[line.node] = KnownNode(line.node, self.trace)
+            node.observe(id=self.log.ids.get(line.node, line.node), status=UP)
+        kinds = [event.step.event for event in events]
+        if line.trouble and e.SourceNoted not in kinds:
+            node.emit(e.SourceNoted, text=line.text)
+        if e.NodeRestarted in kinds and node.name in self.has_run:
+            node.restart()
+        if line.clock:
+            node.cause = line.cause()
+        term = state.pop("term", UNKNOWN)
+        if e.BecameCandidate not in kinds:
+            begins = any(event.step.event is e.BecameFollower and "term" in event.fields for event in events)
+            node.hear_term(term, just_now=begins)
+        node.observe(**state)
+        for event in events:
+            self._make_event(node, event, term)
+            event.position = line.position = len(self.trace.events) - 1
+            names_leader = event.step.event is e.BecameFollower and node["leader"] is not None
+            node.forget(*(field for field in event.step.unknown if field != "leader" or not names_leader))
+        if e.MessageReceived in kinds and e.VoteCounted not in kinds:
+            node.cause = None
+        return reason
+
+    def _make_event(self, node: KnownNode, event: _Planned, own_term: int) -> None:
+        kind, fields, values = event.step.event, event.fields, event.values
+        starting = kind is e.BecameFollower and node["role"] is UNKNOWN
+        if not starting and kind not in (e.SourceNoted, e.ConfigChanged):
+            self.has_run.add(node.name)
+        if kind in (e.BecameLeader, e.VoteCounted) and node["role"] == CANDIDATE:
+            own_term = node["term"]
+        if kind in _HEARD_BY:
+            _HEARD_BY[kind](node, **{"term": own_term, **fields})
+        elif kind is e.VoteCounted:
+            node.count_vote(self._arrival(), **{"term": own_term, **fields})
+        elif kind is e.TimerFired:
+            node.cause = node.emit(kind, **fields)
+        elif kind is e.TermAdvanced:
+            node.hear_term(max(fields["term"], node.known.get("term", 0)), just_now=True)
+        elif kind is e.ConfigChanged:
+            node.use_config(**fields)
+        elif kind is e.CommitAdvanced:
+            node.commit(fields["index"])
+        elif kind is e.NodeObserved and "unknown" not in fields:
+            node.hear_term(fields.get("term", UNKNOWN))
+            node.observe(**fields)
+        elif kind is e.MessageSent:
+            self.trace.send(node.name, fields["to"], fields["message"], node.cause, arrives=event.partner is not None)
+        elif kind is e.MessageReceived:
+            sent_at = event.partner.position if event.partner else None
+            if event.partner or fields["sender"] != node.name:  # a node's own vote needs no message
+                node.cause = self.trace.arrive(node.name, fields["sender"], fields.get("message"), sent_at)
+        elif kind is not e.NodeRestarted:
+            node.emit(kind, self._arrival(), **fields)
+            if kind is e.SnapshotInstalled:
+                node.known.update(commit=fields["index"], applied=fields["index"])
+        if event.step.steps_down:
+            node.cause = len(self.trace.events) - 1
+            node.reason = _GROUP.sub(lambda it: self.log.name(values.get(it[1], "another node")), event.step.steps_down)
+            node.next_leader = self.log.name(values["next_leader"]) if "next_leader" in values else None
+
+    def _arrival(self) -> int | None:
+        """Return the position of the last event, if it is the arrival of a message in the current line."""
+        trace = self.trace
+        arrived = isinstance(trace.events[-1], e.MessageReceived) and trace.origins[-1] is trace.origin
+        return len(trace.events) - 1 if arrived else None
+
+
+def _note_order(line: LogLine, kind: type[e.Event], fields: dict[str, Any], term: int | None) -> None:
+    """Note the order of an election, which is true whatever the clocks say: candidate, vote, count, leader."""
+    if term is None or fields.get("pre"):
+        return
+    if kind in (e.BecameCandidate, e.BecameLeader):
+        line.shows = (kind, line.node, term)
+    elif kind is e.VoteGranted:
+        line.shows = (kind, line.node, fields["candidate"], term)
+        line.awaits += ((e.BecameCandidate, fields["candidate"], term),)
+    elif kind is e.VoteCounted and fields["granted"]:
+        line.awaits += ((e.VoteGranted, fields["voter"], line.node, term),)
+    elif fields.get("leader"):
+        line.awaits += ((e.BecameLeader, fields["leader"], term),)

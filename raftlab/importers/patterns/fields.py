@@ -1,0 +1,117 @@
+"""Turn the groups of a pattern into the fields of an event."""
+
+from __future__ import annotations
+
+import re
+from functools import cache
+from typing import TYPE_CHECKING, Any, Final
+
+import msgspec
+
+from raftlab.core.log import Entry
+from raftlab.core.messages import PreVote, PreVoteReply, RequestVote, RequestVoteReply
+from raftlab.core.model import Config
+
+if TYPE_CHECKING:
+    from collections.abc import Callable
+
+    from raftlab.core.events import Event
+    from raftlab.core.messages import Message
+
+OWN: Final = {f"own_{field}": field for field in ("term", "last_index", "last_term", "commit")}
+"""Groups for the state of the node that writes the line."""
+
+LOG_ENDS: Final = ("candidate_last_term", "candidate_last_index", "own_last_term", "own_last_index")
+"""With these groups, the reader finds out if a vote was refused because of the log."""
+
+_ENTRY: Final = ("entry_index", "entry_term", "entry_kind", "entry_text")
+_CONFIG: Final = ("voters", "outgoing", "learners")
+_GROUPS: Final = {"entry": _ENTRY, "entries": _ENTRY, "config": _CONFIG}
+_NEEDED: Final = {"entry": _ENTRY[:2], "entries": _ENTRY[:2], "config": _CONFIG[:1]}
+_PRE: Final[dict[type[Message], type[Message]]] = {RequestVote: PreVote, RequestVoteReply: PreVoteReply}
+_NODES: Final = frozenset({"to", "sender", "leader", "candidate", "voter", "target", "vote", "peer"})
+_NOBODY: Final = frozenset({"", "-", "-1", "none", "nobody", "null", "nil", "<nil>"})
+
+split_names: Final = re.compile(r"""(?:\[[\da-f:]+\](?=:)|[^\s,;\[\](){}"'])+""").findall
+"""Return the names in a list such as `[n1, n2]`. The brackets of an IPv6 address stay."""
+
+
+class Fields:
+    """The fields of an event and its message. `groups` are all that a pattern can have, `needed` those it must have."""
+
+    def __init__(self, event: type[Event], message: type[Message] | None) -> None:
+        self.event, self.message = event, message
+        self.title = event.__name__ + (f" of {message.__name__}" if message else "")
+        fields = _fields_of(event) + (_fields_of(message) if message else ())
+        self.groups = {group for it in fields for group in _GROUPS.get(it.name, (it.name,))}
+        self.needed = {group for it in fields if it.required for group in _NEEDED.get(it.name, (it.name,))}
+
+    def build(self, values: dict[str, str], name_of: Callable[[str], str]) -> dict[str, Any]:
+        """Return the fields of the event. Raise ValueError if a value is missing or doesn't fit."""
+        if not self.needed <= values.keys():
+            raise ValueError(f"{min(self.needed - values.keys())} is missing")
+        fields = _build(self.event, values, name_of)
+        if self.message is not None:
+            pre = "pre" in values and _value("pre", bool, values["pre"], name_of)
+            message = _PRE.get(self.message, self.message) if pre else self.message
+            fields["message"] = message(**_build(message, values, name_of))
+        if "reason" in fields and all(group in values for group in LOG_ENDS):
+            ends = [_number(values[group]) for group in LOG_ENDS]
+            if ends[:2] < ends[2:]:
+                fields["reason"] = "log"
+        return fields
+
+
+def own_state(values: dict[str, str]) -> dict[str, Any]:
+    """Return what a line says about the state of its node. Raise ValueError if a value is not a number."""
+    return {field: _number(values[group]) for group, field in OWN.items() if group in values}
+
+
+@cache
+def _fields_of(struct: Any) -> tuple[msgspec.structs.FieldInfo, ...]:
+    return tuple(
+        it for it in msgspec.structs.fields(struct) if it.name not in ("at_us", "node", "cause", "rule", "message")
+    )
+
+
+def _build(struct: Any, values: dict[str, str], name_of: Callable[[str], str]) -> dict[str, Any]:
+    found: dict[str, Any] = {}
+    for field in _fields_of(struct):
+        name = field.name
+        if name in values:
+            found[name] = _value(name, field.type, values[name], name_of)
+        elif name in ("entry", "entries") and "entry_index" in values:
+            found[name] = _entry(values) if name == "entry" else (_entry(values),)
+        elif name == "config" and "voters" in values:
+            voters, outgoing, learners = (tuple(map(name_of, split_names(values.get(it, "")))) for it in _CONFIG)
+            found[name] = Config(voters, outgoing, learners)
+    return found
+
+
+def _value(name: str, kind: Any, text: str, name_of: Callable[[str], str]) -> Any:
+    if name in _NODES:
+        if text.lower() not in _NOBODY:
+            return name_of(text)
+        if kind is str:
+            raise ValueError(f"{name} must be a node")
+        return None
+    if name == "pre" and text.lower().startswith("pre"):
+        return True
+    if kind is int:
+        return _number(text)
+    try:
+        return msgspec.convert(split_names(text) if name == "unknown" else text, kind, strict=False)
+    except msgspec.ValidationError as error:
+        raise ValueError(f"{name} can't be {text!r}: {error}") from None
+
+
+def _number(text: str) -> int:
+    if not text.removeprefix("-").isdecimal() or len(text) > 18:
+        raise ValueError("a term or an index must be a whole number of at most 18 digits")
+    return int(text)
+
+
+def _entry(values: dict[str, str]) -> Entry:
+    kind = values.get("entry_kind", "").lower()
+    index, term = _number(values["entry_index"]), _number(values.get("entry_term", ""))
+    return Entry(index, term, kind if kind in ("config", "noop") else "normal", values.get("entry_text", ""))

@@ -1,0 +1,229 @@
+"""Read a format file, and report each mistake with its line and column. docs/patterns.md explains the keys."""
+
+from __future__ import annotations
+
+import re
+from difflib import get_close_matches
+from pathlib import Path
+from typing import TYPE_CHECKING, Final
+
+from msgspec import Struct
+
+from raftlab.core.errors import TraceError
+from raftlab.core.events import KINDS, Event, MessageSent
+from raftlab.core.messages import AnyMessage, Message
+from raftlab.documents.yaml_reader import Document
+from raftlab.files import read_text_file
+from raftlab.importers.patterns.fields import LOG_ENDS, OWN, Fields
+from raftlab.importers.regexes import python_spelling
+
+if TYPE_CHECKING:
+    from collections.abc import Iterable
+
+    from raftlab.documents.yaml_reader import Reader
+
+UNITS_US: Final = {"seconds": 1_000_000, "milliseconds": 1_000, "100us": 100, "microseconds": 1}
+
+_PLACES: Final = frozenset({"time", "node", "group"})
+_GENERAL: Final = frozenset({*_PLACES, "text", "clock", "id", "next_leader", *OWN, *LOG_ENDS})
+"""Groups that any pattern can have."""
+
+_NOT_FROM_LINES: Final = {"ClusterCreated", "CommandGiven", "CommandLeftOut", "InvariantBroken", "MessageDuplicated"}
+_EVENTS: Final = {kind.__name__: kind for kind in KINDS if kind.__name__ not in _NOT_FROM_LINES}
+_MESSAGES: Final[dict[str, type[Message]]] = {kind.__name__: kind for kind in AnyMessage.__args__}
+_SEARCH_KEYS: Final = ("detect", "trouble", "other_groups", "new_run", "knows_if")
+_KEYS: Final = ("patterns", "parts", "words", "json", "line", "time", "names", "node_prefix", "owner", "aliases")
+_STEP_KEYS: Final = ("message", "with", "find_all", "unknown", "steps_down")
+_STATE: Final = ("role", "term", "vote", "leader", "commit", "applied")
+
+
+class Step(Struct, frozen=True):
+    """One event of a pattern. `given` is the key `with`."""
+
+    event: type[Event]
+    fields: Fields
+    given: dict[str, str]
+    find_all: dict[str, re.Pattern[str]]
+    unknown: tuple[str, ...]
+    steps_down: str
+
+
+class Rule(Struct, frozen=True):
+    """One pattern, with its events or with the reason to `skip` the line."""
+
+    match: re.Pattern[str]
+    steps: tuple[Step, ...]
+    skip: str
+    unless: re.Pattern[str] | None
+    go_on: bool = False
+
+    def applies(self, texts: Iterable[str]) -> bool:
+        """Return whether the pattern counts for a node that has written these texts."""
+        return self.unless is None or not any(map(self.unless.search, texts))
+
+
+class Sample(Struct, frozen=True):
+    """A piece of a log, the fields of an event that it must give, and its line in the format file."""
+
+    text: str
+    gives: dict[str, str]
+    line: int
+
+
+class Format(Struct, frozen=True):
+    """A whole format file. `patterns_have_places` means: a pattern in `events` finds the time, node or group."""
+
+    file: str
+    name: str
+    rules: tuple[Rule, ...]
+    lines: tuple[re.Pattern[str], ...]
+    patterns_have_places: bool
+    words: tuple[str, ...]
+    json: bool
+    time: str
+    names: dict[str, str]
+    node_prefix: str
+    owner: re.Pattern[str] | None
+    aliases: tuple[re.Pattern[str], ...]
+    knows: tuple[str, ...] | None
+    samples: tuple[Sample, ...]
+    detect: re.Pattern[str] | None = None
+    trouble: re.Pattern[str] | None = None
+    other_groups: re.Pattern[str] | None = None
+    new_run: re.Pattern[str] | None = None
+    knows_if: re.Pattern[str] | None = None
+
+
+def read_detect(path: Path) -> list[re.Pattern[bytes]]:
+    """Return only the key `detect` of one of our files. To read all files completely would slow down each start."""
+    text = "".join(re.findall(r"^detect:.*(?:\n .*)*", path.read_text("utf-8"), re.MULTILINE))
+    found = Document(text, str(path), TraceError).reader().pairs()["detect"]
+    return [re.compile(item.text().encode()) for item in _items(found)]
+
+
+def read_format(path: Path | str) -> Format:
+    """Return a format. Raise TraceError with all its mistakes."""
+    file = str(path)
+    try:
+        text = read_text_file(path, TraceError)
+    except FileNotFoundError:
+        message = "there is no such file. --kind needs a log format, or a YAML file with patterns"
+        raise TraceError(message, file=file) from None
+    except OSError as error:
+        raise TraceError(f"this file can't be read: {error.strerror or error}", file=file) from None
+    document = Document(text, file, TraceError)
+    keys = document.reader().fields(("events",), (*_KEYS, *_SEARCH_KEYS, "knows", "samples"))
+    parts = _texts(keys.get("parts"))
+    lines = tuple(_regex(item, parts, "text") for item in _items(keys.get("line")))
+    shared = {"text", "node"}.union(*(line.groupindex for line in lines))
+    rules = tuple(_rule(item, parts, shared) for item in _items(keys.get("events")))
+    if "events" in keys and not rules:
+        keys["events"].wrong("this list is empty: add at least one event")
+    found = Format(
+        file=file,
+        name=keys["patterns"].text() if "patterns" in keys else Path(file).stem,
+        rules=rules,
+        lines=lines or (re.compile("(?P<text>.*)"),),
+        patterns_have_places=any(_PLACES.intersection(rule.match.groupindex) for rule in rules),
+        words=keys["words"].texts() if "words" in keys else ("",),
+        json="json" in keys and keys["json"].boolean(),
+        time=_time(keys["time"]) if "time" in keys else "iso",
+        names=_texts(keys.get("names")),
+        node_prefix=keys["node_prefix"].text() if "node_prefix" in keys else "",
+        owner=_regex(keys["owner"], parts, "node") if "owner" in keys else None,
+        aliases=tuple(_regex(item, parts, "name", "alias") for item in _items(keys.get("aliases"))),
+        knows=keys["knows"].texts() if "knows" in keys else None,
+        samples=tuple(map(_sample, _items(keys.get("samples")))),
+        **{key: _regex(keys[key], parts) for key in _SEARCH_KEYS if key in keys},
+    )
+    document.finish()
+    return found
+
+
+def _items(reader: Reader | None) -> list[Reader]:
+    """Return the items of a list. A single value counts as a list of one."""
+    return [] if reader is None else reader.items() if reader.is_list else [reader]
+
+
+def _texts(reader: Reader | None) -> dict[str, str]:
+    return {} if reader is None else {key: value.text() for key, value in reader.pairs().items()}
+
+
+def _time(reader: Reader) -> str:
+    return reader.text() if "%" in reader.text() else reader.choice(("iso", *UNITS_US, "none"))
+
+
+def _sample(reader: Reader) -> Sample:
+    keys = reader.fields(("line", "gives"))
+    return Sample("\n".join(item.text() for item in _items(keys.get("line"))), _texts(keys.get("gives")), reader.line)
+
+
+def _regex(reader: Reader, parts: dict[str, str], *needed: str) -> re.Pattern[str]:
+    """Return a regular expression that has the `needed` groups. A list means: any of these."""
+    text = "|".join(item.text() for item in _items(reader))
+    for name in re.findall(r"%\{([A-Z_]+)\}", text):
+        if name not in parts:
+            reader.wrong(f"there is no part {name}. Add it to 'parts'")
+        text = text.replace(f"%{{{name}}}", parts.get(name, ""))
+    try:
+        pattern = re.compile(python_spelling(text))
+    except (re.error, RecursionError, OverflowError) as error:
+        reader.wrong(f"{text!r} isn't a regular expression: {error}")
+        return re.compile("")
+    for group in needed:
+        if group not in pattern.groupindex:
+            reader.wrong(f"this pattern needs a group (?<{group}>...)")
+    return pattern
+
+
+def _rule(reader: Reader, parts: dict[str, str], shared: set[str]) -> Rule:
+    keys = reader.fields(("match",), ("event", *_STEP_KEYS, "then", "go_on", "skip", "unless_log_has"))
+    match = _regex(keys["match"], parts) if "match" in keys else re.compile("")
+    unless = _regex(keys["unless_log_has"], parts) if "unless_log_has" in keys else None
+    if "skip" in keys:
+        if "event" in keys:
+            keys["skip"].wrong("use 'event' or 'skip', not both")
+        return Rule(match, (), keys["skip"].text() or "skipped by the patterns", unless)
+    if "event" not in keys:
+        reader.wrong("this pattern needs the key 'event', or the key 'skip' with a reason")
+    written = [keys, *(item.fields(("event",), _STEP_KEYS) for item in _items(keys.get("then")))]
+    steps = tuple(_step(each, parts, shared.union(match.groupindex)) for each in written if "event" in each)
+    texts = " ".join(text for step in steps for text in (*step.given.values(), step.steps_down))
+    used = _GENERAL.union(re.findall(r"\{(\w+)\}", texts), *(step.fields.groups for step in steps))
+    for group in sorted(match.groupindex.keys() - used) if steps else ():
+        keys["match"].wrong(_no_field(steps[0].fields, group))
+    return Rule(match, steps, "", unless, "go_on" in keys and keys["go_on"].boolean())
+
+
+def _step(keys: dict[str, Reader], parts: dict[str, str], groups: set[str]) -> Step:
+    event = _EVENTS[keys["event"].choice(_EVENTS)]
+    message = _MESSAGES[keys["message"].choice(_MESSAGES)] if "message" in keys else None
+    if message is not None and "message" not in event.__struct_fields__:
+        keys["message"].wrong(f"{event.__name__} has no message: remove the key 'message'")
+    elif message is None and event is MessageSent:
+        keys["event"].wrong("MessageSent needs the key 'message' with the kind of message")
+    fields = Fields(event, message)
+    given, find_all = (keys[key].pairs() if key in keys else {} for key in ("with", "find_all"))
+    for name, value in (given | find_all).items():
+        if name not in fields.groups and name != "id":
+            value.wrong(_no_field(fields, name))
+    for value in given.values():
+        for group in sorted(set(re.findall(r"\{(\w+)\}", value.text())) - groups):
+            value.wrong(f"the pattern has no group {group!r}: add (?<{group}>...) to it")
+    if missing := sorted(fields.needed.difference(groups, given, find_all)):
+        advice = f"Add a group (?<{missing[0]}>...), or use 'with'"
+        keys["event"].wrong(f"{event.__name__} needs {', '.join(missing)}. {advice}")
+    return Step(
+        event,
+        fields,
+        {name: value.text() for name, value in given.items()},
+        {name: _regex(value, parts) for name, value in find_all.items()},
+        tuple(item.choice(_STATE) for item in _items(keys.get("unknown"))),
+        keys["steps_down"].text() if "steps_down" in keys else "",
+    )
+
+
+def _no_field(fields: Fields, name: str) -> str:
+    close = get_close_matches(name, fields.groups, 1)
+    hint = f"Did you mean {close[0]!r}?" if close else f"It has {', '.join(sorted(fields.groups)) or 'none'}"
+    return f"{fields.title} has no field {name!r}. {hint}"

@@ -1,0 +1,236 @@
+"""Find the time, the node and the text of each line, and choose the Raft group to show."""
+
+from __future__ import annotations
+
+import re
+from collections import Counter
+from datetime import UTC, datetime
+from functools import cached_property
+from pathlib import Path
+from typing import TYPE_CHECKING, Any, Final
+
+import msgspec
+
+from raftlab.importers.patterns.format_file import UNITS_US
+from raftlab.importers.stamps import STAMP, micros, micros_without_date
+from raftlab.importers.text_log import NAMES_ONLY, NO_TIME, NOT_RAFT, Line
+
+if TYPE_CHECKING:
+    from collections.abc import Iterable, Sequence
+
+    from raftlab.importers.imported import FileReport
+    from raftlab.importers.patterns.format_file import Format
+
+_LONGEST: Final = 8_000
+"""Patterns see only so many characters of a line. This keeps a search short."""
+
+_PREFIX: Final = re.compile(r"\W*(\w[\w.@/-]*)")
+_SYSLOG_HOST: Final = re.compile(r" (\w[\w.-]*) [\w./-]+(?:\[\d+\])?: ")
+_CONTAINER: Final = re.compile(r"(\w[\w.-]+) +\| ")
+_JSON_TIMES: Final = ("@timestamp", "ts", "time", "logtime", "timestamp", "T")
+_decode: Final = msgspec.json.Decoder(dict[str, Any]).decode
+
+
+class LogLine(Line):
+    """A line of a log. `values` are the groups of the format's `line`. `writer` is the host or container before it.
+
+    `trouble` keeps the text as a note. Patterns look only at lines that are `about_raft`.
+    """
+
+    values: dict[str, str] = {}
+    writer: str = ""
+    group: str = ""
+    trouble: bool = False
+    about_raft: bool = True
+
+
+class Log:
+    """The lines of all files of one cluster. Call `add` for each file, then `finish`."""
+
+    def __init__(self, format_: Format, reports: Sequence[FileReport]) -> None:
+        self.format, self.reports = format_, reports
+        self.lines: list[LogLine] = []
+        self.ids: dict[str, str] = {}
+        self._names: dict[str, str] = {}
+        self._aliases: list[dict[str, dict[str, str]]] = [{} for _ in format_.aliases]
+        self._owners: dict[tuple[int, str], str] = {}
+
+    def add(self, source: int, lines: Iterable[tuple[int, bytes]]) -> None:
+        """Keep the lines of one file that matter, and count the others."""
+        report, words, new_run = self.reports[source], self.format.words, self.format.new_run
+        run = ""
+        for number, raw in lines:
+            report.lines += 1
+            text = raw[:_LONGEST].decode("utf-8", "replace").rstrip("\r\n")
+            if new_run and new_run.search(text):
+                run = f"the run from line {number}"
+            line = self._split(source, text) if any(map(text.__contains__, words)) else NOT_RAFT
+            if isinstance(line, str):
+                report.skip(line)
+            else:
+                line.source, line.line, line.group = source, number, line.group or run
+                self.lines.append(line)
+
+    def _split(self, source: int, text: str) -> LogLine | str:
+        """Return the parts of a line, or the reason why it doesn't matter."""
+        format_ = self.format
+        if format_.json and '{"' in text:
+            text = _json_as_text(text)
+        has_names = self._find_names(source, text)
+        trouble = bool(format_.trouble and format_.trouble.search(text))
+        found = next(filter(None, (pattern.search(text) for pattern in format_.lines)), None)
+        if found is None and not trouble:
+            return NAMES_ONLY if has_names else NOT_RAFT
+        values = groups_of(found) if found else {}
+        if format_.patterns_have_places:
+            values |= next(
+                (groups_of(it) for rule in format_.rules if (it := rule.match.search(values.get("text", "")))), {}
+            )
+        stamps = list(STAMP.finditer(text, 0, (found and found.start("text")) or 100))
+        stamp = values.pop("time", stamps[-1][0] if stamps and format_.time == "iso" else "")
+        at_us = _time_us(stamp, format_.time) if stamp else 0
+        if at_us is None:
+            return NO_TIME
+        own_text = values.pop("text", "") if found else text[stamps[-1].end() if stamps else 0 :].lstrip("] ")
+        line = LogLine(stamp, at_us, values.pop("node", ""), own_text, values=values, trouble=trouble)
+        line.writer, line.group, line.about_raft = _writer(text, stamps), values.pop("group", ""), found is not None
+        return line
+
+    def _find_names(self, source: int, text: str) -> bool:
+        """Remember what a line says about names. Return whether it says anything."""
+        owner = self.format.owner and self.format.owner.search(text)
+        if owner:
+            self._owners.setdefault((source, _writer(text, list(STAMP.finditer(text)))), owner["node"])
+        found = None
+        for pattern, aliases in zip(self.format.aliases, self._aliases, strict=True):
+            for found in pattern.finditer(text):
+                aliases.setdefault(found["alias"], groups_of(found))
+        return bool(owner or found)
+
+    def name(self, printed: str) -> str:
+        """Return the name to show for a node. A name for a host also counts for `host:port`."""
+        name = self._names.get(printed) or self._names.get(printed.rpartition(":")[0], printed)
+        return self.format.names.get(name) or (self.format.node_prefix + name if name.isdecimal() else name)
+
+    def finish(self) -> None:
+        """Give each line its node and its time, and keep one Raft group."""
+        for aliases in self._aliases:
+            for alias, found in aliases.items():
+                earlier = self.name(alias)
+                name = earlier if earlier != alias else self.name(found["name"])
+                self._names[alias] = name
+                self._names.setdefault(found["name"], name)
+                if "id" in found:
+                    self.ids[name] = found["id"]
+        self._keep_one_group()
+        self._find_nodes()
+        self._fill_times()
+
+    def _keep_one_group(self) -> None:
+        """Keep the group with the most lines. From the other groups, keep only notes."""
+        counts = Counter(line.group for line in self.lines if line.about_raft and line.group)
+        chosen = max(counts, key=lambda group: (counts[group], group), default="")
+        notable, kept = self.format.other_groups, []
+        for line in self.lines:
+            if line.group in (chosen, ""):
+                kept.append(line)
+            elif line.trouble or (notable and notable.search(line.text)):
+                line.text = f"in another group ({line.group}): {line.text}"
+                line.node, line.values, line.trouble, line.about_raft = "", {}, True, False
+                kept.append(line)
+            else:
+                self.reports[line.source].skip(f"from another group than {chosen}, which has the most lines")
+        self.lines = kept
+
+    def _find_nodes(self) -> None:
+        """Give a line without a node to the node that the other lines of its writer name."""
+        named: dict[tuple[int, str], dict[str, None]] = {}
+        for line in self.lines:
+            if line.about_raft:
+                nodes = named.setdefault((line.source, line.writer), {})
+                if line.node:
+                    nodes[self.name(line.node)] = None
+        files = {source for source, _ in named}
+        latest: dict[tuple[int, str], str] = {}
+        for line in self.lines:
+            writer = (line.source, line.writer)
+            nodes = named.get(writer, {})
+            if line.node:
+                latest[writer] = self.name(line.node)
+            elif not line.about_raft and (len(nodes) > 1 or (writer not in named and line.source in files)):
+                continue  # this note can be from any node, or from another program
+            elif writer not in latest:
+                latest[writer] = next(iter(nodes), "") or self.name(self._owners.get(writer) or self._guess_name(line))
+            line.node = latest[writer]
+
+    def _guess_name(self, line: LogLine) -> str:
+        """Return a name for a node that no line names. An Erlang node names its file after itself: `rabbit@host`."""
+        file = re.sub(r"(?<=.)(?:\.log|\.txt|\.gz|\.zst|\.\d+)+$", "", Path(self.reports[line.source].file).name)
+        return file if "@" in file else line.writer or file
+
+    def _fill_times(self) -> None:
+        """Give a line without a time the time of the line above it, or else the first time of its file."""
+        latest_us = {line.source: line.at_us for line in reversed(self.lines) if line.stamp}
+        start_us = min(latest_us.values(), default=0)
+        for place, line in enumerate(self.lines):
+            if not self.has_times:
+                line.at_us = line.line if len(self.reports) > 1 else place
+            elif line.stamp:
+                latest_us[line.source] = line.at_us
+            else:
+                line.at_us = latest_us.get(line.source, start_us)
+
+    @cached_property
+    def has_times(self) -> bool:
+        """Whether any line has a time."""
+        return self.format.time != "none" and any(line.stamp for line in self.lines)
+
+
+def groups_of(found: re.Match[str]) -> dict[str, str]:
+    """Return the named groups that took part in a match."""
+    return {name: text for name, text in found.groupdict().items() if text is not None}
+
+
+def _writer(text: str, stamps: list[re.Match[str]]) -> str:
+    if stamps:
+        found = _SYSLOG_HOST.match(text, stamps[0].end()) if stamps[0][0][0].isalpha() or len(stamps) > 1 else None
+        found = found or _PREFIX.match(text, 0, stamps[0].start())
+    else:
+        found = _CONTAINER.match(text)
+    return found[1] if found else ""
+
+
+def _time_us(text: str, how: str) -> int | None:
+    if how == "none":
+        return 0
+    if how == "iso":
+        return micros_without_date(text)
+    try:
+        if how in UNITS_US:
+            return micros(float(text) * UNITS_US[how] / 1_000_000)
+        moment = datetime.strptime(text, how)
+        return micros((moment if moment.tzinfo else moment.replace(tzinfo=UTC)).timestamp())
+    except (ValueError, OverflowError, re.error):
+        return None
+
+
+def _json_as_text(text: str) -> str:
+    """Return a line of JSON as `TIME [LEVEL] module: message: key=value`. Any other line stays as it is."""
+    start = text.index('{"')
+    try:
+        fields = _decode(text[start:])
+    except (msgspec.MsgspecError, RecursionError):
+        return text
+
+    def take(*keys: str) -> Any:
+        return next((fields.pop(key) for key in keys if key in fields), "")
+
+    time = take(*_JSON_TIMES)
+    if not STAMP.match(str(time)) and (at_us := micros(time)):
+        time = datetime.fromtimestamp(at_us / 1_000_000, UTC).isoformat()
+    if "stream" in fields and "log" in fields:  # Docker wraps each line
+        return f"{text[:start]}{time} {fields['log']}".rstrip()
+    level, module = str(take("@level", "level", "L")).upper(), take("@module", "logger")
+    message = take("@message", "msg", "message", "M")
+    rest = " ".join(f'{key}="{value}"' if " " in str(value) else f"{key}={value}" for key, value in fields.items())
+    return f"{text[:start]}{time} [{level}] {module}: {message}" + (f": {rest}" if rest else "")

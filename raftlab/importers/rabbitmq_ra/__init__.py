@@ -1,1 +1,0 @@
-"""Logs of ra, the Raft library of RabbitMQ's quorum queues, streams and metadata store."""
