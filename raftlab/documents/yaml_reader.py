@@ -101,6 +101,11 @@ class Reader:
         return isinstance(self._node, yaml.MappingNode)
 
     @property
+    def yaml_type(self) -> str:
+        """YAML's name for the type of the value, such as "int", "bool", "str" or "seq"."""
+        return str(self._node.tag).rpartition(":")[2]
+
+    @property
     def is_null(self) -> bool:
         """Whether the value is empty."""
         return isinstance(self._node, yaml.ScalarNode) and self._node.tag == "tag:yaml.org,2002:null"

@@ -7,6 +7,7 @@ certificate. So etcd can still refuse a file in which they find nothing.
 from __future__ import annotations
 
 import re
+from itertools import permutations
 from typing import TYPE_CHECKING, Final, Literal
 
 from msgspec import Struct
@@ -17,7 +18,7 @@ from raftlab.lab.etcd_settings import settings
 if TYPE_CHECKING:
     from collections.abc import Iterator, Sequence
 
-    from raftlab.lab.config_file import Address, ConfigFile
+    from raftlab.lab.config_file import Address, ConfigFile, Line
 
 Level = Literal["error", "warning", "note"]
 _Found = tuple[Level, str, str]
@@ -27,6 +28,14 @@ _SIDES: Final = (
     ("listen-client-urls", "advertise-client-urls", ""),
     ("listen-peer-urls", "initial-advertise-peer-urls", "peer-"),
 )
+_YAML_TEXT: Final = ("str", "one text in quotes")
+_YAML_TYPES: Final = {
+    **dict.fromkeys(("count", "number"), ("int", "a whole number, without quotes or a unit")),
+    "time": ("int", "the number of nanoseconds"),
+    "switch": ("bool", "`true` or `false`, without quotes"),
+    "list": ("seq", "a list, such as `[stderr]`"),
+}
+_BYTE: Final = r"(25[0-5]|(2[0-4]|1\d|[1-9])?\d)"
 _TWO_CLUSTERS: Final = "So these nodes don't form one cluster."
 _SHARED: Final = {
     "initial-cluster-token": _TWO_CLUSTERS,
@@ -56,8 +65,9 @@ def check(configs: Sequence[ConfigFile]) -> list[Finding]:
         if not any(it.level == "error" for it in own):
             readable.append(config)
     for config in readable:
-        rules = (_timers(config), _addresses(config), _bootstrap(config), _risks(config), _between(config, readable))
-        found += [_finding(config, *it) for rule in rules for it in rule]
+        rules = (_timers, _addresses, _ports, _bootstrap, _risks)
+        found += [_finding(config, *it) for rule in rules for it in rule(config)]
+        found += [_finding(config, *it) for it in _between(config, readable)]
     return sorted(found, key=lambda it: ("error", "warning", "note").index(it.level))
 
 
@@ -77,6 +87,8 @@ def _lines(config: ConfigFile) -> Iterator[Finding]:
             yield Finding("note" if is_foreign else "warning", *place, f"`{line.name}`: {config.explain(line)}")
         elif last[line.flag] != line.number:
             yield Finding("warning", *place, f"Line {last[line.flag]} sets `{line.name}` again. Remove one line.")
+        elif wanted := _other_yaml_type(line):
+            yield Finding("error", *place, f"etcd can't read `{line.name}`. Write {wanted}.")
         elif config.is_yaml and setting.kind in ("time", "switch"):
             continue  # in YAML, times are nanoseconds, and `yes` is true
         elif line.value and not setting.takes(line.value):
@@ -84,6 +96,13 @@ def _lines(config: ConfigFile) -> Iterator[Finding]:
             yield Finding("error", *place, f"etcd can't read `{line.name}`. {advice}.")
         elif " #" in line.value and not config.is_yaml:
             yield Finding("warning", *place, "For systemd, this comment is part of the value. Give it its own line.")
+
+
+def _other_yaml_type(line: Line) -> str:
+    """Return in words which type etcd wants instead. Empty: the type is fine."""
+    kind = settings()[line.flag].kind
+    yaml_type, wanted = _YAML_TYPES.get(kind, _YAML_TEXT)
+    return "" if kind == "unchecked" or line.yaml_type in ("", "null", yaml_type) else wanted
 
 
 def _timers(config: ConfigFile) -> Iterator[_Found]:
@@ -98,7 +117,9 @@ def _timers(config: ConfigFile) -> Iterator[_Found]:
 
 
 def _needs_dns(address: Address) -> bool:
-    return address.scheme.startswith("http") and not re.fullmatch(r"localhost|\d+(\.\d+){3}|\[.*\]", address.host)
+    return address.scheme.startswith("http") and not re.fullmatch(
+        rf"localhost|({_BYTE}\.){{3}}{_BYTE}|\[.*\]", address.host
+    )
 
 
 def _addresses(config: ConfigFile) -> Iterator[_Found]:
@@ -108,7 +129,7 @@ def _addresses(config: ConfigFile) -> Iterator[_Found]:
         if any(it.scheme == "https" for it in listens) and not has_tls:
             yield "error", listen, f"`https` needs a certificate. Set <{side}cert-file> and <{side}key-file>."
         if any(map(_needs_dns, listens)):
-            yield "error", listen, f"<{listen}> can't use a host name. Write an IP address."
+            yield "error", listen, f"<{listen}> can't use a host name. Write a valid IP address."
         elif config.value("proxy") != "off":
             continue
         elif not side and config.line(listen) and not config.line(advertise) and not config.is_yaml:
@@ -117,7 +138,17 @@ def _addresses(config: ConfigFile) -> Iterator[_Found]:
             yield "warning", advertise, "Other computers can't use this address. Write the node's own address."
         elif not all(_needs_dns(it) or any(own.covers(it) for own in listens) for it in advertised):
             yield "warning", advertise, f"<{advertise}> has an address that is not in <{listen}>. Compare them."
-    if config.addresses("listen-client-urls") & config.addresses("listen-peer-urls"):
+
+
+def _ports(config: ConfigFile) -> Iterator[_Found]:
+    for flag, _, _ in _SIDES:
+        listens = [it for it in config.addresses(flag) if it.scheme.startswith("http")]
+        if any(float(it.port) > 65535 for it in listens):
+            yield "error", flag, "A port can be at most 65535."
+        if any(one.covers(other) for one, other in permutations(listens, 2)):
+            yield "error", flag, f"With <{flag}>, etcd opens the same port twice. Remove one address."
+    clients, peers = config.addresses("listen-client-urls"), config.addresses("listen-peer-urls")
+    if any(one.covers(other) or other.covers(one) for one in clients for other in peers):
         yield "error", "listen-client-urls", "Clients and nodes can't share a port. Use 2379 and 2380."
 
 
@@ -125,7 +156,8 @@ def _bootstrap(config: ConfigFile) -> Iterator[_Found]:
     flag, name, nodes = "initial-cluster", config.value("name"), config.nodes()
     ways = [it for it in (flag, *DISCOVERY) if config.line(it)]
     if len(ways) > 1:
-        yield "error", ways[1], f"<{ways[0]}> and <{ways[1]}> don't work together. Remove one of them."
+        level: Level = "warning" if ways[1] == "discovery-endpoints" else "error"  # etcd 3.4 ignores this setting
+        yield level, ways[1], f"<{ways[0]}> and <{ways[1]}> don't work together. Remove one of them."
     if not nodes or config.value("proxy") != "off":
         return
     own = config.addresses("initial-advertise-peer-urls")
@@ -151,6 +183,8 @@ def _risks(config: ConfigFile) -> Iterator[_Found]:
         yield "warning", "quota-backend-bytes", "The database can grow above 8 GB. etcd recommends at most 8589934592."
     if config.is_on("force-new-cluster"):
         yield "warning", "force-new-cluster", "At each start, this node removes all other nodes. Use this only once."
+    if config.value("logger") != "zap" and config.value("log-outputs") not in ("default", "stderr", "stdout"):
+        yield "error", "log-outputs", "In etcd 3.4, this value works only if <logger> is `zap`."
     if config.line("config-file"):
         yield "warning", "config-file", "With <config-file>, etcd ignores all other lines. Check that file instead."
     flag = "listen-client-urls"

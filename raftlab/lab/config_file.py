@@ -18,6 +18,7 @@ if TYPE_CHECKING:
 
 LARGEST_BYTES: Final = 100_000
 DISCOVERY: Final = ("discovery", "discovery-srv", "discovery-endpoints")
+_TLS: Final = re.compile("(peer-)?(cert-file|key-file|client-cert-auth|trusted-ca-file|auto-tls)")
 _GROUPS: Final = {"client-transport-security": "", "peer-transport-security": "peer-"}
 
 
@@ -52,6 +53,7 @@ class Line(Struct, frozen=True):
     value: str
     flag: str
     is_comment: bool = False
+    yaml_type: str = ""
 
 
 class ConfigFile(Struct, frozen=True):
@@ -77,7 +79,7 @@ class ConfigFile(Struct, frozen=True):
 
     def is_on(self, flag: str) -> bool:
         """Return whether a setting is true."""
-        return self.value(flag) in TRUE
+        return self.value(flag).lower() in (*TRUE, "yes", "on")
 
     def addresses(self, flag: str) -> set[Address]:
         """Return the addresses in a setting."""
@@ -107,6 +109,8 @@ class ConfigFile(Struct, frozen=True):
         """Return what a line means."""
         if line.flag:
             return settings()[line.flag].meaning
+        if self.is_yaml and (tls := _TLS.fullmatch(line.name)):
+            return f"etcd ignores this line. Write `{tls[2]}` below `{tls[1] or 'client-'}transport-security`."
         names = [self.spelled(flag) for flag in settings()]
         close = get_close_matches(line.name if self.is_yaml else line.name.upper(), names, 1, 0.8)
         return "raftlab knows no etcd setting with this name." + "".join(f" Did you mean `{it}`?" for it in close)
@@ -160,4 +164,5 @@ def _yaml_lines(text: str, file: str) -> Iterator[Line]:
         for name, reader in (outer.pairs() if key in _GROUPS else {key: outer}).items():
             flag = _GROUPS[key] + name.replace("allowed-", "cert-allowed-") if key in _GROUPS else name
             value = "" if reader.is_null else ",".join(reader.texts()) if reader.is_list else reader.text()
-            yield Line(reader.line, name, value, flag if flag in settings() else "")
+            is_known = flag in settings() and not _TLS.fullmatch(key)
+            yield Line(reader.line, name, value, flag if is_known else "", yaml_type=reader.yaml_type)

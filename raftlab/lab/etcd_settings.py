@@ -12,13 +12,18 @@ from msgspec import Struct, convert
 
 TRUE: Final = ("1", "t", "T", "true", "True", "TRUE")
 URL: Final = r"\s*(https?|unixs?)://(\[[^\]\s,]+\]|[^\s:/,]*):([0-9]+)\s*"
-_NUMBER: Final = r"([1-9][0-9]{0,18}|0[0-7]{0,20}|0x[0-9a-fA-F]{1,16})"
+_NUMBER: Final = r"([1-9](_?[0-9]){0,18}|0[0-7]{0,20}|0x[0-9a-fA-F]{1,16})"
+_TIME: Final = r"(([0-9]*\.)?[0-9]+(ns|us|µs|ms|s|m|h))+"
 _KINDS: Final = {
+    "unchecked": (r"(?s).*", "any value"),
+    "list": (r"(?s).*", "a list"),
+    "age": (f"[-+]?([0-9]+|{_TIME})", "a number, or a time such as `30m` or `24h`"),
+    "token": ("simple(,.+)?|jwt,.+", "`simple`, or `jwt` with its options"),
     "text": (r"(?s).*", "a text"),
     "count": (_NUMBER, "a whole number from 0 on, without a unit"),
-    "number": (f"-?{_NUMBER}", "a whole number without a unit"),
+    "number": (f"[-+]?{_NUMBER}", "a whole number without a unit"),
     "switch": ("|".join(TRUE) + "|0|f|F|false|False|FALSE", "`true` or `false`"),
-    "time": (r"0|-?(([0-9]*\.)?[0-9]+(ns|us|µs|ms|s|m|h))+", "a time with a unit, such as `5s`"),
+    "time": (f"0|-?{_TIME}", "a time with a unit, such as `5s`"),
     "urls": (f"{URL}(,{URL})*", "addresses such as `http://10.0.0.1:2379`"),
     "nodes": (f"([^=,]*={URL}(,|$))+", "nodes such as `n1=http://10.0.0.1:2380`"),
 }
@@ -51,6 +56,8 @@ def settings() -> dict[str, Setting]:
     meaning = "raftlab doesn't check this setting. See `etcd --help`."
     return {
         **convert(data["explained"], dict[str, Setting]),
-        **dict.fromkeys(data["others"], Setting(meaning)),
-        **dict.fromkeys(data["newer"], Setting(meaning, versions="etcd 3.4.23 doesn't have this setting yet.")),
+        **dict.fromkeys(data["others"], Setting(meaning, "unchecked")),
+        **dict.fromkeys(
+            data["newer"], Setting(meaning, "unchecked", versions="etcd 3.4.23 doesn't have this setting yet.")
+        ),
     }

@@ -66,9 +66,11 @@ explained:
     default: "0"
   auto-compaction-retention:
     meaning: "etcd keeps old values for this time, or for this many revisions. 0 means until you run `compact`."
+    kind: age
     default: "0"
   auto-compaction-mode:
     meaning: "With `periodic`, etcd forgets old values by their age. With `revision`, it counts revisions."
+    choices: ["periodic", "revision"]
     default: "periodic"
   max-request-bytes:
     meaning: "etcd refuses a request that has more bytes than this."
@@ -170,6 +172,7 @@ explained:
     default: "false"
   auth-token:
     meaning: "After a login, a client gets this kind of token: `simple` or `jwt`."
+    kind: token
     default: "simple"
   debug:
     meaning: "With `true`, etcd writes many more lines to its log file."
@@ -181,20 +184,28 @@ explained:
     versions: "etcd 3.5 no longer has this setting. Use `log-level`."
   log-level:
     meaning: "This sets how much etcd writes to its log file."
+    choices: ["debug", "info", "warn", "error", "dpanic", "panic", "fatal"]
     default: "info"
+  logger:
+    meaning: "With `zap`, etcd writes its log file as JSON. With `capnslog`, it writes plain text."
+    choices: ["capnslog", "zap"]
+    default: "capnslog"
+    versions: "From etcd 3.5 on, there is only `zap`."
   log-output:
     meaning: "etcd writes its log file to this place."
+    kind: list
     default: "default"
     versions: "etcd 3.5 no longer has this setting. Use `log-outputs`."
   log-outputs:
     meaning: "etcd writes its log file to these places."
+    kind: list
     default: "default"
   force-new-cluster:
     meaning: "With `true`, the node keeps its data and removes all other nodes from the membership."
     kind: switch
     default: "false"
   version:
-    meaning: "With `true`, etcd only prints its version."
+    meaning: "This doesn't choose a version of etcd. In a file, it has no use."
     kind: switch
     default: "false"
   enable-pprof:
@@ -215,13 +226,14 @@ others: [
   experimental-enable-lease-checkpoint, experimental-enable-lease-checkpoint-persist, experimental-enable-v2v3,
   experimental-initial-corrupt-check, experimental-peer-skip-client-san-verification,
   experimental-warning-apply-duration, experimental-watch-progress-notify-interval, host-whitelist,
-  initial-election-tick-advance, listen-metrics-urls, logger, max-concurrent-streams, max-txn-ops,
+  initial-election-tick-advance, listen-metrics-urls, max-concurrent-streams, max-txn-ops,
   peer-cert-allowed-cn, peer-cert-allowed-hostname, peer-crl-file, unsafe-no-fsync]
 newer: [
   backend-bbolt-freelist-type, bootstrap-defrag-threshold-megabytes, client-cert-file, client-key-file,
   compact-hash-check-time, compaction-batch-limit, compaction-sleep-interval, corrupt-check-time, discovery-cacert,
   discovery-cert, discovery-dial-timeout, discovery-insecure-skip-tls-verify, discovery-insecure-transport,
   discovery-keepalive-time, discovery-keepalive-timeout, discovery-key, discovery-password, discovery-request-timeout,
+  discovery-endpoints,
   discovery-token, discovery-user, distributed-tracing-address, distributed-tracing-instance-id,
   distributed-tracing-sampling-rate, distributed-tracing-service-name, downgrade-check-time,
   enable-distributed-tracing, enable-log-rotation, experimental-bootstrap-defrag-threshold-megabytes,

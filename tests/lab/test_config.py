@@ -43,6 +43,15 @@ ONE_FILE = [
     ("INITIAL_CLUSTER_STATE=existing", "error", "other nodes"),
     ("QUOTA_BACKEND_BYTES=9000000000", "warning", "8 GB"),
     ("FORCE_NEW_CLUSTER=true", "warning", "only once"),
+    ("SNAPSHOT_COUNT=10_000 QUOTA_BACKEND_BYTES=+500000", "", ""),
+    ("AUTO_COMPACTION_RETENTION=1d", "error", "24h"),
+    ("AUTO_COMPACTION_MODE=daily", "error", "`periodic`"),
+    ("LOG_LEVEL=warning", "error", "`warn`"),
+    ("LOG_OUTPUTS=a.log", "error", "`zap`"),
+    ("AUTH_TOKEN=jwt", "error", "options"),
+    ("LISTEN_CLIENT_URLS=http://127.0.24.1:99999", "error", "65535"),
+    ("LISTEN_CLIENT_URLS=http://127.0.24.256:2379", "error", "IP address"),
+    ("LISTEN_CLIENT_URLS=http://localhost:2379,http://127.0.0.1:2379", "error", "twice"),
 ]
 
 
@@ -99,6 +108,13 @@ def test_both_forms_are_read_as_windows_saves_them(text: str, encoding: str, tmp
         (b"peer-transport-security:\n  auto-tls: true\n", 0, "other nodes"),
         (b"ETCD_NAME=a\nETCD_NAME=b", 1, "f:1: warning: Line 2"),
         (b"\xff\xfe\0", 2, "no setting"),
+        (b"auto-compaction-retention: 1", 1, "text in quotes"),
+        (b"election-timeout: '1000'", 1, "without quotes"),
+        (b"grpc-keepalive-timeout: 20s", 1, "nanoseconds"),
+        (b"log-outputs: stderr", 1, "a list"),
+        (b"log-outputs: [stderr]\nmax-txn-ops: 5\ncors:", 0, "no mistake"),
+        (b"force-new-cluster: yes", 1, "only once"),
+        (b"name: a\ncert-file: b", 1, "`cert-file` below `client-transport-security`"),
         (b"name: [", 2, "YAML"),
     ],
 )
