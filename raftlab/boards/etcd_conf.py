@@ -60,7 +60,7 @@ class EtcdConf(Board, frozen=True):
             "runs": runs,
             "clusters": len(clusters),
             "working": [name for names in clusters for name in names],
-            "reachable": all(_hears(it, "listen-client-urls", Address("http", it.file, "2379")) for it in self.configs),
+            "reachable": all(map(_hears_clients, self.configs)),
         }
 
     def controls(self) -> list[Key]:
@@ -122,6 +122,11 @@ class EtcdConf(Board, frozen=True):
 
 def _hears(config: ConfigFile, flag: str, address: Address) -> bool:
     return address.host == config.file and any(it.covers(address) for it in config.addresses(flag))
+
+
+def _hears_clients(config: ConfigFile) -> bool:
+    own = Address("http", config.file, "2379")
+    return _hears(config, "listen-client-urls", own) and own in config.addresses("advertise-client-urls")
 
 
 def _hears_nodes(config: ConfigFile) -> bool:
