@@ -37,7 +37,7 @@ class KnownNode:
 
     def observe(self, **fields: Any) -> None:
         """Hear that the node has these values, but not how it got them."""
-        if any(self[field] != value for field, value in fields.items()):
+        if not fields.items() <= self.known.items():
             self.emit(e.NodeObserved, **fields)
             self.known.update(fields)
 

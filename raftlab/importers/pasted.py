@@ -9,7 +9,7 @@ import re
 from itertools import pairwise
 from typing import TYPE_CHECKING, Final
 
-from raftlab.importers.stamps import STAMP, micros_without_date
+from raftlab.importers.stamps import MONTHS, STAMP, micros_without_date
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator
@@ -26,7 +26,12 @@ _MARGIN: Final = re.compile(
         )+""",
     re.VERBOSE,
 )
-_LINES_FOR_ORDER: Final = 300
+_LINES_TO_LOOK_AT: Final = 300
+_NOT_A_NAME: Final = r"(?!(?i:info|warn|warning|error|err|debug|level|time|ts|stdout|stderr|raft|[iwef]\d{4})\b)"
+_FIRST_WORD: Final = re.compile(rf"\W*{_NOT_A_NAME}(?!(?:{'|'.join(MONTHS)}|\d+),?\s)(\w[\w.@/-]*)")
+_SYSLOG_HOST: Final = re.compile(rf" {_NOT_A_NAME}(\w[\w.-]*) [\w./-]+(?:\[\d+\])?: ")
+_CLOCK: Final = re.compile(r":\d\d:\d\d")
+_CONTAINER: Final = re.compile(r"(\w[\w.-]+) +\| ")
 
 
 def clean_head(head: bytes) -> bytes:
@@ -41,9 +46,20 @@ def clean_lines(source: Source, progress: Progress | None = None) -> Iterator[tu
     lines = source.lines(progress)
     if _needs_cleaning(source.head):
         lines = ((number, _clean(line)) for number, line in lines if line != b"\0")
-    if _newest_first(clean_head(source.head).splitlines()[:_LINES_FOR_ORDER]):
+    if _newest_first(clean_head(source.head).splitlines()[:_LINES_TO_LOOK_AT]):
         return reversed(list(lines))
     return lines
+
+
+def read_prefix(prefix: str) -> tuple[str, str]:
+    """Return the host or container, and the last time, from what stands before a message. Each can be ""."""
+    first = STAMP.search(prefix)
+    if first is None:
+        found = _CONTAINER.match(prefix) or _FIRST_WORD.fullmatch(prefix.partition("[")[0].rstrip())
+        return found[1] if found else "", ""
+    found = _SYSLOG_HOST.match(prefix, first.end()) or _FIRST_WORD.match(prefix, 0, first.start())
+    later = STAMP.findall(prefix, first.end()) if _CLOCK.search(prefix, first.end()) else ()
+    return found[1] if found else "", later[-1] if later else first[0]
 
 
 def _needs_cleaning(head: bytes) -> bool:

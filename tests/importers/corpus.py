@@ -20,6 +20,8 @@ FAMILIES: dict[str, tuple[str, ...]] = {
     "ra": ("ra-1.log", "ra-2.log"),
     "dragonboat": ("dragonboat-1.log", "dragonboat-2.log"),
     "raft_rs": ("raft_rs-1.log", "raft_rs-2.log"),
+    "dslogs": ("dslogs.log",),
+    "braces": ("node-braces.log",),
     "shiviz": ("govector.log", "shiviz.log"),
     "patterns": ("patterns-1.log", "patterns-2.log"),
 }

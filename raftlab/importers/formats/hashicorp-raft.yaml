@@ -10,7 +10,8 @@ json: true
 line: 'raft: (?<text>(?:.*?Node at (?<node>\S+) \[)?.*)'
 trouble:
   - '\[(?:WARN|ERR|ERROR)\](?!.*timeout.* reached, (?:re)?starting election)'
-  - 'panic: |raft: (?:[Ff]ailed|[Rr]ejecting|no known peers|not part of|installing snapshot|new leader elected)'
+  - 'panic: '
+  - 'raft: (?:[Ff]ailed|[Rr]ejecting|no known peers|not part of|installing snapshot|new leader elected)'
 owner: 'voting for self.* id=(?<node>\S+)'
 aliases:
   - 'Adding LAN server:? (?:server=")?(?<name>\S+) \(Addr: tcp/(?<alias>[^\s)]+)'

@@ -80,8 +80,9 @@ def check_samples(format_: Format) -> None:
             log.add(0, enumerate(sample.text.encode(errors="replace").splitlines(), 1))
         found = [_as_texts(event) for event in _EventMaker(log).run().events[1:]]
         if not any(sample.gives.items() <= event.items() for event in found):
-            shown = ", ".join(str({key: event[key] for key in sample.gives if key in event}) for event in found)
-            message = f"this sample gives {shown or 'no event'}. Correct the pattern or the sample"
+            texts = (", ".join(f"{key}: {it[key]}" for key in sample.gives if key in it) for it in found)
+            shown = " and ".join(f"{{{text}}}" for text in texts if text)
+            message = f"this sample gives {shown or 'no such event'}. Correct the pattern or the sample"
             raise TraceError(message, file=format_.file, line=sample.line)
 
 
@@ -215,8 +216,9 @@ class _EventMaker:
         for event in events:
             self._make_event(node, event, term)
             event.position = line.position = len(self.trace.events) - 1
-            names_leader = event.step.event is e.BecameFollower and node["leader"] is not None
-            node.forget(*(field for field in event.step.unknown if field != "leader" or not names_leader))
+            if event.step.unknown:
+                names_leader = event.step.event is e.BecameFollower and node["leader"] is not None
+                node.forget(*(field for field in event.step.unknown if field != "leader" or not names_leader))
         if e.MessageReceived in kinds and e.VoteCounted not in kinds:
             node.cause = None
         return reason

@@ -31,7 +31,7 @@ _GENERAL: Final = frozenset({*_PLACES, "text", "clock", "id", "next_leader", *OW
 _NOT_FROM_LINES: Final = {"ClusterCreated", "CommandGiven", "CommandLeftOut", "InvariantBroken", "MessageDuplicated"}
 _EVENTS: Final = {kind.__name__: kind for kind in KINDS if kind.__name__ not in _NOT_FROM_LINES}
 _MESSAGES: Final[dict[str, type[Message]]] = {kind.__name__: kind for kind in AnyMessage.__args__}
-_SEARCH_KEYS: Final = ("detect", "trouble", "other_groups", "new_run", "knows_if")
+_SEARCH_KEYS: Final = ("other_groups", "new_run", "knows_if")
 _KEYS: Final = ("patterns", "parts", "words", "json", "line", "time", "names", "node_prefix", "owner", "aliases")
 _STEP_KEYS: Final = ("message", "with", "find_all", "unknown", "steps_down")
 _STATE: Final = ("role", "term", "vote", "leader", "commit", "applied")
@@ -87,8 +87,7 @@ class Format(Struct, frozen=True):
     aliases: tuple[re.Pattern[str], ...]
     knows: tuple[str, ...] | None
     samples: tuple[Sample, ...]
-    detect: re.Pattern[str] | None = None
-    trouble: re.Pattern[str] | None = None
+    trouble: tuple[re.Pattern[str], ...]
     other_groups: re.Pattern[str] | None = None
     new_run: re.Pattern[str] | None = None
     knows_if: re.Pattern[str] | None = None
@@ -112,7 +111,7 @@ def read_format(path: Path | str) -> Format:
     except OSError as error:
         raise TraceError(f"this file can't be read: {error.strerror or error}", file=file) from None
     document = Document(text, file, TraceError)
-    keys = document.reader().fields(("events",), (*_KEYS, *_SEARCH_KEYS, "knows", "samples"))
+    keys = document.reader().fields(("events",), (*_KEYS, *_SEARCH_KEYS, "detect", "trouble", "knows", "samples"))
     parts = _texts(keys.get("parts"))
     lines = tuple(_regex(item, parts, "text") for item in _items(keys.get("line")))
     shared = {"text", "node"}.union(*(line.groupindex for line in lines))
@@ -133,6 +132,7 @@ def read_format(path: Path | str) -> Format:
         owner=_regex(keys["owner"], parts, "node") if "owner" in keys else None,
         aliases=tuple(_regex(item, parts, "name", "alias") for item in _items(keys.get("aliases"))),
         knows=keys["knows"].texts() if "knows" in keys else None,
+        trouble=tuple(_regex(item, parts) for item in _items(keys.get("trouble"))),
         samples=tuple(map(_sample, _items(keys.get("samples")))),
         **{key: _regex(keys[key], parts) for key in _SEARCH_KEYS if key in keys},
     )
@@ -159,8 +159,8 @@ def _sample(reader: Reader) -> Sample:
 
 
 def _regex(reader: Reader, parts: dict[str, str], *needed: str) -> re.Pattern[str]:
-    """Return a regular expression that has the `needed` groups. A list means: any of these."""
-    text = "|".join(item.text() for item in _items(reader))
+    """Return a regular expression that has the `needed` groups."""
+    text = reader.text()
     for name in re.findall(r"%\{([A-Z_]+)\}", text):
         if name not in parts:
             reader.wrong(f"there is no part {name}. Add it to 'parts'")

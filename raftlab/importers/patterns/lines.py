@@ -11,6 +11,7 @@ from typing import TYPE_CHECKING, Any, Final
 
 import msgspec
 
+from raftlab.importers.pasted import read_prefix
 from raftlab.importers.patterns.format_file import UNITS_US
 from raftlab.importers.stamps import STAMP, micros, micros_without_date
 from raftlab.importers.text_log import NAMES_ONLY, NO_TIME, NOT_RAFT, Line
@@ -24,9 +25,7 @@ if TYPE_CHECKING:
 _LONGEST: Final = 8_000
 """Patterns see only so many characters of a line. This keeps a search short."""
 
-_PREFIX: Final = re.compile(r"\W*(\w[\w.@/-]*)")
-_SYSLOG_HOST: Final = re.compile(r" (\w[\w.-]*) [\w./-]+(?:\[\d+\])?: ")
-_CONTAINER: Final = re.compile(r"(\w[\w.-]+) +\| ")
+_LONGEST_PREFIX: Final = 100
 _JSON_TIMES: Final = ("@timestamp", "ts", "time", "logtime", "timestamp", "T")
 _decode: Final = msgspec.json.Decoder(dict[str, Any]).decode
 
@@ -52,7 +51,7 @@ class Log:
         self.lines: list[LogLine] = []
         self.ids: dict[str, str] = {}
         self._names: dict[str, str] = {}
-        self._aliases: list[dict[str, dict[str, str]]] = [{} for _ in format_.aliases]
+        self._aliases: dict[re.Pattern[str], dict[str, dict[str, str]]] = {it: {} for it in format_.aliases}
         self._owners: dict[tuple[int, str], str] = {}
 
     def add(self, source: int, lines: Iterable[tuple[int, bytes]]) -> None:
@@ -64,7 +63,11 @@ class Log:
             text = raw[:_LONGEST].decode("utf-8", "replace").rstrip("\r\n")
             if new_run and new_run.search(text):
                 run = f"the run from line {number}"
-            line = self._split(source, text) if any(map(text.__contains__, words)) else NOT_RAFT
+            line: LogLine | str = NOT_RAFT
+            for word in words:
+                if word in text:
+                    line = self._split(source, text)
+                    break
             if isinstance(line, str):
                 report.skip(line)
             else:
@@ -77,35 +80,40 @@ class Log:
         if format_.json and '{"' in text:
             text = _json_as_text(text)
         has_names = self._find_names(source, text)
-        trouble = bool(format_.trouble and format_.trouble.search(text))
-        found = next(filter(None, (pattern.search(text) for pattern in format_.lines)), None)
-        if found is None and not trouble:
-            return NAMES_ONLY if has_names else NOT_RAFT
-        values = groups_of(found) if found else {}
-        if format_.patterns_have_places:
-            values |= next(
-                (groups_of(it) for rule in format_.rules if (it := rule.match.search(values.get("text", "")))), {}
-            )
-        stamps = list(STAMP.finditer(text, 0, (found and found.start("text")) or 100))
-        stamp = values.pop("time", stamps[-1][0] if stamps and format_.time == "iso" else "")
+        trouble = any(pattern.search(text) for pattern in format_.trouble)
+        for pattern in format_.lines:
+            if found := pattern.search(text):
+                values, start = groups_of(found), found.start() or found.start("text")
+                break
+        else:
+            if not trouble:
+                return NAMES_ONLY if has_names else NOT_RAFT
+            values, start = {}, 0
+        writer, stamp = read_prefix(text[: start or _LONGEST_PREFIX])
+        if found:
+            text = values.pop("text", "")
+        elif stamp and not text.startswith("panic"):
+            text = text.partition(stamp)[2].lstrip("] ")
+        if found and format_.patterns_have_places:
+            values |= next((groups_of(it) for rule in format_.rules if (it := rule.match.search(text))), {})
+        stamp = values.pop("time", stamp if format_.time == "iso" else "")
         at_us = _time_us(stamp, format_.time) if stamp else 0
         if at_us is None:
             return NO_TIME
-        own_text = values.pop("text", "") if found else text[stamps[-1].end() if stamps else 0 :].lstrip("] ")
-        line = LogLine(stamp, at_us, values.pop("node", ""), own_text, values=values, trouble=trouble)
-        line.writer, line.group, line.about_raft = _writer(text, stamps), values.pop("group", ""), found is not None
+        line = LogLine(stamp, at_us, values.pop("node", ""), text, values=values, writer=writer, trouble=trouble)
+        line.group, line.about_raft = values.pop("group", ""), found is not None
         return line
 
     def _find_names(self, source: int, text: str) -> bool:
         """Remember what a line says about names. Return whether it says anything."""
-        owner = self.format.owner and self.format.owner.search(text)
-        if owner:
-            self._owners.setdefault((source, _writer(text, list(STAMP.finditer(text)))), owner["node"])
-        found = None
-        for pattern, aliases in zip(self.format.aliases, self._aliases, strict=True):
+        found = self.format.owner.search(text) if self.format.owner else None
+        if found:
+            self._owners.setdefault((source, read_prefix(text[: found.start()])[0]), found["node"] or "")
+        for pattern, aliases in self._aliases.items():
             for found in pattern.finditer(text):
-                aliases.setdefault(found["alias"], groups_of(found))
-        return bool(owner or found)
+                if found["alias"] and found["name"]:
+                    aliases.setdefault(found["alias"], groups_of(found))
+        return found is not None
 
     def name(self, printed: str) -> str:
         """Return the name to show for a node. A name for a host also counts for `host:port`."""
@@ -114,7 +122,7 @@ class Log:
 
     def finish(self) -> None:
         """Give each line its node and its time, and keep one Raft group."""
-        for aliases in self._aliases:
+        for aliases in self._aliases.values():
             for alias, found in aliases.items():
                 earlier = self.name(alias)
                 name = earlier if earlier != alias else self.name(found["name"])
@@ -189,15 +197,6 @@ class Log:
 def groups_of(found: re.Match[str]) -> dict[str, str]:
     """Return the named groups that took part in a match."""
     return {name: text for name, text in found.groupdict().items() if text is not None}
-
-
-def _writer(text: str, stamps: list[re.Match[str]]) -> str:
-    if stamps:
-        found = _SYSLOG_HOST.match(text, stamps[0].end()) if stamps[0][0][0].isalpha() or len(stamps) > 1 else None
-        found = found or _PREFIX.match(text, 0, stamps[0].start())
-    else:
-        found = _CONTAINER.match(text)
-    return found[1] if found else ""
 
 
 def _time_us(text: str, how: str) -> int | None:

@@ -12,6 +12,7 @@ from typing import TYPE_CHECKING, Any, Final, NamedTuple
 import msgspec
 
 from raftlab.importers.etcd.log.shapes import TEXT
+from raftlab.importers.pasted import read_prefix
 
 if TYPE_CHECKING:
     from collections.abc import Callable
@@ -49,6 +50,12 @@ _ENVELOPES: Final = tuple(
         rb"(?P<who>[\w./-]+):(?:\d+:)?" + _INNER,
     )
 )  # fmt: skip
+
+_OWN_START: Final = re.compile(
+    rb'\{"level"|raft\d{4}/|\d{4}-\d\d-\d\d [\d:.]{15} [A-Z] \| |raft\.node: |newRaft |tocommit\(|^panic: |'
+    rb"\b[0-9a-f]{12,16} (?:became [cflp]|is starting|(?:has )?received|stepped|switched|no leader|\[[lqt])"
+)
+"""Where etcd's own line begins, behind a prefix that we don't know."""
 
 Key = tuple[str, ...]
 
@@ -96,7 +103,10 @@ class Peeler:
                 key = self._key(wrapping.key, found["who"]) if envelope.tells_who else wrapping.key
                 stamp = found["stamp"] if envelope.tells_when else None
                 return line[found.end() :], Wrapping(key, stamp or wrapping.stamp, depth + 1)
-        return None
+        start = _OWN_START.search(line, 0, 400)
+        if start is None or not start.start():
+            return None
+        return line[start.start() :], wrapping.inside(*read_prefix(line[: start.start()].decode("utf-8", "replace")))
 
     def _key(self, key: Key, who: bytes) -> Key:
         inner = self._keys.get((key, who))

@@ -21,6 +21,7 @@ from raftlab.importers.etcd.log.envelopes import (
 )
 from raftlab.importers.etcd.log.file_facts import Account
 from raftlab.importers.etcd.log.shapes import NOT_ETCDS, TEXT, ZAP_LAST_WORDS, ZAP_MATTERS, ZAP_START, is_etcds, passes
+from raftlab.importers.pasted import clean_lines
 from raftlab.importers.text_log import NOT_RAFT
 
 if TYPE_CHECKING:
@@ -33,15 +34,10 @@ if TYPE_CHECKING:
 
 KIND: Final = "etcd-log"
 
-_MARKS_OF_16_BITS: Final = (b"\xff\xfe", b"\xfe\xff")
-_MARK_OF_UTF8: Final = b"\xef\xbb\xbf"
-
 
 def recognises(head: bytes) -> bool:
     """Whether a file that begins so is one of these: some line, out of its envelopes, is surely an etcd server's."""
-    if head.startswith(_MARKS_OF_16_BITS):
-        head = head[2:].replace(b"\0", b"")
-    lines = head.removeprefix(_MARK_OF_UTF8).splitlines()
+    lines = head.splitlines()
     return any(is_etcds(peeled(line)[0].lstrip()) for line in lines if line.strip())
 
 
@@ -55,19 +51,8 @@ def gather(
     """
     modified_us = source.path.stat().st_mtime_ns // 1000
     reader = _Reader(Account(number, report, names, modified_us))
-    reader.read(_lines(source, progress))
+    reader.read(clean_lines(source, progress))
     return reader.account.finish()
-
-
-def _lines(source: Source, progress: Progress | None) -> Iterator[tuple[int, bytes]]:
-    """The lines, without a mark of their encoding. Of two bytes a character, the zeros go: raft logs none."""
-    lines = source.lines(progress)
-    if source.head.startswith(_MARKS_OF_16_BITS):
-        narrow = ((number, line.replace(b"\0", b"")) for number, line in lines)
-        return ((number, line[2:] if number == 1 else line) for number, line in narrow if line)
-    if source.head.startswith(_MARK_OF_UTF8):
-        return ((number, line.removeprefix(_MARK_OF_UTF8) if number == 1 else line) for number, line in lines)
-    return lines
 
 
 class _Reader:
@@ -81,9 +66,10 @@ class _Reader:
     def read(self, lines: Iterator[tuple[int, bytes]]) -> None:
         """All lines; those that become nothing are counted in the report."""
         may_matter = ZAP_MATTERS.search
-        number = others = 0
+        count = others = 0
         skipped = {NOT_RAFT: 0}
         for number, line in lines:
+            count += 1
             reason: str | None
             if line.startswith(ZAP_START):
                 if may_matter(line) is not None or line.startswith(ZAP_LAST_WORDS):
@@ -102,7 +88,7 @@ class _Reader:
             if reason is not None:
                 skipped[reason] = skipped.get(reason, 0) + 1
         skipped[NOT_RAFT] += others
-        self.account.report.lines = number
+        self.account.report.lines = count
         for reason, count in skipped.items():
             if count:
                 self.account.report.skip(reason, count)
