@@ -73,3 +73,12 @@ def test_the_trace_ends_at_a_command_that_raftlab_cannot_run(command: str, tmp_p
 def test_a_wrong_script_gets_a_message(text: str, message: str, tmp_path: Path) -> None:
     with pytest.raises(TraceError, match=message):
         read([write(tmp_path / "script.txt", text)])
+
+
+def test_first_logs_that_contradict_each_other_end_the_trace(tmp_path: Path) -> None:
+    commands = "add-nodes 1 voters=(1,2,3) index=2\n" * 2 + "add-nodes 1 voters=(1,2,3) index=10\n----\nok\n\n"
+    run = "campaign 1\nstabilize\npropose 1 x\nstabilize\n----\nok\n"
+
+    imported = read([write(tmp_path / "script.txt", "log-level none\n", commands, run)])
+
+    assert "our engine can't go on" in str(imported.events[-1])

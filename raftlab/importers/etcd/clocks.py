@@ -1,15 +1,10 @@
-"""How far the members' clocks are apart, found from the messages between them, and put right.
+"""Find from the messages how far the clocks of the nodes differ, and correct them.
 
-Each clock shows the true time and its offset. A message from a to b can't arrive before it is sent, so what b's clock
-shows at the arrival less what a's showed at the sending is at least the difference of their offsets:
+A message can't arrive before it is sent. So each message from a to b gives a bound: offset(b) - offset(a) <= arrival -
+sending. Only messages that occur once are used.
 
-    offset(b) - offset(a) <= arrival - sending      for every message from a to b, so for the quickest of them
-    offset(b) - offset(a) >= sending - arrival      for every message from b to a
-
-Only messages that can be told apart whatever the clocks say are used: those whose kind, way and term occur once.
-Clocks that may well agree are left alone: no correction is better than one of a delay's size. Else the middle of both
-bounds is taken (half a round trip is the error, as with NTP), or where messages went one way only the smallest
-correction that puts the arrival after its sending.
+Clocks that can agree are left alone. For the others, the correction is the middle of both bounds, as in NTP. If
+messages went only one way, it is the smallest one that puts each arrival after its sending.
 """
 
 from __future__ import annotations
@@ -40,7 +35,7 @@ Bounds = dict[tuple[str, str], tuple[int, int]]
 
 
 class _Edge(NamedTuple):
-    """What two clocks' messages say of them: offset(b) - offset(a) lies from `least` to `most`, but for the slack."""
+    """Two clocks: offset(b) - offset(a) is between `least` and `most`, give or take `slack`."""
 
     width: int
     a: str
@@ -63,10 +58,7 @@ class _Edge(NamedTuple):
 
 
 def set_right(streams: Sequence[Stream]) -> dict[str, int]:
-    """Shift the facts of every clock that goes wrong; returns by how much it was ahead, microseconds, by clock.
-
-    The clock that agrees with the most others counts as right. A clock that is right isn't in the answer.
-    """
+    """Shift the facts of each wrong clock. Return by how many microseconds each wrong clock was ahead."""
     offsets = estimate(streams)
     for stream in streams:
         offset = offsets.get(stream.clock or "", 0)
@@ -77,7 +69,7 @@ def set_right(streams: Sequence[Stream]) -> dict[str, int]:
 
 
 def estimate(streams: Sequence[Stream]) -> dict[str, int]:
-    """By how much each clock that goes wrong is ahead of the others, microseconds."""
+    """Return by how many microseconds each wrong clock is ahead of the clock that agrees with most others."""
     edges = sorted(_edges(_bounds(streams)), key=lambda edge: (edge.width >= _NO_BOUND, not edge.agree, edge))
     clocks = sorted({clock for edge in edges for clock in (edge.a, edge.b)})
     if all(edge.agree for edge in edges):
@@ -94,7 +86,7 @@ def _friends(clock: str, edges: Iterable[_Edge]) -> int:
 
 
 def _spread(root: str, edges: Sequence[_Edge], offsets: dict[str, int]) -> None:
-    """From one clock to all that it is connected with, by the surest edge first."""
+    """Find the offsets of all clocks that are connected with `root`, by the surest edge first."""
     offsets[root] = 0
     while True:
         edge = next((edge for edge in edges if (edge.a in offsets) != (edge.b in offsets)), None)
@@ -107,7 +99,7 @@ def _spread(root: str, edges: Sequence[_Edge], offsets: dict[str, int]) -> None:
 
 
 def _near(edge: _Edge, known: int) -> int:
-    """One clock's offset from the other's: none, if that may be. Read backwards, both are negated."""
+    """Return one clock's offset from that of the other. Prefer 0 if it is possible."""
     may_be_right = edge.least - edge.slack <= -known <= edge.most + edge.slack
     return 0 if may_be_right else known + edge.guess
 
@@ -122,7 +114,7 @@ def _edges(bounds: Bounds) -> Iterable[_Edge]:
 
 
 def _bounds(streams: Sequence[Stream]) -> Bounds:
-    """The quickest message each way between two clocks, with what their stamps may be off."""
+    """Return the quickest message in each direction between two clocks."""
     bounds: Bounds = {}
     for (sending, there), (arrival, here) in _surely_paired(streams):
         a, b = there.clock, here.clock
@@ -133,7 +125,7 @@ def _bounds(streams: Sequence[Stream]) -> Bounds:
 
 
 def _surely_paired(streams: Sequence[Stream]) -> Iterator[tuple[Placed, Placed]]:
-    """Cause and effect: what was sent and arrived once, a leader's election and who heard of it, what observers saw."""
+    """Yield the pairs of cause and effect that don't depend on any clock."""
     placed = [(fact, stream) for stream in streams for fact in stream.facts]
     sendings: Passing = {}
     arrivals: Passing = {}
@@ -157,10 +149,7 @@ def _surely_paired(streams: Sequence[Stream]) -> Iterator[tuple[Placed, Placed]]
 
 
 def _tapped(placed: Sequence[Placed], sendings: Passing, arrivals: Passing) -> Iterator[tuple[Placed, Placed]]:
-    """A message is sent before it passes a tap on the wire, and arrives after that.
-
-    Only messages that are there once: these belong together whatever the clocks say.
-    """
+    """Yield the sending before a captured message, and the arrival after it, if the message occurs once."""
     passing: Passing = {}
     for each in placed:
         key = wire_key(each[0]) if each[0].form == "wire" else None
@@ -171,16 +160,13 @@ def _tapped(placed: Sequence[Placed], sendings: Passing, arrivals: Passing) -> I
             sent, arrived = sendings.get(key, ()), arrivals.get(key, ())
             if len(sent) == 1:
                 yield sent[0], passed[0]
-            # Two lines may tell of one receipt: that it came, and what was made of it.
+            # One arrival can have two lines: the higher term, and the answer.
             if arrived and all(each[1] is arrived[0][1] for each in arrived):
                 yield passed[0], arrived[0]
 
 
 def _polled(placed: Sequence[Placed]) -> Iterator[tuple[Placed, Placed]]:
-    """A member is polled in a term after its log reaches the term, and in a lower one before.
-
-    Of each term the first poll is taken, and the last one before it.
-    """
+    """Yield the polls just before and just after the line in which a node reaches a term."""
     polls: dict[str, list[tuple[int, Placed]]] = {}
     for each in placed:
         fact = each[0]

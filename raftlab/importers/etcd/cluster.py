@@ -1,7 +1,6 @@
-"""Facts of raft's own log lines become events: the frame that the forms' tellers share.
+"""What is known about the cluster while facts become events.
 
-A teller takes (telling, member, fact) and emits events; a fact that tells nothing new gets back the reason instead, and
-is counted under it. Tellers live in raft_roles.py, raft_votes.py and raft_replication.py; raft_tellers.py lists them.
+Each form of fact has a handler, and trace.py lists them. A handler emits events, or returns why there are none.
 """
 
 from __future__ import annotations
@@ -30,13 +29,12 @@ SAME_STEP_US: Final = 10_000
 
 
 class Member(Struct):
-    """One node. `None` is: not said yet. Roles, terms and leaders here follow the events that were told.
+    """One node, as the events so far show it. None means unknown.
 
-    `wal`: its write-ahead log is read too, so that the log's end (`last`) is known at every moment, and so are its
-    votes (`saved`: the last term and vote that the WAL told); `logged`: its server's log is read; `timed`: it is known
-    when its WAL's commit index rose. `voted` is the vote that was told last, if `vote_known`. `led_at` is the term
-    whose leader this node heard of since its log's end was last printed: under a leader the log grows unseen. `trigger`
-    is the event that the node's next lines follow from (a timer, a message, a counted vote).
+    `wal` and `logged` say whether its WAL and its log file are there. A WAL gives the last index (`last`) and the term
+    and vote on disk (`saved`). `timed`: the times of its commits are known. `end` is the last known (term, index) of
+    its log. `tail_known`: the trace shows that end now. `led_at` is the term in which the node has had a leader since
+    then, so that its log can have grown. `trigger` is the event that causes the node's next lines.
     """
 
     name: str
@@ -68,14 +66,14 @@ class Member(Struct):
     previous: Fact | None = None
 
     def because(self, fact: Fact) -> int | None:
-        """The event that led to this line, if it was a moment ago."""
+        """Return the event that caused this line, if it was a moment ago."""
         trigger = self.trigger_fact
         if trigger is None or fact.at_us - trigger.at_us > SAME_STEP_US:
             return None
         return self.trigger
 
     def triggered(self, position: int, fact: Fact) -> None:
-        """What this node says next follows from the event at `position`."""
+        """Make the event at `position` the cause of the node's next lines."""
         self.trigger, self.trigger_fact = position, fact
 
 
@@ -84,7 +82,7 @@ TAIL = ("commit", "applied", "last_index", "last_term")
 
 
 class Telling:
-    """The state of a telling: the story, the names, who leads which term, what each node has said."""
+    """The growing trace and its nodes. `leaders` has the leader of each term, `speaking` the nodes with own files."""
 
     def __init__(self, names: Names, leaders: Mapping[str, Fact | str], reports: Sequence[FileReport]) -> None:
         self.story = Story()
@@ -116,18 +114,18 @@ class Telling:
             self.story.tell(self.reports[fact.source], fact, tell)
 
     def member(self, identifier: str) -> Member:
-        """What the node of that id has said so far."""
+        """Return the node with this id."""
         found = self.members.get(identifier)
         if found is None:
             found = self.members[identifier] = Member(self.names.key(identifier), identifier)
         return found
 
     def name(self, identifier: str) -> str | None:
-        """The key of an id; None for 0, which is nobody."""
+        """Return the key of an id. The id 0 means nobody."""
         return None if identifier in ("0", "") else self.names.key(identifier)
 
     def emit(self, member: Member, kind: type[e.Event], cause: int | None = None, **fields: Any) -> int:
-        """Let an event of this node happen. A node that speaks for the first time is seen to run."""
+        """Add an event of this node, and return its position."""
         self.introduce(member)
         if member.booting and not member.up and issubclass(kind, _OF_A_RUNNING_PROCESS):
             # A new process speaks, and the log (filtered, say) lacks the line by which it said that it starts.
@@ -138,13 +136,13 @@ class Telling:
         return self.story.emit(kind, member.name, cause, **fields)
 
     def introduce(self, member: Member) -> None:
-        """A node that nobody has seen yet: it writes, so it runs."""
+        """Show a new node as running."""
         if not member.introduced:
             member.introduced = member.up = True
             self.story.emit(e.NodeObserved, member.name, id=member.id, status=UP)
 
     def send(self, member: Member, to: str, message: AnyMessage, fact: Fact, cause: int | None) -> int:
-        """A message leaves; others may call this fact's event their cause."""
+        """Emit the sending of a message, and keep its position in the fact."""
         self.introduce(member)
         arrives = fact.arrival is not None
         if fact.payload is not None and self.onlooker is not None:
@@ -153,7 +151,7 @@ class Telling:
         return fact.position
 
     def arrive(self, member: Member, sender: str, message: AnyMessage | None, fact: Fact) -> int:
-        """A message arrives, and what follows is led to by it."""
+        """Emit the arrival of a message, as the cause of the node's next lines."""
         self.introduce(member)
         sending = fact.sending.position if fact.sending is not None else None
         position = self.story.arrive(member.name, self.names.key(sender), message, sending)
@@ -163,14 +161,14 @@ class Telling:
         return position
 
     def advance(self, member: Member, term: int, cause: int | None) -> None:
-        """The node's term is at least this."""
+        """Raise the node's term to `term`, if it is lower."""
         if member.term is None or term > member.term:
             self.emit(member, e.TermAdvanced, cause, term=term)
             member.term, member.vote_known, member.voted = term, True, None
             member.leader = None
 
     def crash(self, member: Member) -> None:
-        """The node's process has ended."""
+        """Emit the end of the node's process, if it runs."""
         if member.up:
             self.emit(member, e.NodeCrashed)
             member.up, member.role, member.leader = False, None, None
@@ -178,7 +176,7 @@ class Telling:
             member.trigger = member.trigger_fact = None
 
     def show_end(self, member: Member, term: int, index: int, vote: str | None = None) -> None:
-        """A line prints where the node's log ends, and perhaps its vote: observed, if that is news."""
+        """Emit the end of the log and the vote that a line prints, if they are new."""
         observed: dict[str, Any] = {}
         if self.sees_log(member):
             assert self.onlooker is not None
@@ -194,7 +192,7 @@ class Telling:
             self.emit(member, e.NodeObserved, **observed)
 
     def follows(self, member: Member, leader: str | None) -> None:
-        """The node hears of a leader (its name): from now on its log grows unseen."""
+        """Note the node's leader. With a leader, the log grows without any line about it."""
         member.leader = leader
         if leader is None:
             return
@@ -209,26 +207,39 @@ class Telling:
         self.lose_tail(member)
 
     def sees_log(self, member: Member) -> bool:
-        """Whether the messages show how the node's log grows."""
+        """Return whether captured messages show how the node's log grows."""
         return self.onlooker is not None and member.id in self.onlooker.peers
 
     def lose_applied(self, member: Member) -> None:
-        """What was printed of how far it has applied is true no longer; polls, if there are any, say it anew."""
+        """Mark the applied index as unknown, unless polls show it."""
         onlooker = self.onlooker
         if onlooker is None or onlooker.is_polled or onlooker.state(member).last_applied is UNKNOWN:
             return
         self.emit(member, e.NodeObserved, unknown=("applied",))
 
     def lose_tail(self, member: Member) -> None:
-        """What was printed of the log's end and the commit index is true no longer."""
+        """Mark the end of the log and the commit index as unknown."""
         if member.tail_told:
             member.tail_told = False
-            # A WAL tells where the log ends, and its commit index if that has a time; not what has been applied.
+            # A WAL has the end of the log and the commit index, but not the applied index.
             of_wal = ("applied",) if member.timed else ("commit", "applied")
             self.emit(member, e.NodeObserved, unknown=of_wal if member.wal else TAIL)
 
+    def observe_end(self, member: Member, index: int, term: int) -> None:
+        """Emit where the node's log ends."""
+        self.emit(member, e.NodeObserved, last_index=index, last_term=term)
+        member.end, member.tail_told = (term, index), True
+
+    def believe(self, leader: Member, peer: str, match: int, following: int, state: str, cause: int | None) -> None:
+        """Emit a leader's matchIndex and nextIndex for a follower."""
+        leader.progress[peer] = match, following, state
+        self.emit(
+            leader, e.ProgressChanged, cause, peer=peer, match_index=match, next_index=following,
+            sent_index=max(0, following - 1), state=state,
+        )  # fmt: skip
+
     def readable(self, text: str) -> str:
-        """A source's text with names in the place of ids."""
+        """Return a text with names instead of ids."""
         for identifier in self.names.identifiers():
             text = text.replace(identifier, self.names.key(identifier))
         return text

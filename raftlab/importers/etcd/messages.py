@@ -18,17 +18,17 @@ ROLES: Final[dict[str, Role]] = {
 }
 
 FROM_LEADER: Final = frozenset({"MsgApp", "MsgHeartbeat", "MsgSnap"})
-"""Whoever takes one of these follows its sender."""
+"""A node that accepts one of these follows its sender."""
 
 
 def message_of(
     kind: str, term: int, index: int, log_term: int, *, entries: tuple[Entry, ...] = (), commit: int = 0,
     rejected: bool = False, hint: int = 0, context: str = "", snapshot: m.InstallSnapshot | None = None,
 ) -> m.AnyMessage:  # fmt: skip
-    """Our message; one that has no counterpart keeps its name.
+    """Return our message for one of etcd's. A kind that we don't have keeps its name.
 
-    `index` and `log_term` mean what the kind makes of them: the entry before those that are sent (MsgApp), the
-    candidate's last one (MsgVote), what is answered (MsgAppResp). `hint`: where a leader goes on after a refusal.
+    `index` and `log_term` are the entry before the new ones (MsgApp), the candidate's last entry (MsgVote), or the
+    entry that is answered (MsgAppResp). `hint` is where the leader goes on after a refusal.
     """
     match kind:
         case "MsgVote":

@@ -1,16 +1,10 @@
-"""Who is who: members' names, gathered from all files before any event is told.
-
-A member's key is the name that a source gives it, also when another member's file tells it; else its id as printed.
-"""
+"""The names of the nodes, from all files. A node's key is its name, or its id if no file has the name."""
 
 from raftlab.core.model import Config
 
 
 class Names:
-    """What has been said about names so far; `key` settles it, so ask only after all files are read.
-
-    `group` is the Raft group that is told, where a source takes part in several ("" until one is chosen).
-    """
+    """The names so far. Call `key` only after all files are read. `group` is the chosen Raft group, or ""."""
 
     def __init__(self) -> None:
         self._said: dict[str, str] = {}
@@ -22,22 +16,22 @@ class Names:
         self.clusters: dict[str, list[str]] = {}
 
     def belongs(self, file: str, cluster: str) -> None:
-        """A file says to which cluster its member belongs: `clusters` has the files of each cluster's id."""
+        """Note the cluster id that a file names."""
         if cluster and cluster != "0" and file not in self.clusters.setdefault(cluster, []):
             self.clusters[cluster].append(file)
 
     def say(self, identifier: str, name: str) -> None:
-        """A source says that this id bears this name."""
+        """Note the name of an id."""
         if identifier and name:
             self._said.setdefault(identifier, name)
 
     def bearer(self, name: str) -> str:
-        """The id that bears a name so far; "" if none does, or several do."""
+        """Return the id with this name, or "" unless there is exactly one."""
         found = [identifier for identifier, said in self._said.items() if said == name]
         return found[0] if len(found) == 1 else ""
 
     def lives_at(self, identifier: str, urls: tuple[str, ...]) -> None:
-        """A source says at which URLs this id is found."""
+        """Note the URLs of an id."""
         if identifier and urls:
             self._urls.setdefault(identifier, urls)
 
@@ -49,7 +43,7 @@ class Names:
                 self._name_at_url.setdefault(url, name)
 
     def key(self, identifier: str) -> str:
-        """The member's key. Two ids that claim one name (a member replaced under its old name): the first gets it."""
+        """Return the node's key. If two ids have the same name, the first one gets it."""
         key = self._keys.get(identifier)
         if key is None:
             name = self._said.get(identifier) or self._name_by_url(identifier)
@@ -65,11 +59,11 @@ class Names:
         return Config(voters, outgoing, learners, learners_next, config.auto_leave)
 
     def identifiers(self) -> list[str]:
-        """The ids that have been named."""
+        """Return all ids with a name or a URL."""
         return [*self._said, *(each for each in self._urls if each not in self._said)]
 
     def identifier(self, word: str) -> str:
-        """The id of which this is the name, if it is one's name; else the word itself."""
+        """Return the id for a name. Any other word comes back unchanged."""
         if word in self._said:
             return word
         return next((identifier for identifier, name in self._said.items() if name == word), word)

@@ -1,9 +1,7 @@
-"""Which arrival belongs to which sending: the arrows that raft's log lines leave between the nodes' files.
+"""Pair the lines about a message's arrival with the lines about its sending.
 
-An arrival takes the latest sending of its kind, way and term that isn't taken and isn't later than itself (but for a
-slack: stamps of different machines, or in whole milliseconds, are that far from the truth). Votes are told apart by
-their term alone, so theirs are found between clocks of any skew. The arrival then needs the sending: the weaving keeps
-them in order. So do those lines that only a leader's messages can have caused need its election.
+An arrival takes the latest free sending with the same kind, nodes and term that isn't later than itself. The arrival
+then `needs` the sending. A line that names a leader needs that leader's election.
 """
 
 from __future__ import annotations
@@ -28,17 +26,17 @@ _ONCE_A_TERM: Final = frozenset({"MsgVote", "MsgVoteResp"})
 
 
 def kind_of_request(word: str) -> str:
-    """The message's name in today's spelling; 3.2 and before wrote `vote`, or nothing."""
+    """Return today's name of a request. etcd 3.2 wrote `vote`, or nothing."""
     return "MsgVote" if word in ("vote", "") else word
 
 
 def kind_of_answer(word: str) -> str:
-    """The answer's name in today's spelling."""
+    """Return today's name of an answer."""
     return "MsgVoteResp" if word == "vote" else word
 
 
 def pair(streams: Sequence[Sequence[Fact]]) -> dict[str, Fact | str]:
-    """Link sendings and arrivals; returns who leads each term: the fact of its election, or just the leader's id."""
+    """Link sendings and arrivals. Return the leader of each term: the fact of its election, or only its id."""
     facts = sorted((fact for stream in streams for fact in stream), key=attrgetter("at_us"))
     sendings: dict[Key, list[Fact]] = {}
     leaders: dict[str, Fact | str] = {}
@@ -79,10 +77,7 @@ def _link(arrival: Fact, key: Key, sendings: Sequence[Fact]) -> None:
 
 
 def _link_ignored(arrival: Fact, asked: dict[tuple[str, str], list[Fact]]) -> None:
-    """A request that a lease let pass unheard: the line prints the voter's own term, and the request's is higher.
-
-    It is the latest of that candidate's requests to this voter that isn't taken, of a higher term and with that log.
-    """
+    """Link a request that a voter ignored. The line prints the voter's term, and the request has a higher one."""
     _, _, _, word, candidate, log_term, index, own = arrival.args
     requests = asked.get((candidate, arrival.node), ())
     for sending in reversed(requests):
@@ -108,7 +103,7 @@ def _follow_leader(fact: Fact, leaders: dict[str, Fact | str]) -> None:
 
 
 def sent_key(fact: Fact) -> Key | None:
-    """What a line says that its node sent."""
+    """Return the key of the message that this line sends, if any."""
     args = fact.args
     match fact.form:
         case "vote_sent":
@@ -125,7 +120,7 @@ def sent_key(fact: Fact) -> Key | None:
 
 
 def arrived_key(fact: Fact) -> Key | None:
-    """What a line says that reached its node."""
+    """Return the key of the message that this line receives, if any."""
     args = fact.args
     match fact.form:
         case "vote_ignored_lease" if kind_of_request(args[3]) == "MsgVote":

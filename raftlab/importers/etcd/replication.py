@@ -1,4 +1,4 @@
-"""Tellers of logs, snapshots, progress, configurations and handed-over leadership, as etcd and its raft log them."""
+"""Turn the lines about entries, snapshots, progress, membership and leadership transfers into events."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ _HALF: Final = re.compile(r"(voters|learners)=\(([\d ]*)\)(?:&&\(([\d ]*)\))?", 
 
 
 def append_rejected(telling: Telling, member: Member, fact: Fact) -> None:
-    """A follower's log holds nothing that fits before the leader's entries."""
+    """A follower refuses entries: its log doesn't have the entry before them."""
     _, _, log_term, index, leader = fact.args
     term = member.term or 0
     message = m.AppendEntries(term, prev_log_index=int(index), prev_log_term=int(log_term))
@@ -36,7 +36,7 @@ def append_rejection(telling: Telling, member: Member, fact: Fact) -> None:
 
 
 def _refusal(term: int, index: int, arrival: Fact | None) -> m.AppendEntriesReply:
-    """The answer: its hint stands in the leader's line only. 3.4 hints at the follower's last index."""
+    """Return the answer. Only the leader's line has its hint. In 3.4, that is the follower's last index."""
     if arrival is None or arrival.form != "append_rejection":
         return m.AppendEntriesReply(term, rejected_index=index)
     hint, hint_term = arrival.args[:2]
@@ -45,7 +45,7 @@ def _refusal(term: int, index: int, arrival: Fact | None) -> m.AppendEntriesRepl
 
 
 def conflict(telling: Telling, member: Member, fact: Fact) -> str | None:
-    """The entries from here on go: the leader's are others. Where the log ended is known if that was printed since."""
+    """A follower removes its entries from an index on, because the leader has other entries there."""
     index = int(fact.args[0])
     if telling.sees_log(member):
         assert telling.onlooker is not None
@@ -61,12 +61,12 @@ def conflict(telling: Telling, member: Member, fact: Fact) -> str | None:
         last = member.end[1]
     telling.emit(member, e.LogTruncated, member.because(fact), from_index=index, last_index=last)
     member.end, member.tail_told = None, True
-    telling.lose_tail(member)  # the leader's entries, of a number that no line tells, follow at once
+    telling.lose_tail(member)  # No line says how many new entries follow.
     return None
 
 
 def progress(telling: Telling, member: Member, fact: Fact) -> str | None:
-    """What a leader believes of a peer, printed when it has to change its mind or can't reach it."""
+    """A leader prints what it believes about a follower."""
     peer, text = fact.args
     found, old = _PROGRESS.search(text), _OLD_PROGRESS.search(text)
     if found is not None:
@@ -78,11 +78,7 @@ def progress(telling: Telling, member: Member, fact: Fact) -> str | None:
     name = telling.names.key(peer)
     if member.progress.get(name) == (match, following, state):
         return REPEATS
-    member.progress[name] = (match, following, state)
-    telling.emit(
-        member, e.ProgressChanged, member.because(fact), peer=name, match_index=match, next_index=following,
-        sent_index=following - 1, state=state,
-    )  # fmt: skip
+    telling.believe(member, name, match, following, state, member.because(fact))
     return None
 
 
@@ -107,7 +103,7 @@ def _names(telling: Telling, numbers: str) -> tuple[str, ...]:
 
 
 def transfer(telling: Telling, member: Member, fact: Fact) -> None:
-    """A leader hands over, or gives that up for another one than before."""
+    """A leader starts a leadership transfer, or gives it up."""
     if fact.form == "transfer_aborted":
         telling.emit(member, e.TransferStarted, target=None)
     else:
@@ -115,12 +111,12 @@ def transfer(telling: Telling, member: Member, fact: Fact) -> None:
 
 
 def timeout_now_sent(telling: Telling, member: Member, fact: Fact) -> None:
-    """The leader asks its successor to start at once."""
+    """The leader asks a node to start an election at once."""
     telling.send(member, fact.args[0], m.TimeoutNow(member.term or 0), fact, member.because(fact))
 
 
 def timeout_now_received(telling: Telling, member: Member, fact: Fact) -> None:
-    """The successor is asked to start at once; a server that can't be elected may be asked, too."""
+    """A node is asked to start an election at once, even if it can't be elected."""
     if fact.form == "timeout_now_received":
         telling.arrive(member, fact.args[1], m.TimeoutNow(int(fact.args[0])), fact)
         member.handed_over = True
@@ -137,7 +133,7 @@ def snapshot_sent(telling: Telling, member: Member, fact: Fact) -> None:
 
 
 def snapshot_restored(telling: Telling, member: Member, fact: Fact) -> str | None:
-    """A follower has taken the snapshot over (printed twice). etcd's server sends a newer one than raft named."""
+    """A follower installs a snapshot. The line comes twice. The leader's line can name an older snapshot."""
     index, term = int(fact.args[0]), int(fact.args[1])
     if member.snapshot == index:
         return REPEATS

@@ -1,12 +1,10 @@
-"""Every form's teller, and the whole way from the nodes' facts to a trace: what all envelopes of raft's lines share."""
+"""The way from the facts of all files to one trace, and the handler for each form of fact."""
 
 from __future__ import annotations
 
 from typing import TYPE_CHECKING, Final
 
-from raftlab.importers.etcd import replication as raft_replication
-from raftlab.importers.etcd import roles as raft_roles
-from raftlab.importers.etcd import votes as raft_votes
+from raftlab.importers.etcd import replication, roles, votes
 from raftlab.importers.etcd.clocks import set_right
 from raftlab.importers.etcd.cluster import Telling
 from raftlab.importers.etcd.pairing import pair
@@ -27,53 +25,53 @@ if TYPE_CHECKING:
     from raftlab.importers.fact import Fact, Stream
 
 TELLERS: Final[dict[str, Teller | str]] = {
-    "process_started": raft_roles.process_started,
-    "process_ended": raft_roles.process_ended,
-    "new_raft": raft_roles.new_raft,
-    "became_follower": raft_roles.became_follower,
-    "became_candidate": raft_roles.became_candidate,
-    "became_pre_candidate": raft_roles.became_candidate,
-    "became_leader": raft_roles.became_leader,
-    "leader_learned": raft_roles.leader_learned,
-    "leader_lost": raft_roles.leader_lost,
-    "leader_forgotten": raft_roles.leader_forgotten,
-    "election_due": raft_roles.election_due,
-    "quorum_not_active": raft_roles.quorum_not_active,
-    "removed": raft_roles.removed,
-    "removed_itself": raft_roles.removed,
-    "fatal": raft_roles.note,
-    "note": raft_roles.note,
+    "process_started": roles.process_started,
+    "process_ended": roles.process_ended,
+    "new_raft": roles.new_raft,
+    "became_follower": roles.became_follower,
+    "became_candidate": roles.became_candidate,
+    "became_pre_candidate": roles.became_candidate,
+    "became_leader": roles.became_leader,
+    "leader_learned": roles.leader_learned,
+    "leader_lost": roles.leader_lost,
+    "leader_forgotten": roles.leader_forgotten,
+    "election_due": roles.election_due,
+    "quorum_not_active": roles.quorum_not_active,
+    "removed": roles.removed,
+    "removed_itself": roles.removed,
+    "fatal": roles.note,
+    "note": roles.note,
     "no_state": NO_STATE,
     "unknown": "raft line of an unknown form",
-    "vote_sent": raft_votes.vote_sent,
-    "vote_cast": raft_votes.vote_cast,
-    "vote_rejected": raft_votes.vote_refused,
-    "vote_ignored_lease": raft_votes.vote_refused,
-    "vote_ignored_learner": raft_votes.vote_refused,
-    "vote_received": raft_votes.vote_received,
+    "vote_sent": votes.vote_sent,
+    "vote_cast": votes.vote_cast,
+    "vote_rejected": votes.vote_refused,
+    "vote_ignored_lease": votes.vote_refused,
+    "vote_ignored_learner": votes.vote_refused,
+    "vote_received": votes.vote_received,
     "tally": REPEATS,
-    "higher_term": raft_votes.higher_term,
-    "lower_term": raft_votes.lower_term,
-    "append_rejected": raft_replication.append_rejected,
-    "append_rejection": raft_replication.append_rejection,
-    "conflict": raft_replication.conflict,
-    "progress": raft_replication.progress,
-    "config": raft_replication.config,
-    "transfer_started": raft_replication.transfer,
-    "transfer_aborted": raft_replication.transfer,
-    "timeout_now_sent": raft_replication.timeout_now_sent,
-    "timeout_now_received": raft_replication.timeout_now_received,
-    "timeout_now_not_promotable": raft_replication.timeout_now_received,
-    "snapshot_sent": raft_replication.snapshot_sent,
-    "snapshot_restored": raft_replication.snapshot_restored,
-    "snapshot_taken": raft_replication.snapshot_taken,
-    "entry_applied": raft_replication.entry_applied,
+    "higher_term": votes.higher_term,
+    "lower_term": votes.lower_term,
+    "append_rejected": replication.append_rejected,
+    "append_rejection": replication.append_rejection,
+    "conflict": replication.conflict,
+    "progress": replication.progress,
+    "config": replication.config,
+    "transfer_started": replication.transfer,
+    "transfer_aborted": replication.transfer,
+    "timeout_now_sent": replication.timeout_now_sent,
+    "timeout_now_received": replication.timeout_now_received,
+    "timeout_now_not_promotable": replication.timeout_now_received,
+    "snapshot_sent": replication.snapshot_sent,
+    "snapshot_restored": replication.snapshot_restored,
+    "snapshot_taken": replication.snapshot_taken,
+    "entry_applied": replication.entry_applied,
     "wal": etcd_wal.record,
     "wire": wire,
     "poll": etcd_status.poll,
     "poll_error": etcd_status.poll_error,
 }
-"""By form: what tells its facts, or why they tell nothing."""
+"""For each form: its handler, or the reason why it gives no event."""
 
 
 def tell(streams: Sequence[Stream], names: Names, reports: list[FileReport]) -> Imported:
@@ -110,7 +108,7 @@ def tell(streams: Sequence[Stream], names: Names, reports: list[FileReport]) -> 
 
 
 def _known(telling: Telling, logged: set[str], has_clock: bool, has_wal: bool) -> tuple[str, ...]:
-    """What the files tell at every moment, one or another of them."""
+    """Return what the files together show at every moment."""
     observers = telling.onlooker
     wired, polled = (observers.is_wired, observers.is_polled) if observers is not None else (False, False)
     found = {
@@ -122,11 +120,7 @@ def _known(telling: Telling, logged: set[str], has_clock: bool, has_wal: bool) -
 
 
 def _boot_first(stream: list[Fact]) -> list[Fact]:
-    """The line `newRaft` comes after those of the start itself: first the process, then what it does.
-
-    A restart is recognised by that line, so it must be told before the configuration and the role that the new process
-    starts with. It takes over the time of the first of them.
-    """
+    """Move each line `newRaft`, which marks a restart, before the first configuration and role of its process."""
     ordered: list[Fact] = []
     for fact in stream:
         if fact.form != "new_raft":

@@ -1,4 +1,4 @@
-"""Tellers of votes: requests, answers, counts, and the messages of a higher or lower term, as etcd's raft logs them."""
+"""Turn the lines about votes, and about messages with a higher or lower term, into events."""
 
 from __future__ import annotations
 
@@ -31,7 +31,7 @@ def vote_sent(telling: Telling, member: Member, fact: Fact) -> None:
 
 
 def _asked(telling: Telling, member: Member, fact: Fact) -> int:
-    """The request that this line answers: it arrives here, unless the line of its higher term has told so."""
+    """Return the arrival of the request that this line answers. Emit it, unless the line before has done so."""
     _, _, _, word, candidate, log_term, index, term = fact.args
     kind, heard = kind_of_request(word), member.trigger_fact
     if heard is not None and heard.form == "higher_term" and heard.args[1:3] == (kind, candidate):
@@ -40,7 +40,7 @@ def _asked(telling: Telling, member: Member, fact: Fact) -> int:
             return cause
     if fact.form == "vote_ignored_lease" and kind == "MsgVote":
         if fact.sending is None:
-            # The line prints the voter's own term; the request's was higher, and is told by its sending alone.
+            # The line prints the voter's own term. Only the sending has the higher term of the request.
             return telling.arrive(member, candidate, None, fact)
         term = fact.sending.args[4]
     asks = m.PreVote if kind == "MsgPreVote" else m.RequestVote
@@ -54,7 +54,7 @@ def _answer(telling: Telling, member: Member, fact: Fact, cause: int, granted: b
 
 
 def vote_cast(telling: Telling, member: Member, fact: Fact) -> None:
-    """A vote, and its answer on the way."""
+    """A node votes, and sends its answer."""
     log_term, index, _, word, candidate, _, _, term = fact.args
     pre = kind_of_request(word) == "MsgPreVote"
     cause = _asked(telling, member, fact)
@@ -66,12 +66,9 @@ def vote_cast(telling: Telling, member: Member, fact: Fact) -> None:
 
 
 def vote_refused(telling: Telling, member: Member, fact: Fact) -> None:
-    """A refusal, and its answer on the way.
-
-    A request goes without an answer if the voter heard of a leader lately, or is a learner (in 3.3).
-    """
+    """A node refuses to vote. It sends no answer if it still hears from a leader, or is a learner (in 3.3)."""
     answered = fact.form == "vote_rejected"
-    reason = _reason(telling, member, fact) if answered else fact.form.removeprefix("vote_ignored_")
+    reason = _reason(member, fact) if answered else fact.form.removeprefix("vote_ignored_")
     log_term, index, vote, word, candidate, _, _, term = fact.args
     cause = _asked(telling, member, fact)
     telling.show_end(member, int(log_term), int(index), vote)
@@ -84,7 +81,7 @@ def vote_refused(telling: Telling, member: Member, fact: Fact) -> None:
         _answer(telling, member, fact, position, granted=False)
 
 
-def _reason(telling: Telling, member: Member, fact: Fact) -> str:
+def _reason(member: Member, fact: Fact) -> str:
     log_term, index, vote, word, candidate, its_log_term, its_index, term = fact.args
     if (int(its_log_term), int(its_index)) < (int(log_term), int(index)):
         return "log"
@@ -120,7 +117,7 @@ def higher_term(telling: Telling, member: Member, fact: Fact) -> None:
 def lower_term(telling: Telling, member: Member, fact: Fact) -> None:
     """A message of a lower term, ignored: a request for a vote goes without an answer."""
     _, kind, sender, term = fact.args
-    # A stale answer may have been a yes or a no: unless its sending tells, that isn't known.
+    # Only the sending shows whether an old answer was a yes or a no.
     message = m.OtherMessage(int(term), kind) if kind in _ANSWERS else _message(kind, int(term))
     cause = telling.arrive(member, sender, message, fact)
     if kind in ("MsgVote", "MsgPreVote"):
@@ -144,6 +141,6 @@ _MESSAGES: Final[dict[str, Callable[[int], m.AnyMessage]]] = {
 
 
 def _message(kind: str, term: int) -> m.AnyMessage:
-    """A message of which no more than kind and term is known. (Only a refusal carries a higher term back.)"""
+    """Return a message of which only kind and term are known. An answer with a higher term is a refusal."""
     known = _MESSAGES.get(kind)
     return m.OtherMessage(term, kind) if known is None else known(term)

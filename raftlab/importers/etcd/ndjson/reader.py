@@ -1,11 +1,6 @@
-"""etcd-raft's own trace (built with the tag with_tla): one JSON object an event, with the node's state in each.
+"""Read the trace of etcd-raft: one JSON object for each event, with the state of its node.
 
-Each line prints term, vote, commit index, role, configuration and log length of its node: what differs from what was
-known becomes events, so the state after a line is what the line says. Every receipt pairs with its sending. What the
-trace leaves out and how it is found: a leader is known to whoever received a message that only leaders send; an entry's
-term is that of the leader that made it, and travels with its messages.
-
-The state in a line of a receipt is the one before it is handled; a vote stands in the line after its answer.
+The line of an arrival has the state before the message is handled. A vote shows in the line after its answer.
 """
 
 from __future__ import annotations
@@ -17,8 +12,10 @@ from typing import TYPE_CHECKING, Any, Final
 import msgspec
 from msgspec import Struct
 
-from raftlab.importers.etcd.ndjson.events import Line, NdjsonTelling, link
-from raftlab.importers.imported import FileReport, Imported
+from raftlab.core.events import NodeCrashed, NodeRestarted
+from raftlab.importers.etcd.messages import ROLES
+from raftlab.importers.etcd.ndjson.events import Line, TracedNode, link
+from raftlab.importers.imported import FileReport, Imported, Story
 from raftlab.importers.stamps import micros
 from raftlab.importers.text_log import NO_TIME, read_objects
 from raftlab.importers.weave import weave
@@ -48,7 +45,7 @@ _decode: Final = msgspec.json.Decoder(_Envelope).decode
 
 
 def recognises(head: bytes) -> bool:
-    """Whether a file that begins so is one of these."""
+    """Return whether a file starts with events that have a node and a role."""
     lines = [line for line in head.splitlines()[:50] if line.strip()]
     return any(b'"event":' in line and b'"nid":' in line and _ROLE.search(line) for line in lines)
 
@@ -68,10 +65,22 @@ def read(sources: Sequence[Source], progress: Progress | None = None) -> Importe
         for before, after in pairwise(stream):
             after.at_us = max(before.at_us, after.at_us)
     link(streams.values())
-    telling = NdjsonTelling()
+    trace = Story()
+    nodes: dict[str, TracedNode] = {}
+
+    def emit(line: Line) -> str:
+        if line.role not in ROLES:
+            return f"a role that raft doesn't have: {line.role}"
+        if line.name == "InitState" and nodes.pop(line.node, None):
+            trace.emit(NodeCrashed, line.node)
+            trace.emit(NodeRestarted, line.node)
+        if line.node not in nodes:
+            nodes[line.node] = TracedNode(line, trace)
+        return nodes[line.node].read(line)
+
     for line in weave(list(streams.values())):
-        telling.story.tell(reports[line.source], line, telling.tell)
-    return telling.story.imported(
+        trace.tell(reports[line.source], line, emit)
+    return trace.imported(
         reports, KNOWS, 'this file has no events of Raft. Such a line has "event":{"name":"BecomeLeader","nid":"1",...}'
     )
 

@@ -1,1 +1,1 @@
-"""Polls of etcd's members: what each said of itself when it was asked, or that it didn't answer. One answer a line."""
+"""Polls of etcd's nodes: each line has the status of one node, or says that it didn't answer."""

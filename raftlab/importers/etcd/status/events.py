@@ -1,9 +1,4 @@
-"""An answer becomes what is news in it; a silence is noted when it begins and when it ends.
-
-Where a member's own log is there too, that is exact for roles, terms and leaders, and a poll adds what the log can't
-tell: the commit index, what is applied, a leader's view of its peers, and a vote that isn't known. Where a message
-(etcd_wire) has shown more than a poll that was under way, the poll is late, and says nothing of the present.
-"""
+"""Turn what is new in a poll into events. A node with its own log file gets role, term and leader from that file."""
 
 from __future__ import annotations
 
@@ -31,8 +26,7 @@ def poll_error(telling: Telling, member: Member, fact: Fact) -> str | None:
     onlooker.silent[member.id] = poll.error
     if before == poll.error:
         return STILL_SILENT
-    if not member.introduced and member.id not in onlooker.silent_unseen:
-        onlooker.silent_unseen.add(member.id)
+    if not member.introduced and before is None:
         known = UNKNOWN if member.id == member.name else member.id
         telling.story.emit(e.NodeObserved, member.name, id=known)
     telling.story.emit(e.SourceNoted, member.name, text=f"it does not answer a poll: {poll.error}")
@@ -40,11 +34,10 @@ def poll_error(telling: Telling, member: Member, fact: Fact) -> str | None:
 
 
 def poll(telling: Telling, member: Member, fact: Fact) -> str | None:
-    """The member says how it stands."""
+    """Emit what is new in an answer. Skip an answer that is older than the known state."""
     answer: Poll = fact.payload
     onlooker = _onlooker(telling)
     logged = member.id in onlooker.logged
-    before = telling.story.told()
     if onlooker.silent.pop(member.id, None) is not None:
         telling.story.emit(e.SourceNoted, member.name, text="it answers polls again")
     if logged and not member.up:
@@ -57,12 +50,12 @@ def poll(telling: Telling, member: Member, fact: Fact) -> str | None:
         return LATE
     else:
         if not logged:
-            _stand(onlooker, member, status)
+            _show_role(onlooker, member, status)
         elif onlooker.state(member).current_term == status.term:
             _vote(onlooker, member, status)
         _indices(onlooker, member, status)
         _leader_view(onlooker, member, status)
-    return None if telling.story.told() > before else SAYS_NOTHING_NEW
+    return SAYS_NOTHING_NEW
 
 
 def _onlooker(telling: Telling) -> Onlooker:
@@ -71,7 +64,7 @@ def _onlooker(telling: Telling) -> Onlooker:
 
 
 def _is_late(state: Node, status: RaftStatus) -> bool:
-    """Terms rise, and within one a candidate may become leader, a leader follower; never the other way round."""
+    """Return whether an answer is old. Within a term, the order of roles is candidate, leader, follower."""
     now = state.current_term
     if now is UNKNOWN or now < status.term:
         return False
@@ -83,8 +76,8 @@ def _rank(role: Role) -> int:
     return {CANDIDATE: 0, LEADER: 1}.get(role, 2)
 
 
-def _stand(onlooker: Onlooker, member: Member, status: RaftStatus) -> None:
-    """Term, role, leader and vote of a member that has no log here."""
+def _show_role(onlooker: Onlooker, member: Member, status: RaftStatus) -> None:
+    """Emit the term, role, leader and vote of a node without a log file."""
     telling, state = onlooker.telling, onlooker.state(member)
     role = ROLES[status.role.removeprefix("State")]
     said = {
@@ -109,7 +102,7 @@ def _stand(onlooker: Onlooker, member: Member, status: RaftStatus) -> None:
 
 
 def _vote(onlooker: Onlooker, member: Member, status: RaftStatus) -> None:
-    """A vote that the member's log can't tell (it was cast by an earlier process, say)."""
+    """Emit a vote that the log file doesn't have, such as one from before a restart."""
     if onlooker.state(member).voted_for is UNKNOWN:
         vote = onlooker.telling.name(status.vote)
         onlooker.telling.emit(member, e.NodeObserved, vote=vote)
@@ -117,7 +110,7 @@ def _vote(onlooker: Onlooker, member: Member, status: RaftStatus) -> None:
 
 
 def _indices(onlooker: Onlooker, member: Member, status: RaftStatus) -> None:
-    """How far it has committed and applied. Between other witnesses an index only rises; a poll alone is believed."""
+    """Emit the commit index and the applied index. They can fall only if polls are the only source."""
     emit, state = onlooker.telling.emit, onlooker.state(member)
     alone = member.id not in onlooker.logged and not onlooker.is_wired
     commit, applied = state.commit_index, state.last_applied
@@ -134,7 +127,7 @@ def _indices(onlooker: Onlooker, member: Member, status: RaftStatus) -> None:
 
 
 def _leader_view(onlooker: Onlooker, member: Member, status: RaftStatus) -> None:
-    """A leader prints what it knows of its peers, and of itself: that is where its log ends."""
+    """Emit a leader's progress for each node. Its own progress is the end of its log."""
     emit, state = onlooker.telling.emit, onlooker.state(member)
     if status.role.removeprefix("State") != "Leader":
         if member.id in onlooker.ends_told:
@@ -156,24 +149,18 @@ def _leader_view(onlooker: Onlooker, member: Member, status: RaftStatus) -> None
             or (onlooker.is_wired and known.match_index > peer.match)
         ):
             continue
-        emit(
-            member, e.ProgressChanged, peer=name, match_index=peer.match, next_index=peer.next,
-            sent_index=max(0, peer.next - 1), state=peer.word,
-        )  # fmt: skip
-        member.progress[name] = peer.match, peer.next, peer.word
+        onlooker.telling.believe(member, name, peer.match, peer.next, peer.word, None)
     for name in [each for each in state.progress if each not in {onlooker.telling.names.key(it) for it in progress}]:
         emit(member, e.PeerForgotten, peer=name)
         member.progress.pop(name, None)
 
 
 def _end(onlooker: Onlooker, member: Member, term: int, index: int) -> None:
-    """Where a leader's log ends: its last entry is of its own term, since it begins with one."""
+    """Emit the end of a leader's log. The last entry has the leader's term, because of the no-op."""
     if member.wal or onlooker.is_wired:
-        return  # they tell the entries themselves; one that is on its way there would be told twice
-    last = onlooker.state(member).log.last_index
-    if last is UNKNOWN or last != index:
-        onlooker.telling.emit(member, e.NodeObserved, last_index=index, last_term=term)
-        member.end, member.tail_told = (term, index), True
+        return  # These files have the entries themselves.
+    if onlooker.state(member).log.last_index != index:
+        onlooker.telling.observe_end(member, index, term)
     onlooker.ends_told.add(member.id)
 
 

@@ -1,7 +1,4 @@
-"""Reading polls: each line a JSON object, what one member answered.
-
-What an answer says was true at some moment between the question and the answer; the middle of them is taken.
-"""
+"""Read polls: one JSON object in each line. The time of a poll is the middle between question and answer."""
 
 from __future__ import annotations
 
@@ -52,7 +49,7 @@ class RaftStatus(Struct, frozen=True):
     progress: dict[str, PeerProgress] | None = None
 
     def is_possible(self) -> bool:
-        """Whether it can be what it says."""
+        """Return whether the role exists and all numbers are in their range."""
         numbers = [self.term, self.commit, self.applied]
         numbers.extend(number for peer in (self.progress or {}).values() for number in (peer.match, peer.next))
         return min(numbers) >= 0 and max(numbers) < MOST and self.role.removeprefix("State") in ROLES
@@ -81,7 +78,7 @@ _decode: Final = msgspec.json.Decoder(Poll, strict=False).decode
 
 
 def recognises(head: bytes) -> bool:
-    """Whether a file that begins so is one of these: objects with a time, a member, and its answer or an error."""
+    """Return whether a file starts with objects that have a time, a node, and an answer or an error."""
     return any(_looks_so(line) for line in head.splitlines()[:200])
 
 
@@ -98,11 +95,7 @@ def _looks_so(line: bytes) -> bool:
 def gather(
     source: Source, number: int, report: FileReport, names: Names, progress: Progress | None = None
 ) -> list[Stream]:
-    """The polls of one file (see registry.Part), a stream for each member.
-
-    Raises:
-        TraceError: the file breaks off.
-    """
+    """Return one stream of polls for each node."""
     members: dict[str, list[Fact]] = {}
     ids: dict[str, str] = {}
     lacks = "JSON, but no poll: it needs a time, a member, and numbers where numbers belong"
@@ -121,7 +114,7 @@ def gather(
 
 
 def _fact(poll: Poll, number: int, line: int) -> Fact | str:
-    """The fact, or why there is none."""
+    """Return the fact, or the reason why there is none."""
     at_us = time_of(poll.t)
     if at_us is None:
         return NO_TIME

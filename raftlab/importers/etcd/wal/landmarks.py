@@ -1,4 +1,4 @@
-"""What the lines of a member's log say that its WAL says too: where on the clock's line a record belongs."""
+"""The lines of a node's log file that show something that its WAL has, too."""
 
 from __future__ import annotations
 
@@ -19,10 +19,10 @@ _LOSES_LEADER = frozenset({"became_candidate", "became_pre_candidate", "leader_l
 
 
 class Landmarks:
-    """The facts of one member's log, in order, and where among them (positions from 0) what was printed.
+    """The facts of one log file, and the positions (from 0) of those that matter for the WAL.
 
-    `terms` and `led` say for each position the term, and whether a leader of it was known; `ends` where the log's end
-    was printed last as it was, `boots` where raft started last with (term, commit index, end).
+    `terms`, `led` and `process` say for each position: the term, whether a leader is known, and which process runs.
+    `ends` has the last line that prints each end of the log. `boots` has the last start with each (term, commit, end).
     """
 
     def __init__(self, facts: Sequence[Fact]) -> None:
@@ -85,21 +85,21 @@ class Landmarks:
                 self.applied.setdefault(int(args[0]), place)
 
     def at_term(self, term: int, start: int) -> int:
-        """The first position from `start` on in this term; the one before it is passed; `start` if none is."""
+        """Return the first position from `start` on in this term, or the last one before a higher term, or `start`."""
         for place in range(max(start, 0), len(self.terms)):
             if self.terms[place] >= term:
                 return place if self.terms[place] == term else max(start, place - 1)
         return start
 
     def end_of_term(self, place: int) -> int:
-        """The first position after this one in another term, or of another process (or where this one ends)."""
+        """Return the first position after `place` in another term or process, or the number of positions."""
         for after in range(place + 1, len(self.terms)):
             if (self.terms[after], self.process[after]) != (self.terms[place], self.process[place]):
                 return after
         return len(self.terms)
 
     def under_leader(self, term: int, start: int) -> int:
-        """The first position from `start` on at which this process knows the term's leader; `start` if none is."""
+        """Return the first position from `start` on at which this process knows the term's leader, or `start`."""
         if start < 0 or self.led[start] or self.terms[start] != term:
             return start
         for place in range(start + 1, len(self.terms)):

@@ -19,7 +19,7 @@ KIND: Final = "etcd-wal"
 
 
 def recognises(head: bytes) -> bool:
-    """Whether a file that begins so is a segment: its first record is a checksum's, and holds nothing else."""
+    """Return whether a file starts like a segment: with a record that has only a checksum."""
     if len(head) < 16 or any(head[1:7]):
         return False
     length = head[0]

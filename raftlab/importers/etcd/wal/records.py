@@ -1,7 +1,7 @@
-"""From a WAL's records to facts: what the member's term, vote, log and commit index were, one after another.
+"""Turn the records of a WAL into facts.
 
-etcd writes a step's entries first and then the state in which they were stored: an entry of a higher term may stand
-before the record of that term. Such an entry carries the state along (Stored.state), so that terms rise first.
+etcd writes entries first, and then their state. So an entry can come before the record of its own term. Such an entry
+gets that state too, so that the term rises first.
 """
 
 from __future__ import annotations
@@ -64,7 +64,7 @@ class SnapshotMark(Payload):
 
 
 class Reading:
-    """One WAL while it is read: its facts so far, and where the member stands."""
+    """One WAL while it is read. The next fact gets the `notes`."""
 
     def __init__(self, number: int, report: FileReport, names: Names) -> None:
         self.facts: list[Fact] = []
@@ -81,11 +81,7 @@ class Reading:
         self.notes: list[str] = []
 
     def take(self, record: Record | Trouble) -> None:
-        """One record whose checksum holds.
-
-        Raises:
-            ValueError: it doesn't make sense after those before it.
-        """
+        """Read a record or a trouble. Raise ValueError if the record contradicts those before it."""
         match record:
             case Trouble():
                 self._trouble(record)
@@ -111,7 +107,7 @@ class Reading:
             self._terms, self._changes = {}, {}
 
     def finish(self) -> list[Fact]:
-        """The facts; what is left to note goes with the last one."""
+        """Return the facts. The last one gets the remaining notes."""
         if self._ahead is not None:
             self._ahead.state = State(self._ahead.entry.term, None)
         if self.notes and self.facts:
@@ -180,7 +176,7 @@ class Reading:
             self._add(record, HardState(state.term, commit, self._applied(commit), state=state))
 
     def _applied(self, commit: int) -> tuple[tuple[int, Config], ...]:
-        """The configurations that count once all up to `commit` is applied."""
+        """Return the new configurations up to the index `commit`."""
         applied = []
         for index in sorted(index for index in self._changes if index <= commit):
             change = self._changes.pop(index)

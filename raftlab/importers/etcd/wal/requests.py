@@ -32,7 +32,7 @@ _V2_METHODS: Final = frozenset({b"PUT", b"POST", b"DELETE", b"GET", b"QGET", b"S
 
 
 class Member(NamedTuple):
-    """What an entry tells of a member: its id as printed, its name ("" if it isn't told), its peer URLs."""
+    """A node that an entry describes: its id, its name (or ""), and its peer URLs."""
 
     id: str
     name: str
@@ -40,7 +40,7 @@ class Member(NamedTuple):
 
 
 class Described(NamedTuple):
-    """An entry's kind and text as core's Entry has them, and the member that it tells of."""
+    """The kind and the text of an entry, and the node that it describes."""
 
     kind: str
     text: str
@@ -48,7 +48,7 @@ class Described(NamedTuple):
 
 
 def describe(entry_type: int, data: bytes) -> Described:
-    """What an entry carries. Never fails: what isn't understood is said to be so, with its length and hash."""
+    """Return an entry in words. For bytes that we don't understand, give their length and hash."""
     try:
         if entry_type in (CONFIG_CHANGE, CONFIG_CHANGE_V2):
             return _change_of_members(entry_type, data)
@@ -61,7 +61,7 @@ def describe(entry_type: int, data: bytes) -> Described:
 
 
 def shown(data: bytes) -> str:
-    """Bytes as text: printable text as it is, all else with backslashes; the beginning of what is long."""
+    """Return bytes as printable text. A long text is shortened."""
     text = data.replace(b"\\", b"\\\\").decode("utf-8", "backslashreplace")
     if not text.isprintable():
         text = "".join(char if char.isprintable() else char.encode("unicode_escape").decode() for char in text)

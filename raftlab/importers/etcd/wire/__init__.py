@@ -1,5 +1,1 @@
-"""Captures of the messages between etcd's members, as a tap on the way sees them: one raftpb.Message a line.
-
-`message` reads them, `joining` finds their lines in the members' logs, and `onlooker` tells what somebody may conclude
-who sees nothing but messages.
-"""
+"""Captured messages between the nodes of etcd, one raftpb.Message in each line."""

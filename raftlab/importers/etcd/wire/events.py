@@ -1,14 +1,7 @@
-"""Who sees nothing but the messages, and concludes what follows from them by Raft's rules: no less, and no more.
+"""Turn captured messages into events, with what follows from them by the rules of Raft.
 
-A message shows how its sender stands at that moment; what arrives changes its receiver in a way that can be foretold as
-far as the receiver's state is known. It is known for a while only: a node's election timer runs unseen, and so does
-its crash. etcd refuses election timeouts of less than five heartbeats, so whoever has just been sent a heartbeat won't
-stand for election for that long; after that an onlooker knows nothing any more, until the node says something.
-
-Members whose own logs are given tell their roles themselves; of these the onlooker tells only the rest. What it knows
-of a node is the fold of the events told so far, whoever told them.
-
-`roles` has what concerns terms, votes and leaders, `replicas` what concerns the logs.
+A message shows the state of its sender, and changes that of its receiver. This knowledge lasts five heartbeats, which
+is the shortest election timeout of etcd. A node with its own log file gets its roles from that file.
 """
 
 from __future__ import annotations
@@ -32,7 +25,7 @@ if TYPE_CHECKING:
     from raftlab.importers.fact import Fact
 
 OF_OBSERVERS: Final = frozenset({"wire", "poll", "poll_error"})
-"""Forms of facts that no member tells of itself."""
+"""Forms of facts that don't come from a node's own files."""
 
 _LOGGED: Final = frozenset({"new_raft", "became_follower", "became_candidate", "became_pre_candidate", "became_leader"})
 _STATE: Final[tuple[str, ...]] = ("role", "term", "vote", "leader", "commit", "applied", "last_index", "last_term")
@@ -40,19 +33,18 @@ _TAIL: Final[tuple[str, ...]] = ("last_index", "last_term")
 
 
 def look_on(telling: Telling, streams: Sequence[Sequence[Fact]]) -> None:
-    """Give the telling an onlooker, if anybody looked on: a tap on the wire, or somebody who asked."""
+    """Add an observer if there are captured messages or polls."""
     facts = [fact for stream in streams for fact in stream]
     if any(fact.form in OF_OBSERVERS for fact in facts):
         telling.onlooker = Onlooker(telling, facts)
 
 
 class Onlooker:
-    """What messages, and polls, let one know.
+    """What messages and polls show.
 
-    `logged` are the ids of members whose logs tell their roles, `elected` the (id, term) whose election a log tells.
-    `peers` are those that the messages speak of. `led` are the (id, term) of leaders that were told, `votes` what a
-    node voted in a term, `heard` when a leader had whose answer last. `silent` is how each member that doesn't answer
-    polls fails to; `ends_told` are leaders whose log's end a poll has told.
+    `logged` are the nodes with a log file, and `peers` those in the messages. `elected` are the leaders (id, term) from
+    log files, and `led` all others. `heard` is when a leader last got each node's answer. `silent` has the error of
+    each node that doesn't answer polls. `ends_polled` are the leaders whose last index comes from a poll.
     """
 
     def __init__(self, telling: Telling, facts: Sequence[Fact]) -> None:
@@ -64,7 +56,6 @@ class Onlooker:
         self.peers: set[str] = set()
         self._last_words: set[int] = set()
         self.silent: dict[str, str] = {}
-        self.silent_unseen: set[str] = set()
         self.ends_told: set[str] = set()
         self.heartbeat_us = self._look_through(wires)
         self.led: set[tuple[str, int]] = set()
@@ -78,7 +69,7 @@ class Onlooker:
         self.replicas = Replicas(self, wires, {(entry.index, entry.term): entry for entry in stored})
 
     def _look_through(self, wires: Iterable[Fact]) -> int:
-        """Who takes part, how far heartbeats are apart, and after which of its messages a leader falls silent."""
+        """Find the nodes, and each leader's last message before a silence. Return the time between heartbeats."""
         last: dict[tuple[str, str], int] = {}
         gaps = []
         ordered = sorted(wires, key=attrgetter("at_us"))
@@ -104,7 +95,7 @@ class Onlooker:
         return heartbeat_us
 
     def fall_silent(self, leader: Member, fact: Fact) -> None:
-        """A leader sends nothing for a while after this: whether its log grows meanwhile nobody can see."""
+        """Mark the end of a leader's log as unknown if it sends nothing for a while after this message."""
         if id(fact) in self._last_words:
             state = self.state(leader)
             if state.role is LEADER and state.log.last_index is not UNKNOWN:
@@ -112,20 +103,20 @@ class Onlooker:
                 leader.end, leader.tail_told = None, False
 
     def state(self, member: Member) -> Node:
-        """How the node stands after all that was told."""
+        """Return the node's state after all events so far."""
         cluster, events = self._cluster, self.telling.story.events
         if cluster.position < len(events):
             cluster.fold(events[cluster.position :])
         return cluster.nodes[member.name]
 
     def message(self, wire: Wire) -> AnyMessage:
-        """Our message, with the entries' texts where a WAL tells them."""
+        """Return our message. Its entries have their texts if a WAL has them."""
         return message_of(wire, self.telling.names, self.replicas.entries(wire))
 
     # --- what a message shows: roles first, then logs ----------------------------------------------------------
 
     def show_sending(self, sender: Member, to: Member, seen: Wire) -> int | None:
-        """What a message shows of its sender before it leaves; the event that led to it, if that is told here."""
+        """Emit what a message shows about its sender. Return the event that caused the message, if it is new."""
         if seen.type in WITHOUT_TERM or not seen.term:
             return None
         self.replicas.before_sending(sender, seen)
@@ -139,7 +130,7 @@ class Onlooker:
         return cause
 
     def show_receipt(self, member: Member, sender: Member, seen: Wire, receipt: int) -> None:
-        """What follows from a message's arrival."""
+        """Emit what follows from the arrival of a message."""
         if seen.type in WITHOUT_TERM or not seen.term:
             return
         roles.move_receiver(self, member, sender, seen, receipt)
@@ -157,12 +148,12 @@ class Onlooker:
                 self.hear(member, sender.id)
 
     def receive_later(self, member: Member, fact: Fact, receipt: int) -> None:
-        """A log tells a receipt; its next lines say what becomes of the node, and then follows what this one shows."""
+        """Keep an arrival from a log file until the node's next line has shown its new role."""
         if fact.sending is not None and isinstance(fact.sending.payload, Wire):
             self._later[member.id] = fact, fact.sending, receipt
 
     def catch_up(self, member: Member, after: Fact | None) -> None:
-        """The node has said what became of it: what follows from what it received before?"""
+        """Emit what follows from the arrival that `receive_later` has kept."""
         if self._later and member.id in self._later and self._later[member.id][0] is not after:
             _, sending, receipt = self._later.pop(member.id)
             self.show_receipt(member, self.telling.member(sending.node), sending.payload, receipt)
@@ -170,13 +161,13 @@ class Onlooker:
     # --- for how long ------------------------------------------------------------------------------------------
 
     def trust(self, member: Member, heartbeats: float = 5) -> None:
-        """What is known of this node holds for a while from now on."""
+        """Keep what is known about this node for some more heartbeats."""
         due = self.telling.story.now_us + round(self.heartbeat_us * heartbeats)
         self._due[member.id] = max(due, self._due.get(member.id, 0))
         self._next_due = min(self._next_due, due)
 
     def hear(self, leader: Member, peer: str) -> None:
-        """A leader gets an answer: it leads for a while, if a majority answers."""
+        """Note an answer to a leader. While a majority answers, the node stays the leader."""
         heard = self.heard.setdefault(leader.id, {})
         heard.pop(peer, None)
         heard[peer] = self.telling.story.now_us
@@ -186,7 +177,7 @@ class Onlooker:
             self._due[leader.id] = max(oldest + 5 * self.heartbeat_us, self._due.get(leader.id, 0))
 
     def forget(self, until_us: int) -> None:
-        """What nothing has confirmed for too long isn't known any more."""
+        """Mark as unknown the state of each node that has been silent for too long."""
         if until_us <= self._next_due:
             return
         for identifier, due in sorted(self._due.items(), key=lambda each: (each[1], each[0])):
@@ -202,19 +193,16 @@ class Onlooker:
         self.telling.emit(member, NodeObserved, unknown=_STATE)
 
 
-TOLD_BY_LOGS = "a message that the members' logs tell: there, with what the wire shows of it"
+IN_LOG_FILES = "a message that the log files have, too"
 
 
 def wire(telling: Telling, member: Member, fact: Fact) -> str | None:
-    """A message on the wire becomes a sending and a receipt, with what both let one conclude; `args` is its receiver.
-
-    A member's own log may tell of either, or of both: then it is told there, with what the wire shows of the message.
-    """
+    """Emit the sending and the arrival of a message, unless a log file has them. `args` is the receiver."""
     seen: Wire = fact.payload
     onlooker = telling.onlooker
     assert onlooker is not None
     if fact.sending is not None and fact.arrival is not None:
-        return TOLD_BY_LOGS
+        return IN_LOG_FILES
     to = telling.member(fact.args[0])
     onlooker.catch_up(member, None)
     onlooker.catch_up(to, None)

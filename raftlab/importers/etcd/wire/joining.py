@@ -1,12 +1,6 @@
-"""Which message on the wire is which line of a log: the sender's, the receiver's, or both.
+"""Match captured messages with the lines of the log files about the same messages.
 
-A line and a message belong together if they agree in kind, way, and what else tells two apart (a vote's term, the index
-of refused entries). Several such are told apart by time: the nearest is taken, none that is further away than an
-election takes; but what there is only once between the same two belongs together whatever the clocks say. A sending
-that the wire shows goes into the log's place with all that the wire shows of it; then the receipt waits for it.
-
-Messages also wait for the lines without which they could not have been sent: the sender's coming into that term, or to
-lead it.
+A line takes the nearest message with the same key. A vote that occurs only once matches whatever the clocks say.
 """
 
 from __future__ import annotations
@@ -41,7 +35,7 @@ Passing = dict["Key", list["Fact"]]
 
 
 def settle_names(streams: Iterable[Stream], names: Names) -> None:
-    """Give members their ids where an observer's file tells names only, and another file whose they are."""
+    """Replace names by ids in messages and polls."""
     for stream in streams:
         for fact in stream.facts:
             if fact.form in OF_OBSERVERS:
@@ -50,7 +44,7 @@ def settle_names(streams: Iterable[Stream], names: Names) -> None:
 
 
 def join(streams: Sequence[Sequence[Fact]]) -> None:
-    """Link the messages of wire captures with the lines of logs, whose own links have been made before."""
+    """Link captured messages with lines. Call `pair` first."""
     wires = sorted((it for facts in streams for it in facts if it.form == "wire"), key=attrgetter("at_us"))
     if not wires:
         return
@@ -79,7 +73,7 @@ def join(streams: Sequence[Sequence[Fact]]) -> None:
 
 
 def wire_key(fact: Fact) -> Key | None:
-    """What a log's line of this message would have for its key."""
+    """Return the key that a line about this message has."""
     wire: Wire = fact.payload
     kind, sender, to = wire.type, fact.node, fact.args[0]
     match kind:
@@ -109,7 +103,7 @@ def _tables(wires: Iterable[Fact]) -> tuple[Passing, Passing]:
 
 
 def _join_sending(sent: Fact, key: Key, by_key: Passing) -> None:
-    """The line of a sending takes its message; so does that of the arrival, if the logs show it."""
+    """Link the line of a sending, and that of its arrival, with the captured message."""
     passed = _nearest(sent, key, by_key.get(key, ()), "sending")
     if passed is None:
         return
@@ -123,7 +117,7 @@ def _join_sending(sent: Fact, key: Key, by_key: Passing) -> None:
 
 
 def _nearest(line: Fact, key: Key, passing: Sequence[Fact], end: str) -> Fact | None:
-    """The message of this key that no other line has and that passed nearest to this line."""
+    """Return the nearest message with this key that no other line has taken."""
     free = [it for it in passing if getattr(it, end) is None and _fits(line, it)]
     if key[0] in _ONCE_A_TERM and len(passing) == 1:
         return free[0] if free else None
@@ -137,7 +131,7 @@ def _nearest(line: Fact, key: Key, passing: Sequence[Fact], end: str) -> Fact | 
 
 
 def _fits(line: Fact, passed: Fact) -> bool:
-    """Whether what else the line prints is what the message says."""
+    """Return whether the details in the line agree with the message."""
     wire: Wire = passed.payload
     if line.form == "vote_sent":
         return line.args[:2] == (str(wire.log_term), str(wire.index))
@@ -149,7 +143,7 @@ def _fits(line: Fact, passed: Fact) -> bool:
 
 
 def _wait_for_terms(wires: Iterable[Fact], logs: Iterable[Fact]) -> None:
-    """The first message of a term, on each connection, waits for its sender's line that reaches the term."""
+    """Let each message wait for the line in which its sender reaches the term, or becomes its leader."""
     reached: dict[tuple[str, str], Fact] = {}
     elected: dict[tuple[str, str], Fact] = {}
     for fact in logs:
@@ -157,22 +151,15 @@ def _wait_for_terms(wires: Iterable[Fact], logs: Iterable[Fact]) -> None:
             reached.setdefault((fact.node, fact.args[0]), fact)
             if fact.form == "became_leader":
                 elected.setdefault((fact.node, fact.args[0]), fact)
-    seen: set[tuple[str, str, str, str, bool]] = set()
     for fact in wires:
         wire: Wire = fact.payload
-        if wire.type in PRE or wire.type in WITHOUT_TERM:
-            continue
-        leads = wire.type in BY_LEADER
-        link = fact.node, fact.args[0], wire.chan, str(wire.term), leads
-        if link not in seen:
-            seen.add(link)
-            line = (elected if leads else reached).get((fact.node, str(wire.term)))
-            if line is not None:
-                fact.needs = (*fact.needs, line)
+        line = (elected if wire.type in BY_LEADER else reached).get((fact.node, str(wire.term)))
+        if line is not None and wire.type not in PRE and wire.type not in WITHOUT_TERM:
+            fact.needs += (line,)
 
 
 def _hear_of_leaders(by_term: Passing, logs: Iterable[Fact]) -> None:
-    """A node's line that it has a leader now waits for the first message of that leader's to it."""
+    """Let the line in which a node learns its leader wait for the leader's first message to it."""
     for fact in logs:
         if fact.form == "leader_learned" and fact.args[0] != fact.node:
             leader, term = fact.args

@@ -1,8 +1,4 @@
-"""A message as a tap on the way between two members writes it down, ours for it, and reading such a capture.
-
-Each line is a JSON object. etcd's pre-votes carry the term that their sender would stand in, one more than its own;
-ours carry the sender's own.
-"""
+"""Read captured messages: one JSON object in each line."""
 
 from __future__ import annotations
 
@@ -62,11 +58,10 @@ class SnapshotSeen(Struct, frozen=True):
 
 
 class Wire(Struct, frozen=True):
-    """One line: a raftpb.Message with who sent it to whom, and when (`t`, as it stands there).
+    """One line: a raftpb.Message and its time `t`.
 
-    `src` and `dst` are names, `sender` and `to` ids; one of each pair may be missing (etcd's short form of MsgApp
-    carries no ids). `entries` are (type, term, index, bytes of data), their index 0 in a proposal. `log_term` and
-    `index` are what stands before the entries; in an answer, what it speaks of.
+    `src` and `dst` are names, `sender` and `to` are ids, and one of each pair can be missing. `entries` are (type,
+    term, index, size). `log_term` and `index` are the entry before them, or the entry that is answered.
     """
 
     t: float | str
@@ -87,7 +82,7 @@ class Wire(Struct, frozen=True):
     snapshot: SnapshotSeen | None = None
 
     def is_possible(self) -> bool:
-        """Whether its numbers can be what they stand for: 64 bits, none below 0; entries follow one another."""
+        """Return whether all numbers are in their range, and the entries have no gap."""
         numbers = [self.term, self.log_term, self.index, self.commit, self.reject_hint]
         numbers.extend(number for entry in self.entries for number in entry)
         if self.snapshot is not None:
@@ -100,12 +95,12 @@ class Wire(Struct, frozen=True):
 
     @property
     def last(self) -> int:
-        """Index of the last entry that is here, or stands right before."""
+        """The index of the last entry, or `index` if there are no entries."""
         return self.index + len(self.entries)
 
 
 def entries_of(wire: Wire) -> tuple[Entry, ...]:
-    """The entries that it carries. A tap keeps no payloads, only their sizes."""
+    """Return the entries of a message. A capture has only their sizes."""
     return tuple(
         Entry(index, term, "config" if kind in _CONFIG_CHANGES else "normal", f"{size} bytes")
         if size or kind in _CONFIG_CHANGES
@@ -115,7 +110,7 @@ def entries_of(wire: Wire) -> tuple[Entry, ...]:
 
 
 def message_of(wire: Wire, names: Names, entries: tuple[Entry, ...]) -> AnyMessage:
-    """Our message, with these entries; what isn't known here becomes OtherMessage."""
+    """Return our message. A pre-vote of etcd carries the next term, and ours carries the current term."""
     term, hint = wire.term, wire.reject_hint
     if wire.type == "MsgPreVote" or (wire.type == "MsgPreVoteResp" and not wire.reject):
         term = max(0, term - 1)
@@ -140,7 +135,7 @@ _decode: Final = msgspec.json.Decoder(Wire, strict=False).decode
 
 
 def recognises(head: bytes) -> bool:
-    """Whether a file that begins so is one of these: objects with a time, a kind of message, and who sent it."""
+    """Return whether a file starts with objects that have a time, a kind of message and two nodes."""
     return any(_looks_so(line) for line in head.splitlines()[:200])
 
 
@@ -157,11 +152,7 @@ def _looks_so(line: bytes) -> bool:
 def gather(
     source: Source, number: int, report: FileReport, names: Names, progress: Progress | None = None
 ) -> list[Stream]:
-    """The messages of one file (see registry.Part), a stream for each connection: only there order is sure.
-
-    Raises:
-        TraceError: the file breaks off.
-    """
+    """Return one stream of messages for each connection: only there, the order is certain."""
     links: dict[tuple[str, str, str], list[Fact]] = {}
     ids: dict[str, str] = {}
     lacks = "JSON, but no message: it needs a time, a type, and numbers where numbers belong"
@@ -179,13 +170,13 @@ def gather(
             links.setdefault((wire.src or wire.sender, wire.dst or wire.to, wire.chan), []).append(fact)
     for facts in links.values():
         for fact in facts:
-            # What the short form leaves out may be told later only.
+            # Sometimes only a later line has the id.
             fact.node, fact.args = ids.get(fact.node, fact.node), (ids.get(fact.args[0], fact.args[0]),)
     return [Stream(facts, clock=CLOCK, resolution_us=1) for facts in links.values()]
 
 
 def time_of(stamp: float | str) -> int | None:
-    """Microseconds since the epoch of a number of seconds (perhaps as a text), or an ISO 8601 text."""
+    """Return microseconds since the epoch, from seconds or from an ISO 8601 text."""
     try:
         at_us = micros(stamp)
         if at_us is None:
@@ -196,7 +187,7 @@ def time_of(stamp: float | str) -> int | None:
 
 
 def member_id(name: str, identifier: str, ids: dict[str, str], names: Names) -> str:
-    """The member's id, as this line or an earlier one tells it; else its name."""
+    """Return the node's id from this line or an earlier one, or else its name."""
     if not identifier:
         return ids.get(name, name)
     if name and name != identifier:

@@ -1,8 +1,7 @@
-"""What messages show of the logs: entries, conflicts, commit indices, and what a leader knows of its peers.
+"""What messages show about entries, conflicts, commit indices and progress.
 
-A leader holds what it sends. A follower takes entries if its log holds what stands before them; if what we know of its
-log can't tell, its answer does. The entries of term 1 are those that etcd starts a cluster with (one for each member):
-nobody is elected in that term.
+A leader has the entries that it sends. A follower stores them if it has the entry before them. If we don't know that,
+its answer shows it. Term 1 has no leader: its entries are those that a new cluster starts with.
 """
 
 from __future__ import annotations
@@ -24,10 +23,10 @@ _FIRST_TERM = 1
 
 
 class Replicas:
-    """The logs as an onlooker knows them.
+    """The logs of the nodes, as messages show them.
 
-    `sent` is up to where a leader has sent entries to a peer in its term, `offers` what a follower of an unknown log
-    was sent and hasn't answered. `exact` are the entries that a WAL shows, by (index, term).
+    `sent` is the last index that a leader has sent to a node in a term. `offers` are messages that wait for a
+    follower's answer. `exact` are the entries from WALs, by (index, term).
     """
 
     def __init__(self, onlooker: Onlooker, wires: Iterable[Fact], exact: dict[tuple[int, int], Entry]) -> None:
@@ -44,16 +43,13 @@ class Replicas:
                         self.first_entries.setdefault(entry.index, entry)
 
     def entries(self, wire: Wire) -> tuple[Entry, ...]:
-        """The entries that a message carries; index and term name an entry, so a WAL's text of it will do."""
-        seen = entries_of(wire)
-        if not self.exact:
-            return seen
-        return tuple(self.exact.get((entry.index, entry.term), entry) for entry in seen)
+        """Return the entries of a message, with the texts from a WAL if there is one."""
+        return tuple(self.exact.get((entry.index, entry.term), entry) for entry in entries_of(wire))
 
     # --- the leader --------------------------------------------------------------------------------------------
 
     def before_sending(self, leader: Member, wire: Wire) -> None:
-        """What its messages show of the sender's log before anybody may ask whether it leads."""
+        """Emit the end of the sender's log. It must be known before the sender becomes the leader."""
         if wire.type in ("MsgVote", "MsgPreVote"):
             self.end_at(leader, wire.index, wire.log_term)
         elif wire.type == "MsgApp":
@@ -63,7 +59,7 @@ class Replicas:
                 self.end_at(leader, wire.index, wire.log_term)
 
     def sends_entries(self, leader: Member, to: Member, wire: Wire) -> None:
-        """A leader holds what it sends, and says how far it has committed."""
+        """Emit the entries and the commit index of a leader that sends them."""
         state = self.onlooker.state(leader)
         if state.role is not LEADER or state.current_term != wire.term:
             return
@@ -77,9 +73,9 @@ class Replicas:
         if new:
             self._append(leader, new, None)
             if last is not UNKNOWN and new[-1].index < last:
-                self._observe_end(leader, last, log.last_term)
+                self.telling.observe_end(leader, last, log.last_term)
         elif last is UNKNOWN and wire.last >= held:
-            self._observe_end(leader, wire.last, wire.entries[-1][1] if wire.entries else wire.log_term)
+            self.telling.observe_end(leader, wire.last, wire.entries[-1][1] if wire.entries else wire.log_term)
         self._commit(leader, wire.commit, None)
 
     # --- the follower ------------------------------------------------------------------------------------------
@@ -100,13 +96,13 @@ class Replicas:
             self._store(member, wire, receipt)
 
     def takes_heartbeat(self, member: Member, wire: Wire, receipt: int) -> None:
-        """A heartbeat arrives: what its leader has committed, and this follower is known to hold, is committed here."""
+        """Raise the follower's commit index to that of a heartbeat."""
         state = self.onlooker.state(member)
         if state.current_term == wire.term and state.commit_index is not UNKNOWN:
             self._commit(member, wire.commit, receipt)
 
     def _fits(self, member: Member, wire: Wire) -> bool | None:
-        """Whether the log holds what stands before the message's entries; None: that isn't known."""
+        """Return whether the log has the entry before the new ones, or None if that is unknown."""
         index, term = wire.index, wire.log_term
         if index == 0:
             return True
@@ -121,19 +117,19 @@ class Replicas:
         return None
 
     def _keep_offer(self, member: Member, leader: Member, wire: Wire) -> None:
-        """Its answer will show whether it was taken."""
+        """Keep a message until the answer shows whether the follower accepted it."""
         offers = self.offers.setdefault((member.id, leader.id), [])
         if offers and offers[0].term != wire.term:
             offers.clear()
         offers.append(wire)
 
     def offer_snapshot(self, member: Member, leader: Member, wire: Wire) -> None:
-        """A snapshot arrives; that it is taken shows in the answer."""
+        """Keep a snapshot until the answer shows whether the follower installed it."""
         if member.id not in self.onlooker.logged and wire.snapshot is not None:
             self._keep_offer(member, leader, wire)
 
     def answers(self, member: Member, leader: Member, wire: Wire) -> None:
-        """A follower says up to where its log equals the leader's: so it has taken what was offered up to there."""
+        """Store the offered entries that a follower confirms."""
         offers = self.offers.get((member.id, leader.id))
         if not offers:
             return
@@ -158,7 +154,7 @@ class Replicas:
             member.commit = member.snapshot = held.index
 
     def _store(self, member: Member, wire: Wire, cause: int | None) -> None:
-        """The follower's log holds what stands before these entries: so it takes them, and what conflicts goes."""
+        """Store the entries of an accepted message, and remove those that conflict."""
         log = self.onlooker.state(member).log
         last, last_term = log.last_index, log.last_term
         new = [entry for entry in self.entries(wire) if log.entry(entry.index) != entry]
@@ -175,7 +171,7 @@ class Replicas:
         if new:
             self._append(member, tuple(new), cause)
             if unsure and new[-1].index < last:
-                self._observe_end(member, last, last_term)
+                self.telling.observe_end(member, last, last_term)
             elif last is UNKNOWN and new[-1].term < wire.term:
                 self.telling.emit(member, e.NodeObserved, cause, unknown=("last_index", "last_term"))
                 member.end, member.tail_told = None, False
@@ -185,7 +181,7 @@ class Replicas:
             self._commit(member, commit, cause)
 
     def conflict(self, member: Member, index: int, term: int, cause: int | None) -> str | None:
-        """A line of the member's: its entry at this index, of that term, conflicts with its leader's."""
+        """Remove entries because a line reports a conflict, unless the messages have shown it before."""
         log = self.onlooker.state(member).log
         held = log.entry(index)
         if (held is not None and held.term != term) or (log.last_index is not UNKNOWN and log.last_index < index):
@@ -194,14 +190,14 @@ class Replicas:
         return None
 
     def _beyond(self, member: Member, entries: list[Entry]) -> list[Entry]:
-        """Those after the last entry that is shown: what fills a hole behind it can't be told any more."""
+        """Return the entries after the last known one: no event can fill a gap."""
         tail = self.onlooker.state(member).log.tail(1)
         return [entry for entry in entries if not tail or entry.index > tail[0].index]
 
     # --- both --------------------------------------------------------------------------------------------------
 
     def fill(self, member: Member, index: int) -> None:
-        """The log ends, or ended, with the entries of term 1 that etcd starts a cluster with."""
+        """Give an empty log the entries of term 1 up to `index`."""
         state = self.onlooker.state(member)
         log = state.log
         begun = len(log) or log.snapshot_index or log.last_index not in (UNKNOWN, 0, index)
@@ -214,20 +210,16 @@ class Replicas:
         self._append(member, entries, None)
 
     def end_at(self, member: Member, index: int, term: int) -> None:
-        """The log's last entry is this one."""
+        """Emit the end of the log, if it is new."""
         if term == _FIRST_TERM:
             self.fill(member, index)
         log = self.onlooker.state(member).log
         if (log.last_index, log.last_term) != (index, term):
-            self._observe_end(member, index, term)
+            self.telling.observe_end(member, index, term)
 
     def _truncate(self, member: Member, index: int, last: Any, cause: int | None) -> None:
         self.telling.emit(member, e.LogTruncated, cause, from_index=index, last_index=last)
         member.end, member.last = None, index - 1
-
-    def _observe_end(self, member: Member, index: int, term: int) -> None:
-        self.telling.emit(member, e.NodeObserved, last_index=index, last_term=term)
-        member.end, member.tail_told = (term, index), True
 
     def _append(self, member: Member, entries: tuple[Entry, ...], cause: int | None) -> None:
         if len(entries) == 1:
@@ -258,11 +250,9 @@ class Replicas:
         if wire.index <= (known.match_index if known is not None else 0):
             return
         sent = max(wire.index, self.sent.get((leader.id, peer.id, wire.term), 0))
-        news: dict[str, Any] = {"match_index": wire.index, "next_index": sent + 1, "sent_index": sent}
-        self.telling.emit(leader, e.ProgressChanged, receipt, peer=peer.name, state="replicate", **news)
-        leader.progress[peer.name] = wire.index, sent + 1, "replicate"
+        self.telling.believe(leader, peer.name, wire.index, sent + 1, "replicate", receipt)
 
 
 def _reach(offer: Wire) -> int:
-    """Up to where a follower's log equals its leader's when it has taken this."""
+    """Return the index that a follower confirms when it accepts this message."""
     return offer.snapshot.index if offer.snapshot is not None else offer.last

@@ -1,7 +1,6 @@
-"""What messages show of terms, votes and leaders, for nodes whose own logs aren't given.
+"""What messages show about the terms, votes and leaders of nodes without a log file.
 
-The first half is what a message shows of its sender, the second what it does to its receiver. A message of a lower term
-than its sender's known one was overtaken on another connection, and shows nothing of the present.
+A message with a lower term than its sender now has was overtaken, and shows nothing new.
 """
 
 from __future__ import annotations
@@ -21,15 +20,15 @@ if TYPE_CHECKING:
 
 
 def show_sender(onlooker: Onlooker, sender: Member, to: Member, wire: Wire) -> int | None:
-    """Tell how the sender stands; returns the event that the message follows from, if that is news."""
+    """Emit the state of the sender. Return the event that caused the message, if it is new."""
     term = wire.term
     if sender.id in onlooker.logged:
         return _show_unlogged_leader(onlooker, sender, term) if wire.type in BY_LEADER else None
     match wire.type:
         case "MsgVote":
-            return _stands(onlooker, sender, term)
+            return _starts_election(onlooker, sender, term)
         case "MsgPreVote":
-            return _asks_first(onlooker, sender, max(0, term - 1))
+            return _starts_pre_vote(onlooker, sender, max(0, term - 1))
         case "MsgVoteResp" if not wire.reject:
             return _voted(onlooker, sender, to, term)
         case "MsgVoteResp":
@@ -49,10 +48,7 @@ def show_sender(onlooker: Onlooker, sender: Member, to: Member, wire: Wire) -> i
 
 
 def at_term(onlooker: Onlooker, member: Member, term: int, cause: int | None) -> bool:
-    """The node is in this term; False: it is known to be in a higher one.
-
-    If its term was known and lower, a message of the higher one has just reached it: so it follows, nobody yet.
-    """
+    """Move the node to this term, as a follower if the term is new. Return False if its term is higher."""
     emit, state = onlooker.telling.emit, onlooker.state(member)
     now = state.current_term
     if now is UNKNOWN:
@@ -69,7 +65,7 @@ def at_term(onlooker: Onlooker, member: Member, term: int, cause: int | None) ->
     return True
 
 
-def _stands(onlooker: Onlooker, member: Member, term: int) -> int | None:
+def _starts_election(onlooker: Onlooker, member: Member, term: int) -> int | None:
     state, emit = onlooker.state(member), onlooker.telling.emit
     now = state.current_term
     if now is not UNKNOWN and (now > term or (now == term and state.role is not UNKNOWN)):
@@ -84,7 +80,7 @@ def _stands(onlooker: Onlooker, member: Member, term: int) -> int | None:
     return position
 
 
-def _asks_first(onlooker: Onlooker, member: Member, term: int) -> int | None:
+def _starts_pre_vote(onlooker: Onlooker, member: Member, term: int) -> int | None:
     state = onlooker.state(member)
     now = state.current_term
     if now is not UNKNOWN and (now > term or (now == term and state.role is PRE_CANDIDATE)):
@@ -103,7 +99,7 @@ def _voted(onlooker: Onlooker, member: Member, to: Member, term: int) -> int | N
         return None
     state = onlooker.state(member)
     if state.role is UNKNOWN:
-        # Who leads or stands has voted for itself, and who knows a leader doesn't vote.
+        # Only a follower without a leader votes for another node.
         emit(member, e.NodeObserved, role=FOLLOWER, leader=None)
     if state.voted_for == to.name:
         return None
@@ -144,7 +140,7 @@ def lead(onlooker: Onlooker, member: Member, term: int) -> int | None:
 
 
 def _show_unlogged_leader(onlooker: Onlooker, member: Member, term: int) -> int | None:
-    """A log that begins after its node's election, or lacks the line of it."""
+    """Emit an election that is missing in the leader's own log file."""
     key = member.id, term
     if key in onlooker.elected or key in onlooker.led or (member.term or 0) > term:
         return None
@@ -160,7 +156,7 @@ def _show_unlogged_leader(onlooker: Onlooker, member: Member, term: int) -> int 
 
 
 def move_receiver(onlooker: Onlooker, member: Member, sender: Member, wire: Wire, receipt: int) -> None:
-    """Tell what becomes of the receiver, if its term is known (else what it answers will show it)."""
+    """Emit what a message does to its receiver. If the receiver's term is unknown, wait for its answer."""
     now = onlooker.state(member).current_term
     if member.id in onlooker.logged or now is UNKNOWN:
         return

@@ -1,0 +1,81 @@
+"""What raftlab concludes from the files of etcd, although no line says it."""
+
+from __future__ import annotations
+
+import json
+from pathlib import Path
+
+import pytest
+
+from raftlab.core import events as e
+from raftlab.core.messages import Heartbeat
+from raftlab.importers import read
+from tests.importers.lines import A, B, write, zap34
+from tests.importers.looking import of
+from tests.importers.wires import message, paired
+
+
+@pytest.mark.parametrize(
+    ("term", "index", "reason"), [(2, 9, "log"), (3, 4, "log"), (3, 5, "voted"), (3, 6, "voted"), (4, 1, "voted")]
+)
+def test_the_log_is_the_reason_for_a_refusal_only_if_it_is_behind(
+    term: int, index: int, reason: str, tmp_path: Path
+) -> None:
+    line = f"b [logterm: 3, index: 5, vote: c] rejected MsgVote from a [logterm: {term}, index: {index}] at term 5"
+
+    imported = read([write(tmp_path / "b.log", zap34(0, line))])
+
+    assert [it.reason for it in imported.events if isinstance(it, e.VoteRefused)] == [reason]
+
+
+@pytest.mark.parametrize("sendings", [1, 2])
+@pytest.mark.parametrize(
+    ("kind", "answer", "end"),
+    [("MsgPreVote", "rejected", "5"), ("MsgVote", "rejected", "5"), ("MsgVote", "ignored", "4: lease is not expired")],
+)
+def test_a_message_arrives_only_once(kind: str, answer: str, end: str, sendings: int, tmp_path: Path) -> None:
+    sent = zap34(0, f"a [logterm: 1, index: 3] sent {kind} request to b at term 5")
+    arrived = zap34(9, f"b [logterm: 1, index: 3, vote: c] {answer} {kind} from a [logterm: 1, index: 3] at term {end}")
+
+    imported = read([write(tmp_path / "a.log", sent * sendings), write(tmp_path / "b.log", arrived * 3)])
+
+    assert (len(of(imported, e.MessageReceived)), paired(imported)) == (3, sendings)
+
+
+def test_a_captured_message_arrives_only_once(tmp_path: Path) -> None:
+    arrived = zap34(30_007, f"{A} received MsgVoteResp from {B} at term 2")
+    wire = write(tmp_path / "msgs.jsonl", message(6, "n2 n1", "MsgVoteResp", 2))
+
+    assert paired(read([write(tmp_path / "a.log", arrived * 2), wire])) == 1
+
+
+def test_a_captured_heartbeat_waits_for_the_election_of_its_sender(tmp_path: Path) -> None:
+    lines = zap34(30_000, f"{A} became candidate at term 2"), zap34(30_009, f"{A} became leader at term 2")
+    wire = write(tmp_path / "msgs.jsonl", message(5, "n1 n2", "MsgHeartbeat", 2))
+
+    kinds = [type(event) for event in read([write(tmp_path / "a.log", *lines), wire]).events]
+
+    assert kinds.index(e.BecameLeader) < kinds.index(e.MessageSent)
+
+
+def traced(name: str, role: str, term: int, vote: str = "0", log: int = 0, **rest: object) -> str:
+    state = {"term": term, "vote": vote, "commit": 0}
+    event = {"name": name, "nid": "1", "role": f"State{role}", "state": state, "log": log, **rest}
+    return json.dumps({"ts": 1795463430.0, "event": event}) + "\n"
+
+
+def test_a_traced_candidate_that_tries_again_starts_a_second_election(tmp_path: Path) -> None:
+    elections = [traced("BecomeCandidate", "Candidate", term, "1") for term in (1, 2)]
+
+    imported = read([write(tmp_path / "trace.ndjson", traced("InitState", "Follower", 0), *elections)])
+
+    assert len(of(imported, e.BecameCandidate)) == 2
+
+
+def test_a_line_without_a_commit_index_does_not_claim_one(tmp_path: Path) -> None:
+    line = zap34(0, "a [term: 2] received a MsgHeartbeat message with higher term from b [term: 3]")
+
+    last = read([write(tmp_path / "a.log", line)]).events[-1]
+
+    assert isinstance(last, e.MessageReceived)
+    assert last.message == Heartbeat(3)
