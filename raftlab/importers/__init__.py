@@ -1,8 +1,7 @@
-"""Foreign logs and traces become ours: the same events that the engine emits.
+"""Turn the files of real systems into the same events that the engine makes.
 
-What lives here: one module for each kind of source, and what several of them share (raft_*.py: etcd's raft lines,
-whatever envelope they came in; text_log.py: logs of which each line says whose it is). What must never: a guess. A
-source that can't tell something leaves it UNKNOWN, and a line that becomes no event is counted with its reason.
+`etcd` reads all files of etcd. `formats` has one YAML file for each other system, and `patterns` reads logs with them.
+A value that the files don't show stays UNKNOWN. A line that gives no event is counted, with the reason.
 """
 
 from raftlab.importers.imported import FileReport, Imported

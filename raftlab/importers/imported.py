@@ -1,8 +1,7 @@
-"""A trace being told, and what an importer hands back.
+"""Build a trace from lines, and count what became of each line.
 
-Events get their positions, times that never fall, and their origins; every line is accounted for. Messages are sent and
-arrive here. One that the source shows arriving knows at its sending when that will be; one that it doesn't is closed by
-a MessageDropped ("unseen") a second later: nobody can tell whether it was lost or merely not logged.
+If no line shows that a message arrived, a MessageDropped ("unseen") ends it a second later. The message can be lost, or
+its arrival was only not logged.
 """
 
 from __future__ import annotations
@@ -53,7 +52,7 @@ class FileReport(Struct):
         return any(reason.startswith(A_COPY) for reason in self.skipped)
 
     def reasons(self) -> str:
-        """The reasons, each with its number of lines, for people."""
+        """Return the reasons for skipped lines as text, each with its count."""
         return ", ".join(f"{count} {reason}" for reason, count in self.skipped.items())
 
 
@@ -80,7 +79,7 @@ UNSEEN_AFTER_US: Final = 1_000_000
 
 
 class Said(Protocol):
-    """What a line must say of itself: where it stands, and when it was written."""
+    """A line with its number and its time."""
 
     at_us: int
 
@@ -95,7 +94,7 @@ S = TypeVar("S", bound=Said)
 
 
 class Story:
-    """Events and origins as they grow; `now_us` and `origin` are those of the line that is being told."""
+    """The events so far. `now_us` and `origin` belong to the current line."""
 
     def __init__(self) -> None:
         self.events: list[Event] = []
@@ -106,7 +105,7 @@ class Story:
         self._unseen: deque[tuple[int, str, str, int]] = deque()
 
     def turn_to(self, at_us: int, origin: Origin | None) -> None:
-        """What follows is said by this line. A stamp before the last one counts as that one."""
+        """Begin a new line. The time never goes back."""
         at_us = max(at_us, self.now_us)
         self.origin = None
         while self._unseen and self._unseen[0][0] <= at_us:
@@ -115,10 +114,9 @@ class Story:
         self.now_us, self.origin = at_us, origin
 
     def tell(self, report: FileReport, said: S, tell: Callable[[S], str | None]) -> None:
-        """One line is told, and counted in its file's report: with its events, or with the reason that there is none.
+        """Add the events of one line, and count the line in its report.
 
-        Args:
-            tell: emits the line's events; returns the reason if there are none.
+        The given function makes the events. If it makes none, it returns the reason.
         """
         self.turn_to(said.at_us, Origin(report.file, said.line, said.stamp))
         before = self.told()
@@ -132,17 +130,13 @@ class Story:
             report.skip(reason)
 
     def imported(self, reports: list[FileReport], knows: tuple[str, ...], lacks: str, unit: str = "clock") -> Imported:
-        """The whole trace.
-
-        Raises:
-            TraceError: no line told anything. The message is `lacks`.
-        """
+        """Return the whole trace. If it has no event, raise TraceError with the message `lacks`."""
         if not self.events:
             raise TraceError(lacks, file=reports[0].file)
         return Imported(self.events, self.origins, knows, tuple(self.nodes), unit, reports)
 
     def emit(self, kind: type[Event], node: str | None, cause: int | None = None, **fields: Any) -> int:
-        """Let an event happen now; its position comes back. The first one finds the cluster created."""
+        """Add an event, and return its position. A ClusterCreated comes before the first one."""
         if not self.events:
             self.events.append(ClusterCreated(self.now_us, None, None, None))
             self.origins.append(None)
@@ -158,24 +152,24 @@ class Story:
         return len(self.events) - 1
 
     def steps(self, facts: Iterable[Fact]) -> Iterator[Fact]:
-        """Facts without any clock, each at a time that counts the events before it."""
+        """Give each fact without a clock the number of events before it as its time."""
         for fact in facts:
             fact.at_us = len(self.events)
             yield fact
 
     def told(self) -> int:
-        """How many events there are beside the cluster's creation, which no line tells."""
+        """Return the number of events, without the ClusterCreated."""
         return max(0, len(self.events) - 1)
 
     def send(self, node: str, to: str, message: AnyMessage, cause: int | None, *, arrives: bool) -> int:
-        """A message leaves; `arrives`: the source shows its arrival, which `arrive` will tell."""
+        """Add a sent message. `arrives` means that a later line shows its arrival."""
         position = self.emit(MessageSent, node, cause, to=to, message=message)
         if not arrives:
             self._unseen.append((self.now_us + UNSEEN_AFTER_US, node, to, position))
         return position
 
     def arrive(self, node: str, sender: str, message: AnyMessage | None, sending: int | None) -> int:
-        """A message arrives; `sending` is the position of the event that sent it, if that is known."""
+        """Add the arrival of a message. `sending` is the position of its MessageSent, if that is known."""
         if sending is not None:
             sent = self.events[sending]
             assert isinstance(sent, MessageSent)

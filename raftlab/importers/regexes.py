@@ -1,4 +1,4 @@
-"""Regular expressions that a person or a file gives: groups in either spelling, mistakes told with their place."""
+"""Compile and limit the regular expressions that a user gives."""
 
 from __future__ import annotations
 
@@ -55,16 +55,12 @@ def patience(lines: Callable[[], int], file: str) -> Iterator[None]:
 
 
 def python_spelling(text: str) -> str:
-    """`(?<name>...)`, as JavaScript, Go and others write a named group, in Python's spelling."""
+    """Return a pattern with each `(?<name>...)` written as Python needs it."""
     return re.sub(r"\(\?<(?=[A-Za-z_])", "(?P<", text)
 
 
 def compiled(text: str, file: str, line: int, column: int | None = None) -> re.Pattern[str]:
-    """A regular expression, ^ and $ at every line.
-
-    Raises:
-        TraceError: it isn't one.
-    """
+    """Return a pattern in which ^ and $ match at each line. Raise TraceError if the text is no pattern."""
     try:
         return re.compile(python_spelling(text.strip()), re.MULTILINE)
     except (re.error, RecursionError, OverflowError) as error:

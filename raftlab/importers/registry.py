@@ -1,10 +1,7 @@
-"""Which kinds of foreign files there are, which kind a file is, and reading them.
+"""Find out the format of each file, and read the files with the right reader.
 
-Kinds that tell of an etcd cluster are PARTS: files of several of them make one trace. Each turns its files into streams
-of facts; here they become one story. What has no clock is placed beside what the same member logged, clocks that
-disagree are set right, receipts find their sendings, and all is woven into one order and told.
-
-All others stand alone: a module with KIND, `recognises(head)` and `read(sources, progress)`, and a line in IMPORTERS.
+The files of an etcd cluster are PARTS: different formats make one trace together. All other formats can't be mixed.
+Each YAML file in `formats` is a format, and needs no line here.
 """
 
 from __future__ import annotations
@@ -38,7 +35,7 @@ if TYPE_CHECKING:
 
 
 class Kind(Protocol):
-    """A kind of file, as its module tells it."""
+    """A format of files."""
 
     @property
     def KIND(self) -> str:
@@ -49,7 +46,7 @@ class Kind(Protocol):
 
 
 class Part(Kind, Protocol):
-    """A kind of file that tells of an etcd cluster, and can be read together with the others."""
+    """A format of etcd that can be read together with etcd's other formats."""
 
     def gather(
         self, source: Source, number: int, report: FileReport, names: Names, progress: Progress | None = None
@@ -62,7 +59,7 @@ class Part(Kind, Protocol):
 
 
 class Importer(Kind, Protocol):
-    """A kind of file that stands alone."""
+    """A format that can't be mixed with others."""
 
     def read(self, sources: Sequence[Source], progress: Progress | None = None) -> Imported:
         """The trace of one cluster, from the files of its nodes."""
@@ -88,10 +85,10 @@ class FormatFile:
 FORMATS: Final = tuple(map(FormatFile, sorted(Path(__file__).with_name("formats").glob("*.yaml"))))
 
 PARTS: Final = tuple(cast("Part", module) for module in (etcd_wal, etcd_wire, etcd_status, etcd_log))
-"""What tells of an etcd cluster, the narrower ones first."""
+"""The formats of an etcd cluster. The most specific one comes first."""
 
 IMPORTERS: Final = tuple(cast("Importer", module) for module in (etcd_ndjson, etcd_script, *FORMATS, shiviz))
-"""What stands alone, the narrower ones first: the first that recognises a file has it, and before the PARTS."""
+"""All other formats. They are tried in this order, and before the PARTS."""
 
 _ALL: Final[tuple[Importer | Part, ...]] = (*IMPORTERS, *PARTS)
 ALIASES: Final = {"etcd-zap": "etcd-log", "etcd-capnslog": "etcd-log"}
@@ -104,11 +101,7 @@ _KNOWN: Final = (
 
 
 def detect(source: Path | str | bytes) -> str | None:
-    """The kind of a file, or of a file that begins with these bytes; None if it is of no kind known here.
-
-    Raises:
-        TraceError: the file can't be read.
-    """
+    """Return the format of a file or of its first bytes, or None. Raise TraceError if it can't be read."""
     head = head_of(source) if isinstance(source, bytes) else Source(source).head
     found = _reader_for(head)
     return found.KIND if found else None
@@ -122,17 +115,10 @@ def _reader_for(head: bytes) -> Importer | Part | None:
 
 
 def read(paths: Sequence[Path | str], kind: str | None = None, progress: Progress | None = None) -> Imported:
-    """Read foreign files, of ONE cluster, into one trace.
+    """Read the files and folders of one cluster into one trace.
 
-    Args:
-        paths: files, packed ones (gzip, zstd) told by their first bytes, and directories, of which all files are
-            looked at.
-        kind: one of KINDS, or a YAML file of patterns (patterns.reading); by default it is detected for each file.
-        progress: called now and then with (bytes read, bytes in all) of the file at hand.
-
-    Raises:
-        TraceError: a file is missing, empty, of no kind known here, or of one that can't be joined with the others';
-            or none holds anything of raft's.
+    `kind` is one of KINDS or a format file. Without it, the format of each file is detected. Raise TraceError if a file
+    can't be read, if the formats can't be mixed, or if no line is about Raft.
     """
     if not paths:
         raise TraceError("name at least one log file")
@@ -159,7 +145,7 @@ def read(paths: Sequence[Path | str], kind: str | None = None, progress: Progres
 
 
 def _accounted(imported: Imported, sources: Sequence[Source], unread: list[Unread]) -> Imported:
-    """What nobody read is accounted for too: files of a directory, and the rest of a packed file that breaks off."""
+    """Also count what was not read: other files in a folder, and the rest of a damaged packed file."""
     for source, report in zip(sources, imported.files, strict=False):
         if source.cut_short:
             assert source.name == report.file, f"{source.name} is reported as {report.file}"

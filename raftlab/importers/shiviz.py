@@ -1,11 +1,9 @@
-"""Logs with vector clocks, as ShiViz opens them and GoVector and its sisters write them.
+"""Read logs with vector clocks, as GoVector writes them and ShiViz opens them.
 
-A record names its host, its vector clock (JSON: how many events of each host it knows of) and what happened. A file
-made for ShiViz begins with the regular expression that finds records (named groups host, clock and event) and one that
-cuts the file into executions (mostly empty); GoVector's own files have neither: `host {"host":1}`, then a line of text.
+A record has a host, a vector clock and a text. A file for ShiViz begins with two regular expressions: one finds the
+records, and one separates the runs. A file of GoVector has only records.
 
-There is no time and no state in such a log: every record becomes a note, and the clocks say what happened before what.
-An event whose clock knows more of another host than its own host's event before it was led to by that host's event.
+These logs have no times and no state. Each record becomes a note, and the clocks give the order and the causes.
 """
 
 from __future__ import annotations
@@ -51,7 +49,7 @@ _clock: Final = msgspec.json.Decoder(dict[str, int]).decode
 
 
 def recognises(head: bytes) -> bool:
-    """Whether a file that begins so is one of these."""
+    """Return whether a file that begins with these bytes has this format."""
     lines = head.splitlines()[:200]
     if lines and all(group in lines[0] for group in _HEADER_GROUPS):
         return True
@@ -73,8 +71,8 @@ def read(sources: Sequence[Source], progress: Progress | None = None) -> Importe
     for records in hosts.values():
         records.sort(key=lambda record: record.clock[record.node])
     wait_for_known(hosts.values())
-    story = _tell(hosts, reports)
-    return story.imported(
+    trace = _make_events(hosts, reports)
+    return trace.imported(
         reports,
         (),
         'this file has no events. An event needs a line such as `n1 {"n1":1}`, and then a line of text',
@@ -129,7 +127,7 @@ def _text(source: Source, report: FileReport, progress: Progress | None) -> str:
 
 
 def _how(text: str, file: str) -> tuple[re.Pattern[str], re.Pattern[str] | None, int]:
-    """The records' regular expression, that between executions, and where the log begins."""
+    """Return the pattern of a record, the pattern between two runs, and where the records begin."""
     first, _, rest = text.partition("\n")
     if all(group.decode() in first for group in _HEADER_GROUPS):
         second, _, _ = rest.partition("\n")
@@ -139,13 +137,13 @@ def _how(text: str, file: str) -> tuple[re.Pattern[str], re.Pattern[str] | None,
 
 
 def _fit(pattern: re.Pattern[str], text: str) -> tuple[int, int]:
-    """How many records it finds whose host counts itself, and how much of the text they are."""
+    """Return how many valid records a pattern finds, and their total length."""
     fitting = [found for found in pattern.finditer(text) if f'"{found["host"]}"' in found["clock"]]
     return len(fitting), sum(found.end() - found.start() for found in fitting)
 
 
 def _record(found: re.Match[str], source: int, line: int) -> Line | str:
-    """A record, or why it is none."""
+    """Return a record, or the reason why the match is none."""
     host, text = found["host"] or "", (found["event"] or "").strip()
     try:
         clock = _clock((found["clock"] or "").encode())
@@ -157,14 +155,14 @@ def _record(found: re.Match[str], source: int, line: int) -> Line | str:
     return Line(str(own), line, host, text, source=source, line=line, clock=clock)
 
 
-def _tell(hosts: dict[str, list[Line]], reports: Sequence[FileReport]) -> Story:
-    story = Story()
+def _make_events(hosts: dict[str, list[Line]], reports: Sequence[FileReport]) -> Story:
+    trace = Story()
     for step, record in enumerate(weave(list(hosts.values()))):
         report = reports[record.source]
-        story.turn_to(step, Origin(report.file, record.line, record.stamp))
-        before = story.told()
-        if record.node not in story.nodes:
-            story.emit(NodeObserved, record.node, status=UP)
-        record.position = story.emit(SourceNoted, record.node, record.cause(), text=record.text)
-        report.events += story.told() - before
-    return story
+        trace.turn_to(step, Origin(report.file, record.line, record.stamp))
+        before = trace.told()
+        if record.node not in trace.nodes:
+            trace.emit(NodeObserved, record.node, status=UP)
+        record.position = trace.emit(SourceNoted, record.node, record.cause(), text=record.text)
+        report.events += trace.told() - before
+    return trace

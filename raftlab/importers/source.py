@@ -1,7 +1,6 @@
-"""Foreign files: found (directories are looked through, a WAL is one source), opened (packed or not), and read.
+"""Find files, unpack them, and read their lines.
 
-Lines are streamed as bytes, with their numbers: a log of many gigabytes takes no more memory than one line of it, and a
-line longer than a mebibyte is handed on cut to that (what is cut off can't be a line of raft's).
+Only one line is in memory at a time. A line is cut after one mebibyte.
 """
 
 from __future__ import annotations
@@ -90,7 +89,7 @@ class Source:
                     if progress is not None and not number % _EVERY:
                         progress(raw.tell(), self.size)
             except _DAMAGES as error:
-                self.cut_short = f"the packed file breaks off here, after line {number} ({error}): copy it anew"
+                self.cut_short = f"the packed file breaks off here, after line {number} ({error}): copy it again"
         if progress is not None:
             progress(self.size, self.size)
 
@@ -106,7 +105,7 @@ def _bounded(file: BinaryIO) -> Iterator[bytes]:
 
 
 def unpacked(raw: BinaryIO) -> BinaryIO:
-    """What a file holds, unpacked if its first bytes say that it is packed. Reading raises EOFError at damage."""
+    """Return the content of a file, unpacked if necessary. Reading a damaged file raises EOFError."""
     magic = raw.read(4)
     packed = raw.seek(0, io.SEEK_END)
     raw.seek(0)
@@ -138,7 +137,7 @@ class _Counted(io.RawIOBase):
 
 
 class _Zstd(io.RawIOBase):
-    """A zstd file unpacked, one frame or several; damage and a missing end are told as gzip tells them."""
+    """Unpacks a zstd file. Damage raises EOFError, as it does with gzip."""
 
     def __init__(self, raw: BinaryIO) -> None:
         import zstandard
@@ -210,7 +209,7 @@ _NO_LOG: Final = {
     ".db": "etcd's database: it holds keys and values, not Raft's log",
     ".tmp": "a file that etcd has set aside for later",
     ".broken": "a file that etcd has given up",
-    ".snap": "a snapshot's file: the WAL beside it tells its index and term",
+    ".snap": "a snapshot's file: the WAL beside it has its index and term",
     ".notes.yaml": "raftlab's own notes on a trace",
 }
 
@@ -280,7 +279,7 @@ def _files(paths: Sequence[Path | str]) -> Iterator[tuple[Path, bool]]:
 
 
 def _hidden(path: Path) -> bool:
-    """Whether it is of those files that a directory's owner doesn't see either (.git, .cache)."""
+    """Return whether the file or one of its folders is hidden, such as .git."""
     return any(part.startswith(".") for part in path.parts)
 
 

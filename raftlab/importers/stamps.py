@@ -11,9 +11,6 @@ _ISO: Final = re.compile(
     r"(\d{4}[-/]\d\d[-/]\d\d)[T ](\d\d:\d\d:\d\d)(?:[.,](\d{1,9}))?(?:Z| ?([+-])(\d\d):?(\d\d))?", re.ASCII
 )
 _SECONDS: Final = re.compile(r"(\d{9,11})(?:\.(\d{1,9})\d*)?", re.ASCII)
-_IN_A_LINE: Final = re.compile(
-    r"\d{4}[-/]\d\d[-/]\d\d[T ]\d\d:\d\d:\d\d(?:[.,]\d{1,9})?(?:Z|[+-]\d\d:?\d\d)?", re.ASCII
-)
 
 MONTHS: Final = ("Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec")
 STAMP: Final = re.compile(
@@ -26,14 +23,13 @@ STAMP: Final = re.compile(
 
 _FIRST_S: Final = -62_135_596_800
 _LAST_S: Final = 253_402_300_799
-"""What a calendar can tell: the years 1 to 9999."""
+"""The years 1 to 9999."""
 
 
 def micros(stamp: object) -> int | None:
-    """Microseconds since the epoch of an ISO 8601 text (its day perhaps with slashes, as Go's own logger has it), or of
-    a number of seconds or its text; None if it is neither.
+    """Return the microseconds since 1970 for an ISO 8601 time or a number of seconds, else None.
 
-    A text without a zone counts as UTC.
+    The date can have slashes. A time without a zone counts as UTC.
     """
     if isinstance(stamp, str):
         found = _ISO.fullmatch(stamp)
@@ -53,16 +49,10 @@ def micros(stamp: object) -> int | None:
 
 
 def micros_without_date(stamp: str) -> int | None:
-    """The same, also of `Dec 14 09:14:49`, which counts in the year 2000, and of `09:14:49.123`: on its first day."""
+    """Like `micros`, but a missing year is 2000, and a missing day is 1 January."""
     if stamp[:3] in MONTHS:
         return micros(f"2000-{MONTHS.index(stamp[:3]) + 1:02}-{stamp[4:6].strip():0>2}T{stamp[7:]}")
     return micros(f"2000-01-01T{stamp}" if stamp[2:3] == ":" else stamp)
-
-
-def last_stamp(text: str) -> str:
-    """The last stamp with a day and a time in a text; "" if there is none."""
-    found = _IN_A_LINE.findall(text)
-    return found[-1] if found else ""
 
 
 def _of_seconds(text: str) -> int | None:

@@ -17,7 +17,7 @@ if TYPE_CHECKING:
 
 NOT_RAFT: Final = "not about raft"
 NO_TIME: Final = "no time that can be read in it"
-NAMES_ONLY: Final = "tells who is who, no state"
+NAMES_ONLY: Final = "only names a node"
 NOTHING_NEW: Final = "repeats what other lines say"
 
 
@@ -79,12 +79,7 @@ def wait_for_known(streams: Iterable[Sequence[Line]]) -> None:
 def read_objects(
     source: Source, report: FileReport, decode: Callable[[bytes], T], lacks: str, progress: Progress | None
 ) -> Iterator[tuple[int, T]]:
-    """The lines of a file that are JSON objects of one kind, with their numbers; the others are counted.
-
-    Args:
-        decode: a decoder of msgspec's for this kind.
-        lacks: why an object of another kind is none.
-    """
+    """Return the lines that `decode` accepts, with their numbers. Other JSON is counted under the reason `lacks`."""
     for count, raw in source.lines(progress):
         report.lines = count
         try:

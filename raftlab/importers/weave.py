@@ -1,8 +1,7 @@
-"""Several nodes' stories woven into one: by time, but nothing before what it needs.
+"""Merge the lines of several nodes by time, but with each cause before its effect.
 
-Each stream keeps its own order. Between streams the earlier stamp goes first, ties by the order of the streams; an item
-whose needs (a message's sending, say) have not been told yet holds its stream back until they are. Stamps of
-different clocks, or of one clock that counts milliseconds only, thus never turn cause and effect around.
+Each stream keeps its order. At equal times, the first stream goes first. An item waits for the items that it needs, and
+its stream waits with it. So a wrong clock can't make a message arrive before it was sent.
 """
 
 from __future__ import annotations
@@ -15,23 +14,23 @@ if TYPE_CHECKING:
 
 
 class Item(Protocol):
-    """What can be woven."""
+    """A line or a fact with a time."""
 
     at_us: int
     told: bool
 
     @property
     def needs(self) -> Sequence[Item]:
-        """What must have been told before."""
+        """The items that must come first."""
 
 
 T = TypeVar("T", bound=Item)
 
 
 def weave(streams: Sequence[Sequence[T]]) -> Iterator[T]:
-    """All items in one order; each is marked `told` once it has been handed out.
+    """Return all items in one order, and set `told` on each one after its turn.
 
-    Should items wait for one another in a circle (a wrong pairing), the earliest of them goes first.
+    If items wait for each other in a circle, the earliest one goes first.
     """
     place = [0] * len(streams)
     heap = [(stream[0].at_us, number) for number, stream in enumerate(streams) if stream]

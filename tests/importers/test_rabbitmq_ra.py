@@ -138,9 +138,9 @@ def test_every_line_is_accounted_for(tmp_path: Path) -> None:
     one, _, three = import_of(tmp_path, ONE, TWO, THREE).files
 
     assert one.skipped == {
-        "tells who is who, no state": 1, "not about raft": 1, "repeats what other lines say": 2,
+        "only names a node": 1, "not about raft": 1, "repeats what other lines say": 2,
     }  # fmt: skip
-    assert three.skipped == {"tells who is who, no state": 1, "not about raft": 1}
+    assert three.skipped == {"only names a node": 1, "not about raft": 1}
 
 
 def test_a_vote_stands_behind_its_candidate_whatever_the_clocks_say(tmp_path: Path) -> None:
