@@ -9,7 +9,7 @@ from raftlab.core.log import UNKNOWN
 from raftlab.core.model import CANDIDATE, FOLLOWER, LEADER, PRE_CANDIDATE
 
 if TYPE_CHECKING:
-    from raftlab.core.model import Config
+    from raftlab.core.model import Config, Role
     from raftlab.importers.imported import Story
 
 
@@ -98,7 +98,7 @@ class KnownNode:
         self.emit(e.BecameLeader, self.cause, term=term)
         self._has_role(LEADER, self.name, None)
 
-    def _has_role(self, role: str, leader: str | None, cause: int | None) -> None:
+    def _has_role(self, role: Role, leader: str | None, cause: int | None) -> None:
         self.known.update(role=role, leader=leader)
         self.cause, self.reason, self.next_leader = cause, "", None
         self._counted_itself = False
