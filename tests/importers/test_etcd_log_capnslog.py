@@ -209,7 +209,7 @@ def test_last_words_a_panic_and_a_removal(tmp_path: Path) -> None:
 
     nodes = state_of(imported).nodes
     assert {key: node.status.value for key, node in nodes.items()} == {A: "crashed", B: "crashed", C: "removed"}
-    assert "raft save state and entries error: no space left" in notes(imported)
+    assert "fatal: raft save state and entries error: no space left" in notes(imported)
     assert [event.node for event in of(imported, NodeRemoved)] == [C]
     assert [event.index for event in of(imported, SnapshotTaken)] == [10010]  # type: ignore[attr-defined]
     assert imported.files[1].skipped == {"not a line of an etcd log": 1}

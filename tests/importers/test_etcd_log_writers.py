@@ -114,14 +114,13 @@ def test_a_rotated_log_is_one_story_whatever_the_order_of_its_files(cut: float, 
         assert all(it.lines == it.told + sum(it.skipped.values()) for it in imported.files)
 
 
-def test_a_quiet_file_that_was_cut_from_no_log_at_hand_is_nobodys(tmp_path: Path) -> None:
+def test_a_quiet_file_that_was_cut_from_no_log_at_hand_keeps_its_warning(tmp_path: Path) -> None:
     first = write(tmp_path / "n1.log", zap34(0, follower(1)))
     other = write(tmp_path / "n2.log.1", zap34(5, "slow fdatasync", took="1s"), zap34(5, "closed etcd server"))
 
     imported = read([first, other])
 
-    assert of(imported, SourceNoted) == []
-    assert imported.files[1].skipped["a line about a member whose id the log doesn't tell"] == 2
+    assert [event.node for event in of(imported, SourceNoted)] == ["unnamed-2"]
 
 
 def test_two_accounts_of_one_member_stay_two(tmp_path: Path) -> None:

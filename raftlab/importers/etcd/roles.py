@@ -26,6 +26,8 @@ def process_started(telling: Telling, member: Member, fact: Fact) -> str | None:
     """A new process writes to the file: the one before it has ended."""
     telling.crash(member)
     member.booting = True
+    if member.introduced and len(fact.args) > 1:
+        telling.emit(member, e.SourceNoted, text=fact.args[1])
     return "a process starts, and says so again when raft does"
 
 
@@ -135,6 +137,9 @@ def leader_learned(telling: Telling, member: Member, fact: Fact) -> str | None:
 def leader_lost(telling: Telling, member: Member, fact: Fact) -> str | None:
     """Printed after the role has changed, so nearly always known by then."""
     if member.leader is None and member.introduced:
+        if all(int(term) >= int(fact.args[1]) + (member.role is PRE_CANDIDATE) for term in telling.leaders):
+            # The files begin after the election, so only this line names the leader.
+            telling.emit(member, e.SourceNoted, text=f"lost leader {telling.name(fact.args[0])}")
         return REPEATS
     telling.emit(member, e.LeaderLearned, member.because(fact), leader=None, term=int(fact.args[1]))
     member.leader = None
@@ -181,6 +186,11 @@ def note(telling: Telling, member: Member, fact: Fact) -> None:
 
     (Go ends it a moment later; lines of its other threads may follow.)
     """
-    telling.emit(member, e.SourceNoted, text=telling.readable(fact.args[0]))
+    text = telling.readable(fact.args[0])
     if fact.form == "fatal":
+        telling.emit(member, e.SourceNoted, text=f"fatal: {text}")
         telling.crash(member)
+    elif member.booting:  # the node counts as running only when Raft starts
+        telling.story.emit(e.SourceNoted, member.name, text=text)
+    else:
+        telling.emit(member, e.SourceNoted, text=text)

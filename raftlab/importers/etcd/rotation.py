@@ -30,7 +30,7 @@ _CUT: Final = re.compile(r"(?<=\.log)[.-]\d+(?=\.|$)|[.-]\d{4}-?\d\d-?\d\d(?:[T_
 def join_rotated(streams: Sequence[Stream], reports: Sequence[FileReport]) -> list[Stream]:
     """The streams, those joined that one node wrote one after another; in the order of the first of each.
 
-    A stream with the clock "" is of a file that doesn't tell whose it is; if nobody else tells, it goes.
+    A stream with the clock "" is of a file that doesn't tell whose it is; without warnings or errors, it is left out.
     """
     joined: list[Stream] = []
     by_node: dict[str, list[Stream]] = {}
@@ -55,6 +55,9 @@ def _owned(streams: Sequence[Stream], reports: Sequence[FileReport]) -> Iterable
     for stream in streams:
         if stream.clock == "" and stream.facts:
             found = owners.get(_log_of(stream, reports), set())
+            if not found and any(fact.form in ("note", "fatal") for fact in stream.facts):
+                named = (fact.args[0] for fact in reversed(stream.facts) if fact.form == "process_started")
+                found = owners[_log_of(stream, reports)] = {next(named, "") or f"unnamed-{stream.facts[0].source + 1}"}
             if len(found) != 1:
                 reports[stream.facts[0].source].skip(NO_OWNER, len(stream.facts))
                 continue

@@ -68,6 +68,9 @@ class Account:
             return NO_TIME
         if yearless is None and not whole:
             self.dated_us.append((line, at_us))
+        if form == "note" and "cluster ID mismatch" in args[0]:
+            # The nodes of two clusters talk to each other here, so their files must open together.
+            self.names.belongs(self.report.file, "another")
         fact = Fact(self.number, line, at_us, stamp, node, form, args)
         self.said.append(Said(fact, wrapping.key, yearless, dict(self.fine) if whole else None, channel))
         return None
@@ -77,7 +80,7 @@ class Account:
         said = self._of_one_group()
         self._date(said)
         for fact in (each.fact for each in said if each.fact.form in _NAMERS):
-            self.names.say(fact.node, *fact.args)
+            self.names.say(fact.node, fact.args[0])
         settle_owners([(each.key, each.fact) for each in said], self.names)
         by_node: dict[str, list[Said]] = {}
         for each in said:
@@ -120,7 +123,7 @@ class Account:
         for each in lines:
             fact = each.fact
             if fact.form in _NAMERS:
-                self.names.say(node, *fact.args)
+                self.names.say(node, fact.args[0])
             if each.fine is not None:
                 fact.at_us = _narrowed(fact.at_us, [each.fine[key] for key in keys if key in each.fine])
                 resolution_us = SECOND_US
@@ -129,7 +132,16 @@ class Account:
                 self.report.skip(NAMES_ONLY)
             else:
                 facts.append(fact)
+        _start_first(facts)
         return Stream(facts, clock=node, node=node, resolution_us=resolution_us)
+
+
+def _start_first(facts: list[Fact]) -> None:
+    """Move the first start before the warnings about its flags. Otherwise they seem to come from an older process."""
+    place = next((place for place, fact in enumerate(facts) if fact.form != "note"), 0)
+    if place and facts[place].form == "process_started" and facts[place].at_us - facts[0].at_us < SECOND_US:
+        facts[place].at_us = facts[0].at_us
+        facts.insert(0, facts.pop(place))
 
 
 def _narrowed(second_us: int, stamps: list[bytes]) -> int:

@@ -20,7 +20,16 @@ from raftlab.importers.etcd.log.envelopes import (
     unwrap_journal,
 )
 from raftlab.importers.etcd.log.file_facts import Account
-from raftlab.importers.etcd.log.shapes import NOT_ETCDS, TEXT, ZAP_LAST_WORDS, ZAP_MATTERS, ZAP_START, is_etcds, passes
+from raftlab.importers.etcd.log.shapes import (
+    NOT_ETCDS,
+    TEXT,
+    ZAP_HARMLESS,
+    ZAP_MATTERS,
+    ZAP_START,
+    ZAP_TROUBLE,
+    is_etcds,
+    passes,
+)
 from raftlab.importers.pasted import clean_lines
 from raftlab.importers.text_log import NOT_RAFT
 
@@ -71,8 +80,8 @@ class _Reader:
         for number, line in lines:
             count += 1
             reason: str | None
-            if line.startswith(ZAP_START):
-                if may_matter(line) is not None or line.startswith(ZAP_LAST_WORDS):
+            if line.startswith(ZAP_HARMLESS):
+                if may_matter(line) is not None:
                     reason = self._object(number, line, NAKED) if b"\x1b" not in line else self._take(number, line)
                 # No need to decode what nobody will read: an object's line begins and ends as one.
                 elif line[-2:] == b"}\n" or line.rstrip()[-1:] == b"}":
@@ -118,7 +127,7 @@ class _Reader:
     def _wrapped_or_object(self, number: int, line: bytes, wrapping: Wrapping) -> tuple[bytes, Wrapping] | str | None:
         """What an object holds if it is an envelope; else it is taken, and perhaps a reason comes back."""
         if line.startswith(ZAP_START):
-            if ZAP_MATTERS.search(line) is None and not line.startswith(ZAP_LAST_WORDS):
+            if ZAP_MATTERS.search(line) is None and not line.startswith(ZAP_TROUBLE):
                 return NOT_RAFT if line.rstrip()[-1:] == b"}" else NOT_ETCDS
             return self._object(number, line, wrapping)
         if self._in_docker or line.startswith(b'{"log"'):

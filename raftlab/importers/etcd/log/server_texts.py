@@ -1,6 +1,6 @@
-"""What an etcd server says beside raft that matters to raft's story: zap's messages, and capnslog's for the same.
+"""The lines of an etcd server that don't come from its Raft library, in the words of zap and of capnslog.
 
-A note is told in zap's words whichever logger wrote it, so that a reader (and a search) finds one spelling.
+Every warning and error becomes a note, apart from the NOISE. The most common ones have zap's words for both loggers.
 """
 
 from __future__ import annotations
@@ -22,8 +22,25 @@ ZAP_NOTES: Final[dict[str, tuple[str, ...]]] = {
     "rejected stream from remote peer because it was removed": ("remote-peer-id-from",),
     "received signal; shutting down": ("signal",),
     "server error": ("error",),
+    "starting defragment": (),
+    "finished defragment": (),
+    "db file is flocked by another process, or taking too long": ("path",),
+    "forcing restart member": (),
 }  # fmt: skip
 """Messages of zap's that become notes, with the fields worth showing. (3.4 swaps drift and rtt: both.)"""
+
+NOISE: Final = re.compile(
+    r"simple token is not|(?:established|closed|stopped|started|lost)(?: the| an existing)? TCP streaming|request stats"
+    r"|unrecognized environment|Running http and grpc|serving (?:insecure )?client|found invalid file|check file perm"
+    r"|failed to get version|cannot get the version|failed to find (?:remote peer|member)|failed to start etcd"
+    r"|leader found higher|failed to (?:receive|send) watch|stop\w+ \w+ grpc server|\[(?:core|transport)\]|grpc: "
+)
+"""Warnings that healthy nodes write, too, or that only repeat another line."""
+
+UNIMPORTANT_FIELDS: Final = frozenset({
+    "level", "ts", "logger", "caller", "msg", "stacktrace", "local-member-id", "round-tripper-name", "request",
+    "response", "local-member-attributes", "errorCauses",
+})  # fmt: skip
 
 ZAP_TEXTS: Final = (
     "starting an etcd server",
@@ -110,6 +127,15 @@ TEXTS: Final = (
         rf"rejected the stream from peer {_ID} since it was removed",
         "rejected stream from remote peer because it was removed (remote-peer-id-from: {0})",
     ),
+    Text("note", r"starting to defragment the storage backend.*", "starting defragment"),
+    Text("note", r"finished defragmenting the storage backend", "finished defragment"),
+    Text("note", r"forcing restart of member .*", "forcing restart member"),
+    Text("note", r"the data-dir used by this member must be.*", "data-dir used by this member must be removed"),
+    Text("fatal", r"(error verifying flags, .*)"),
+    # journald keeps no level, and some of these lines have the level info.
+    Text("fatal", rf"(member {_ID} has already been bootstrapped)"),
+    Text("note", r"((?:rejected connection from|health check for peer|failed to (?:read|dial|reach)) .*)", "{0}"),
+    Text("note", r"((?:alarm \w+ raised|alarm disarmed|request cluster ID|request sent was ignored) .*)", "{0}"),
     Text("note", r"received (\w+) signal, shutting down.*", "received signal; shutting down (signal: {0})"),
 )
 """capnslog's texts, from 3.2 to 3.4. The packages before them differ from version to version."""

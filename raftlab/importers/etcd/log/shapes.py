@@ -42,8 +42,10 @@ QUOTED_ZAP_START: Final = rb"{\"level\""
 QUOTED_ZAP_MATTERS: Final = _zap_matters(rb'\\"')
 """The same for an object that is a string within another one."""
 
-ZAP_LAST_WORDS: Final = (b'{"level":"fatal"', b'{"level":"panic"')
-_LAST_WORDS: Final = re.compile(rb'\{\\?"level\\?":\\?"(?:fatal|panic)')
+ZAP_TROUBLE: Final = (b'{"level":"w', b'{"level":"e', b'{"level":"f', b'{"level":"p')
+"""How a warning, an error, a fatal error and a panic begin."""
+ZAP_HARMLESS: Final = (b'{"level":"d', b'{"level":"i')
+_TROUBLE: Final = re.compile(rb'\{\\?"level\\?":\\?"[wefp]')
 
 RAFT_MATTERS: Final = re.compile(LINE_STARTS)
 _SERVER: Final = b"|".join(text.pattern.encode() for text in TEXTS)
@@ -70,7 +72,7 @@ def passes(line: bytes) -> bool:
         begin = line.find(QUOTED_ZAP_START)
         if begin < 0 or QUOTED_ZAP_MATTERS.search(line, begin) is not None:
             return False
-    return line[-2:] == b"}\n" and _LAST_WORDS.match(line, begin) is None
+    return line[-2:] == b"}\n" and _TROUBLE.match(line, begin) is None
 
 
 def is_etcds(line: bytes) -> bool:

@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from typing import TYPE_CHECKING, Final
 
-from raftlab.importers.etcd.log.server_texts import server_text
+from raftlab.importers.etcd.log.server_texts import NOISE, server_text
 from raftlab.importers.etcd.log.shapes import BARE_MATTERS, CAPNSLOG_MATTERS, NOT_ETCDS, RAFT_MATTERS
 from raftlab.importers.etcd.raft_lines import form_of
 from raftlab.importers.text_log import NAMES_ONLY, NOT_RAFT
@@ -16,6 +16,7 @@ if TYPE_CHECKING:
 
 _FABRICS_END: Final = re.compile(r"(.*) channel=(\S+) node=(\d+)", re.DOTALL)
 _ZONES_OF_0: Final = frozenset({"UTC", "GMT", "Z"})
+_LEVELS: Final = {b"W": "warning", b"E": "error"}
 _DEADLY: Final = frozenset({"PANI", "FATA", "PANIC", "FATAL"})
 
 
@@ -51,15 +52,20 @@ def take_bare(account: Account, number: int, line: bytes, wrapping: Wrapping) ->
 
 def _own_time(account: Account, wrapping: Wrapping) -> str:
     """Go's runtime prints no time: a panic comes just after the last line that has one."""
+    if wrapping.stamp:
+        return ""
     fine = account.fine.get(wrapping.key)
-    return fine.decode() if fine is not None and not wrapping.stamp else ""
+    if fine is not None:
+        return fine.decode()
+    last = account.said[-1].fact if account.said else None
+    return last.stamp if last is not None and last.form != "fatal" else ""
 
 
 def _capnslog(account: Account, number: int, line: bytes, head: re.Match[bytes], wrapping: Wrapping) -> str | None:
     account.fine[wrapping.key] = head["fine"]
     matters = CAPNSLOG_MATTERS.match(line, head.end())
     critical = head["level"] == b"C"
-    if matters is None and not critical:
+    if matters is None and not critical and head["level"] not in _LEVELS:
         return NOT_RAFT
     stamp, text = head["fine"].decode(), _rest(line, head)
     package, _, message = text.partition(": ")
@@ -67,6 +73,9 @@ def _capnslog(account: Account, number: int, line: bytes, head: re.Match[bytes],
         found = form_of(message) if package == "raft" else None
         node = found[1] if found is not None else ""
         return account.add(number, wrapping, stamp, "fatal", (message or text,), node)
+    if matters is None:
+        note = f"{_LEVELS[head['level']]}: {message or text}"
+        return NOT_RAFT if NOISE.match(message) else account.add(number, wrapping, stamp, "note", (note,))
     if package == "raft":
         return _raft(account, number, message, stamp, wrapping)
     return _server(account, number, message, stamp, wrapping)

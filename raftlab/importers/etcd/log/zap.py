@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from typing import TYPE_CHECKING, Any, Final
 
-from raftlab.importers.etcd.log.server_texts import ZAP_NOTES
+from raftlab.importers.etcd.log.server_texts import NOISE, UNIMPORTANT_FIELDS, ZAP_NOTES
 from raftlab.importers.etcd.raft_lines import form_of
 from raftlab.importers.text_log import NAMES_ONLY, NOT_RAFT
 
@@ -25,13 +25,19 @@ def take(account: Account, number: int, fields: Fields, wrapping: Wrapping) -> s
         return NOT_RAFT
     say = _Saying(account, number, fields, wrapping)
     found = form_of(text)
-    if fields.get("level") in ("fatal", "panic"):
-        error = fields.get("error", "")
-        return say("fatal", (f"{text} ({error})" if error else text,), found[1] if found is not None else "")
+    if fields.get("level") in ("fatal", "panic") or text == "failed to verify flags":
+        return say("fatal", (_with_fields(text, fields),), found[1] if found is not None else "")
     if found is not None:
         form, node, args = found
         return say(form, args, node)
     return _server(say, text)
+
+
+def _with_fields(text: str, fields: Fields) -> str:
+    """Return a message with its fields in brackets. The field `error` comes last, because it is free text."""
+    keys = ZAP_NOTES.get(text, sorted(fields, key=lambda key: key == "error"))
+    details = ", ".join(f"{key}: {fields[key]}" for key in keys if key in fields and key not in UNIMPORTANT_FIELDS)
+    return f"{text} ({' '.join(details.split())})" if details else text
 
 
 class _Saying:
@@ -63,7 +69,8 @@ def _server(say: _Saying, text: str) -> str | None:
     match text:
         case "starting an etcd server":
             names.initial_cluster(say.text("initial-cluster"))
-            return say("process_started", (say.text("name"),))
+            flags = {key: say.text(key).strip("[']") for key in ("data-dir", "initial-advertise-peer-urls")}
+            return say("process_started", (say.text("name"), _with_fields(text, flags)))
         case "starting local member" | "restarting local member":
             names.belongs(say.account.report.file, say.text("cluster-id"))
             return say("local", ())
@@ -94,6 +101,8 @@ def _server(say: _Saying, text: str) -> str | None:
         case "server error" if _LEFT in say.text("error"):
             return say("removed_itself", ())
         case _ if text in ZAP_NOTES:
-            details = ", ".join(f"{key}: {say.fields[key]}" for key in ZAP_NOTES[text] if key in say.fields)
-            return say("note", (f"{text} ({details})" if details else text,))
+            return say("note", (_with_fields(text, say.fields),))
+        case _ if say.text("level") in ("warn", "error") and not NOISE.match(text):
+            level = "error" if say.text("level") == "error" else "warning"
+            return say("note", (f"{level}: {_with_fields(text, say.fields)}",))
     return NOT_RAFT
