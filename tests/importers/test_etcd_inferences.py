@@ -11,8 +11,9 @@ from raftlab.core import events as e
 from raftlab.core.messages import Heartbeat
 from raftlab.importers import read
 from tests.importers.lines import A, B, write, zap34
-from tests.importers.looking import of
-from tests.importers.wires import message, paired
+from tests.importers.looking import of, state_of
+from tests.importers.wals import Writer
+from tests.importers.wires import message, paired, poll
 
 
 @pytest.mark.parametrize(
@@ -79,3 +80,64 @@ def test_a_line_without_a_commit_index_does_not_claim_one(tmp_path: Path) -> Non
 
     assert isinstance(last, e.MessageReceived)
     assert last.message == Heartbeat(3)
+
+
+def voter_of_b(node: str) -> Writer:
+    """Return a WAL with a vote for B in term 2, and one committed entry."""
+    wal = Writer(int(node, 16))
+    wal.state(2, int(B, 16), 0)
+    wal.put(1, 2, b"key", b"v" * 2000)
+    wal.state(2, int(B, 16), 1)
+    return wal
+
+
+def test_the_candidate_votes_before_its_voters(tmp_path: Path) -> None:
+    imported = read([*voter_of_b(A).write(tmp_path / "a"), *voter_of_b(B).write(tmp_path / "b")])
+
+    assert [it.node for it in of(imported, e.VoteGranted)] == [B, A]
+
+
+def test_a_commit_without_a_time_comes_at_the_end_of_its_term(tmp_path: Path) -> None:
+    wal = voter_of_b(A)
+    wal.state(3, 0, 1)
+    lines = [zap34(term * 1000, f"{B} became candidate at term {term}") for term in (2, 3, 4)]
+
+    imported = read([write(tmp_path / "b.log", *lines), *wal.write(tmp_path / "a")])
+
+    assert of(imported, e.CommitAdvanced)[-1].at_us == of(imported, e.BecameCandidate)[1].at_us
+
+
+def test_records_come_just_after_the_last_poll_without_them(tmp_path: Path) -> None:
+    polls = [poll(at, "n2", "Leader", 2, progress={B: {"match": at // 200}}) for at in (0, 100, 200, 300)]
+    lines = zap34(30_000, f"{A} became follower at term 2"), zap34(30_050, f"{A} became pre-candidate at term 2")
+    wals = [*voter_of_b(A).write(tmp_path / "a"), *voter_of_b(B).write(tmp_path / "b")]
+
+    imported = read([write(tmp_path / "polls.jsonl", *polls), write(tmp_path / "a.log", *lines), *wals])
+
+    shown = [it for it in imported.events if isinstance(it, e.BecamePreCandidate | e.EntryAppended)]
+    assert [(it.node, it.at_us // 1000 % 1000) for it in shown] == [(A, 50), ("n2", 98), (A, 98)]
+
+
+@pytest.mark.parametrize("follows", ["nothing", "a record", "a segment"])
+def test_only_the_very_last_record_can_be_torn(follows: str, tmp_path: Path) -> None:
+    wal = Writer()
+    wal.put(1, 1, b"key", b"v" * 2000)
+    wal.segments[0] = wal.segments[0][:512] + bytes(512) + wal.segments[0][1024:]
+    if follows == "a record":
+        wal.state(1, 0, 1)
+    if follows == "a segment":
+        wal.cut(2, 1, 0, 1)
+    wal.write(tmp_path)
+
+    (report,) = read([tmp_path]).files
+
+    assert ("torn last record" if follows == "nothing" else "damaged from here on") in report.skipped
+
+
+def test_a_follower_commits_only_as_far_as_the_message_reaches(tmp_path: Path) -> None:
+    lines = (
+        message(0, "n2 n1", "MsgHeartbeatResp", 2),
+        message(1, "n1 n2", "MsgApp", 2, entries=[[0, 2, 1, 0]], commit=9),
+    )
+
+    assert state_of(read([write(tmp_path / "msgs.jsonl", *lines)])).nodes["n2"].commit_index == 1

@@ -71,7 +71,8 @@ def read(sources: Sequence[Source], progress: Progress | None = None) -> Importe
     def emit(line: Line) -> str:
         if line.role not in ROLES:
             return f"a role that raft doesn't have: {line.role}"
-        if line.name == "InitState" and nodes.pop(line.node, None):
+        if line.name == "InitState" and line.node in nodes:
+            del nodes[line.node]
             trace.emit(NodeCrashed, line.node)
             trace.emit(NodeRestarted, line.node)
         if line.node not in nodes:
