@@ -18,7 +18,7 @@ from raftlab.importers.etcd.names import Names
 from raftlab.importers.etcd.ndjson import reader as etcd_ndjson
 from raftlab.importers.etcd.rotation import join_rotated
 from raftlab.importers.etcd.status import reader as etcd_status
-from raftlab.importers.etcd.trace import tell
+from raftlab.importers.etcd.trace import build_trace
 from raftlab.importers.etcd.wal import reader as etcd_wal
 from raftlab.importers.etcd.wire import reader as etcd_wire
 from raftlab.importers.imported import FileReport, Imported
@@ -196,7 +196,7 @@ def _read_cluster(parts: Sequence[tuple[Source, Part]], progress: Progress | Non
         for stream in part.gather(source, number, reports[number], names, progress)
     ]
     _check_one_cluster(names)
-    return tell(join_rotated(streams, reports), names, reports)
+    return build_trace(join_rotated(streams, reports), names, reports)
 
 
 def _check_one_cluster(names: Names) -> None:

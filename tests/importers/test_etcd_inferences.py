@@ -92,7 +92,9 @@ def voter_of_b(node: str) -> Writer:
 
 
 def test_the_candidate_votes_before_its_voters(tmp_path: Path) -> None:
-    imported = read([*voter_of_b(A).write(tmp_path / "a"), *voter_of_b(B).write(tmp_path / "b")])
+    log = write(tmp_path / "c.log", zap34(0, "c became follower at term 2"))
+
+    imported = read([log, *voter_of_b(A).write(tmp_path / "a"), *voter_of_b(B).write(tmp_path / "b")])
 
     assert [it.node for it in of(imported, e.VoteGranted)] == [B, A]
 

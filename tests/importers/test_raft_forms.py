@@ -8,7 +8,7 @@ import pytest
 
 from raftlab.importers.etcd.log.shapes import CAPNSLOG_MATTERS, RAFT_MATTERS, ZAP_MATTERS
 from raftlab.importers.etcd.raft_lines import form_of
-from raftlab.importers.etcd.trace import TELLERS
+from raftlab.importers.etcd.trace import HANDLERS
 from tests.importers.lines import zap34
 from tests.importers.recordings import NO_SHARED, SHARED
 
@@ -34,7 +34,7 @@ def test_every_text_of_every_version_has_a_form() -> None:
     for text in texts():
         found = form_of(text)
         assert found is not None, text
-        assert found[0] in TELLERS, text
+        assert found[0] in HANDLERS, text
         assert found[0] != "unknown", text
         assert ZAP_MATTERS.search(zap34(0, text).encode()), text
         assert RAFT_MATTERS.match(text.encode()), text

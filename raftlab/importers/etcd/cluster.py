@@ -19,10 +19,10 @@ if TYPE_CHECKING:
 
     from raftlab.core.messages import AnyMessage
     from raftlab.importers.etcd.names import Names
-    from raftlab.importers.etcd.wire.events import Onlooker
+    from raftlab.importers.etcd.wire.events import Observer
     from raftlab.importers.imported import FileReport
 
-    Teller = Callable[["Telling", "Member", Fact], str | None]
+    Handler = Callable[["Builder", "Member", Fact], str | None]
 
 SAME_STEP_US: Final = 10_000
 """Lines of one node within this time belong to one step of its (if nothing else speaks against it)."""
@@ -56,7 +56,7 @@ class Member(Struct):
     config: Config | None = None
     end: tuple[int, int] | None = None
     led_at: int | None = None
-    tail_told: bool = False
+    tail_known: bool = False
     commit: int = 0
     snapshot: int = 0
     handed_over: bool = False
@@ -81,37 +81,37 @@ TAIL = ("commit", "applied", "last_index", "last_term")
 """What raft's lines print now and then, and what grows unseen as soon as there is a leader."""
 
 
-class Telling:
+class Builder:
     """The growing trace and its nodes. `leaders` has the leader of each term, `speaking` the nodes with own files."""
 
     def __init__(self, names: Names, leaders: Mapping[str, Fact | str], reports: Sequence[FileReport]) -> None:
-        self.story = Story()
+        self.trace = Story()
         self.names = names
         self.leaders = leaders
         self.reports = reports
         self.members: dict[str, Member] = {}
         self.speaking: set[str] = set()
         self.knows_commits = False
-        self.onlooker: Onlooker | None = None
+        self.observer: Observer | None = None
 
-    def tell(self, facts: Iterable[Fact], tellers: Mapping[str, Teller | str]) -> None:
+    def add(self, facts: Iterable[Fact], handlers: Mapping[str, Handler | str]) -> None:
         """Turn facts, in their final order, into events; account for each in its file's report."""
-        onlooker = self.onlooker
+        observer = self.observer
 
-        def tell(fact: Fact) -> str | None:
+        def handle(fact: Fact) -> str | None:
             member = self.member(fact.node)
-            teller = tellers[fact.form]
-            reason = teller if isinstance(teller, str) else teller(self, member, fact)
-            if onlooker is not None:
-                onlooker.catch_up(member, fact)
+            handler = handlers[fact.form]
+            reason = handler if isinstance(handler, str) else handler(self, member, fact)
+            if observer is not None:
+                observer.catch_up(member, fact)
             if fact.form not in _SPOKEN_BY_OTHERS:
                 member.previous = fact
             return reason
 
         for fact in facts:
-            if onlooker is not None:
-                onlooker.forget(fact.at_us)
-            self.story.tell(self.reports[fact.source], fact, tell)
+            if observer is not None:
+                observer.forget(fact.at_us)
+            self.trace.tell(self.reports[fact.source], fact, handle)
 
     def member(self, identifier: str) -> Member:
         """Return the node with this id."""
@@ -129,35 +129,35 @@ class Telling:
         self.introduce(member)
         if member.booting and not member.up and issubclass(kind, _OF_A_RUNNING_PROCESS):
             # A new process speaks, and the log (filtered, say) lacks the line by which it said that it starts.
-            self.story.emit(e.NodeRestarted, member.name)
+            self.trace.emit(e.NodeRestarted, member.name)
             member.up = True
         if kind is e.VoteGranted and not fields.get("pre"):
             member.voted = fields["candidate"]
-        return self.story.emit(kind, member.name, cause, **fields)
+        return self.trace.emit(kind, member.name, cause, **fields)
 
     def introduce(self, member: Member) -> None:
         """Show a new node as running."""
         if not member.introduced:
             member.introduced = member.up = True
-            self.story.emit(e.NodeObserved, member.name, id=member.id, status=UP)
+            self.trace.emit(e.NodeObserved, member.name, id=member.id, status=UP)
 
     def send(self, member: Member, to: str, message: AnyMessage, fact: Fact, cause: int | None) -> int:
         """Emit the sending of a message, and keep its position in the fact."""
         self.introduce(member)
         arrives = fact.arrival is not None
-        if fact.payload is not None and self.onlooker is not None:
-            message = self.onlooker.message(fact.payload)  # a wire capture shows all of it
-        fact.position = self.story.send(member.name, self.names.key(to), message, cause, arrives=arrives)
+        if fact.payload is not None and self.observer is not None:
+            message = self.observer.message(fact.payload)  # a wire capture shows all of it
+        fact.position = self.trace.send(member.name, self.names.key(to), message, cause, arrives=arrives)
         return fact.position
 
     def arrive(self, member: Member, sender: str, message: AnyMessage | None, fact: Fact) -> int:
         """Emit the arrival of a message, as the cause of the node's next lines."""
         self.introduce(member)
         sending = fact.sending.position if fact.sending is not None else None
-        position = self.story.arrive(member.name, self.names.key(sender), message, sending)
+        position = self.trace.arrive(member.name, self.names.key(sender), message, sending)
         member.triggered(position, fact)
-        if self.onlooker is not None:
-            self.onlooker.receive_later(member, fact, position)
+        if self.observer is not None:
+            self.observer.receive_later(member, fact, position)
         return position
 
     def advance(self, member: Member, term: int, cause: int | None) -> None:
@@ -179,11 +179,11 @@ class Telling:
         """Emit the end of the log and the vote that a line prints, if they are new."""
         observed: dict[str, Any] = {}
         if self.sees_log(member):
-            assert self.onlooker is not None
-            self.onlooker.replicas.end_at(member, index, term)
-        elif not member.wal and (member.end != (term, index) or not member.tail_told):
+            assert self.observer is not None
+            self.observer.replicas.end_at(member, index, term)
+        elif not member.wal and (member.end != (term, index) or not member.tail_known):
             observed.update(last_index=index, last_term=term)
-            member.end, member.tail_told = (term, index), True
+            member.end, member.tail_known = (term, index), True
         member.led_at = member.term if member.leader is not None else None
         if vote is not None and not member.vote_known:
             observed["vote"] = member.voted = self.name(vote)
@@ -208,19 +208,19 @@ class Telling:
 
     def sees_log(self, member: Member) -> bool:
         """Return whether captured messages show how the node's log grows."""
-        return self.onlooker is not None and member.id in self.onlooker.peers
+        return self.observer is not None and member.id in self.observer.peers
 
     def lose_applied(self, member: Member) -> None:
         """Mark the applied index as unknown, unless polls show it."""
-        onlooker = self.onlooker
-        if onlooker is None or onlooker.is_polled or onlooker.state(member).last_applied is UNKNOWN:
+        observer = self.observer
+        if observer is None or observer.is_polled or observer.state(member).last_applied is UNKNOWN:
             return
         self.emit(member, e.NodeObserved, unknown=("applied",))
 
     def lose_tail(self, member: Member) -> None:
         """Mark the end of the log and the commit index as unknown."""
-        if member.tail_told:
-            member.tail_told = False
+        if member.tail_known:
+            member.tail_known = False
             # A WAL has the end of the log and the commit index, but not the applied index.
             of_wal = ("applied",) if member.timed else ("commit", "applied")
             self.emit(member, e.NodeObserved, unknown=of_wal if member.wal else TAIL)
@@ -228,7 +228,7 @@ class Telling:
     def observe_end(self, member: Member, index: int, term: int) -> None:
         """Emit where the node's log ends."""
         self.emit(member, e.NodeObserved, last_index=index, last_term=term)
-        member.end, member.tail_told = (term, index), True
+        member.end, member.tail_known = (term, index), True
 
     def believe(self, leader: Member, peer: str, match: int, following: int, state: str, cause: int | None) -> None:
         """Emit a leader's matchIndex and nextIndex for a follower."""

@@ -11,7 +11,7 @@ from raftlab.core.model import UNKNOWN, Config
 from raftlab.importers.etcd.roles import NO_STATE, REPEATS
 
 if TYPE_CHECKING:
-    from raftlab.importers.etcd.cluster import Member, Telling
+    from raftlab.importers.etcd.cluster import Builder, Member
     from raftlab.importers.fact import Fact
 
 _PROGRESS: Final = re.compile(r"(?:State|ProgressState)(\w+) match=(\d+) next=(\d+)", re.ASCII)
@@ -19,20 +19,20 @@ _OLD_PROGRESS: Final = re.compile(r"next = (\d+), match = (\d+), state = (?:Prog
 _HALF: Final = re.compile(r"(voters|learners)=\(([\d ]*)\)(?:&&\(([\d ]*)\))?", re.ASCII)
 
 
-def append_rejected(telling: Telling, member: Member, fact: Fact) -> None:
+def append_rejected(builder: Builder, member: Member, fact: Fact) -> None:
     """A follower refuses entries: its log doesn't have the entry before them."""
     _, _, log_term, index, leader = fact.args
     term = member.term or 0
     message = m.AppendEntries(term, prev_log_index=int(index), prev_log_term=int(log_term))
-    cause = telling.arrive(member, leader, message, fact)
-    name = telling.names.key(leader)
-    position = telling.emit(member, e.AppendRefused, cause, leader=name, prev_log_index=int(index))
-    telling.send(member, leader, _refusal(term, int(index), fact.arrival), fact, position)
+    cause = builder.arrive(member, leader, message, fact)
+    name = builder.names.key(leader)
+    position = builder.emit(member, e.AppendRefused, cause, leader=name, prev_log_index=int(index))
+    builder.send(member, leader, _refusal(term, int(index), fact.arrival), fact, position)
 
 
-def append_rejection(telling: Telling, member: Member, fact: Fact) -> None:
+def append_rejection(builder: Builder, member: Member, fact: Fact) -> None:
     """The refusal reaches the leader; its next line says how far it steps back."""
-    telling.arrive(member, fact.args[2], _refusal(member.term or 0, int(fact.args[3]), fact), fact)
+    builder.arrive(member, fact.args[2], _refusal(member.term or 0, int(fact.args[3]), fact), fact)
 
 
 def _refusal(term: int, index: int, arrival: Fact | None) -> m.AppendEntriesReply:
@@ -44,28 +44,28 @@ def _refusal(term: int, index: int, arrival: Fact | None) -> m.AppendEntriesRepl
     return m.AppendEntriesReply(term, rejected_index=index, conflict_term=int(hint_term or 0), conflict_index=first)
 
 
-def conflict(telling: Telling, member: Member, fact: Fact) -> str | None:
+def conflict(builder: Builder, member: Member, fact: Fact) -> str | None:
     """A follower removes its entries from an index on, because the leader has other entries there."""
     index = int(fact.args[0])
-    if telling.sees_log(member):
-        assert telling.onlooker is not None
-        return telling.onlooker.replicas.conflict(member, index, int(fact.args[1]), member.because(fact))
+    if builder.sees_log(member):
+        assert builder.observer is not None
+        return builder.observer.replicas.conflict(member, index, int(fact.args[1]), member.because(fact))
     if member.wal and member.last is not None:
         if index > member.last:
             return "entries that were overwritten before they were on disk"
-        telling.emit(member, e.LogTruncated, member.because(fact), from_index=index, last_index=member.last)
+        builder.emit(member, e.LogTruncated, member.because(fact), from_index=index, last_index=member.last)
         member.last = index - 1
         return None
     last = UNKNOWN
     if member.end is not None and member.end[1] >= index and member.led_at in (None, member.term):
         last = member.end[1]
-    telling.emit(member, e.LogTruncated, member.because(fact), from_index=index, last_index=last)
-    member.end, member.tail_told = None, True
-    telling.lose_tail(member)  # No line says how many new entries follow.
+    builder.emit(member, e.LogTruncated, member.because(fact), from_index=index, last_index=last)
+    member.end, member.tail_known = None, True
+    builder.lose_tail(member)  # No line says how many new entries follow.
     return None
 
 
-def progress(telling: Telling, member: Member, fact: Fact) -> str | None:
+def progress(builder: Builder, member: Member, fact: Fact) -> str | None:
     """A leader prints what it believes about a follower."""
     peer, text = fact.args
     found, old = _PROGRESS.search(text), _OLD_PROGRESS.search(text)
@@ -75,64 +75,64 @@ def progress(telling: Telling, member: Member, fact: Fact) -> str | None:
         state, match, following = old[3].lower(), int(old[2]), int(old[1])
     else:
         return NO_STATE
-    name = telling.names.key(peer)
+    name = builder.names.key(peer)
     if member.progress.get(name) == (match, following, state):
         return REPEATS
-    telling.believe(member, name, match, following, state, member.because(fact))
+    builder.believe(member, name, match, following, state, member.because(fact))
     return None
 
 
-def config(telling: Telling, member: Member, fact: Fact) -> str | None:
+def config(builder: Builder, member: Member, fact: Fact) -> str | None:
     """`voters=(1 2 3)&&(1 2) learners=(4)`, ids in decimal; printed again for each change that is applied."""
     halves = {half: (new, old or "") for half, new, old in _HALF.findall(fact.args[0])}
     voters, outgoing = halves.get("voters", ("", ""))
     learners, _ = halves.get("learners", ("", ""))
-    changed = Config(_names(telling, voters), _names(telling, outgoing), _names(telling, learners))
+    changed = Config(_names(builder, voters), _names(builder, outgoing), _names(builder, learners))
     if changed == member.config:
         return REPEATS
-    telling.emit(member, e.ConfigChanged, member.because(fact), config=changed)
+    builder.emit(member, e.ConfigChanged, member.because(fact), config=changed)
     member.config = changed
     for name in [each for each in member.progress if each not in changed.members()]:
-        telling.emit(member, e.PeerForgotten, peer=name)
+        builder.emit(member, e.PeerForgotten, peer=name)
         del member.progress[name]
     return None
 
 
-def _names(telling: Telling, numbers: str) -> tuple[str, ...]:
-    return tuple(sorted(telling.names.key(f"{int(number):x}") for number in numbers.split()))
+def _names(builder: Builder, numbers: str) -> tuple[str, ...]:
+    return tuple(sorted(builder.names.key(f"{int(number):x}") for number in numbers.split()))
 
 
-def transfer(telling: Telling, member: Member, fact: Fact) -> None:
+def transfer(builder: Builder, member: Member, fact: Fact) -> None:
     """A leader starts a leadership transfer, or gives it up."""
     if fact.form == "transfer_aborted":
-        telling.emit(member, e.TransferStarted, target=None)
+        builder.emit(member, e.TransferStarted, target=None)
     else:
-        member.triggered(telling.emit(member, e.TransferStarted, target=telling.names.key(fact.args[1])), fact)
+        member.triggered(builder.emit(member, e.TransferStarted, target=builder.names.key(fact.args[1])), fact)
 
 
-def timeout_now_sent(telling: Telling, member: Member, fact: Fact) -> None:
+def timeout_now_sent(builder: Builder, member: Member, fact: Fact) -> None:
     """The leader asks a node to start an election at once."""
-    telling.send(member, fact.args[0], m.TimeoutNow(member.term or 0), fact, member.because(fact))
+    builder.send(member, fact.args[0], m.TimeoutNow(member.term or 0), fact, member.because(fact))
 
 
-def timeout_now_received(telling: Telling, member: Member, fact: Fact) -> None:
+def timeout_now_received(builder: Builder, member: Member, fact: Fact) -> None:
     """A node is asked to start an election at once, even if it can't be elected."""
     if fact.form == "timeout_now_received":
-        telling.arrive(member, fact.args[1], m.TimeoutNow(int(fact.args[0])), fact)
+        builder.arrive(member, fact.args[1], m.TimeoutNow(int(fact.args[0])), fact)
         member.handed_over = True
     else:
-        cause = telling.arrive(member, fact.args[0], m.TimeoutNow(member.term or 0), fact)
-        telling.emit(member, e.SourceNoted, cause, text="it is asked to start an election, but can't be elected")
+        cause = builder.arrive(member, fact.args[0], m.TimeoutNow(member.term or 0), fact)
+        builder.emit(member, e.SourceNoted, cause, text="it is asked to start an election, but can't be elected")
 
 
-def snapshot_sent(telling: Telling, member: Member, fact: Fact) -> None:
+def snapshot_sent(builder: Builder, member: Member, fact: Fact) -> None:
     """A follower needs entries that the leader has compacted."""
     _, index, term, to, _ = fact.args
     message = m.InstallSnapshot(member.term or 0, int(index), int(term))
-    telling.send(member, to, message, fact, member.because(fact))
+    builder.send(member, to, message, fact, member.because(fact))
 
 
-def snapshot_restored(telling: Telling, member: Member, fact: Fact) -> str | None:
+def snapshot_restored(builder: Builder, member: Member, fact: Fact) -> str | None:
     """A follower installs a snapshot. The line comes twice. The leader's line can name an older snapshot."""
     index, term = int(fact.args[0]), int(fact.args[1])
     if member.snapshot == index:
@@ -142,36 +142,36 @@ def snapshot_restored(telling: Telling, member: Member, fact: Fact) -> str | Non
     cause = None
     if fact.sending is not None:
         message = m.InstallSnapshot(member.term or 0, index, term)
-        cause = telling.arrive(member, fact.sending.node, message, fact)
-    telling.emit(member, e.SnapshotInstalled, cause, index=index, term=term)
-    if telling.sees_log(member):
-        telling.lose_applied(member)
+        cause = builder.arrive(member, fact.sending.node, message, fact)
+    builder.emit(member, e.SnapshotInstalled, cause, index=index, term=term)
+    if builder.sees_log(member):
+        builder.lose_applied(member)
         return None
-    member.end, member.tail_told = None, True
-    telling.lose_tail(member)
+    member.end, member.tail_known = None, True
+    builder.lose_tail(member)
     return None
 
 
-def snapshot_taken(telling: Telling, member: Member, fact: Fact) -> str | None:
+def snapshot_taken(builder: Builder, member: Member, fact: Fact) -> str | None:
     """etcd has saved a snapshot of its own state."""
     index = int(fact.args[0])
     if index <= member.snapshot:
         return REPEATS
     member.snapshot = index
-    if member.wal or telling.sees_log(member):
-        telling.emit(member, e.SnapshotTaken, index=index, compacted_index=0, compacted_term=0)
+    if member.wal or builder.sees_log(member):
+        builder.emit(member, e.SnapshotTaken, index=index, compacted_index=0, compacted_term=0)
         return None
-    telling.emit(member, e.SnapshotTaken, index=index)
-    member.tail_told = True
-    telling.lose_tail(member)  # the log goes on after the snapshot, no line says how far
+    builder.emit(member, e.SnapshotTaken, index=index)
+    member.tail_known = True
+    builder.lose_tail(member)  # the log goes on after the snapshot, no line says how far
     return None
 
 
-def entry_applied(telling: Telling, member: Member, fact: Fact) -> None:
+def entry_applied(builder: Builder, member: Member, fact: Fact) -> None:
     """3.5 at debug level prints each entry that it executes: so it is committed."""
     index = int(fact.args[0])
-    telling.knows_commits = True
+    builder.knows_commits = True
     if index > member.commit:
-        telling.emit(member, e.CommitAdvanced, index=index)
+        builder.emit(member, e.CommitAdvanced, index=index)
         member.commit = index
-    telling.emit(member, e.EntryApplied, index=index)
+    builder.emit(member, e.EntryApplied, index=index)

@@ -1,9 +1,7 @@
-"""Tellers of processes, terms, roles and leaders, as etcd's raft logs them.
+"""Turn the lines about processes, terms, roles and leaders into events.
 
-How `lead` goes in etcd, which its lines say only in part: a candidate has none; a leader has itself from the moment it
-becomes one; who follows because of a leader's message (MsgApp, MsgHeartbeat, MsgSnap) has that leader at once, whoever
-follows for another reason has none until the line "elected leader", which stands where the first message of the
-leader was heard.
+A node that becomes a follower because of a leader's message knows that leader at once. Any other follower has no leader
+until its line "elected leader".
 """
 
 from __future__ import annotations
@@ -15,80 +13,80 @@ from raftlab.core.model import CANDIDATE, FOLLOWER, LEADER, PRE_CANDIDATE, UP
 from raftlab.importers.etcd.messages import FROM_LEADER
 
 if TYPE_CHECKING:
-    from raftlab.importers.etcd.cluster import Member, Telling
+    from raftlab.importers.etcd.cluster import Builder, Member
     from raftlab.importers.fact import Fact
 
 REPEATS: Final = "raft line that repeats what earlier ones said"
 NO_STATE: Final = "raft line with no state in it"
 
 
-def process_started(telling: Telling, member: Member, fact: Fact) -> str | None:
+def process_started(builder: Builder, member: Member, fact: Fact) -> str | None:
     """A new process writes to the file: the one before it has ended."""
-    telling.crash(member)
+    builder.crash(member)
     member.booting = True
     if member.introduced and len(fact.args) > 1:
-        telling.emit(member, e.SourceNoted, text=fact.args[1])
+        builder.emit(member, e.SourceNoted, text=fact.args[1])
     return "a process starts, and says so again when raft does"
 
 
-def process_ended(telling: Telling, member: Member, fact: Fact) -> str | None:
+def process_ended(builder: Builder, member: Member, fact: Fact) -> str | None:
     """etcd closes after a signal."""
-    telling.crash(member)
+    builder.crash(member)
     return REPEATS
 
 
-def new_raft(telling: Telling, member: Member, fact: Fact) -> None:
+def new_raft(builder: Builder, member: Member, fact: Fact) -> None:
     """Raft starts from what the disk holds: everything but the vote is printed."""
     _, term, commit, applied, last_index, last_term = fact.args
-    telling.crash(member)
+    builder.crash(member)
     if member.introduced:
-        telling.emit(member, e.NodeRestarted)
+        builder.emit(member, e.NodeRestarted)
     fresh = term == "0"
     observed: dict[str, Any] = {"vote": None} if fresh else {"unknown": ("vote",)}
     if not fresh and member.saved is not None and member.saved[0] == int(term):
         observed = {"vote": member.saved[1]}
     member.introduced = member.up = True
-    telling.emit(
+    builder.emit(
         member, e.NodeObserved, id=member.id, status=UP, role=FOLLOWER, term=int(term), leader=None, commit=int(commit),
         applied=int(applied), last_index=int(last_index), last_term=int(last_term), **observed,
     )  # fmt: skip
     member.term, member.role, member.leader = int(term), FOLLOWER, None
     member.vote_known, member.voted = "vote" in observed, observed.get("vote")
     member.commit = int(commit)
-    member.end, member.led_at, member.tail_told = (int(last_term), int(last_index)), None, True
+    member.end, member.led_at, member.tail_known = (int(last_term), int(last_index)), None, True
     member.config, member.booting = None, True
 
 
-def became_follower(telling: Telling, member: Member, fact: Fact) -> None:
-    """Its leader and the reason stand in the lines before this one, or in the other nodes'."""
+def became_follower(builder: Builder, member: Member, fact: Fact) -> None:
+    """A node becomes a follower. Earlier lines, or those of other nodes, show its leader and the reason."""
     term = int(fact.args[0])
-    leader, reason, cause = _why_follower(telling, member, fact, term)
+    leader, reason, cause = _why_follower(builder, member, fact, term)
     starts = member.booting and member.previous is not None and member.previous.form in ("new_raft", "config")
     if member.term is not None and term > member.term and starts:
-        telling.lose_tail(member)  # a first start: the initial members have become the log's first entries
-    telling.advance(member, term, cause)
-    telling.emit(member, e.BecameFollower, cause, term=term, leader=leader, reason=reason)
+        builder.lose_tail(member)  # a first start: the initial members have become the log's first entries
+    builder.advance(member, term, cause)
+    builder.emit(member, e.BecameFollower, cause, term=term, leader=leader, reason=reason)
     member.role = FOLLOWER
-    telling.follows(member, leader)
+    builder.follows(member, leader)
 
 
-def _why_follower(telling: Telling, member: Member, fact: Fact, term: int) -> tuple[str | None, str, int | None]:
+def _why_follower(builder: Builder, member: Member, fact: Fact, term: int) -> tuple[str | None, str, int | None]:
     previous = member.previous
     heard = member.trigger_fact
     cause = member.because(fact)
     if heard is not None and cause is not None and heard.form == "higher_term" and heard.args[3] == fact.args[0]:
         _, kind, sender, _ = heard.args
-        name = telling.name(sender)
+        name = builder.name(sender)
         return (name if kind in FROM_LEADER else None), f"{kind} of a higher term from {name}", cause
     if previous is not None and previous.form == "quorum_not_active":
         return None, "no majority (quorum) answered it in time", cause
     if member.role in (CANDIDATE, PRE_CANDIDATE) and term == member.term:
         if previous is not None and previous.form == "tally" and _is_lost(member, previous):
             return None, "it lost the election", cause
-        elected = telling.leaders.get(fact.args[0])
+        elected = builder.leaders.get(fact.args[0])
         if elected is not None:
             node, cause = (elected, None) if isinstance(elected, str) else (elected.node, elected.position)
-            return telling.name(node), "another one leads this term", cause
+            return builder.name(node), "another one leads this term", cause
         return None, "", cause
     return None, ("it starts" if member.booting else ""), None
 
@@ -98,99 +96,99 @@ def _is_lost(member: Member, tally: Fact) -> bool:
     return int(tally.args[1]) * 2 > voters
 
 
-def became_candidate(telling: Telling, member: Member, fact: Fact) -> None:
+def became_candidate(builder: Builder, member: Member, fact: Fact) -> None:
     """A candidate votes for itself. A pre-candidate doesn't, and its term stays as it is."""
     term, pre = int(fact.args[0]), fact.form == "became_pre_candidate"
     cause = member.because(fact)
-    telling.advance(member, term, cause)
-    position = telling.emit(member, e.BecamePreCandidate if pre else e.BecameCandidate, cause, term=term)
+    builder.advance(member, term, cause)
+    position = builder.emit(member, e.BecamePreCandidate if pre else e.BecameCandidate, cause, term=term)
     if not pre:
-        telling.emit(member, e.VoteGranted, position, candidate=member.name, term=term)
+        builder.emit(member, e.VoteGranted, position, candidate=member.name, term=term)
     member.role, member.leader, member.booting = PRE_CANDIDATE if pre else CANDIDATE, None, False
     member.triggered(position, fact)
 
 
-def became_leader(telling: Telling, member: Member, fact: Fact) -> None:
-    """From now on the other nodes' lines may name it."""
+def became_leader(builder: Builder, member: Member, fact: Fact) -> None:
+    """A node becomes the leader. This event is the cause of the other nodes' lines about it."""
     term = int(fact.args[0])
     cause = member.because(fact)
-    telling.advance(member, term, cause)
-    fact.position = telling.emit(member, e.BecameLeader, cause, term=term)
+    builder.advance(member, term, cause)
+    fact.position = builder.emit(member, e.BecameLeader, cause, term=term)
     member.role = LEADER
-    telling.follows(member, member.name)
+    builder.follows(member, member.name)
     member.progress.clear()
 
 
-def leader_learned(telling: Telling, member: Member, fact: Fact) -> str | None:
-    """`elected leader` and `changed leader`: news for those that didn't become follower through it."""
-    leader, term = telling.name(fact.args[0]), int(fact.args[1])
+def leader_learned(builder: Builder, member: Member, fact: Fact) -> str | None:
+    """A node names its leader: `elected leader` or `changed leader`."""
+    leader, term = builder.name(fact.args[0]), int(fact.args[1])
     if member.leader == leader and member.term == term:
         return REPEATS
-    elected = telling.leaders.get(fact.args[1])
+    elected = builder.leaders.get(fact.args[1])
     cause = None if elected is None or isinstance(elected, str) else elected.position
-    telling.advance(member, term, cause)
-    telling.emit(member, e.LeaderLearned, cause, leader=leader, term=term)
-    telling.follows(member, leader)
+    builder.advance(member, term, cause)
+    builder.emit(member, e.LeaderLearned, cause, leader=leader, term=term)
+    builder.follows(member, leader)
     return None
 
 
-def leader_lost(telling: Telling, member: Member, fact: Fact) -> str | None:
-    """Printed after the role has changed, so nearly always known by then."""
+def leader_lost(builder: Builder, member: Member, fact: Fact) -> str | None:
+    """A node has lost its leader. The line before has nearly always shown that."""
     if member.leader is None and member.introduced:
-        if all(int(term) >= int(fact.args[1]) + (member.role is PRE_CANDIDATE) for term in telling.leaders):
+        if all(int(term) >= int(fact.args[1]) + (member.role is PRE_CANDIDATE) for term in builder.leaders):
             # The files begin after the election, so only this line names the leader.
-            telling.emit(member, e.SourceNoted, text=f"lost leader {telling.name(fact.args[0])}")
+            builder.emit(member, e.SourceNoted, text=f"lost leader {builder.name(fact.args[0])}")
         return REPEATS
-    telling.emit(member, e.LeaderLearned, member.because(fact), leader=None, term=int(fact.args[1]))
+    builder.emit(member, e.LeaderLearned, member.because(fact), leader=None, term=int(fact.args[1]))
     member.leader = None
     return None
 
 
-def leader_forgotten(telling: Telling, member: Member, fact: Fact) -> None:
+def leader_forgotten(builder: Builder, member: Member, fact: Fact) -> None:
     """Somebody asked the node to forget its leader."""
-    telling.emit(member, e.LeaderLearned, None, leader=None, term=int(fact.args[1]))
+    builder.emit(member, e.LeaderLearned, None, leader=None, term=int(fact.args[1]))
     member.leader = None
 
 
-def election_due(telling: Telling, member: Member, fact: Fact) -> str | None:
+def election_due(builder: Builder, member: Member, fact: Fact) -> str | None:
     """The election timeout has run out; after a MsgTimeoutNow 3.5 prints the same line."""
     before = member.previous
     if before is not None and before.form == "timeout_now_received" and member.because(fact) is not None:
         return REPEATS
     member.handed_over = False
-    member.triggered(telling.emit(member, e.TimerFired, timer="election"), fact)
+    member.triggered(builder.emit(member, e.TimerFired, timer="election"), fact)
     return None
 
 
-def quorum_not_active(telling: Telling, member: Member, fact: Fact) -> None:
+def quorum_not_active(builder: Builder, member: Member, fact: Fact) -> None:
     """A leader that hears of no majority steps down: its next line says so."""
     text = "it has not heard of a majority within an election timeout, and steps down"
-    member.triggered(telling.emit(member, e.SourceNoted, text=text), fact)
+    member.triggered(builder.emit(member, e.SourceNoted, text=text), fact)
 
 
-def removed(telling: Telling, member: Member, fact: Fact) -> str | None:
-    """A member has left. Its own file knows best when it ends; without that file the first of the others does."""
-    gone = telling.member(fact.args[0] if fact.args else fact.node)
-    if gone.removed or (gone.id in telling.speaking and gone.id != member.id):
+def removed(builder: Builder, member: Member, fact: Fact) -> str | None:
+    """A node is removed. The time comes from its own file, or else from the first other file that says so."""
+    gone = builder.member(fact.args[0] if fact.args else fact.node)
+    if gone.removed or (gone.id in builder.speaking and gone.id != member.id):
         return REPEATS
     if fact.form == "removed" and gone.id == member.id:
         return "a member applies its own removal, and says so again when it ends"
     gone.removed, gone.up = True, False
-    telling.emit(gone, e.NodeRemoved)
+    builder.emit(gone, e.NodeRemoved)
     gone.role, gone.leader = None, None
     return None
 
 
-def note(telling: Telling, member: Member, fact: Fact) -> None:
+def note(builder: Builder, member: Member, fact: Fact) -> None:
     """Something that a reader wants to know, such as why the process can't go on.
 
     (Go ends it a moment later; lines of its other threads may follow.)
     """
-    text = telling.readable(fact.args[0])
+    text = builder.readable(fact.args[0])
     if fact.form == "fatal":
-        telling.emit(member, e.SourceNoted, text=f"fatal: {text}")
-        telling.crash(member)
+        builder.emit(member, e.SourceNoted, text=f"fatal: {text}")
+        builder.crash(member)
     elif member.booting:  # the node counts as running only when Raft starts
-        telling.story.emit(e.SourceNoted, member.name, text=text)
+        builder.trace.emit(e.SourceNoted, member.name, text=text)
     else:
-        telling.emit(member, e.SourceNoted, text=text)
+        builder.emit(member, e.SourceNoted, text=text)

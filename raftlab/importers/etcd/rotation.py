@@ -1,8 +1,6 @@
-"""Logs that were cut into several files (n1.log.2.gz, n1.log.1, n1.log): one node's streams become one story again.
+"""Join the rotated files of one node (n1.log.2.gz, n1.log.1, n1.log), in the order of their times.
 
-Files may be named in any order: their stamps tell which goes first. Streams of one node that overlap in time are two
-accounts of it, not parts of one, and stay apart. In quiet times a server says no line of raft's, so that a file may not
-tell whose it is: then it is that of the log that it was cut from, which the names of the files show.
+Files that overlap in time stay apart. A file that names no node belongs to the node whose files have the same name.
 """
 
 from __future__ import annotations

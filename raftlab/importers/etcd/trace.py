@@ -6,25 +6,25 @@ from typing import TYPE_CHECKING, Final
 
 from raftlab.importers.etcd import replication, roles, votes
 from raftlab.importers.etcd.clocks import set_right
-from raftlab.importers.etcd.cluster import Telling
+from raftlab.importers.etcd.cluster import Builder
 from raftlab.importers.etcd.pairing import pair
 from raftlab.importers.etcd.roles import NO_STATE, REPEATS
 from raftlab.importers.etcd.status import events as etcd_status
 from raftlab.importers.etcd.wal import events as etcd_wal
 from raftlab.importers.etcd.wal import placing
 from raftlab.importers.etcd.wire import joining
-from raftlab.importers.etcd.wire.events import OF_OBSERVERS, look_on, wire
+from raftlab.importers.etcd.wire.events import OF_OBSERVERS, add_observer, wire
 from raftlab.importers.imported import FileReport, Imported
 from raftlab.importers.weave import weave
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
 
-    from raftlab.importers.etcd.cluster import Teller
+    from raftlab.importers.etcd.cluster import Handler
     from raftlab.importers.etcd.names import Names
     from raftlab.importers.fact import Fact, Stream
 
-TELLERS: Final[dict[str, Teller | str]] = {
+HANDLERS: Final[dict[str, Handler | str]] = {
     "process_started": roles.process_started,
     "process_ended": roles.process_ended,
     "new_raft": roles.new_raft,
@@ -74,31 +74,31 @@ TELLERS: Final[dict[str, Teller | str]] = {
 """For each form: its handler, or the reason why it gives no event."""
 
 
-def tell(streams: Sequence[Stream], names: Names, reports: list[FileReport]) -> Imported:
-    """One trace from the facts of each writer, in its own order.
+def build_trace(streams: Sequence[Stream], names: Names, reports: list[FileReport]) -> Imported:
+    """Return one trace from the facts of each writer, in its own order.
 
     Raises:
         TraceError: no file holds anything of raft's.
     """
     joining.settle_names(streams, names)
     offsets = set_right(streams)
-    told = [_boot_first(stream.facts) for stream in streams if stream.clock is not None]
+    ordered = [_boot_first(stream.facts) for stream in streams if stream.clock is not None]
     wals = placing.wals_of(streams, reports)
-    logged = placing.logged(told)
-    timed = placing.place(told, wals)
-    leaders = pair(told)
-    joining.join(told)
-    telling = Telling(names, leaders, reports)
-    look_on(telling, told)
+    logged = placing.logged(ordered)
+    timed = placing.place(ordered, wals)
+    leaders = pair(ordered)
+    joining.join(ordered)
+    builder = Builder(names, leaders, reports)
+    add_observer(builder, ordered)
     for wal in wals:
-        member = telling.member(wal[0].node)
+        member = builder.member(wal[0].node)
         member.wal, member.logged, member.timed = True, member.id in logged, member.id in timed
-    telling.speaking = {fact.node for facts in told for fact in facts if fact.form not in OF_OBSERVERS}
+    builder.speaking = {fact.node for facts in ordered for fact in facts if fact.form not in OF_OBSERVERS}
     has_clock = any(stream.clock is not None and stream.facts for stream in streams)
-    telling.tell(weave(told) if has_clock else telling.story.steps(weave(told)), TELLERS)
-    imported = telling.story.imported(
+    builder.add(weave(ordered) if has_clock else builder.trace.steps(weave(ordered)), HANDLERS)
+    imported = builder.trace.imported(
         reports,
-        _known(telling, logged, has_clock, any(wals)),
+        _known(builder, logged, has_clock, any(wals)),
         f"this file has no lines about Raft (skipped: {reports[0].reasons()}). "
         'A log of etcd has lines such as "cfef663973881f92 became follower at term 2", with the level info',
         "clock" if has_clock else "step",
@@ -107,13 +107,13 @@ def tell(streams: Sequence[Stream], names: Names, reports: list[FileReport]) -> 
     return imported
 
 
-def _known(telling: Telling, logged: set[str], has_clock: bool, has_wal: bool) -> tuple[str, ...]:
+def _known(builder: Builder, logged: set[str], has_clock: bool, has_wal: bool) -> tuple[str, ...]:
     """Return what the files together show at every moment."""
-    observers = telling.onlooker
+    observers = builder.observer
     wired, polled = (observers.is_wired, observers.is_polled) if observers is not None else (False, False)
     found = {
         "roles": has_clock, "terms": True, "votes": True, "leaders": has_clock, "config": bool(logged) or has_wal,
-        "entries": has_wal or wired, "commits": telling.knows_commits or wired or polled, "messages": wired,
+        "entries": has_wal or wired, "commits": builder.knows_commits or wired or polled, "messages": wired,
         "progress": wired or polled,
     }  # fmt: skip
     return tuple(name for name, known in found.items() if known)

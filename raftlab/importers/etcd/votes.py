@@ -11,26 +11,26 @@ from raftlab.importers.etcd.pairing import kind_of_answer, kind_of_request
 if TYPE_CHECKING:
     from collections.abc import Callable
 
-    from raftlab.importers.etcd.cluster import Member, Telling
+    from raftlab.importers.etcd.cluster import Builder, Member
     from raftlab.importers.fact import Fact
 
 _ANSWERS: Final = frozenset({"MsgVoteResp", "MsgPreVoteResp", "MsgAppResp"})
 
 
-def vote_sent(telling: Telling, member: Member, fact: Fact) -> None:
+def vote_sent(builder: Builder, member: Member, fact: Fact) -> None:
     """A candidate asks one voter, and prints where its own log ends."""
     log_term, index, kind, to, term = fact.args
     pre = kind_of_request(kind) == "MsgPreVote"
-    telling.show_end(member, int(log_term), int(index))
+    builder.show_end(member, int(log_term), int(index))
     message: m.AnyMessage
     if pre:
         message = m.PreVote(int(term), int(index), int(log_term))
     else:
         message = m.RequestVote(int(term), int(index), int(log_term), transfer=member.handed_over)
-    telling.send(member, to, message, fact, member.because(fact))
+    builder.send(member, to, message, fact, member.because(fact))
 
 
-def _asked(telling: Telling, member: Member, fact: Fact) -> int:
+def _asked(builder: Builder, member: Member, fact: Fact) -> int:
     """Return the arrival of the request that this line answers. Emit it, unless the line before has done so."""
     _, _, _, word, candidate, log_term, index, term = fact.args
     kind, heard = kind_of_request(word), member.trigger_fact
@@ -41,44 +41,44 @@ def _asked(telling: Telling, member: Member, fact: Fact) -> int:
     if fact.form == "vote_ignored_lease" and kind == "MsgVote":
         if fact.sending is None:
             # The line prints the voter's own term. Only the sending has the higher term of the request.
-            return telling.arrive(member, candidate, None, fact)
+            return builder.arrive(member, candidate, None, fact)
         term = fact.sending.args[4]
     asks = m.PreVote if kind == "MsgPreVote" else m.RequestVote
-    return telling.arrive(member, candidate, asks(int(term), int(index), int(log_term)), fact)
+    return builder.arrive(member, candidate, asks(int(term), int(index), int(log_term)), fact)
 
 
-def _answer(telling: Telling, member: Member, fact: Fact, cause: int, granted: bool) -> None:
+def _answer(builder: Builder, member: Member, fact: Fact, cause: int, granted: bool) -> None:
     _, _, _, word, candidate, _, _, term = fact.args
     reply = m.PreVoteReply if kind_of_request(word) == "MsgPreVote" else m.RequestVoteReply
-    telling.send(member, candidate, reply(int(term), granted), fact, cause)
+    builder.send(member, candidate, reply(int(term), granted), fact, cause)
 
 
-def vote_cast(telling: Telling, member: Member, fact: Fact) -> None:
+def vote_cast(builder: Builder, member: Member, fact: Fact) -> None:
     """A node votes, and sends its answer."""
     log_term, index, _, word, candidate, _, _, term = fact.args
     pre = kind_of_request(word) == "MsgPreVote"
-    cause = _asked(telling, member, fact)
-    telling.show_end(member, int(log_term), int(index))
-    name = telling.names.key(candidate)
-    position = telling.emit(member, VoteGranted, cause, candidate=name, term=int(term), pre=pre)
+    cause = _asked(builder, member, fact)
+    builder.show_end(member, int(log_term), int(index))
+    name = builder.names.key(candidate)
+    position = builder.emit(member, VoteGranted, cause, candidate=name, term=int(term), pre=pre)
     member.vote_known = member.vote_known or not pre
-    _answer(telling, member, fact, position, granted=True)
+    _answer(builder, member, fact, position, granted=True)
 
 
-def vote_refused(telling: Telling, member: Member, fact: Fact) -> None:
+def vote_refused(builder: Builder, member: Member, fact: Fact) -> None:
     """A node refuses to vote. It sends no answer if it still hears from a leader, or is a learner (in 3.3)."""
     answered = fact.form == "vote_rejected"
     reason = _reason(member, fact) if answered else fact.form.removeprefix("vote_ignored_")
     log_term, index, vote, word, candidate, _, _, term = fact.args
-    cause = _asked(telling, member, fact)
-    telling.show_end(member, int(log_term), int(index), vote)
-    name, pre = telling.names.key(candidate), kind_of_request(word) == "MsgPreVote"
+    cause = _asked(builder, member, fact)
+    builder.show_end(member, int(log_term), int(index), vote)
+    name, pre = builder.names.key(candidate), kind_of_request(word) == "MsgPreVote"
     asked: dict[str, Any] = {"term": int(term)}
     if fact.form == "vote_ignored_lease" and not pre:
         asked = {"term": int(fact.sending.args[4])} if fact.sending is not None else {}
-    position = telling.emit(member, VoteRefused, cause, candidate=name, reason=reason, pre=pre, **asked)
+    position = builder.emit(member, VoteRefused, cause, candidate=name, reason=reason, pre=pre, **asked)
     if answered:
-        _answer(telling, member, fact, position, granted=False)
+        _answer(builder, member, fact, position, granted=False)
 
 
 def _reason(member: Member, fact: Fact) -> str:
@@ -93,7 +93,7 @@ def _reason(member: Member, fact: Fact) -> str:
     return "lease" if member.leader is not None else "unknown"
 
 
-def vote_received(telling: Telling, member: Member, fact: Fact) -> None:
+def vote_received(builder: Builder, member: Member, fact: Fact) -> None:
     """A candidate counts an answer; its own vote comes without a message."""
     word, rejection, voter, term = fact.args
     pre, granted = kind_of_answer(word) == "MsgPreVoteResp", not rejection
@@ -101,28 +101,28 @@ def vote_received(telling: Telling, member: Member, fact: Fact) -> None:
         cause = member.because(fact)
     else:
         reply = m.PreVoteReply if pre else m.RequestVoteReply
-        cause = telling.arrive(member, voter, reply(int(term), granted), fact)
-    name = telling.names.key(voter)
-    position = telling.emit(member, VoteCounted, cause, voter=name, granted=granted, term=int(term), pre=pre)
+        cause = builder.arrive(member, voter, reply(int(term), granted), fact)
+    name = builder.names.key(voter)
+    position = builder.emit(member, VoteCounted, cause, voter=name, granted=granted, term=int(term), pre=pre)
     if voter != member.id:
         member.triggered(position, fact)
 
 
-def higher_term(telling: Telling, member: Member, fact: Fact) -> None:
+def higher_term(builder: Builder, member: Member, fact: Fact) -> None:
     """A message of a higher term; the next line says what became of the node."""
     _, kind, sender, term = fact.args
-    telling.arrive(member, sender, _message(kind, int(term)), fact)
+    builder.arrive(member, sender, _message(kind, int(term)), fact)
 
 
-def lower_term(telling: Telling, member: Member, fact: Fact) -> None:
+def lower_term(builder: Builder, member: Member, fact: Fact) -> None:
     """A message of a lower term, ignored: a request for a vote goes without an answer."""
     _, kind, sender, term = fact.args
     # Only the sending shows whether an old answer was a yes or a no.
     message = m.OtherMessage(int(term), kind) if kind in _ANSWERS else _message(kind, int(term))
-    cause = telling.arrive(member, sender, message, fact)
+    cause = builder.arrive(member, sender, message, fact)
     if kind in ("MsgVote", "MsgPreVote"):
-        name, pre = telling.names.key(sender), kind == "MsgPreVote"
-        telling.emit(member, VoteRefused, cause, candidate=name, reason="term", term=int(term), pre=pre)
+        name, pre = builder.names.key(sender), kind == "MsgPreVote"
+        builder.emit(member, VoteRefused, cause, candidate=name, reason="term", term=int(term), pre=pre)
 
 
 _MESSAGES: Final[dict[str, Callable[[int], m.AnyMessage]]] = {

@@ -9,8 +9,8 @@ from raftlab.core.model import CANDIDATE, LEADER, UNKNOWN, Node, Role
 from raftlab.importers.etcd.status.reader import ROLES, Poll, RaftStatus
 
 if TYPE_CHECKING:
-    from raftlab.importers.etcd.cluster import Member, Telling
-    from raftlab.importers.etcd.wire.events import Onlooker
+    from raftlab.importers.etcd.cluster import Builder, Member
+    from raftlab.importers.etcd.wire.events import Observer
     from raftlab.importers.fact import Fact
 
 SAYS_NOTHING_NEW = "a poll that says nothing new"
@@ -18,49 +18,49 @@ STILL_SILENT = "a poll without an answer, like the one before"
 LATE = "a poll of an older state than is known by then"
 
 
-def poll_error(telling: Telling, member: Member, fact: Fact) -> str | None:
+def poll_error(builder: Builder, member: Member, fact: Fact) -> str | None:
     """The member doesn't answer. That isn't proof of a crash."""
     poll: Poll = fact.payload
-    onlooker = _onlooker(telling)
-    before = onlooker.silent.get(member.id)
-    onlooker.silent[member.id] = poll.error
+    observer = _observer(builder)
+    before = observer.silent.get(member.id)
+    observer.silent[member.id] = poll.error
     if before == poll.error:
         return STILL_SILENT
     if not member.introduced and before is None:
         known = UNKNOWN if member.id == member.name else member.id
-        telling.story.emit(e.NodeObserved, member.name, id=known)
-    telling.story.emit(e.SourceNoted, member.name, text=f"it does not answer a poll: {poll.error}")
+        builder.trace.emit(e.NodeObserved, member.name, id=known)
+    builder.trace.emit(e.SourceNoted, member.name, text=f"it does not answer a poll: {poll.error}")
     return None
 
 
-def poll(telling: Telling, member: Member, fact: Fact) -> str | None:
+def poll(builder: Builder, member: Member, fact: Fact) -> str | None:
     """Emit what is new in an answer. Skip an answer that is older than the known state."""
     answer: Poll = fact.payload
-    onlooker = _onlooker(telling)
-    logged = member.id in onlooker.logged
-    if onlooker.silent.pop(member.id, None) is not None:
-        telling.story.emit(e.SourceNoted, member.name, text="it answers polls again")
+    observer = _observer(builder)
+    logged = member.id in observer.logged
+    if observer.silent.pop(member.id, None) is not None:
+        builder.trace.emit(e.SourceNoted, member.name, text="it answers polls again")
     if logged and not member.up:
         return LATE
-    telling.introduce(member)
+    builder.introduce(member)
     status = answer.raft
     if status is None:
-        _endpoint(onlooker, member, answer, logged)
-    elif _is_late(onlooker.state(member), status):
+        _endpoint(observer, member, answer, logged)
+    elif _is_late(observer.state(member), status):
         return LATE
     else:
         if not logged:
-            _show_role(onlooker, member, status)
-        elif onlooker.state(member).current_term == status.term:
-            _vote(onlooker, member, status)
-        _indices(onlooker, member, status)
-        _leader_view(onlooker, member, status)
+            _show_role(observer, member, status)
+        elif observer.state(member).current_term == status.term:
+            _vote(observer, member, status)
+        _indices(observer, member, status)
+        _leader_view(observer, member, status)
     return SAYS_NOTHING_NEW
 
 
-def _onlooker(telling: Telling) -> Onlooker:
-    assert telling.onlooker is not None
-    return telling.onlooker
+def _observer(builder: Builder) -> Observer:
+    assert builder.observer is not None
+    return builder.observer
 
 
 def _is_late(state: Node, status: RaftStatus) -> bool:
@@ -76,43 +76,43 @@ def _rank(role: Role) -> int:
     return {CANDIDATE: 0, LEADER: 1}.get(role, 2)
 
 
-def _show_role(onlooker: Onlooker, member: Member, status: RaftStatus) -> None:
+def _show_role(observer: Observer, member: Member, status: RaftStatus) -> None:
     """Emit the term, role, leader and vote of a node without a log file."""
-    telling, state = onlooker.telling, onlooker.state(member)
+    builder, state = observer.builder, observer.state(member)
     role = ROLES[status.role.removeprefix("State")]
     said = {
         "term": (status.term, state.current_term),
-        "vote": (telling.name(status.vote), state.voted_for),
+        "vote": (builder.name(status.vote), state.voted_for),
         "role": (role, state.role),
-        "leader": (telling.name(status.lead), state.leader),
+        "leader": (builder.name(status.lead), state.leader),
     }
     news: dict[str, Any] = {name: now for name, (now, known) in said.items() if known is UNKNOWN or now != known}
-    elects = role is LEADER and (member.id, status.term) not in onlooker.led
+    elects = role is LEADER and (member.id, status.term) not in observer.led
     if elects:
         news.pop("role", None)
         news.pop("leader", None)
     if news:
-        telling.emit(member, e.NodeObserved, **news)
+        builder.emit(member, e.NodeObserved, **news)
     if elects:
-        onlooker.led.add((member.id, status.term))
-        telling.emit(member, e.BecameLeader, term=status.term)
+        observer.led.add((member.id, status.term))
+        builder.emit(member, e.BecameLeader, term=status.term)
     member.term = status.term
-    if onlooker.is_wired:
-        onlooker.trust(member)
+    if observer.is_wired:
+        observer.trust(member)
 
 
-def _vote(onlooker: Onlooker, member: Member, status: RaftStatus) -> None:
+def _vote(observer: Observer, member: Member, status: RaftStatus) -> None:
     """Emit a vote that the log file doesn't have, such as one from before a restart."""
-    if onlooker.state(member).voted_for is UNKNOWN:
-        vote = onlooker.telling.name(status.vote)
-        onlooker.telling.emit(member, e.NodeObserved, vote=vote)
+    if observer.state(member).voted_for is UNKNOWN:
+        vote = observer.builder.name(status.vote)
+        observer.builder.emit(member, e.NodeObserved, vote=vote)
         member.vote_known = True
 
 
-def _indices(onlooker: Onlooker, member: Member, status: RaftStatus) -> None:
+def _indices(observer: Observer, member: Member, status: RaftStatus) -> None:
     """Emit the commit index and the applied index. They can fall only if polls are the only source."""
-    emit, state = onlooker.telling.emit, onlooker.state(member)
-    alone = member.id not in onlooker.logged and not onlooker.is_wired
+    emit, state = observer.builder.emit, observer.state(member)
+    alone = member.id not in observer.logged and not observer.is_wired
     commit, applied = state.commit_index, state.last_applied
     news: dict[str, Any] = {}
     if commit is UNKNOWN or (alone and status.commit < commit):
@@ -126,13 +126,13 @@ def _indices(onlooker: Onlooker, member: Member, status: RaftStatus) -> None:
     member.commit = max(member.commit, status.commit)
 
 
-def _leader_view(onlooker: Onlooker, member: Member, status: RaftStatus) -> None:
+def _leader_view(observer: Observer, member: Member, status: RaftStatus) -> None:
     """Emit a leader's progress for each node. Its own progress is the end of its log."""
-    emit, state = onlooker.telling.emit, onlooker.state(member)
+    emit, state = observer.builder.emit, observer.state(member)
     if status.role.removeprefix("State") != "Leader":
-        if member.id in onlooker.ends_told:
-            onlooker.ends_told.discard(member.id)
-            if not onlooker.is_wired and member.id not in onlooker.logged:
+        if member.id in observer.ends_polled:
+            observer.ends_polled.discard(member.id)
+            if not observer.is_wired and member.id not in observer.logged:
                 emit(member, e.NodeObserved, unknown=("last_index", "last_term"))
         return
     if state.role is not LEADER or state.current_term != status.term:
@@ -140,35 +140,35 @@ def _leader_view(onlooker: Onlooker, member: Member, status: RaftStatus) -> None
     progress = status.progress or {}
     for identifier, peer in progress.items():
         if identifier == member.id:
-            _end(onlooker, member, status.term, peer.match)
+            _end(observer, member, status.term, peer.match)
             continue
-        name = onlooker.telling.names.key(identifier)
+        name = observer.builder.names.key(identifier)
         known = state.progress.get(name)
         if known is not None and (
             (known.match_index, known.next_index, known.state) == (peer.match, peer.next, peer.word)
-            or (onlooker.is_wired and known.match_index > peer.match)
+            or (observer.is_wired and known.match_index > peer.match)
         ):
             continue
-        onlooker.telling.believe(member, name, peer.match, peer.next, peer.word, None)
-    for name in [each for each in state.progress if each not in {onlooker.telling.names.key(it) for it in progress}]:
+        observer.builder.believe(member, name, peer.match, peer.next, peer.word, None)
+    for name in [each for each in state.progress if each not in {observer.builder.names.key(it) for it in progress}]:
         emit(member, e.PeerForgotten, peer=name)
         member.progress.pop(name, None)
 
 
-def _end(onlooker: Onlooker, member: Member, term: int, index: int) -> None:
+def _end(observer: Observer, member: Member, term: int, index: int) -> None:
     """Emit the end of a leader's log. The last entry has the leader's term, because of the no-op."""
-    if member.wal or onlooker.is_wired:
+    if member.wal or observer.is_wired:
         return  # These files have the entries themselves.
-    if onlooker.state(member).log.last_index != index:
-        onlooker.telling.observe_end(member, index, term)
-    onlooker.ends_told.add(member.id)
+    if observer.state(member).log.last_index != index:
+        observer.builder.observe_end(member, index, term)
+    observer.ends_polled.add(member.id)
 
 
-def _endpoint(onlooker: Onlooker, member: Member, answer: Poll, logged: bool) -> None:
+def _endpoint(observer: Observer, member: Member, answer: Poll, logged: bool) -> None:
     """etcd's endpoint status: its leader, its commit index, and what it has applied."""
-    state = onlooker.state(member)
+    state = observer.state(member)
     news: dict[str, Any] = {}
-    leader = None if answer.leader is None else onlooker.telling.name(answer.leader)
+    leader = None if answer.leader is None else observer.builder.name(answer.leader)
     if not logged and answer.leader is not None and (state.leader is UNKNOWN or state.leader != leader):
         news["leader"] = leader
     for field, said, known in (
@@ -178,4 +178,4 @@ def _endpoint(onlooker: Onlooker, member: Member, answer: Poll, logged: bool) ->
         if said is not None and (known is UNKNOWN or said > known):
             news[field] = said
     if news:
-        onlooker.telling.emit(member, e.NodeObserved, **news)
+        observer.builder.emit(member, e.NodeObserved, **news)

@@ -21,7 +21,7 @@ if TYPE_CHECKING:
     from collections.abc import Iterable, Sequence
 
     from raftlab.core.messages import AnyMessage
-    from raftlab.importers.etcd.cluster import Member, Telling
+    from raftlab.importers.etcd.cluster import Builder, Member
     from raftlab.importers.fact import Fact
 
 OF_OBSERVERS: Final = frozenset({"wire", "poll", "poll_error"})
@@ -32,14 +32,14 @@ _STATE: Final[tuple[str, ...]] = ("role", "term", "vote", "leader", "commit", "a
 _TAIL: Final[tuple[str, ...]] = ("last_index", "last_term")
 
 
-def look_on(telling: Telling, streams: Sequence[Sequence[Fact]]) -> None:
+def add_observer(builder: Builder, streams: Sequence[Sequence[Fact]]) -> None:
     """Add an observer if there are captured messages or polls."""
     facts = [fact for stream in streams for fact in stream]
     if any(fact.form in OF_OBSERVERS for fact in facts):
-        telling.onlooker = Onlooker(telling, facts)
+        builder.observer = Observer(builder, facts)
 
 
-class Onlooker:
+class Observer:
     """What messages and polls show.
 
     `logged` are the nodes with a log file, and `peers` those in the messages. `elected` are the leaders (id, term) from
@@ -47,16 +47,16 @@ class Onlooker:
     each node that doesn't answer polls. `ends_polled` are the leaders whose last index comes from a poll.
     """
 
-    def __init__(self, telling: Telling, facts: Sequence[Fact]) -> None:
+    def __init__(self, builder: Builder, facts: Sequence[Fact]) -> None:
         wires = [fact for fact in facts if fact.form == "wire"]
-        self.telling = telling
+        self.builder = builder
         self.is_wired, self.is_polled = bool(wires), any(fact.form == "poll" for fact in facts)
         self.logged = {fact.node for fact in facts if fact.form in _LOGGED}
         self.elected = {(fact.node, int(fact.args[0])) for fact in facts if fact.form == "became_leader"}
         self.peers: set[str] = set()
         self._last_words: set[int] = set()
         self.silent: dict[str, str] = {}
-        self.ends_told: set[str] = set()
+        self.ends_polled: set[str] = set()
         self.heartbeat_us = self._look_through(wires)
         self.led: set[tuple[str, int]] = set()
         self.votes: dict[tuple[str, int], str] = {}
@@ -99,19 +99,19 @@ class Onlooker:
         if id(fact) in self._last_words:
             state = self.state(leader)
             if state.role is LEADER and state.log.last_index is not UNKNOWN:
-                self.telling.emit(leader, NodeObserved, unknown=_TAIL)
-                leader.end, leader.tail_told = None, False
+                self.builder.emit(leader, NodeObserved, unknown=_TAIL)
+                leader.end, leader.tail_known = None, False
 
     def state(self, member: Member) -> Node:
         """Return the node's state after all events so far."""
-        cluster, events = self._cluster, self.telling.story.events
+        cluster, events = self._cluster, self.builder.trace.events
         if cluster.position < len(events):
             cluster.fold(events[cluster.position :])
         return cluster.nodes[member.name]
 
     def message(self, wire: Wire) -> AnyMessage:
         """Return our message. Its entries have their texts if a WAL has them."""
-        return message_of(wire, self.telling.names, self.replicas.entries(wire))
+        return message_of(wire, self.builder.names, self.replicas.entries(wire))
 
     # --- what a message shows: roles first, then logs ----------------------------------------------------------
 
@@ -126,7 +126,7 @@ class Onlooker:
         elif seen.type == "MsgAppResp":
             self.replicas.answers(sender, to, seen)
             if seen.reject:
-                return self.telling.emit(sender, AppendRefused, leader=to.name, prev_log_index=seen.index)
+                return self.builder.emit(sender, AppendRefused, leader=to.name, prev_log_index=seen.index)
         return cause
 
     def show_receipt(self, member: Member, sender: Member, seen: Wire, receipt: int) -> None:
@@ -156,13 +156,13 @@ class Onlooker:
         """Emit what follows from the arrival that `receive_later` has kept."""
         if self._later and member.id in self._later and self._later[member.id][0] is not after:
             _, sending, receipt = self._later.pop(member.id)
-            self.show_receipt(member, self.telling.member(sending.node), sending.payload, receipt)
+            self.show_receipt(member, self.builder.member(sending.node), sending.payload, receipt)
 
     # --- for how long ------------------------------------------------------------------------------------------
 
     def trust(self, member: Member, heartbeats: float = 5) -> None:
         """Keep what is known about this node for some more heartbeats."""
-        due = self.telling.story.now_us + round(self.heartbeat_us * heartbeats)
+        due = self.builder.trace.now_us + round(self.heartbeat_us * heartbeats)
         self._due[member.id] = max(due, self._due.get(member.id, 0))
         self._next_due = min(self._next_due, due)
 
@@ -170,7 +170,7 @@ class Onlooker:
         """Note an answer to a leader. While a majority answers, the node stays the leader."""
         heard = self.heard.setdefault(leader.id, {})
         heard.pop(peer, None)
-        heard[peer] = self.telling.story.now_us
+        heard[peer] = self.builder.trace.now_us
         others = len(self.peers) // 2
         if len(heard) >= others > 0:
             oldest = list(heard.values())[-others]
@@ -183,37 +183,37 @@ class Onlooker:
         for identifier, due in sorted(self._due.items(), key=lambda each: (each[1], each[0])):
             if due < until_us:
                 del self._due[identifier]
-                self._lose(self.telling.member(identifier), due)
+                self._lose(self.builder.member(identifier), due)
         self._next_due = min(self._due.values(), default=until_us + self.heartbeat_us)
 
     def _lose(self, member: Member, at_us: int) -> None:
         if member.id in self.logged:
             return
-        self.telling.story.turn_to(at_us, None)
-        self.telling.emit(member, NodeObserved, unknown=_STATE)
+        self.builder.trace.turn_to(at_us, None)
+        self.builder.emit(member, NodeObserved, unknown=_STATE)
 
 
 IN_LOG_FILES = "a message that the log files have, too"
 
 
-def wire(telling: Telling, member: Member, fact: Fact) -> str | None:
+def wire(builder: Builder, member: Member, fact: Fact) -> str | None:
     """Emit the sending and the arrival of a message, unless a log file has them. `args` is the receiver."""
     seen: Wire = fact.payload
-    onlooker = telling.onlooker
-    assert onlooker is not None
+    observer = builder.observer
+    assert observer is not None
     if fact.sending is not None and fact.arrival is not None:
         return IN_LOG_FILES
-    to = telling.member(fact.args[0])
-    onlooker.catch_up(member, None)
-    onlooker.catch_up(to, None)
+    to = builder.member(fact.args[0])
+    observer.catch_up(member, None)
+    observer.catch_up(to, None)
     position = fact.sending.position if fact.sending is not None else None
     if position is None:
-        cause = onlooker.show_sending(member, to, seen)
-        telling.introduce(member)
-        fact.position = position = telling.story.send(member.name, to.name, onlooker.message(seen), cause, arrives=True)
+        cause = observer.show_sending(member, to, seen)
+        builder.introduce(member)
+        fact.position = position = builder.trace.send(member.name, to.name, observer.message(seen), cause, arrives=True)
     if fact.arrival is None:
-        telling.introduce(to)
-        receipt = telling.story.arrive(to.name, member.name, onlooker.message(seen), position)
-        onlooker.show_receipt(to, member, seen, receipt)
-    onlooker.fall_silent(member, fact)
+        builder.introduce(to)
+        receipt = builder.trace.arrive(to.name, member.name, observer.message(seen), position)
+        observer.show_receipt(to, member, seen, receipt)
+    observer.fall_silent(member, fact)
     return None

@@ -16,7 +16,7 @@ if TYPE_CHECKING:
     from collections.abc import Iterable
 
     from raftlab.importers.etcd.cluster import Member
-    from raftlab.importers.etcd.wire.events import Onlooker
+    from raftlab.importers.etcd.wire.events import Observer
     from raftlab.importers.fact import Fact
 
 _FIRST_TERM = 1
@@ -29,9 +29,9 @@ class Replicas:
     follower's answer. `exact` are the entries from WALs, by (index, term).
     """
 
-    def __init__(self, onlooker: Onlooker, wires: Iterable[Fact], exact: dict[tuple[int, int], Entry]) -> None:
-        self.onlooker = onlooker
-        self.telling = onlooker.telling
+    def __init__(self, observer: Observer, wires: Iterable[Fact], exact: dict[tuple[int, int], Entry]) -> None:
+        self.observer = observer
+        self.builder = observer.builder
         self.sent: dict[tuple[str, str, int], int] = {}
         self.offers: dict[tuple[str, str], list[Wire]] = {}
         self.first_entries: dict[int, Entry] = {}
@@ -53,14 +53,14 @@ class Replicas:
         if wire.type in ("MsgVote", "MsgPreVote"):
             self.end_at(leader, wire.index, wire.log_term)
         elif wire.type == "MsgApp":
-            now, log = self.onlooker.state(leader).current_term, self.onlooker.state(leader).log
+            now, log = self.observer.state(leader).current_term, self.observer.state(leader).log
             leads = now is UNKNOWN or now <= wire.term
             if leads and log.last_index is UNKNOWN and log.entry(wire.index) is None:
                 self.end_at(leader, wire.index, wire.log_term)
 
     def sends_entries(self, leader: Member, to: Member, wire: Wire) -> None:
         """Emit the entries and the commit index of a leader that sends them."""
-        state = self.onlooker.state(leader)
+        state = self.observer.state(leader)
         if state.role is not LEADER or state.current_term != wire.term:
             return
         key = leader.id, to.id, wire.term
@@ -73,16 +73,16 @@ class Replicas:
         if new:
             self._append(leader, new, None)
             if last is not UNKNOWN and new[-1].index < last:
-                self.telling.observe_end(leader, last, log.last_term)
+                self.builder.observe_end(leader, last, log.last_term)
         elif last is UNKNOWN and wire.last >= held:
-            self.telling.observe_end(leader, wire.last, wire.entries[-1][1] if wire.entries else wire.log_term)
+            self.builder.observe_end(leader, wire.last, wire.entries[-1][1] if wire.entries else wire.log_term)
         self._commit(leader, wire.commit, None)
 
     # --- the follower ------------------------------------------------------------------------------------------
 
     def takes_entries(self, member: Member, leader: Member, wire: Wire, receipt: int) -> None:
         """A MsgApp arrives."""
-        state = self.onlooker.state(member)
+        state = self.observer.state(member)
         now, commit = state.current_term, state.commit_index
         if now is UNKNOWN or now > wire.term:
             self._keep_offer(member, leader, wire)
@@ -97,7 +97,7 @@ class Replicas:
 
     def takes_heartbeat(self, member: Member, wire: Wire, receipt: int) -> None:
         """Raise the follower's commit index to that of a heartbeat."""
-        state = self.onlooker.state(member)
+        state = self.observer.state(member)
         if state.current_term == wire.term and state.commit_index is not UNKNOWN:
             self._commit(member, wire.commit, receipt)
 
@@ -108,7 +108,7 @@ class Replicas:
             return True
         if term == _FIRST_TERM:
             self.fill(member, index)
-        log = self.onlooker.state(member).log
+        log = self.observer.state(member).log
         held = log.term_at(index)
         if held is not None and held is not UNKNOWN:
             return bool(held == term)
@@ -125,7 +125,7 @@ class Replicas:
 
     def offer_snapshot(self, member: Member, leader: Member, wire: Wire) -> None:
         """Keep a snapshot until the answer shows whether the follower installed it."""
-        if member.id not in self.onlooker.logged and wire.snapshot is not None:
+        if member.id not in self.observer.logged and wire.snapshot is not None:
             self._keep_offer(member, leader, wire)
 
     def answers(self, member: Member, leader: Member, wire: Wire) -> None:
@@ -147,15 +147,15 @@ class Replicas:
     def _install(self, member: Member, wire: Wire) -> None:
         held = wire.snapshot
         assert held is not None
-        log = self.onlooker.state(member).log
+        log = self.observer.state(member).log
         if held.index > log.snapshot_index:
-            self.telling.emit(member, e.SnapshotInstalled, index=held.index, term=held.term)
-            self.telling.lose_applied(member)
+            self.builder.emit(member, e.SnapshotInstalled, index=held.index, term=held.term)
+            self.builder.lose_applied(member)
             member.commit = member.snapshot = held.index
 
     def _store(self, member: Member, wire: Wire, cause: int | None) -> None:
         """Store the entries of an accepted message, and remove those that conflict."""
-        log = self.onlooker.state(member).log
+        log = self.observer.state(member).log
         last, last_term = log.last_index, log.last_term
         new = [entry for entry in self.entries(wire) if log.entry(entry.index) != entry]
         new = [entry for entry in new if entry.index > log.snapshot_index]
@@ -171,18 +171,18 @@ class Replicas:
         if new:
             self._append(member, tuple(new), cause)
             if unsure and new[-1].index < last:
-                self.telling.observe_end(member, last, last_term)
+                self.builder.observe_end(member, last, last_term)
             elif last is UNKNOWN and new[-1].term < wire.term:
-                self.telling.emit(member, e.NodeObserved, cause, unknown=("last_index", "last_term"))
-                member.end, member.tail_told = None, False
+                self.builder.emit(member, e.NodeObserved, cause, unknown=("last_index", "last_term"))
+                member.end, member.tail_known = None, False
         commit = min(wire.commit, wire.last)
-        held_there = self.onlooker.state(member).log.entry(commit)
-        if self.onlooker.state(member).commit_index is not UNKNOWN or (held_there and held_there.term == wire.term):
+        held_there = self.observer.state(member).log.entry(commit)
+        if self.observer.state(member).commit_index is not UNKNOWN or (held_there and held_there.term == wire.term):
             self._commit(member, commit, cause)
 
     def conflict(self, member: Member, index: int, term: int, cause: int | None) -> str | None:
         """Remove entries because a line reports a conflict, unless the messages have shown it before."""
-        log = self.onlooker.state(member).log
+        log = self.observer.state(member).log
         held = log.entry(index)
         if (held is not None and held.term != term) or (log.last_index is not UNKNOWN and log.last_index < index):
             return "a conflict that the messages have shown before"
@@ -191,14 +191,14 @@ class Replicas:
 
     def _beyond(self, member: Member, entries: list[Entry]) -> list[Entry]:
         """Return the entries after the last known one: no event can fill a gap."""
-        tail = self.onlooker.state(member).log.tail(1)
+        tail = self.observer.state(member).log.tail(1)
         return [entry for entry in entries if not tail or entry.index > tail[0].index]
 
     # --- both --------------------------------------------------------------------------------------------------
 
     def fill(self, member: Member, index: int) -> None:
         """Give an empty log the entries of term 1 up to `index`."""
-        state = self.onlooker.state(member)
+        state = self.observer.state(member)
         log = state.log
         begun = len(log) or log.snapshot_index or log.last_index not in (UNKNOWN, 0, index)
         if begun or not index or state.role is LEADER:
@@ -213,35 +213,35 @@ class Replicas:
         """Emit the end of the log, if it is new."""
         if term == _FIRST_TERM:
             self.fill(member, index)
-        log = self.onlooker.state(member).log
+        log = self.observer.state(member).log
         if (log.last_index, log.last_term) != (index, term):
-            self.telling.observe_end(member, index, term)
+            self.builder.observe_end(member, index, term)
 
     def _truncate(self, member: Member, index: int, last: Any, cause: int | None) -> None:
-        self.telling.emit(member, e.LogTruncated, cause, from_index=index, last_index=last)
+        self.builder.emit(member, e.LogTruncated, cause, from_index=index, last_index=last)
         member.end, member.last = None, index - 1
 
     def _append(self, member: Member, entries: tuple[Entry, ...], cause: int | None) -> None:
         if len(entries) == 1:
-            self.telling.emit(member, e.EntryAppended, cause, entry=entries[0])
+            self.builder.emit(member, e.EntryAppended, cause, entry=entries[0])
         else:
-            self.telling.emit(member, e.EntriesAppended, cause, entries=entries)
-        member.end, member.tail_told = (entries[-1].term, entries[-1].index), True
+            self.builder.emit(member, e.EntriesAppended, cause, entries=entries)
+        member.end, member.tail_known = (entries[-1].term, entries[-1].index), True
         member.last = entries[-1].index
 
     def _commit(self, member: Member, index: int, cause: int | None) -> None:
-        known = self.onlooker.state(member).commit_index
+        known = self.observer.state(member).commit_index
         if known is UNKNOWN:
-            self.telling.emit(member, e.NodeObserved, cause, commit=index)
+            self.builder.emit(member, e.NodeObserved, cause, commit=index)
         elif index > known:
-            self.telling.emit(member, e.CommitAdvanced, cause, index=index)
+            self.builder.emit(member, e.CommitAdvanced, cause, index=index)
         else:
             return
         member.commit = max(member.commit, index)
 
     def hear_match(self, leader: Member, peer: Member, wire: Wire, receipt: int) -> None:
         """An answer tells the leader up to where the peer's log equals its own."""
-        state = self.onlooker.state(leader)
+        state = self.observer.state(leader)
         if wire.reject or state.role is not LEADER or state.current_term != wire.term:
             return
         if state.config is not UNKNOWN and peer.name not in state.config.members():
@@ -250,7 +250,7 @@ class Replicas:
         if wire.index <= (known.match_index if known is not None else 0):
             return
         sent = max(wire.index, self.sent.get((leader.id, peer.id, wire.term), 0))
-        self.telling.believe(leader, peer.name, wire.index, sent + 1, "replicate", receipt)
+        self.builder.believe(leader, peer.name, wire.index, sent + 1, "replicate", receipt)
 
 
 def _reach(offer: Wire) -> int:

@@ -14,45 +14,45 @@ from raftlab.importers.etcd.wire.reader import BY_LEADER, Wire
 
 if TYPE_CHECKING:
     from raftlab.importers.etcd.cluster import Member
-    from raftlab.importers.etcd.wire.events import Onlooker
+    from raftlab.importers.etcd.wire.events import Observer
 
 # --- what a message shows of its sender ------------------------------------------------------------------------------
 
 
-def show_sender(onlooker: Onlooker, sender: Member, to: Member, wire: Wire) -> int | None:
+def show_sender(observer: Observer, sender: Member, to: Member, wire: Wire) -> int | None:
     """Emit the state of the sender. Return the event that caused the message, if it is new."""
     term = wire.term
-    if sender.id in onlooker.logged:
-        return _show_unlogged_leader(onlooker, sender, term) if wire.type in BY_LEADER else None
+    if sender.id in observer.logged:
+        return _show_unlogged_leader(observer, sender, term) if wire.type in BY_LEADER else None
     match wire.type:
         case "MsgVote":
-            return _starts_election(onlooker, sender, term)
+            return _starts_election(observer, sender, term)
         case "MsgPreVote":
-            return _starts_pre_vote(onlooker, sender, max(0, term - 1))
+            return _starts_pre_vote(observer, sender, max(0, term - 1))
         case "MsgVoteResp" if not wire.reject:
-            return _voted(onlooker, sender, to, term)
+            return _voted(observer, sender, to, term)
         case "MsgVoteResp":
-            return _refused(onlooker, sender, to, term, pre=False)
+            return _refused(observer, sender, to, term, pre=False)
         case "MsgPreVoteResp":
-            return _refused(onlooker, sender, to, term, pre=True) if wire.reject else None
+            return _refused(observer, sender, to, term, pre=True) if wire.reject else None
         case "MsgHeartbeatResp":
-            return follow(onlooker, sender, to, term, None)
+            return follow(observer, sender, to, term, None)
         case "MsgAppResp" if wire.index or wire.reject:
-            return follow(onlooker, sender, to, term, None)
+            return follow(observer, sender, to, term, None)
         case "MsgAppResp":
             # Without an index it may be meant for a leader of an old term: "there is a higher one".
-            at_term(onlooker, sender, term, None)
+            at_term(observer, sender, term, None)
         case kind if kind in BY_LEADER:
-            return lead(onlooker, sender, term)
+            return lead(observer, sender, term)
     return None
 
 
-def at_term(onlooker: Onlooker, member: Member, term: int, cause: int | None) -> bool:
+def at_term(observer: Observer, member: Member, term: int, cause: int | None) -> bool:
     """Move the node to this term, as a follower if the term is new. Return False if its term is higher."""
-    emit, state = onlooker.telling.emit, onlooker.state(member)
+    emit, state = observer.builder.emit, observer.state(member)
     now = state.current_term
     if now is UNKNOWN:
-        vote: Any = onlooker.votes.get((member.id, term), UNKNOWN)
+        vote: Any = observer.votes.get((member.id, term), UNKNOWN)
         emit(member, e.NodeObserved, cause, term=term, vote=vote)
     elif now > term:
         return False
@@ -61,12 +61,12 @@ def at_term(onlooker: Onlooker, member: Member, term: int, cause: int | None) ->
         if state.role is not UNKNOWN:
             emit(member, e.BecameFollower, cause, term=term, reason="a higher term")
     member.term = term
-    onlooker.trust(member)
+    observer.trust(member)
     return True
 
 
-def _starts_election(onlooker: Onlooker, member: Member, term: int) -> int | None:
-    state, emit = onlooker.state(member), onlooker.telling.emit
+def _starts_election(observer: Observer, member: Member, term: int) -> int | None:
+    state, emit = observer.state(member), observer.builder.emit
     now = state.current_term
     if now is not UNKNOWN and (now > term or (now == term and state.role is not UNKNOWN)):
         return None
@@ -74,50 +74,50 @@ def _starts_election(onlooker: Onlooker, member: Member, term: int) -> int | Non
         emit(member, e.TermAdvanced, term=term)
     position = emit(member, e.BecameCandidate, term=term)
     emit(member, e.VoteGranted, position, candidate=member.name, term=term)
-    onlooker.votes[member.id, term] = member.name
+    observer.votes[member.id, term] = member.name
     member.term = term
-    onlooker.trust(member)
+    observer.trust(member)
     return position
 
 
-def _starts_pre_vote(onlooker: Onlooker, member: Member, term: int) -> int | None:
-    state = onlooker.state(member)
+def _starts_pre_vote(observer: Observer, member: Member, term: int) -> int | None:
+    state = observer.state(member)
     now = state.current_term
     if now is not UNKNOWN and (now > term or (now == term and state.role is PRE_CANDIDATE)):
         return None
     if now is UNKNOWN:
-        at_term(onlooker, member, term, None)
+        at_term(observer, member, term, None)
     elif now < term:
-        onlooker.telling.emit(member, e.TermAdvanced, term=term)
-    onlooker.trust(member)
-    return onlooker.telling.emit(member, e.BecamePreCandidate, term=term)
+        observer.builder.emit(member, e.TermAdvanced, term=term)
+    observer.trust(member)
+    return observer.builder.emit(member, e.BecamePreCandidate, term=term)
 
 
-def _voted(onlooker: Onlooker, member: Member, to: Member, term: int) -> int | None:
-    emit = onlooker.telling.emit
-    if not at_term(onlooker, member, term, None):
+def _voted(observer: Observer, member: Member, to: Member, term: int) -> int | None:
+    emit = observer.builder.emit
+    if not at_term(observer, member, term, None):
         return None
-    state = onlooker.state(member)
+    state = observer.state(member)
     if state.role is UNKNOWN:
         # Only a follower without a leader votes for another node.
         emit(member, e.NodeObserved, role=FOLLOWER, leader=None)
     if state.voted_for == to.name:
         return None
-    onlooker.votes[member.id, term] = to.name
+    observer.votes[member.id, term] = to.name
     return emit(member, e.VoteGranted, candidate=to.name, term=term)
 
 
-def _refused(onlooker: Onlooker, member: Member, to: Member, term: int, pre: bool) -> int | None:
-    if not at_term(onlooker, member, term, None):
+def _refused(observer: Observer, member: Member, to: Member, term: int, pre: bool) -> int | None:
+    if not at_term(observer, member, term, None):
         return None
-    vote = onlooker.state(member).voted_for
+    vote = observer.state(member).voted_for
     reason = "voted" if not pre and vote not in (UNKNOWN, None, to.name) else "unknown"
-    return onlooker.telling.emit(member, e.VoteRefused, candidate=to.name, reason=reason, term=term, pre=pre)
+    return observer.builder.emit(member, e.VoteRefused, candidate=to.name, reason=reason, term=term, pre=pre)
 
 
-def lead(onlooker: Onlooker, member: Member, term: int) -> int | None:
+def lead(observer: Observer, member: Member, term: int) -> int | None:
     """The node leads this term."""
-    state, emit = onlooker.state(member), onlooker.telling.emit
+    state, emit = observer.state(member), observer.builder.emit
     now, role = state.current_term, state.role
     if now is not UNKNOWN and now > term:
         return None
@@ -125,29 +125,29 @@ def lead(onlooker: Onlooker, member: Member, term: int) -> int | None:
     if now != term:
         # A leader was a candidate, and voted for itself.
         emit(member, e.NodeObserved, term=term, vote=member.name)
-        onlooker.votes[member.id, term] = member.name
-    if (member.id, term) not in onlooker.led:
-        onlooker.led.add((member.id, term))
-        onlooker.heard.pop(member.id, None)
+        observer.votes[member.id, term] = member.name
+    if (member.id, term) not in observer.led:
+        observer.led.add((member.id, term))
+        observer.heard.pop(member.id, None)
         news = emit(member, e.BecameLeader, term=term)
     elif role is UNKNOWN or now != term:
         emit(member, e.NodeObserved, role=LEADER, leader=member.name)
     elif role is not LEADER:
         return None  # it has stepped down since; this was overtaken
     member.term = term
-    onlooker.trust(member, 1.5)
+    observer.trust(member, 1.5)
     return news
 
 
-def _show_unlogged_leader(onlooker: Onlooker, member: Member, term: int) -> int | None:
+def _show_unlogged_leader(observer: Observer, member: Member, term: int) -> int | None:
     """Emit an election that is missing in the leader's own log file."""
     key = member.id, term
-    if key in onlooker.elected or key in onlooker.led or (member.term or 0) > term:
+    if key in observer.elected or key in observer.led or (member.term or 0) > term:
         return None
-    onlooker.led.add(key)
-    telling = onlooker.telling
-    telling.advance(member, term, None)
-    position = telling.emit(member, e.BecameLeader, term=term)
+    observer.led.add(key)
+    builder = observer.builder
+    builder.advance(member, term, None)
+    position = builder.emit(member, e.BecameLeader, term=term)
     member.role, member.leader, member.booting = LEADER, member.name, False
     return position
 
@@ -155,29 +155,29 @@ def _show_unlogged_leader(onlooker: Onlooker, member: Member, term: int) -> int 
 # --- what a message does to its receiver -----------------------------------------------------------------------------
 
 
-def move_receiver(onlooker: Onlooker, member: Member, sender: Member, wire: Wire, receipt: int) -> None:
+def move_receiver(observer: Observer, member: Member, sender: Member, wire: Wire, receipt: int) -> None:
     """Emit what a message does to its receiver. If the receiver's term is unknown, wait for its answer."""
-    now = onlooker.state(member).current_term
-    if member.id in onlooker.logged or now is UNKNOWN:
+    now = observer.state(member).current_term
+    if member.id in observer.logged or now is UNKNOWN:
         return
     if wire.type in FROM_LEADER:
         if now <= wire.term:
-            follow(onlooker, member, sender, wire.term, receipt)
+            follow(observer, member, sender, wire.term, receipt)
     elif wire.type in ("MsgVoteResp", "MsgPreVoteResp"):
-        _count(onlooker, member, sender, wire, receipt)
+        _count(observer, member, sender, wire, receipt)
     elif wire.type in ("MsgAppResp", "MsgHeartbeatResp") and now < wire.term:
-        at_term(onlooker, member, wire.term, receipt)
+        at_term(observer, member, wire.term, receipt)
 
 
-def follow(onlooker: Onlooker, member: Member, leader: Member, term: int, cause: int | None) -> int | None:
+def follow(observer: Observer, member: Member, leader: Member, term: int, cause: int | None) -> int | None:
     """The node follows a leader in this term."""
-    state, emit = onlooker.state(member), onlooker.telling.emit
+    state, emit = observer.state(member), observer.builder.emit
     now, role = state.current_term, state.role
     if role is FOLLOWER and now == term and state.leader == leader.name:
-        onlooker.trust(member)
+        observer.trust(member)
         return None
     if now is UNKNOWN or role is UNKNOWN:
-        if not at_term(onlooker, member, term, cause):
+        if not at_term(observer, member, term, cause):
             return None
         return emit(member, e.NodeObserved, cause, role=FOLLOWER, leader=leader.name)
     if now > term:
@@ -185,25 +185,25 @@ def follow(onlooker: Onlooker, member: Member, leader: Member, term: int, cause:
     if now < term:
         emit(member, e.TermAdvanced, cause, term=term)
     member.term = term
-    onlooker.trust(member)
+    observer.trust(member)
     if now < term or role is not FOLLOWER:
         return emit(member, e.BecameFollower, cause, term=term, leader=leader.name)
     return emit(member, e.LeaderLearned, cause, leader=leader.name, term=term)
 
 
-def _count(onlooker: Onlooker, member: Member, voter: Member, wire: Wire, receipt: int) -> None:
-    state = onlooker.state(member)
+def _count(observer: Observer, member: Member, voter: Member, wire: Wire, receipt: int) -> None:
+    state = observer.state(member)
     pre = wire.type == "MsgPreVoteResp"
     asked = state.current_term + (1 if pre and not wire.reject else 0)
     if wire.term > asked and not (pre and not wire.reject):
-        at_term(onlooker, member, wire.term, receipt)  # somebody is in a higher term
+        at_term(observer, member, wire.term, receipt)  # somebody is in a higher term
     elif wire.term == asked and state.role is (PRE_CANDIDATE if pre else CANDIDATE):
-        position = onlooker.telling.emit(
+        position = observer.builder.emit(
             member, e.VoteCounted, receipt, voter=voter.name, granted=not wire.reject, term=state.current_term, pre=pre
         )
-        refusals = sum(not granted for granted in onlooker.state(member).votes.values())
-        if refusals > len(onlooker.peers) // 2:
-            onlooker.telling.emit(
+        refusals = sum(not granted for granted in observer.state(member).votes.values())
+        if refusals > len(observer.peers) // 2:
+            observer.builder.emit(
                 member, e.BecameFollower, position, term=state.current_term, reason="it lost the election"
             )
-            onlooker.trust(member)
+            observer.trust(member)
