@@ -126,7 +126,11 @@ class Recording(Board, frozen=True):
         rows[cursor : cursor + 1] = _whole(line)
         # A small screen has no room for the picture, so the sentence says the same.
         nodes = (f"{it.name}: {it.role.replace('old', 'old leader')}, term {it.term or 0}" for it in line.rows)
-        files = f"{self.only}'s log file. Press 0 for all" if self.only else "all log files. Press 1, 2 ... for one"
+        files = (
+            f"{self.only}'s log file. Press 0 for all"
+            if self.only
+            else "all log files. Press 1 for only the first file"
+        )
         return Sheet(" · ".join(nodes), f"These are Raft's lines in {files}.", tuple(rows), cursor, act)
 
     def _places(self) -> list[int]:

@@ -155,6 +155,11 @@ class LessonPlay:
         return self._words.hints[: self._current.judge.hints_shown]
 
     @property
+    def solution_shown(self) -> bool:
+        """Whether the learner has asked for the solution."""
+        return self._current.judge.solution_shown
+
+    @property
     def hints_left(self) -> int:
         """How many there are still."""
         return len(self._words.hints) - self._current.judge.hints_shown

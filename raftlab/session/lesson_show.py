@@ -45,6 +45,7 @@ class LessonShow:
         self.paused = False
         self.stands_still = False
         self._queue: list[tuple[int, int, int]] = []  # (time, cluster, beat)
+        self._later: list[tuple[int, int, int]] = []  # the beats that wait while the story stands still
         self._now: tuple[int, int, int] | None = None
         self._in_step = False
         self._from: list[int] = []
@@ -172,6 +173,10 @@ class LessonShow:
 
     def wait(self) -> None:
         """Let the clusters live on, and tell what happens."""
+        if self.stands_still and self._later:
+            self._queue, self.stands_still, self.paused = self._later, False, False
+            self._next()
+            return
         self._follow()
         if not self.telling:
             self.play.let_pass(AFTER_US)
@@ -260,7 +265,7 @@ class LessonShow:
         in_time = [beat for beat in self._queue if lost_us is None or beat[0] < lost_us]
         self.stands_still = lost_us is not None and bool(in_time)
         if self.stands_still:
-            self._queue = in_time
+            self._queue, self._later = in_time, self._queue[len(in_time) :]
         self.paused = False
         self._next()
 
@@ -290,6 +295,11 @@ class LessonShow:
         """The story is told: the clusters stand where the learner last saw them."""
         if self._in_step and self._now is not None and self.play.verdict is None and not self.stands_still:
             self.play.let_pass(AFTER_US)
+        if self._in_step and self._now is not None and self.play.verdict is not None:
+            # Not every commit has a beat, but the verdict can speak of it.
+            still = self._still(self.play.session.lanes[self.front])
+            if _last_committed(still) > _last_committed(self.players[self.front]):
+                self.players[self.front] = still
         self._now = None
         self._from = [lane.position for lane in self.play.session.lanes]
 
@@ -335,3 +345,9 @@ class LessonShow:
             _, number, place = self._now
             self.players[number].go(place)
             self._next()
+
+
+def _last_committed(player: Player) -> int:
+    """Return the highest index that the picture shows as committed at the end of its beat."""
+    rows = player.show.act(player.beat).end.rows
+    return max((cell.index for row in rows for cell in row.log if cell.state == "committed"), default=0)

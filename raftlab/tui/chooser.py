@@ -5,6 +5,7 @@ A list of things that a person has set (breakpoints, watches, notes) has `deeds`
 
 from __future__ import annotations
 
+import re
 from typing import TYPE_CHECKING, ClassVar, Final
 
 from msgspec import Struct
@@ -85,6 +86,9 @@ class Chooser(Modal[str]):
         self._options = self._all
         self._deeds, self._empty = deeds, empty
         self._typed = ""
+        # In a list of nodes, 3 means n3, even if the list has no n2.
+        are_nodes = not deeds and all(re.fullmatch("n[1-9]", it.value) for it in self._all)
+        self._digits = "".join(it.value[1] for it in self._all) if are_nodes else "123456789"
         self._foot_pane = Pane(id="box-foot")
         self._places: list[int | None] = []
         possible = [place for place, option in enumerate(self._all) if option.possible]
@@ -110,7 +114,7 @@ class Chooser(Modal[str]):
                 self._places.append(None)
             is_here = place == self._current
             note = option.note if is_whole else option.note.split(". ")[0]
-            digit = f"{place + 1}" if place < _DIGITS and not self._typed and not self._deeds else " "
+            digit = self._digits[place] if place < _DIGITS and not self._typed and not self._deeds else " "
             found.append(
                 (
                     Said("▸ " if is_here else "  ", "gold_text"),
@@ -245,7 +249,7 @@ class Chooser(Modal[str]):
         elif letter is None or self._deeds or not (letter.isalnum() or letter in " -'"):
             return
         elif not self._typed and letter in "123456789":
-            self._choose(int(letter) - 1)
+            self._choose(self._digits.index(letter) if letter in self._digits else len(self._options))
         elif not self._options:
             self.app.bell()  # nothing is left to find, so more letters can't help
         elif self._typed or letter != " ":

@@ -205,7 +205,10 @@ class More:
             if self._screen.offers(deed.word):
                 reason = why_not(self._cluster, name)
                 options.append(Option(name, deed.label, reason or deed.note, not reason))
-        Chooser("What do you want to do?", options).ask(self._screen, self.ask)
+        if len(options) == 1 and options[0].possible:
+            self.ask(options[0].value)
+        else:
+            Chooser("What do you want to do?", options).ask(self._screen, self.ask)
 
     def ask(self, name: str) -> None:
         """Ask for all that this deed needs, and give its command."""

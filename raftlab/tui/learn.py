@@ -442,6 +442,9 @@ class LearnScreen(Acting):
 
     def _make(self, move: str) -> None:
         self._said, self._reads, self._turned = "", False, False
+        verdict = self.play.verdict
+        if verdict and not verdict.right and any(it.key == "enter" for it in self.play.boards[-1].controls()):
+            self.play.reset()  # the learner looks for another answer, and enter must give it
         try:
             self.show.move(move)
         except CommandError as error:

@@ -40,6 +40,8 @@ def reply_lines(play: LessonPlay, said: str, *, telling: bool) -> list[Line]:
     verdict = play.verdict
     if verdict is not None and verdict.words and not telling:
         title = play.step.verdicts[not verdict.right]
+        if play.step.answer and play.solution_shown:
+            title = "This is the solution."
         lines += [(), *([(Said(title, "ink" if verdict.right else "bad_text", BOLD),)] if title else [])]
         lines += prose(verdict.words)
         if play.step.taught_in:
@@ -54,7 +56,7 @@ def reply_lines(play: LessonPlay, said: str, *, telling: bool) -> list[Line]:
 def _last_words(play: LessonPlay) -> str:
     """Return what comes after a lesson."""
     if play.lesson.exam:
-        return "**The exam is done.** `e` writes a report for your teacher."
+        return "**The exam is done.** `e` writes a report for your teacher, and `enter` closes the exam."
     with suppress(LessonError):  # the key that leads on reports a mistake in the course
         if following := lesson_after(play.lesson.name):
             return f"**This lesson is done.** `enter` opens lesson {following.number}: {following.title}"

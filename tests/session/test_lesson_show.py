@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from raftlab.core.commands import Crash, Propose
+from raftlab.core.commands import Crash, Propose, Restart
 from raftlab.session.lesson_play import LessonPlay
 from raftlab.session.lesson_show import LessonShow
 from raftlab.tutor import Progress
@@ -222,3 +222,23 @@ def test_the_picture_shows_what_solved_the_step_before_the_tutor_speaks() -> Non
 
     assert "n1 commits `shop=6`." in sentences
     assert show.play.passed
+
+
+def test_after_a_stop_the_story_goes_on_with_what_loses_the_try() -> None:
+    show = LessonShow(LessonPlay(*open_lesson("uses"), Progress(), "take-the-lock"))
+    show.do(Propose("lock=bob"))
+    told(show)
+
+    show.wait()
+
+    assert told(show)[-1] == "n1 commits `lock=bob`."
+    assert show.play.verdict is not None
+
+
+def test_a_commit_that_solves_a_task_is_seen_even_without_a_beat() -> None:
+    show = LessonShow(LessonPlay(*open_lesson("etcd-from-zero"), Progress(), "recover"))
+
+    show.do(Restart("n2"))
+    told(show)
+
+    assert {cell.state for row in show.players[0].scene().after.rows for cell in row.log} == {"committed"}

@@ -114,7 +114,9 @@ class Painting:
         text, start = cell.text, max(len(tag), int(cell.state != "committed"))
         if len(self.picture.columns) > COLUMNS:
             tag, text = "", str(cell.term)
-        text = text if len(text) <= width - start else "…" + text[start + 1 - width :]
+        if len(text) > (room := width - start):
+            # Nobody can read a text that has lost both ends.
+            text = text[: room - 1] + "…" if text.endswith("…") else "…" + text[1 - room :]
         start += int(bool(tag) and start + len(text) < width)
         text_x = x + max(start, (width - len(text) + 1) // 2)
         if cell.state == "committed":
