@@ -98,3 +98,63 @@ def test_only_the_second_start_of_a_node_is_a_restart(tmp_path: Path) -> None:
     start = (FOLDER / "raft_rs-1.log").read_text().splitlines()[:3]
 
     assert [len(of(opened(tmp_path, *start * times), e.NodeRestarted)) for times in (1, 2)] == [0, 1]
+
+
+def tikv(node: int, text: str, *, level: str = "INFO", region: int = 1) -> str:
+    return f'[2024/05/01 10:00:00.000 +00:00] [{level}] [raft.rs:1] ["{text}"] [raft_id={node}] [region_id={region}]'
+
+
+VOTE = "[logterm: 1, index: 1, vote: 0] cast vote for 1 [logterm: 1, index: 1] at term 2"
+
+
+def test_a_term_that_falls_has_not_advanced(tmp_path: Path) -> None:
+    imported = opened(tmp_path, tikv(1, "became follower at term 5"), tikv(1, "became follower at term 1"))
+
+    assert (of(imported, e.TermAdvanced), state_of(imported).nodes["1"].current_term) == ([], 1)
+
+
+def test_a_pre_candidate_that_votes_in_its_term_stays_one(tmp_path: Path) -> None:
+    assert not of(opened(tmp_path, tikv(2, "became pre-candidate at term 2"), tikv(2, VOTE)), e.BecameFollower)
+
+
+def test_a_vote_is_given_before_it_is_counted_whatever_the_clocks_say(tmp_path: Path) -> None:
+    head = "2024-05-01 10:00:0{0} I | raft: [f:1,l:7,t:2,c:6,a:6] [00040:0000{0}] t3 ".format
+
+    imported = opened(
+        tmp_path, head(1) + "received RequestVoteResp from n00002", head(2) + "cast vote from n00001 index 7 term 3"
+    )
+
+    assert isinstance(imported.events[-1], e.VoteCounted)
+
+
+def test_a_panic_in_a_file_of_several_nodes_belongs_to_none_of_them(tmp_path: Path) -> None:
+    imported = opened(tmp_path, "{Node 1} starts election", "{Node 2} starts election", "panic: boom")
+
+    assert [note.node for note in of(imported, e.SourceNoted)] == [None]
+
+
+def test_a_warning_of_another_group_is_kept(tmp_path: Path) -> None:
+    imported = opened(tmp_path, tikv(2, VOTE), tikv(2, VOTE), tikv(9, "leader missing", level="WARN", region=8))
+
+    (note,) = of(imported, e.SourceNoted)
+    assert (note.node, note.text[:20]) == ("2", "in another group (8)")
+
+
+def test_other_lines_of_tikv_do_not_decide_which_region_is_shown(tmp_path: Path) -> None:
+    other = tikv(9, "compact log", region=8).replace("raft_id", "peer_id")
+
+    assert opened(tmp_path, tikv(2, VOTE), other, other).nodes == ("2",)
+
+
+def test_the_hosts_in_a_syslog_are_different_nodes(tmp_path: Path) -> None:
+    lines = [f"Apr 24 23:22:24 {host} consul[17]: raft: Failed to contact c:1 in 1s" for host in "ab"]
+
+    assert opened(tmp_path, *lines).nodes == ("a", "b")
+
+
+def test_the_id_and_the_address_of_a_node_get_the_same_name(tmp_path: Path) -> None:
+    lines = (FOLDER / "hashicorp-new.log").read_text().splitlines()
+
+    imported = opened(tmp_path, "serf: EventMemberJoin: alice 10.0.0.1", *lines)
+
+    assert state_of(imported).nodes["alice"].config.voters == ("alice", "s2", "s3")
