@@ -227,7 +227,8 @@ def _last_index(cluster: Cluster) -> int:
 
 def _log_width(start: Cluster, end: Cluster) -> int:
     """Return how many entries the pictures of a run show. Long commands need wide cells."""
-    if COLUMNS < _last_index(start) <= MANY:
+    only_terms = {it.text for node in start.nodes.values() for it in node.log.between(1, COLUMNS)} == {""}
+    if (3 if only_terms else COLUMNS) < _last_index(start) <= MANY:  # 3 wide entries fit on every screen
         return MANY
     last = _last_index(end)
     logs = (

@@ -30,6 +30,8 @@ LEAST_AHEAD_US: Final = 1_500_000
 """The clusters are followed for at least this long, and for three election timeouts."""
 AFTER_US: Final = 1_500_000
 """So much time passes after the last thing that was told: a goal may have to hold for a while."""
+_REQUESTS: Final = frozenset({"propose", "read", "members", "transfer"})
+"""With only these commands, a learner can't stop what has begun. So the verdict doesn't wait."""
 
 
 class LessonShow:
@@ -143,6 +145,9 @@ class LessonShow:
 
     def solve(self) -> None:
         """Show how the step is solved."""
+        if self.play.allowed:  # the picture must forget the learner's own try
+            self.play.reset()
+            self.rest()
         self.play.show_solution()
         self.play.conclude()
         self._tell(0)
@@ -230,7 +235,8 @@ class LessonShow:
             ahead.move_to(now_us + max(LEAST_AHEAD_US, 3 * longest_us))
             shows.append(Show(ahead.timeline, start=first + 1))
             aheads.append(ahead)
-        self._begin(shows, None if self.play.verdict else self._lost_us(aheads))
+        can_prevent = self.play.verdict is None and not self.play.allowed <= _REQUESTS
+        self._begin(shows, self._lost_us(aheads) if can_prevent else None)
 
     def _lost_us(self, aheads: Sequence[Lane]) -> int | None:
         """Return when this try is lost if the learner does nothing more. None: time alone doesn't lose it."""

@@ -224,7 +224,8 @@ def test_the_picture_shows_what_solved_the_step_before_the_tutor_speaks() -> Non
     assert show.play.passed
 
 
-def test_after_a_stop_the_story_goes_on_with_what_loses_the_try() -> None:
+def test_after_a_stop_the_story_goes_on_with_what_loses_the_try(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(LessonPlay, "allowed", frozenset({"propose", "crash"}))  # a crash could still save the try
     show = LessonShow(LessonPlay(*open_lesson("uses"), Progress(), "take-the-lock"))
     show.do(Propose("lock=bob"))
     told(show)
@@ -242,3 +243,35 @@ def test_a_commit_that_solves_a_task_is_seen_even_without_a_beat() -> None:
     told(show)
 
     assert {cell.state for row in show.players[0].scene().after.rows for cell in row.log} == {"committed"}
+
+
+def course_step(lesson: str, step: str) -> LessonShow:
+    return LessonShow(LessonPlay(*open_lesson(lesson), Progress(None), step))
+
+
+@pytest.mark.parametrize(("lesson", "step", "times"), [("exactly-once", "safe-command", 2), ("figure-8", "erase", 1)])
+def test_a_request_that_loses_the_task_gets_its_verdict(lesson: str, step: str, times: int) -> None:
+    show = course_step(lesson, step)
+    for _ in range(times):
+        show.do(Propose("add x 1"))
+        show.finish()
+
+    assert show.play.verdict is not None
+    assert not show.play.verdict.right
+
+
+def test_after_a_try_the_solution_is_told_from_its_start() -> None:
+    fresh, tried = (LessonShow(play(at="stop-it")) for _ in range(2))
+    tried.wait()
+    fresh.solve()
+    tried.solve()
+
+    assert told(tried) == told(fresh) != []
+
+
+def test_two_leaders_of_one_term_are_both_named() -> None:
+    show = course_step("disks", "two-leaders")
+    show.solve()
+    show.rest()
+
+    assert show.players[0].scene().sentence == "n1 and n3 lead the same term."

@@ -110,7 +110,7 @@ class Painting:
     def _entry(self, cell: Cell, x: int, y: int, palette: Palette) -> None:
         """Draw an entry: filled if it is committed, dashed if it waits, crossed out if it will be deleted."""
         canvas, term, high, width = self.canvas, hue(cell.term), self.places.high, self.places.column - 1
-        tag = str(cell.term)[-2:] if cell.starts_term or cell.index == self.columns[0] else ""
+        tag = str(cell.term)[-2:] if cell.starts_term or cell.text == "–" or cell.index == self.columns[0] else ""
         text, start = cell.text, max(len(tag), int(cell.state != "committed"))
         if len(self.picture.columns) > COLUMNS:
             tag, text = "", str(cell.term)

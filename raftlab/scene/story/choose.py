@@ -259,6 +259,9 @@ def status(cluster: Cluster) -> str:
     leader = cluster.leader()
     if leader is None:
         return "There is no leader."
+    rivals = [it.name for it in cluster.leaders() if it.current_term == leader.current_term]
+    if len(rivals) > 1 and leader.current_term is not UNKNOWN:
+        return f"{listed(rivals)} lead the same term."
     voters = voters_of(configuration(cluster))
     logs = {name: cluster.nodes[name].log for name in (*voters, leader.name)}
     if any(log.last_index is UNKNOWN for log in logs.values()):
