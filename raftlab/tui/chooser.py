@@ -246,7 +246,7 @@ class Chooser(Modal[str]):
         letter = event.character
         if deed is not None:
             self._do(deed)
-        elif letter is None or self._deeds or not (letter.isalnum() or letter in " -'"):
+        elif letter is None or self._deeds or not (letter.isalnum() or letter in " -'="):
             return
         elif not self._typed and letter in "123456789":
             self._choose(self._digits.index(letter) if letter in self._digits else len(self._options))

@@ -93,7 +93,7 @@ class CutScreen(Columns[tuple[AnyCommand, ...]]):
         return [
             *self.rows(),
             (),
-            (Said(f"cuts {what}"),),
+            (Said(f"cuts {what}" if len(set(self.places.values())) > 1 else "Each side needs at least one node."),),
             (Said("a digit or space: move a node · enter: cut · esc: close", "muted"),),
             (Said("o: cut one direction, or both", "muted"),),
         ]

@@ -521,6 +521,8 @@ class LearnScreen(Acting):
             return "" if self._asks and play.choices and "down" not in self._board_keys() else None
         if action == "space":
             return "stop" if self.show.moving else "go on" if self.show.telling or play.kind == "watch" else "wait"
+        if action == "reset" and self.key_words("enter") == "try again":
+            return None
         if action == "hint" and play.passed:
             return "free hint"
         if action == "enter" and self._asks and play.step.type_key(self._typed, " ").endswith(" "):

@@ -70,7 +70,7 @@ def flow(line: Line, room: int) -> list[Line]:
     text = "".join(said.text for said in line)
     if cell_len(text) <= room or " " not in text:
         return [line]
-    mark = re.match(r"\s*(?:[•▸]|\d+[.)]?)\s+", text)
+    mark = re.match(r"\s*(?:[•▸]|\d+[.) ])\s+", text)
     inset = len(mark[0]) if mark else len(text) - len(text.lstrip(" "))
     rows: list[Line] = []
     start = stop = 0

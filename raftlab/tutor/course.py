@@ -51,7 +51,7 @@ def course() -> tuple[Group, ...]:
     return _read_course() if own_course() else _our_course()
 
 
-def _read_course() -> tuple[Group, ...]:
+def _names_by_group() -> dict[str, list[str]]:
     left, path, groups = lesson_names(), course_folder() / "course.yaml", dict[str, list[str]]()
     if path.exists():
         document = Document(read_text_file(path, LessonError), str(path), LessonError)
@@ -65,7 +65,11 @@ def _read_course() -> tuple[Group, ...]:
         document.finish()
     if left:
         groups.setdefault("More lessons" if groups else "Lessons", []).extend(left)
-    numbers = count(1)
+    return groups
+
+
+def _read_course() -> tuple[Group, ...]:
+    groups, numbers = _names_by_group(), count(1)
     return tuple(Group(title, tuple(_entry(next(numbers), it) for it in names)) for title, names in groups.items())
 
 
@@ -74,8 +78,8 @@ _our_course = cache(_read_course)
 
 def lesson_after(name: str) -> Entry | None:
     """Return the lesson that follows another one in the course, if there is one."""
-    lessons = [lesson for group in course() for lesson in group.lessons]
-    return next((after for before, after in pairwise(lessons) if before.name == name), None)
+    pairs = enumerate(pairwise(it for names in _names_by_group().values() for it in names), 2)
+    return next((_entry(number, after) for number, (before, after) in pairs if before == name), None)
 
 
 def _entry(number: int, name: str) -> Entry:

@@ -167,3 +167,7 @@ def test_a_chain_of_causes_leads_back_to_what_began_it() -> None:
     assert chain[-1] == leader
     assert chain[0] == 0
     assert "TimerFired" in [type(timeline.event(at)).__name__ for at in chain]
+
+
+def test_a_paragraph_that_begins_with_a_number_is_no_item() -> None:
+    assert flow(prose("2 of 3 nodes have it.")[0], 12)[1][0].text == "have it."
