@@ -103,6 +103,9 @@ class Director:
         rows = self.stage.rows(cluster, position, columns)
         if about:
             rows = tuple(row if row.name in about else replace(row, is_dim=True) for row in rows)
+        older = {tuple(it.term for it in row.log if it.term != row.term or row.role != "leader") for row in rows}
+        if len(older) > 1:  # different logs can decide an election
+            more["faint_logs"] = False
         return Picture(rows, columns=columns, lit=lit, cuts=self.stage.cuts(cluster), **more)
 
     def state(self, position: int) -> Cluster:

@@ -142,7 +142,8 @@ class Hall:
             size = size_to_fit(name, 40, 508, bold=True)
             found.append(Text(f"scene {place} number", 1, x + 4, y + 326, number, 38, theme.muted))
             found.append(Text(f"scene {place} title", 1, x + 44, y + 326, name, size, theme.ink, bold=True))
-        return [*found, *self._keys(View(keys=(("1–6", "show"), ("a–z", "find another one"), ("esc", "back"))))]
+        keys = (("← →", "choose"), ("enter", "show"), ("a–z", "find another one"), ("esc", "back"))
+        return [*found, *self._keys(View(keys=keys))]
 
     def _rules(self, rules: tuple[str, ...]) -> list[Shape]:
         """Draw all rules of a lecture, for the photos at the end."""

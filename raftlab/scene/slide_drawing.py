@@ -27,7 +27,7 @@ _ABOVE: Final = 64
 """The room above the first node, for its crown and the numbers of the entries."""
 _BELOW: Final = 48
 """The room below the last node, for the count of its bar."""
-_READABLE: Final = 0.65
+_READABLE: Final = 0.8
 """A question keeps the whole text only if nodes and table keep this part of their size."""
 
 

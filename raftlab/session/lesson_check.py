@@ -45,7 +45,7 @@ def _step_problems(play: LessonPlay) -> Iterator[str]:
     if step.taught_in and step.taught_in not in lesson_names():
         yield f"there is no lesson {step.taught_in!r}. For 'taught-in', choose one of {', '.join(lesson_names())}"
     if play.already_met:
-        yield "its goal is met before anything happens"
+        yield "its goal is met before anything happens. Add a condition that is false when the step begins"
     if step.allow:
         play.let_pass(_IDLE_US)
         if play.verdict is not None and play.verdict.right:

@@ -11,6 +11,7 @@ from msgspec.structs import replace
 from raftlab.scene.acts import Act
 from raftlab.scene.sheet import Box, Sheet
 from raftlab.scene.slides import Slide
+from raftlab.scene.story import status
 from raftlab.scene.story.beat import LETTERS, Question
 from raftlab.session.lesson_show import LessonShow
 
@@ -20,7 +21,10 @@ if TYPE_CHECKING:
 _KEY: Final = r"`(?:[a-z/]|enter|space)`"
 _KEYS: Final = re.compile(rf" with {_KEY}(?: and {_KEY})?| \((?:Press )?{_KEY}[^)]*\)| Press \d.*|`↑`.*|▸ ")
 _PRESS: Final = re.compile(rf"(?:Then press|Press) {_KEY},? (?:and |to )?(\w)")
-"""Words about the keys of the terminal. This could be better, because a key that is the subject of a sentence stays."""
+_ABOUT_A_KEY: Final = re.compile(
+    r"(?:^|(?<=[.?]) )(?:(?:Keys: |With )?`[celmpr/]`(?! is| has| was)|In its window, `|[^.?]*: press `)[^.]*\."
+)
+"""A sentence that only explains keys. This could be better, because a key of the store can have such a name, too."""
 
 
 def solve_on_slides(play: LessonPlay) -> list[Slide]:
@@ -36,7 +40,7 @@ def solve_on_slides(play: LessonPlay) -> list[Slide]:
             question = Question(options, right, f"The answer is {LETTERS[right]}.")
         items = paragraphs("\n\n".join(step.lines_for_a_hall(words.options, solved=False)))
         slides.append(replace(_page(show, goal, text), question=question, items=items))
-        goal = f"The answer: {question.options[question.right] if step.options else step.spoken_answer}"
+        goal = f"{question.because} {question.options[question.right]}" if step.options else question.because
     resting = list(show.players)
     show.solve()
     if show.board is not None:
@@ -45,6 +49,8 @@ def solve_on_slides(play: LessonPlay) -> list[Slide]:
     for number, player in enumerate(show.players):
         if player is not resting[number]:
             slides += [_beat(show, number, beat) for beat in range(len(player.show.beats))]
+            if words.right and slides[-1].sheet.sentence.endswith(status(play.session.lanes[number].state())):
+                slides.pop()  # the last slide has the same picture, and says more
     if words.right:
         slides.append(_page(show, goal, (*answer, *paragraphs(words.right))))
     return slides
@@ -72,10 +78,16 @@ def _page(show: LessonShow, sentence: str, text: tuple[str, ...]) -> Slide:
         clusters = tuple((it.title, it.sheet.act.end) for it in lasts if it.sheet.act)
         rows = tuple((Box(it.title, "muted"), *row) for it in lasts for row in it.sheet.rows if len(row) > 1)
         slide = Slide(Sheet(rows=rows), clusters=clusters)
-    if board and not board.act:
+    if board and not board.act and not _repeats_nodes(board, slide.sheet.act):
         slide = replace(slide, sheet=replace(board, act=slide.sheet.act))
     act = slide.sheet.act and Act(slide.sheet.act.end, slide.sheet.act.end)
     return replace(slide, sheet=replace(slide.sheet, sentence=sentence, reason="", act=act), text=text)
+
+
+def _repeats_nodes(table: Sheet, act: Act | None) -> bool:
+    """Whether a table shows the same logs as the picture. A terminal needs such a table for long logs."""
+    rows = [[box.text.strip() for box in row] for row in table.rows]
+    return act is not None and all([it.name, *(str(cell.term) for cell in it.log)] in rows for it in act.end.rows)
 
 
 def paragraphs(text: str) -> tuple[str, ...]:
@@ -89,4 +101,4 @@ def paragraphs(text: str) -> tuple[str, ...]:
 def plain(text: str) -> str:
     """Return a text in one line, without bold words and the keys of the terminal. Code keeps its backticks."""
     line = _KEYS.sub("", " ".join(text.replace("**", "").split()))
-    return _PRESS.sub(lambda it: it[1].upper(), line).strip()
+    return _PRESS.sub(lambda it: it[1].upper(), _ABOUT_A_KEY.sub("", line)).strip()

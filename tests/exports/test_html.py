@@ -122,3 +122,18 @@ def test_the_picture_fits_on_every_screen(browser: Browser, address: str, width:
     assert browser.value("document.getElementById('picture').clientWidth") >= least
     assert browser.value("document.getElementById('picture').getBoundingClientRect().bottom") < height - 60
     assert browser.complaints() == []
+
+
+def test_a_clicker_fills_the_screen_and_makes_it_black(browser: Browser, address: str) -> None:
+    browser.resize(1280, 720)
+    browser.open(f"{address}#beat=3")
+
+    browser.press("F5")
+    assert browser.value("document.getElementById('picture').clientWidth") > 1100
+    for key, seen in ((".", "hidden"), ("PageDown", "visible")):
+        browser.press(key)
+        assert browser.value("getComputedStyle(document.querySelector('main')).visibility") == seen
+    browser.press("Escape")
+
+    assert browser.value("document.getElementById('picture').clientWidth") < 1100
+    assert browser.value("location.hash") == "#beat=3"

@@ -240,17 +240,17 @@ def test_a_rule_of_raft_is_given_as_a_reason_only_once() -> None:
 def test_a_joint_change_shows_that_one_majority_is_not_enough() -> None:
     first, last = [beat for beat in show("joint-consensus").beats if beat.kind == "conf.yes"]
 
-    assert first.reason == "Now all old voters have it, but only 1 of 3 new voters has it. That isn't enough."
+    assert first.reason == "The leader counts all old voters, but only 1 of 3 new voters. That isn't enough."
     assert (last.sentence, last.reason) == (
         "n5 confirms the new list, too.",
-        "Now a majority of the old voters and a majority of the new voters have it.",
+        "Now the leader counts a majority of the old voters and of the new voters.",
     )
 
 
 def test_a_leader_that_never_commits_its_joint_change_has_one_majority() -> None:
     reasons = [beat.reason for beat in show("both-halves").beats if beat.kind == "conf.yes"]
 
-    assert reasons == ["Now all new voters have it, but only 1 of 3 old voters has it. That isn't enough."]
+    assert reasons == ["The leader counts all new voters, but only 1 of 3 old voters. That isn't enough."]
 
 
 def test_figure_8_shows_how_the_old_entry_gets_its_third_copy() -> None:

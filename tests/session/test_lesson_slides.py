@@ -84,3 +84,27 @@ def test_a_hall_reads_what_to_do_without_the_keys_of_the_terminal() -> None:
     text = "Is it **safe**? Press `enter`, and watch. Send an\nentry with `p`.\n\n    a  1\n\n```\nb  2\n```"
 
     assert paragraphs(text) == ("Is it safe? Watch. Send an entry.", "    a  1", "    b  2")
+
+
+def test_a_hall_reads_no_sentence_that_only_explains_a_key() -> None:
+    assert paragraphs("`x` is 1. `e` starts an election. With `e`, a timer runs out. Win.") == ("`x` is 1. Win.",)
+
+
+def test_logs_that_decide_an_election_are_large_and_bright() -> None:
+    show = next(it for it in parts_of("vote-rule") if it.name == "exam-count-votes").open().show
+
+    assert min(it.size for it in texts(View(show.scene(1, 0)))) >= 24
+    assert not any(show.act(it).end.faint_logs for it in range(len(show.beats)))
+
+
+def test_the_answer_comes_directly_after_the_last_thing_that_happens() -> None:
+    *_, last, answer = parts_of("quorum-math")[1].open().show.beats
+
+    assert "only n2 can answer" in last.sentence
+    assert answer.sentence.startswith("The answer is B. ")
+
+
+def test_a_hall_hears_which_disks_become_slow() -> None:
+    show = next(it for it in parts_of("cost") if it.name == "slow-disks").open().show
+
+    assert show.beats[1].sentence == "An fsync takes 20 ms on n3, n4 and n5 now."

@@ -84,6 +84,15 @@ function play(wanted) {
   if (playing) go(beat + 1 < story.beats.length ? beat : 0, true);
 }
 
+const modes = document.body.classList;
+function fillScreen(wanted) {
+  modes.toggle("hall", wanted);
+  // If the browser refuses, the picture still fills its window.
+  if (wanted) document.documentElement.requestFullscreen?.().catch(() => {});
+  chooseLayout();
+}
+addEventListener("fullscreenchange", () => document.fullscreenElement || fillScreen(false));
+
 $("marks").append(...story.beats.map(() => document.createElement("i")));
 $("next").onclick = () => { playing && play(false); go(beat + 1, true); };
 $("back").onclick = () => { playing && play(false); go(beat - 1, false); };
@@ -91,7 +100,9 @@ $("play").onclick = () => play(!playing);
 addEventListener("keydown", (event) => {
   if (event.ctrlKey || event.metaKey || event.altKey || event.repeat) return;
   const key = { ArrowRight: "next", PageDown: "next", ArrowLeft: "back", PageUp: "back" }[event.key];
-  if (key) $(key).click();
+  if (modes.contains("black") || event.key === "." || event.key === "b") modes.toggle("black");
+  else if (event.key === "F5" || event.key === "Escape") fillScreen(event.key === "F5");
+  else if (key) $(key).click();
   else if (event.key === " " && event.target.tagName !== "BUTTON") $("play").click();
   else if (event.key === "Home") go(0, false);
   else if (event.key === "End") go(story.beats.length - 1, false);

@@ -190,7 +190,11 @@ class Faults:
 
     def _machines(self, now: list[tuple[e.Event, Role | None]]) -> list[str]:
         """Say what happened to clocks, disks and settings."""
-        said = []
+        disks: dict[int, list[str]] = {}
+        for event, _ in now:
+            if isinstance(event, e.DiskChanged) and event.model and event.model.fsync_us:
+                disks.setdefault(event.model.fsync_us, []).append(str(event.node))
+        said = [f"An fsync takes {format_span(us)} on {listed(who)} now" for us, who in disks.items()]
         on = [_SETTINGS.get(it.name, it.name) for it, _ in now if isinstance(it, e.ParameterSet) and it.value is True]
         for event, _ in now:
             if isinstance(event, e.ClockChanged):

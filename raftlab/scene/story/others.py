@@ -97,9 +97,9 @@ class Members:
                 ready = f"{'all' if have == len(group) else f'{have} of {len(group)}'} {title} voters"
             else:
                 count = f"only {have}" if have else "none"
-                short = f"{count} of {len(group)} {title} voters {'has' if have < 2 else 'have'} it"
+                short = f"{count} of {len(group)} {title} voters"
         if ready and short:
-            because = f"Now {ready} have it, but {short}. That isn't enough."
+            because = f"The leader counts {ready}, but {short}. That isn't enough."
             if self._half is None:
                 self._half = self._confirm(self._counted[1:], because)
             else:
@@ -125,7 +125,7 @@ class Members:
         before = () if self._half is None else self._half.facts["nodes"]
         who = [name for name in self._counted[1:] if name not in before]
         if who:
-            because = "Now a majority of the old voters and a majority of the new voters have it."
+            because = "Now the leader counts a majority of the old voters and of the new voters."
             self._confirm(who, because, before).position -= 1
         self._joint = None
 
