@@ -14,11 +14,14 @@ from raftlab.core.errors import RaftlabError
 @lessons_option
 def command(lesson: str | None) -> None:
     """Learn Raft on a live cluster. Without LESSON, raftlab lists all lessons and your progress."""
+    from raftlab.tutor.course import course
     from raftlab.tutor.library import open_lesson
 
     if lesson is None:
         _list()
         return
+    if lesson.isdecimal():
+        lesson = {str(it.number): it.name for group in course() for it in group.lessons}.get(lesson.lstrip("0"), lesson)
     found, _ = open_lesson(lesson)
     from raftlab.tui.terminal import has_terminal
 

@@ -140,7 +140,9 @@ def _read_clock_rate(reader: Reader) -> int:
 
 def _read_range(reader: Reader) -> tuple[int, int]:
     text = reader.text()
-    low_text, dash, high_text = text.partition("-")
+    low_text, dash, high_text = text.replace(" to ", "-").partition("-")
+    if low_text.rstrip()[-1:].isdecimal():
+        low_text += high_text.lstrip("0123456789. ")  # In 150-300ms, the unit belongs to both numbers.
     try:
         low = parse_duration(low_text)
         high = parse_duration(high_text) if dash else 2 * low

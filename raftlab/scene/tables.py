@@ -12,7 +12,7 @@ from msgspec import Struct
 
 from raftlab.core import events as e
 from raftlab.core.model import CRASHED, REMOVED
-from raftlab.scene.reach import groups, reached
+from raftlab.scene.reach import groups, reached, runs
 from raftlab.scene.sheet import Box, Rows
 
 if TYPE_CHECKING:
@@ -70,6 +70,14 @@ def _voters(table: Table, timeline: Timeline, position: int) -> Iterator[tuple[B
             names = ", ".join(title + " ".join(voters) for title, voters in lists)
             counts = ", ".join(f"{len(near & set(voters))} of {len(voters)} {title}".strip() for title, voters in lists)
             yield Box(f"counts {names}", "strong"), Box(f"reaches {counts} voters")
+
+
+def _hears(table: Table, timeline: Timeline, position: int) -> Iterator[tuple[Box, ...]]:
+    cluster = timeline.state(position)
+    running = [name for name in cluster.nodes if runs(cluster, name)]
+    for name in table.names:
+        heard = " ".join(other for other in running if other != name and not cluster.is_cut(other, name))
+        yield (Box(f"can hear {heard or 'no node'}", "strong") if name in running else Box("down", "muted"),)
 
 
 def _keys(table: Table, timeline: Timeline, position: int) -> Iterator[tuple[Box, ...]]:
@@ -162,6 +170,7 @@ KINDS: Final = {
     "keys": ("The keys in the store", _keys),
     "sessions": ("The last request that each node has applied", _sessions),
     "voters": ("The list of voters that each node uses", _voters),
+    "hears": ("The links that work", _hears),
     "clients": ("What the clients know", _clients),
 }
 """The word in lesson.yaml for each table, its heading, and the function that makes its rows."""

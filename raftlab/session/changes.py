@@ -59,7 +59,7 @@ def parameter_change(parameters: Parameters, word: str, text: str) -> SetParamet
     Raises:
         CommandError: the parameter can't have this value, or the value doesn't fit the other parameters.
     """
-    if PARAMETERS[word].fields[0].endswith("_us") and text.isdecimal():
+    if PARAMETERS[word].fields[0].endswith("_us") and text[:1].isdecimal() and text[-1].isdecimal():
         raise CommandError(f"a time needs a unit: write {text}ms or {text}s")
     try:
         document = Document(f"{word}: {text}", word, ScenarioError)

@@ -158,6 +158,9 @@ class MembersScreen(Columns[ChangeMembers]):
             del self.places[name]  # A node that does not exist yet can't be outside of the cluster.
             self._current = min(self._current, len(self.places) - 1)
             self.refresh_lines()
+        elif name in self._now.learners:
+            self.places[name] = (self.places[name] - 1) % len(self._columns)  # Most learners become voters.
+            self.refresh_lines()
         else:
             super().action_move_over()
 

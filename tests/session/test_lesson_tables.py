@@ -48,6 +48,11 @@ def words(show: LessonShow) -> str:
             "{partition: [[n1], [n2, n3]]}, {members: [n1, n2]}",
             "n1 counts old n1 n2 n3, new n1 n2 reaches 1 of 3 old, 1 of 2 new voters n2 counts n1 n2 n3 reaches 2 of 3",
         ),
+        (
+            "hears: [n1, n2, n3]",
+            "{crash: n3}, {link: {from: n1, to: n2, cut: true}}",
+            "n1 can hear n2 n2 can hear no node n3 down",
+        ),
         ("sessions: [you]", "{propose: {text: x=1, retry: 1s}}", "n3: request 1"),
         ("clients: [you]", "{propose: if x==1 then x=2}", "check failed after 20 ms"),
         ("clients: [you]", "{propose: {text: x=1, node: n2}}", "x=1 → n2 refused at once"),

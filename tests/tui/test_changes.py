@@ -46,6 +46,16 @@ def test_an_impossible_time_is_refused(word: str, text: str) -> None:
         parameter_change(Parameters(), word, text)
 
 
+@pytest.mark.parametrize("text", ["1-2s", "1000-2000 ms", "1.0 - 2 s", "1 to 2 s", "1000ms-2s"])
+def test_a_range_needs_its_unit_only_once(text: str) -> None:
+    assert parameter_change(Parameters(), "election-timeout", text) == TIMEOUTS
+
+
+def test_a_range_without_a_unit_is_not_read_as_microseconds() -> None:
+    with pytest.raises(CommandError, match="write 500-1000ms"):
+        parameter_change(Parameters(), "election-timeout", "500-1000")
+
+
 @pytest.mark.parametrize(
     ("allow", "foot"),
     [

@@ -11,7 +11,7 @@ from raftlab.scene.cells.bars import Bars
 from raftlab.scene.cells.canvas import BOLD, CROWN, UNDERLINE
 from raftlab.scene.cells.palette import hue
 from raftlab.scene.cells.places import BAR, MARGIN
-from raftlab.scene.picture import COLUMNS, short_name, snapshot_text
+from raftlab.scene.picture import COLUMNS, JOINT, short_name, snapshot_text
 from raftlab.scene.story.beat import LETTERS
 
 if TYPE_CHECKING:
@@ -114,6 +114,8 @@ class Painting:
         text, start = cell.text, max(len(tag), int(cell.state != "committed"))
         if len(self.picture.columns) > COLUMNS:
             tag, text = "", str(cell.term)
+        if text == JOINT and len(text) > width - start:
+            text = "joint"
         if len(text) > (room := width - start):
             # Nobody can read a text that has lost both ends.
             text = text[: room - 1] + "…" if text.endswith("…") else "…" + text[1 - room :]
