@@ -2,10 +2,12 @@
 
 from __future__ import annotations
 
+import shutil
 import sys
 from typing import TYPE_CHECKING, Any
 
 import click
+from msgspec.structs import asdict
 
 from raftlab.cli.options import kind_option, traces_argument
 from raftlab.cli.output import json_time, open_to_read, print_json, say
@@ -24,39 +26,39 @@ if TYPE_CHECKING:
 def command(traces: tuple[str, ...], kind: str | None, form: str) -> None:
     """Read the logs of a cluster, and say what went wrong.
 
-    For example, you see which node disturbed the others, and why a leader stepped down. Each answer shows the log lines
-    that prove it. For a healthy cluster, raftlab prints one line.
+    The answer has a headline, a few steps with the lines that prove them, and what to do first. If nothing went wrong,
+    or if the files can't tell, raftlab prints one line.
 
     For a trace of raftlab, the answers name lines of its file: event 0 is on line 2.
 
     Exit code 1 means that a rule of Raft is broken. If raftlab finds only other problems of the cluster, the exit code
     is 0.
     """
-    from raftlab.diagnose import Times, as_markdown, as_text, diagnose
+    from raftlab.diagnose import as_markdown, as_text, diagnose
 
     opened = open_to_read(traces, kind, form)
     timeline = opened.timeline
-    found = diagnose(timeline, traces[0], opened.files, opened.broken)
+    found = diagnose(timeline, traces[0], opened.broken)
     if form == "json":
         findings = [_finding(it, timeline.header.unit) for it in found.findings]
         print_json({"healthy": found.healthy, "findings": findings})
     else:
-        render = as_markdown if form == "markdown" else as_text
-        say(*render(found, Times(timeline)).split("\n"))
+        width = min(120, max(60, shutil.get_terminal_size((120, 24)).columns))
+        say(*(as_markdown(found) if form == "markdown" else as_text(found, width)).split("\n"))
     if found.is_broken:
         sys.exit(1)
 
 
 def _finding(finding: Finding, unit: str) -> dict[str, Any]:
-    shown: dict[str, Any] = {
-        "question": finding.question,
-        "answer": finding.answer,
-        "confidence": finding.confidence,
-        "nodes": list(finding.nodes),
+    return {
+        "headline": finding.headline,
         "from": json_time(finding.from_us, unit),
         "to": json_time(finding.to_us, unit),
-        "evidence": [{"file": it.file, "line": it.line, "text": it.text} for it in finding.evidence],
+        "effect": finding.effect,
+        "nodes": list(finding.nodes),
+        "steps": [
+            {"text": it.text, "event": it.event, "time": json_time(it.at_us, unit), "file": it.file, "line": it.line}
+            for it in finding.steps
+        ],
+        "do_first": [asdict(it) for it in finding.do_first],
     }
-    if finding.advice:
-        shown["advice"] = finding.advice
-    return shown

@@ -1,21 +1,16 @@
-"""Answers in words, with evidence: what operators ask about a cluster, asked of a trace.
+"""Says what went wrong in a cluster, which lines prove it, and what to do first.
 
-    diagnosis = diagnose(timeline, "run.trace")
-    print(as_text(diagnosis, Times(timeline)))
+1. `signs` picks the events that matter. The files in `playbook` say what a system's warnings mean.
+2. `history` works out who led, who was down, and who had no leader.
+3. `chains` tries each kind of trouble in `playbook/kinds.yaml`, with its `conditions`. A cause hides its effects.
+4. `answer` fills in the sentences, and `rendering` writes them as text or Markdown.
 
-One pass gathers what matters (`reading` into a `record`), then each module answers some of the questions: `disruption`
-(which node disturbs), `reigns` (why leaders went), `leaderless` (how long nobody led, whether two did), `elections`
-(who stood, who refused, who was silent), `outages` (processes, quorum, links), `slowness` (and clocks), `contents`
-(entries, snapshots, members). `asking` puts them together; `witness` finds the lines that prove them. It works on
-events alone: a trace of ours and an imported one are the same. What a source can't tell is said so, or left out;
-nothing is guessed.
+Only events are read, so a saved trace gives the same answer as its log files.
 """
 
 from __future__ import annotations
 
-from raftlab.diagnose.asking import diagnose
-from raftlab.diagnose.finding import Diagnosis, Evidence, Finding
+from raftlab.diagnose.answer import Diagnosis, Finding, diagnose
 from raftlab.diagnose.rendering import as_markdown, as_text
-from raftlab.diagnose.words import Times
 
-__all__ = ["Diagnosis", "Evidence", "Finding", "Times", "as_markdown", "as_text", "diagnose"]
+__all__ = ["Diagnosis", "Finding", "as_markdown", "as_text", "diagnose"]

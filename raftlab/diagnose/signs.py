@@ -1,71 +1,151 @@
-"""Signs of life: which events show that a process runs, when it was last seen, when the whole cluster is shut down."""
+"""Picks the events that matter for a diagnosis, and gives each one the name of a sign."""
 
 from __future__ import annotations
 
-from bisect import bisect_right
-from typing import Final
+import re
+from functools import cache
+from typing import TYPE_CHECKING, Any, Final
+
+from msgspec import Struct
 
 from raftlab.core import events as e
-from raftlab.core.model import UP
-from raftlab.trace import Timeline
+from raftlab.core import messages as m
+from raftlab.core.model import LEADER, UNKNOWN
+from raftlab.diagnose.playbook import System, pattern_of
 
-_TOGETHER_US: Final = 10_000_000
-"""Members that are asked to stop within this time of one another are shut down together."""
+if TYPE_CHECKING:
+    from collections.abc import Callable, Sequence
 
-_STARTING_US: Final = 500_000
+    from raftlab.core.invariants import Broken
+    from raftlab.trace import Timeline
 
-NO_SIGN: Final = frozenset({
-    e.NodeCrashed, e.NodeRemoved, e.NodePaused, e.MessageDropped, e.NodeObserved, e.ClusterCreated, e.CommandGiven,
-    e.ClientAsked, e.LinkChanged, e.ClockChanged,
-})  # fmt: skip
-"""Events that don't show that their node runs."""
+SECOND: Final = 1_000_000
+_LONGEST_NOTE: Final = 1500
+_UNITS: Final = {"h": 3600 * SECOND, "m": 60 * SECOND, "s": SECOND, "ms": 1000, "µs": 1}
 
-
-def is_signal(text: str) -> bool:
-    """Whether a note says that a process was asked to stop."""
-    return "signal" in text and "shutting down" in text
+Meaning = tuple[str, dict[str, Any]]
+"""The name of a sign ("" for none), and its values."""
 
 
-def shutdown(timeline: Timeline) -> int:
-    """The position at which the cluster begins to be shut down for good; the length if it isn't.
+class Sign(Struct, eq=False):
+    """An event that matters, or a period that begins with one.
 
-    All that still run and speak must have been asked to stop, within a few seconds, and not have come back.
+    A line about a slow write comes when the write ends, so `start_us` can be before `at_us`.
+    `marks` has other moments of a period, such as "back".
     """
-    asked: dict[str, tuple[int, int]] = {}
-    for at in timeline.postings("SourceNoted"):
-        note = timeline.event(at)
-        if isinstance(note, e.SourceNoted) and is_signal(note.text):
-            asked[str(note.node)] = (note.at_us, at)
-    if not asked:
-        return len(timeline)
-    for at in timeline.postings("NodeRestarted"):
-        name = str(timeline.event(at).node)
-        if name in asked and asked[name][1] < at:
-            del asked[name]
-    last = max(asked.values(), default=(0, 0))
-    together = {name: found for name, found in asked.items() if last[0] - found[0] <= _TOGETHER_US}
-    if not together:
-        return len(timeline)
-    first = min(at for _, at in together.values())
-    state = timeline.state(first)
-    running = {name for name, node in state.nodes.items() if node.status is UP and _speaks_later(timeline, name, first)}
-    return first if running <= set(together) else len(timeline)
+
+    name: str
+    position: int
+    node: str
+    at_us: int
+    start_us: int
+    end_us: int
+    values: dict[str, Any]
+    marks: dict[str, Sign] = {}
+
+    @property
+    def peer(self) -> str:
+        """The other node that the event names, or ""."""
+        return str(self.values.get("peer", ""))
 
 
-def _speaks_later(timeline: Timeline, name: str, position: int) -> bool:
-    """Whether a node, whose own file may have ended long ago, still speaks from a position on."""
-    own = timeline.postings(f"node:{name}")
-    return any(at >= position and type(timeline.event(at)) not in NO_SIGN for at in own[-64:])
+def _observed(event: e.NodeObserved) -> Meaning:
+    if UNKNOWN not in (event.id, event.role, event.applied, event.last_term, event.term) and event.leader is None:
+        # Only a restore from a snapshot gives a node applied entries before the first election.
+        restored = event.term <= 1 and event.applied > 0
+        return "started", {"id": event.id, "term": event.term, "restored": restored}
+    if event.role is LEADER or (event.leader and event.leader is not UNKNOWN):
+        return "follows", {"peer": event.node if event.role is LEADER else event.leader, "term": event.term}
+    return "", {}
 
 
-def sign_before(timeline: Timeline, name: str, at: int, last: int) -> int:
-    """The last sign of a process that ended without a word: what comes just before the next one starts to write may
-    be the next one's (a wire capture sees it sooner than its log)."""
-    limit_us = timeline.time_of(at) - _STARTING_US
-    if timeline.time_of(last) < limit_us:
-        return last
-    own = timeline.postings(f"node:{name}")
-    for position in reversed(own[: bisect_right(own, timeline.index_at(limit_us))]):
-        if type(timeline.event(position)) not in NO_SIGN:
-            return position
-    return last
+def _follower(event: e.BecameFollower) -> Meaning:
+    if event.rule == "check_quorum":
+        return "lost-majority", {}
+    return "follows" if event.leader else "follower", {"peer": event.leader, "term": event.term}
+
+
+_MEANINGS: Final[dict[str, Callable[[Any], Meaning]]] = {
+    "NodeObserved": _observed,
+    "BecameFollower": _follower,
+    "LeaderLearned": lambda it: ("follows" if it.leader else "", {"peer": it.leader, "term": it.term}),
+    "BecameLeader": lambda it: ("leads", {"peer": it.node, "term": it.term}),
+    "BecameCandidate": lambda it: ("election", {"term": it.term, "real": True}),
+    "BecamePreCandidate": lambda it: ("election", {"term": it.term}),
+    "VoteCounted": lambda it: ("" if it.voter == it.node else "yes" if it.granted else "no", {"peer": it.voter}),
+    "VoteRefused": lambda it: (f"refused-{it.reason}", {"peer": it.candidate, "term": it.term}),
+    "VoteGranted": lambda it: ("" if it.pre else "voted", {"peer": it.candidate, "term": it.term}),
+    "TransferStarted": lambda it: ("handover" if it.target else "", {"peer": it.target}),
+    "ConfigChanged": lambda it: ("voters", {"voters": it.config.voters}),
+    "ClusterCreated": lambda it: ("voters", {"voters": [name for name in it.nodes if name not in it.learners]}),
+    "NodeCrashed": lambda it: ("" if it.never_ran else "ended", {}),
+    "NodeRestarted": lambda it: ("restarted", {}),
+    "NodeRemoved": lambda it: ("removed", {}),
+    "NodePaused": lambda it: ("pause", {}),
+    "NodeResumed": lambda it: ("resumed", {}),
+    "LinkChanged": lambda it: (
+        "cut" if it.cut else "healed",
+        {"source": it.source, "peer": it.target, "time": it.at_us},
+    ),
+    "DiskChanged": lambda it: ("disk-stalled" if it.stalled_us > it.at_us else "", {}),
+    "ClockChanged": lambda it: ("clock-speed" if it.rate_ppm != 1_000_000 else "", {}),
+    "DiskFoundTorn": lambda it: ("damaged-files", {"error": "its disk lost data after an fsync"}),
+    "InvariantBroken": lambda it: ("broken-rule", {"rule": it.invariant, "text": it.text.rstrip(".")}),
+}
+
+
+def read_signs(timeline: Timeline, system: System, broken: Sequence[Broken]) -> list[Sign]:
+    """Return the signs of a trace in the order of their events."""
+    patterns = [(name, pattern_of(text)) for name, texts in system.signs.items() for text in texts]
+
+    @cache
+    def note(text: str) -> Meaning:
+        values = {"text": re.sub("^(warning|error|fatal): ", "", text), "fatal": text.startswith("fatal: ")}
+        for name, pattern in patterns:
+            if found := pattern.search(text, 0, _LONGEST_NOTE):
+                return name, values | found.groupdict()
+        return "note", values
+
+    def higher_term(event: e.TermAdvanced) -> Meaning:
+        cause = None if event.cause is None else timeline.event(event.cause)
+        if not isinstance(cause, e.MessageReceived):
+            return "", {}
+        sent = None if cause.cause is None else timeline.event(cause.cause)
+        message = cause.message or getattr(sent, "message", None)
+        is_answer = isinstance(message, m.AppendEntriesReply | m.HeartbeatReply)
+        return "higher-term", {"peer": cause.sender, "term": event.term, "answer": is_answer}
+
+    meanings = {**_MEANINGS, "SourceNoted": lambda it: note(it.text), "TermAdvanced": higher_term}
+    signs = []
+    for position, kind in sorted((at, it) for it in meanings for at in timeline.postings(it)):
+        event = timeline.event(position)
+        name, values = meanings[kind](event)
+        if name == "election":
+            values["asked"] = _asked(timeline, position)
+            values["planned"] = _was_told_to(timeline, event)
+        if name:
+            signs.append(_sign(name, position, event, values))
+    if not timeline.postings("InvariantBroken"):
+        for it in broken:
+            values = {"rule": it.invariant, "text": it.text.rstrip(".")}
+            signs.append(_sign("broken-rule", it.position, timeline.event(it.position), values))
+    return sorted(signs, key=lambda sign: sign.position)
+
+
+def _sign(name: str, position: int, event: e.Event, values: dict[str, Any]) -> Sign:
+    known = {key: value for key, value in values.items() if value is not None and value is not UNKNOWN}
+    parts = re.findall(r"(\d{1,6}(?:\.\d+)?)(h|ms|m|µs|s)", known.get("took", ""))
+    took_us = round(sum(float(number) * _UNITS[unit] for number, unit in parts))
+    return Sign(name, position, event.node or "", event.at_us, event.at_us - took_us, event.at_us, known)
+
+
+def _asked(timeline: Timeline, position: int) -> list[str]:
+    """Return the nodes that a candidate asks for votes."""
+    following = timeline.events(position, position + 20)
+    return [it.to for it in following if isinstance(it, e.MessageSent) and it.cause == position]
+
+
+def _was_told_to(timeline: Timeline, election: e.Event) -> bool:
+    """Whether the leader asked for this election."""
+    cause = None if election.cause is None else timeline.event(election.cause)
+    return isinstance(getattr(cause, "message", None), m.TimeoutNow)

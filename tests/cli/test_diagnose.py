@@ -27,30 +27,25 @@ def test_json_has_the_contracts_keys() -> None:
     found = json.loads(raftlab("diagnose", *LOGS, "--format", "json").stdout)
     assert set(found) == {"healthy", "findings"}
     assert found["healthy"] is False
-    for finding in found["findings"]:
-        assert set(finding) - {"advice"} == {"question", "answer", "confidence", "nodes", "from", "to", "evidence"}
-        assert finding["confidence"] in ("exact", "inferred")
-        assert all(set(it) == {"file", "line", "text"} for it in finding["evidence"])
-    first = found["findings"][0]
-    assert first["question"] == "which node is disruptive?"
-    assert first["nodes"] == ["n1", "n3"]
-    assert first["from"] == "2026-11-23T19:50:36.104Z"
-    assert first["evidence"][0]["file"] == LOGS[2]
-    assert "became follower at term 6" in first["evidence"][0]["text"]
+    (first,) = found["findings"]
+    assert set(first) == {"headline", "from", "to", "effect", "nodes", "steps", "do_first"}
+    assert first["nodes"] == ["n1"]
+    assert first["from"] == "2026-11-23T19:50:34.904Z"
+    assert set(first["steps"][2]) == {"text", "event", "time", "file", "line"}
+    assert (first["steps"][2]["file"], first["steps"][2]["line"]) == (LOGS[2], 184)
+    assert set(first["do_first"][0]) == {"text", "command", "reason"}
 
 
-def test_text_has_the_verdict_first_and_evidence_below() -> None:
+def test_the_text_is_the_one_in_the_documentation() -> None:
     lines = raftlab("diagnose", *LOGS).stdout.splitlines()
-    assert lines[0].startswith("Not healthy: n1 disrupted the cluster")
-    assert "1. which node is disruptive? [exact]" in lines
-    assert f"     {LOGS[2]}:184  19:50:40.213" in lines
-    assert "         7580081b5360633 became follower at term 6" in lines
+    assert "\n".join(lines[:9]) in (DATA.parents[3] / "docs" / "debugging.md").read_text("utf-8")
+    assert lines[9] == "      --pre-vote=true"
 
 
 def test_markdown() -> None:
     text = raftlab("diagnose", *LOGS, "--format", "markdown").stdout
-    assert text.startswith("**Not healthy: n1 disrupted the cluster")
-    assert "## 1. Which node is disruptive?" in text
+    assert text.startswith("# n1 came back and made the leader step down.\n")
+    assert "\n4. 19:50:42 n2 leads term 8. (`n2.log:187`)\n\n**Do this first:** Turn on PreVote" in text
 
 
 @pytest.mark.parametrize("packed", ["", ".gz"])
@@ -59,13 +54,13 @@ def test_a_trace_of_ours(tmp_path: Path, packed: str) -> None:
     raftlab("run", "healthy-cluster", "-o", path)
     found = json.loads(raftlab("diagnose", path, "--format", "json").stdout)
     assert found == {"healthy": True, "findings": []}
-    assert raftlab("diagnose", path).stdout.startswith("Healthy: ")
+    assert raftlab("diagnose", path).stdout.startswith("Nothing went wrong. ")
     assert len(raftlab("diagnose", path).stdout.splitlines()) == 1
     raftlab("run", "one-way-partition", "-o", path)
     first = json.loads(raftlab("diagnose", path, "--format", "json").stdout)["findings"][0]
     assert first["nodes"][0] == "n3"
     assert isinstance(first["from"], int)
-    assert first["evidence"][0]["file"] == path
+    assert first["steps"][0]["file"] == path
 
 
 def test_a_broken_rule_is_exit_code_1(tmp_path: Path) -> None:

@@ -20,7 +20,7 @@ async def test_the_first_screen_says_what_went_wrong_and_what_to_do() -> None:
         assert words.split("\n")[0].strip().startswith("n1 ")
         assert "Do this first" in words
         assert "n1.log:146" in words
-        assert "n1.log:146" in words_in(app, "#scene"), "the picture shows the most important step"
+        assert "n3.log:184" in words_in(app, "#scene"), "the picture shows the most important step"
 
 
 async def test_a_digit_goes_to_a_step_of_the_diagnosis() -> None:
@@ -29,7 +29,7 @@ async def test_a_digit_goes_to_a_step_of_the_diagnosis() -> None:
         for key in "1234":
             await pilot.press(key)
             place = words_in(app, "#scene").split("\n")[1].split()[0]
-            assert f"{key}  " in next(row for row in words_in(app, "#detail").split("\n") if place in row)
+            assert place == ["n1.log:126", "n1.log:146", "n3.log:184", "n2.log:187"][int(key) - 1]
             places.append(app.screen.session.position)  # type: ignore[attr-defined]
 
         assert places == sorted(set(places)), "the steps stand in the order in which they happened"
@@ -38,7 +38,7 @@ async def test_a_digit_goes_to_a_step_of_the_diagnosis() -> None:
 async def test_in_a_narrow_window_the_diagnosis_is_seen_first() -> None:
     async with showing(etcd, SMALL) as (app, _):
         assert "n1.log:146" in words_on(app)
-        assert "1  50:3" in words_on(app)
+        assert "1  19:50:3" in words_on(app)
 
 
 async def test_a_run_without_a_diagnosis_shows_no_empty_details() -> None:

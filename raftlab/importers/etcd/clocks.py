@@ -136,10 +136,11 @@ def _surely_paired(streams: Sequence[Stream]) -> Iterator[tuple[Placed, Placed]]
             if key is not None:
                 found.setdefault(key, []).append(each)
         if fact.form == "became_leader":
-            elected[fact.node, fact.args[0]] = each
+            elected.setdefault((fact.node, fact.args[0]), each)
     for key, sent in sendings.items():
         arrived = arrivals.get(key, ())
-        if len(sent) == len(arrived) == 1:
+        # Without a term, two lines of files that cover different times can look like one message.
+        if key[3] and len(sent) == len(arrived) == 1:
             yield sent[0], arrived[0]
     for each in placed:
         if each[0].form == "leader_learned" and each[0].args in elected:

@@ -241,7 +241,7 @@ class Builder:
     def readable(self, text: str) -> str:
         """Return a text with names instead of ids."""
         for identifier in self.names.identifiers():
-            text = text.replace(identifier, self.names.key(identifier))
+            text = text.replace(identifier, self.names.label(identifier))
         return text
 
 

@@ -58,6 +58,11 @@ class Names:
         voters, outgoing, learners, learners_next = (tuple(sorted(map(self.key, group))) for group in groups)
         return Config(voters, outgoing, learners, learners_next, config.auto_leave)
 
+    def label(self, identifier: str) -> str:
+        """Return the name for a note. Unlike a key, it can be the same for two ids at one address."""
+        key = self.key(identifier)
+        return key if key != identifier else self._name_by_url(identifier) or key
+
     def identifiers(self) -> list[str]:
         """Return all ids with a name or a URL."""
         return [*self._said, *(each for each in self._urls if each not in self._said)]

@@ -7,6 +7,7 @@ then `needs` the sending. A line that names a leader needs that leader's electio
 from __future__ import annotations
 
 from bisect import bisect_right
+from collections import Counter
 from operator import attrgetter
 from typing import TYPE_CHECKING, Final
 
@@ -51,6 +52,10 @@ def pair(streams: Sequence[Sequence[Fact]]) -> dict[str, Fact | str]:
             leaders[fact.args[0]] = fact
         elif fact.form == "leader_learned":
             leaders.setdefault(fact.args[1], fact.args[0])
+    # After a restore the terms begin again, so a term alone no longer names its leader.
+    for term, count in Counter(fact.args[0] for fact in facts if fact.form == "became_leader").items():
+        if count > 1:
+            del leaders[term]
     for fact in facts:
         key = arrived_key(fact)
         if key is not None:

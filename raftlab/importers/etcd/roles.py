@@ -135,7 +135,8 @@ def leader_learned(builder: Builder, member: Member, fact: Fact) -> str | None:
 def leader_lost(builder: Builder, member: Member, fact: Fact) -> str | None:
     """A node has lost its leader. The line before has nearly always shown that."""
     if member.leader is None and member.introduced:
-        if all(int(term) >= int(fact.args[1]) + (member.role is PRE_CANDIDATE) for term in builder.leaders):
+        same_term = member.role is PRE_CANDIDATE or fact.args[0] == member.id
+        if all(int(term) >= int(fact.args[1]) + same_term for term in builder.leaders):
             # The files begin after the election, so only this line names the leader.
             builder.emit(member, e.SourceNoted, text=f"lost leader {builder.name(fact.args[0])}")
         return REPEATS

@@ -53,7 +53,9 @@ def _owned(streams: Sequence[Stream], reports: Sequence[FileReport]) -> Iterable
     for stream in streams:
         if stream.clock == "" and stream.facts:
             found = owners.get(_log_of(stream, reports), set())
-            if not found and any(fact.form in ("note", "fatal") for fact in stream.facts):
+            notes = [fact.args[0] for fact in stream.facts if fact.form in ("note", "fatal")]
+            # Go repeats a panic on standard error, without a time.
+            if not found and any(not (owners and note.startswith("panic: ")) for note in notes):
                 named = (fact.args[0] for fact in reversed(stream.facts) if fact.form == "process_started")
                 found = owners[_log_of(stream, reports)] = {next(named, "") or f"unnamed-{stream.facts[0].source + 1}"}
             if len(found) != 1:

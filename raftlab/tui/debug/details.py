@@ -10,7 +10,6 @@ from itertools import islice
 from typing import TYPE_CHECKING, Final
 
 import msgspec
-from msgspec import Struct
 
 from raftlab.core.errors import TraceError
 from raftlab.core.log import UNKNOWN
@@ -26,16 +25,12 @@ from raftlab.view.describe import section
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterable
 
-    from raftlab.diagnose import Finding
-    from raftlab.session import Opened
     from raftlab.trace import Timeline
     from raftlab.tui.debug.view import View
 
 EFFECTS: Final = 6
 EFFECTS_WITHIN: Final = 400
 """So many effects of an event are looked for, within so many events."""
-MOST_STEPS: Final = 4
-"""So many steps has a diagnosis."""
 LONGEST: Final = 300_000
 """Longer traces aren't diagnosed by themselves: the screen would stand still for more than half a second."""
 PARTS: Final = ("roles", "terms", "votes", "leaders", "entries", "commits", "messages", "timers", "progress")
@@ -49,58 +44,23 @@ def _muted(text: str) -> list[Line]:
 # -- the diagnosis ------------------------------------------------------------------------------------------------
 
 
-class Step(Struct, frozen=True):
-    """One thing that went wrong, and the event that shows it. A key goes there."""
-
-    position: int
-    words: str
-
-
-class Story(Struct, frozen=True):
-    """A diagnosis for the screen: the steps in their order, the most important one, and what to do first."""
-
-    headline: str
-    steps: tuple[Step, ...] = ()
-    main: int = -1
-    advice: str = ""
-
-
-def tell(opened: Opened, name: str) -> Story:
-    """Find out what went wrong in a trace."""
-    from raftlab.diagnose import diagnose
-
-    timeline = opened.timeline
-    found = diagnose(timeline, name, opened.files, opened.broken)
-
-    def moment(finding: Finding) -> int:
-        """Return the event that shows when it began."""
-        return min(finding.at, key=lambda at: abs(timeline.time_of(at) - finding.from_us))
-
-    steps: dict[int, Step] = {}
-    for it in found.findings:
-        if it.at and it.headline and len(steps) < MOST_STEPS:  # two findings at one moment are the same thing
-            steps.setdefault(moment(it), Step(moment(it), it.headline))
-    if not steps:
-        return Story(found.verdict)
-    main = next(iter(steps.values()))
-    advice = next((it.advice for it in found.findings if it.advice), "")
-    return Story(f"{main.words}.", tuple(steps[at] for at in sorted(steps)), main.position, advice)
-
-
 def diagnosis(view: View) -> list[Line]:
     """Say what went wrong, in a few steps, and what to do first."""
-    story, timeline = view.story, view.timeline
-    if story is None:
+    found = view.diagnosis
+    if found is None:
         return _muted("This run has not been diagnosed.")
-    lines: list[Line] = [(Said(story.headline, "ink", BOLD),), *([()] if story.steps else [])]
-    for number, step in enumerate(story.steps, 1):
-        is_here = step.position == view.position
-        when = row_time(timeline.time_of(step.position), timeline.header.unit)
-        origin = timeline.origin(step.position)
-        place = "" if origin is None else f"  {origin.file.rpartition('/')[2]}:{origin.line}"
-        head = Said(f"{number}  ", "ink", BOLD), Said(f"{when}  ", "muted")
-        lines.append((*head, Said(step.words, "ink", BOLD if is_here else 0), Said(place, "muted")))
-    return [*lines, (), (Said("Do this first", "gold_text", BOLD),), (Said(story.advice),)] if story.advice else lines
+    lines: list[Line] = [(Said(found.headline, "ink", BOLD),)]
+    for finding in found.findings[:1]:
+        lines += _muted(f"{finding.effect} {found.remarks}".strip())
+        for number, step in enumerate(finding.steps, 1):
+            text = f"{number}  {step.when}  {step.text}  {step.file.rpartition('/')[2]}:{step.line}"
+            lines.append((Said(text, "ink", BOLD if step.event == view.position else 0),))
+        lines.append(())
+        for number, action in enumerate(finding.do_first):
+            lines.append((Said(f"{'Then' if number else 'Do this first'}: {action.text}", "gold_text", BOLD),))
+            lines += [(Said(row, "ink", BOLD),) for row in action.command.splitlines()]
+            lines += _muted(action.reason) if action.reason else []
+    return lines + [(Said(f"Also found: {it.headline}", "ink", BOLD),) for it in found.findings[1:]]
 
 
 # -- why ----------------------------------------------------------------------------------------------------------

@@ -12,6 +12,7 @@ from textual.containers import Horizontal, Vertical
 from textual.screen import Screen
 
 from raftlab.core.errors import RaftlabError, TraceError
+from raftlab.diagnose import Diagnosis, diagnose
 from raftlab.scene.moment import Moments
 from raftlab.session.criteria import parse_criteria
 from raftlab.session.event_list import Listing
@@ -20,7 +21,7 @@ from raftlab.session.workbench import Workbench
 from raftlab.tui.bars import TabLine, TitleLine
 from raftlab.tui.clock import short_time
 from raftlab.tui.debug.bench import Breaks, Notes, Watches, words_after
-from raftlab.tui.debug.details import DETAILS, LONGEST, Story, tell
+from raftlab.tui.debug.details import DETAILS, LONGEST
 from raftlab.tui.debug.event_list import FILTERS, EventList
 from raftlab.tui.debug.keys import DEBUG_KEYS
 from raftlab.tui.debug.searches import Searches
@@ -94,7 +95,7 @@ class DebugScreen(Screen[None]):
         self.front = "why"
         self._opened, self._title = opened, title or session.lane.title
         self._follow = None if following is None else Follow(self, following)
-        self._story: Story | None = None
+        self._diagnosis: Diagnosis | None = None
         self._asked: set[str] = set()
         self._listing: Listing | None = None
         self._level = 0
@@ -144,11 +145,12 @@ class DebugScreen(Screen[None]):
 
     def _diagnose(self, opened: Opened) -> None:
         """Find out what went wrong. For the files of a real cluster, this is what the user wants to see first."""
-        self._story = tell(opened, self._title)
-        if opened.files and self._moments is None and self._story.steps:
+        self._diagnosis = diagnose(opened.timeline, self._title, opened.broken)
+        if opened.files and self._moments is None:
             self.front = "diagnosis"
             self.add_class("-picture")
-            self.session.seek(self._story.main)
+            if self._diagnosis.findings:
+                self.session.seek(self._diagnosis.findings[0].main)
 
     def take(self, opened: Opened) -> None:
         """Go on with files that have grown."""
@@ -168,7 +170,7 @@ class DebugScreen(Screen[None]):
         """The event that was chosen, as all parts see it."""
         return look(
             self.session.lane, self.scan, self.bench, level=self._level, listing=self._listing,
-            needle=self.searches.needle, node=self._node, story=self._story,
+            needle=self.searches.needle, node=self._node, diagnosis=self._diagnosis,
         )  # fmt: skip
 
     @property
@@ -176,7 +178,7 @@ class DebugScreen(Screen[None]):
         """The details that have something to say, or that somebody has asked for."""
         bench = self.bench
         full = {
-            "diagnosis": self._story is not None, "breaks": bool(bench.breakpoints.all),
+            "diagnosis": self._diagnosis is not None, "breaks": bool(bench.breakpoints.all),
             "watches": bool(bench.watches.all), "notes": bool(len(bench.notes)),
         }  # fmt: skip
         hidden = {name for name, is_full in full.items() if not is_full and name not in self._asked}
@@ -493,10 +495,10 @@ class DebugScreen(Screen[None]):
 
     def action_number(self, number: int) -> None:
         """Go to a step of the diagnosis, or show a node."""
-        steps = self._story.steps if self.front == "diagnosis" and self._story is not None else ()
-        if steps:
+        if self.front == "diagnosis" and self._diagnosis is not None and self._diagnosis.findings:
+            steps = self._diagnosis.findings[0].steps
             if number <= len(steps):
-                self.seek(steps[number - 1].position)
+                self.seek(steps[number - 1].event)
             return
         names = list(self.session.state().nodes)
         if number <= len(names):

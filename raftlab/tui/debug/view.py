@@ -15,11 +15,11 @@ if TYPE_CHECKING:
 
     from raftlab.core.events import Event
     from raftlab.core.model import Cluster
+    from raftlab.diagnose import Diagnosis
     from raftlab.session import Lane
     from raftlab.session.event_list import Listing
     from raftlab.session.workbench import Workbench
     from raftlab.trace import Timeline
-    from raftlab.tui.debug.details import Story
     from raftlab.tui.scan import Scan
 
 
@@ -28,7 +28,7 @@ class View(Struct, frozen=True):
 
     `causes` are the events that led to it, itself last, with the words that link them. `term` is the term of its node.
     `level` says how much an event must matter to be listed, and `listing` has the ones that a person has asked for.
-    `node` is the node that the details are about. `story` is the diagnosis of the run.
+    `node` is the node that the details are about.
     """
 
     timeline: Timeline
@@ -44,7 +44,7 @@ class View(Struct, frozen=True):
     listing: Listing | None = None
     needle: str = ""
     node: str | None = None
-    story: Story | None = None
+    diagnosis: Diagnosis | None = None
 
     @property
     def sentence(self) -> str:

@@ -1,4 +1,4 @@
-"""The log of an etcd server: zap's JSON and capnslog's text, 3.2 to main, in whatever it was wrapped on its way."""
+"""Read the log of an etcd server from version 3.2 on: zap's JSON and capnslog's text."""
 
 from raftlab.importers.etcd.log.reader import KIND, gather, recognises
 

@@ -1,4 +1,4 @@
-"""Stamps without a year (`Dec 14 09:14:49`): which year is meant."""
+"""Find the year for time stamps such as `Dec 14 09:14:49`."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ _HALF_A_YEAR_US: Final = 183 * 86_400 * 1_000_000
 
 
 class Yearless(NamedTuple):
-    """A day and a time, and the year if it stands there after all (some syslog daemons are told to write it)."""
+    """A day and a time. Some syslog programs also write the year."""
 
     year: int | None
     month: int
@@ -27,7 +27,7 @@ class Yearless(NamedTuple):
 
     @classmethod
     def read(cls, stamp: str) -> Yearless | None:
-        """From `Dec 14 09:14:49.123`; None if it is another kind of stamp."""
+        """Read `Dec 14 09:14:49.123`. Return None for other stamps."""
         found = _STAMP.fullmatch(stamp)
         if found is None or found[1] not in MONTHS or not 1 <= int(found[2]) <= 31:
             return None
@@ -61,7 +61,7 @@ def years_for(
 
 
 def _turns(stamps: Sequence[Yearless]) -> list[int]:
-    """How many years after the first stamp's each is."""
+    """Return for each stamp how many years it is after the first one."""
     turns = []
     turn, before_us = 0, stamps[0].in_year(2000)
     for stamp in stamps:

@@ -1,4 +1,4 @@
-"""What wraps the lines of a log on its way to a file: journald, syslog, docker, kubectl and the like, one in another.
+"""Remove the envelopes of a line: what journald, syslog, docker or kubectl put around it.
 
 Each envelope says who wrote the line (a host, a container, a pod: parts of a writer's key) and perhaps when. What was
 found at the last line is tried first at the next one.
@@ -61,14 +61,14 @@ Key = tuple[str, ...]
 
 
 class Wrapping(msgspec.Struct, frozen=True):
-    """What the envelopes of a line said: who wrote it, when (the innermost that tells), and how many there were."""
+    """The writer of a line, the time of its innermost envelope, and the number of envelopes."""
 
     key: Key = ()
     stamp: bytes = b""
     depth: int = 0
 
     def inside(self, who: str, stamp: str) -> Wrapping:
-        """With one more envelope within."""
+        """Return a copy with one more envelope inside."""
         return Wrapping((*self.key, who) if who else self.key, stamp.encode() or self.stamp, self.depth + 1)
 
 
@@ -77,8 +77,8 @@ NAKED: Final = Wrapping()
 
 class _Envelope(NamedTuple):
     match: Callable[[bytes], re.Match[bytes] | None]
-    tells_who: bool
-    tells_when: bool
+    has_writer: bool
+    has_time: bool
 
 
 class Peeler:
@@ -90,7 +90,7 @@ class Peeler:
         self._keys: dict[tuple[Key, bytes], Key] = {}
 
     def peel(self, line: bytes, wrapping: Wrapping) -> tuple[bytes, Wrapping] | None:
-        """The line without its outermost envelope, and what is known by then; None if it isn't in one."""
+        """Return the line without its outermost envelope, and its wrapping. Return None if there is none."""
         depth = wrapping.depth
         if depth >= DEPTH:
             return None
@@ -100,8 +100,8 @@ class Peeler:
             if found is not None:
                 if place:
                     order.insert(0, order.pop(place))
-                key = self._key(wrapping.key, found["who"]) if envelope.tells_who else wrapping.key
-                stamp = found["stamp"] if envelope.tells_when else None
+                key = self._key(wrapping.key, found["who"]) if envelope.has_writer else wrapping.key
+                stamp = found["stamp"] if envelope.has_time else None
                 return line[found.end() :], Wrapping(key, stamp or wrapping.stamp, depth + 1)
         start = _OWN_START.search(line, 0, 400)
         if start is None or not start.start():
@@ -116,7 +116,7 @@ class Peeler:
 
 
 def uncoloured(line: bytes) -> bytes:
-    """Without the colours of a terminal."""
+    """Return the line without terminal colours."""
     return _COLOURS.sub(b"", line) if b"\x1b" in line else line
 
 
@@ -132,7 +132,7 @@ _decode = msgspec.json.Decoder().decode
 
 
 def unwrap_docker(line: bytes, wrapping: Wrapping) -> tuple[bytes, Wrapping] | None:
-    """The same for a line of docker's json-file driver (fluent-bit adds the pod); None if it is something else."""
+    """Unwrap a line of docker's json-file driver or of fluent-bit. Return None for other lines."""
     try:
         found = _docker(line)
     except (msgspec.DecodeError, UnicodeDecodeError, RecursionError):
@@ -142,7 +142,7 @@ def unwrap_docker(line: bytes, wrapping: Wrapping) -> tuple[bytes, Wrapping] | N
 
 
 def unwrap_journal(fields: dict[str, Any], wrapping: Wrapping) -> tuple[bytes, Wrapping] | None:
-    """The same for an entry of `journalctl -o json`. (A message with colours is a list of its bytes there.)"""
+    """Unwrap an entry of `journalctl -o json`. A message with colours is a list of bytes there."""
     message = fields.get("MESSAGE")
     if isinstance(message, list):
         try:
@@ -161,7 +161,7 @@ def unwrap_journal(fields: dict[str, Any], wrapping: Wrapping) -> tuple[bytes, W
 
 
 def peeled(line: bytes) -> tuple[bytes, Wrapping]:
-    """A line without any envelope: for a look at a file's beginning."""
+    """Return a line without any envelope, and its wrapping."""
     peeler, wrapping = Peeler(), NAKED
     line = uncoloured(line)
     for _ in range(DEPTH):
@@ -180,7 +180,7 @@ def peeled(line: bytes) -> tuple[bytes, Wrapping]:
 
 
 def json_object(line: bytes) -> dict[str, Any] | None:
-    """The fields of an object; None if the line is none."""
+    """Return the fields of a JSON object, or None for other lines."""
     try:
         fields = _decode(line)
     except (msgspec.DecodeError, UnicodeDecodeError, RecursionError):

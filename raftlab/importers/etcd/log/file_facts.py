@@ -1,4 +1,4 @@
-"""What the lines of one file say, gathered until its end: only then is it known whose each is, and when it was."""
+"""Collect the facts of one file. The node and the year of a line are often known only at the end."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ if TYPE_CHECKING:
 SECOND_US: Final = 1_000_000
 
 
-class Said(Struct, eq=False):
+class FactLine(Struct, eq=False):
     """One line: its fact, who wrote it, and how its stamp is to be read.
 
     `yearless`: the stamp lacks its year. `fine` are the last stamps with microseconds above a line that has whole
@@ -38,13 +38,13 @@ class Said(Struct, eq=False):
     channel: str = ""
 
 
-class Account:
+class FileFacts:
     """One file while it is read."""
 
     def __init__(self, number: int, report: FileReport, names: Names, modified_us: int) -> None:
         self.number, self.report, self.names = number, report, names
         self.modified_us = modified_us
-        self.said: list[Said] = []
+        self.said: list[FactLine] = []
         self.fine: dict[Key, bytes] = {}
         self.dated_us: list[tuple[int, int]] = []
 
@@ -52,9 +52,9 @@ class Account:
         self, line: int, wrapping: Wrapping, stamp: str, form: str, args: tuple[str, ...], node: str = "",
         *, whole: bool = False, channel: str = "",
     ) -> str | None:  # fmt: skip
-        """One line of raft's, or of the server's, that tells something. Without a stamp of its own: the envelope's.
+        """Add a fact. A line without a time stamp gets that of its envelope.
 
-        Back comes why it can't be taken, if so.
+        Return the reason if the line is skipped.
 
         A stamp in whole seconds is `whole`: those with microseconds around it narrow it down.
         """
@@ -72,17 +72,17 @@ class Account:
             # The nodes of two clusters talk to each other here, so their files must open together.
             self.names.belongs(self.report.file, "another")
         fact = Fact(self.number, line, at_us, stamp, node, form, args)
-        self.said.append(Said(fact, wrapping.key, yearless, dict(self.fine) if whole else None, channel))
+        self.said.append(FactLine(fact, wrapping.key, yearless, dict(self.fine) if whole else None, channel))
         return None
 
     def finish(self) -> list[Stream]:
-        """The streams, one for each node."""
+        """Return one stream for each node."""
         said = self._of_one_group()
         self._date(said)
         for fact in (each.fact for each in said if each.fact.form in _NAMERS):
             self.names.say(fact.node, fact.args[0])
         settle_owners([(each.key, each.fact) for each in said], self.names)
-        by_node: dict[str, list[Said]] = {}
+        by_node: dict[str, list[FactLine]] = {}
         for each in said:
             by_node.setdefault(each.fact.node, []).append(each)
         if by_node and "" in by_node and len(by_node) > 1:
@@ -93,8 +93,8 @@ class Account:
         silent = set(self.fine) - {each.key for each in said} if len(by_node) == 1 else set()
         return [self._stream(node, lines, silent) for node, lines in by_node.items()]
 
-    def _of_one_group(self) -> list[Said]:
-        """An orderer of Fabric's takes part in a Raft group for each channel: the one with the most lines is told."""
+    def _of_one_group(self) -> list[FactLine]:
+        """Keep the channel with the most lines. Fabric has one Raft group for each channel."""
         counts: dict[str, int] = {}
         for each in self.said:
             if each.channel:
@@ -109,14 +109,14 @@ class Account:
                 self.report.skip(f"of the channel {channel}: a Raft group of its own (told is {told})", count)
         return [each for each in self.said if each.channel in ("", told)]
 
-    def _date(self, said: list[Said]) -> None:
+    def _date(self, said: list[FactLine]) -> None:
         lacking = [each for each in said if each.yearless is not None]
         dates = [(each.fact.line, each.yearless) for each in lacking if each.yearless is not None]
         for each, at_us in zip(lacking, years_for(dates, self.dated_us, self.modified_us), strict=True):
             each.fact.at_us = at_us
 
-    def _stream(self, node: str, lines: list[Said], silent: set[Key]) -> Stream:
-        """One node's facts. Several of its threads write: a stamp may be a little before that of the line above."""
+    def _stream(self, node: str, lines: list[FactLine], silent: set[Key]) -> Stream:
+        """Return one node's facts with rising times. Its threads can write lines a little out of order."""
         facts = []
         keys = silent | {each.key for each in lines}
         latest_us, resolution_us = 0, 1_000
@@ -128,7 +128,7 @@ class Account:
                 fact.at_us = _narrowed(fact.at_us, [each.fine[key] for key in keys if key in each.fine])
                 resolution_us = SECOND_US
             latest_us = fact.at_us = max(latest_us, fact.at_us)
-            if fact.form in _SAYS_NO_MORE:
+            if fact.form in _ONLY_NAMES:
                 self.report.skip(NAMES_ONLY)
             else:
                 facts.append(fact)
@@ -145,13 +145,13 @@ def _start_first(facts: list[Fact]) -> None:
 
 
 def _narrowed(second_us: int, stamps: list[bytes]) -> int:
-    """A whole second isn't before the stamps above it that lie within it. (The next ones are later of themselves.)"""
+    """Move a time in whole seconds forward to the last exact stamp in that second."""
     fine = [micros(stamp.decode()) or 0 for stamp in stamps]
     return max([second_us, *(at_us for at_us in fine if at_us - second_us < SECOND_US)])
 
 
 _NAMERS: Final = frozenset({"process_started", "named"})
-_SAYS_NO_MORE: Final = frozenset({"local", "named"})
+_ONLY_NAMES: Final = frozenset({"local", "named"})
 
 
 _PROCESS: Final = re.compile(r"\[\d+\]$| \d+$")
@@ -175,7 +175,7 @@ def settle_owners(said: Sequence[tuple[Key, Fact]], names: Names) -> None:
     for key, facts in by_writer.items():
         runs = _runs(facts)
         if not runs:
-            owners = known[_program(key)] or set(filter(None, (_bearer(fact, names) for fact in facts)))
+            owners = known[_program(key)] or set(filter(None, (_id_by_name(fact, names) for fact in facts)))
             if len(owners) == 1:
                 _give(facts, *owners)
         elif len(runs) == 1:
@@ -184,21 +184,21 @@ def settle_owners(said: Sequence[tuple[Key, Fact]], names: Names) -> None:
             _fill_gaps(facts)
         else:
             for fact in facts:
-                fact.node = fact.node or _bearer(fact, names)
+                fact.node = fact.node or _id_by_name(fact, names)
 
 
-def _bearer(fact: Fact, names: Names) -> str:
-    """The id of the member whose name a process says when it starts or ends."""
+def _id_by_name(fact: Fact, names: Names) -> str:
+    """Return the id for the name that a process logs when it starts or ends."""
     return names.bearer(fact.args[0]) if fact.args and fact.form in ("process_started", "process_ended") else ""
 
 
 def _program(key: Key) -> Key:
-    """A writer without the number of its process, which changes when it starts anew."""
+    """Return a writer's key without the process number, which changes at each start."""
     return tuple(_PROCESS.sub("", part) for part in key)
 
 
 def _runs(facts: Sequence[Fact]) -> list[str]:
-    """The ids in their order, each once where it follows itself."""
+    """Return the ids in their order, without direct repeats."""
     runs: list[str] = []
     for fact in facts:
         if fact.node and (not runs or runs[-1] != fact.node):

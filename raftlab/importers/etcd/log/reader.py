@@ -1,6 +1,6 @@
-"""Reading the log of an etcd server, line by line: what wraps a line comes off, its shape is told, and it is taken.
+"""Read the log of an etcd server: remove the envelopes of each line, then give it to `zap` or `text`.
 
-Of twenty lines nineteen have nothing to do with raft: they pass by a look at their bytes.
+Most lines have nothing to do with Raft. They are skipped without decoding.
 """
 
 from __future__ import annotations
@@ -19,7 +19,7 @@ from raftlab.importers.etcd.log.envelopes import (
     unwrap_docker,
     unwrap_journal,
 )
-from raftlab.importers.etcd.log.file_facts import Account
+from raftlab.importers.etcd.log.file_facts import FileFacts
 from raftlab.importers.etcd.log.shapes import (
     NOT_ETCDS,
     TEXT,
@@ -45,7 +45,7 @@ KIND: Final = "etcd-log"
 
 
 def recognises(head: bytes) -> bool:
-    """Whether a file that begins so is one of these: some line, out of its envelopes, is surely an etcd server's."""
+    """Whether one of these first lines surely comes from etcd."""
     lines = head.splitlines()
     return any(is_etcds(peeled(line)[0].lstrip()) for line in lines if line.strip())
 
@@ -53,27 +53,27 @@ def recognises(head: bytes) -> bool:
 def gather(
     source: Source, number: int, report: FileReport, names: Names, progress: Progress | None = None
 ) -> list[Stream]:
-    """The facts of one file, a stream for each node that writes to it (see registry.Part).
+    """Return the facts of one file, with one stream for each node (see registry.Part).
 
     Raises:
         TraceError: the file breaks off.
     """
     modified_us = source.path.stat().st_mtime_ns // 1000
-    reader = _Reader(Account(number, report, names, modified_us))
+    reader = _Reader(FileFacts(number, report, names, modified_us))
     reader.read(clean_lines(source, progress))
-    return reader.account.finish()
+    return reader.facts.finish()
 
 
 class _Reader:
     """One file while it is read."""
 
-    def __init__(self, account: Account) -> None:
-        self.account = account
+    def __init__(self, facts: FileFacts) -> None:
+        self.facts = facts
         self._peeler = Peeler()
         self._in_docker = False
 
     def read(self, lines: Iterator[tuple[int, bytes]]) -> None:
-        """All lines; those that become nothing are counted in the report."""
+        """Read all lines, and count the skipped ones in the report."""
         may_matter = ZAP_MATTERS.search
         count = others = 0
         skipped = {NOT_RAFT: 0}
@@ -97,13 +97,13 @@ class _Reader:
             if reason is not None:
                 skipped[reason] = skipped.get(reason, 0) + 1
         skipped[NOT_RAFT] += others
-        self.account.report.lines = count
+        self.facts.report.lines = count
         for reason, count in skipped.items():
             if count:
-                self.account.report.skip(reason, count)
+                self.facts.report.skip(reason, count)
 
     def _take(self, number: int, line: bytes) -> str | None:
-        """A line, out of its envelopes; why it becomes nothing, if so."""
+        """Read one line. Return the reason if it is skipped."""
         if b"\x1b" in line:
             line = uncoloured(line)
         wrapping = NAKED
@@ -113,10 +113,10 @@ class _Reader:
             else:
                 head = TEXT.match(line)
                 if head is not None:
-                    return text.take(self.account, number, line, head, wrapping)
+                    return text.take(self.facts, number, line, head, wrapping)
                 found = self._peeler.peel(line, wrapping)
                 if found is None:
-                    return text.take_bare(self.account, number, line, wrapping)
+                    return text.take_bare(self.facts, number, line, wrapping)
             if not isinstance(found, tuple):
                 return found
             line, wrapping = found
@@ -125,7 +125,7 @@ class _Reader:
         return NOT_ETCDS
 
     def _wrapped_or_object(self, number: int, line: bytes, wrapping: Wrapping) -> tuple[bytes, Wrapping] | str | None:
-        """What an object holds if it is an envelope; else it is taken, and perhaps a reason comes back."""
+        """Return the line inside a JSON envelope. Read any other object like `_take`."""
         if line.startswith(ZAP_START):
             if ZAP_MATTERS.search(line) is None and not line.startswith(ZAP_TROUBLE):
                 return NOT_RAFT if line.rstrip()[-1:] == b"}" else NOT_ETCDS
@@ -143,4 +143,4 @@ class _Reader:
     def _object(self, number: int, line: bytes, wrapping: Wrapping) -> str | None:
         """An object of zap's."""
         fields = json_object(line)
-        return NOT_ETCDS if fields is None else zap.take(self.account, number, fields, wrapping)
+        return NOT_ETCDS if fields is None else zap.take(self.facts, number, fields, wrapping)

@@ -27,7 +27,7 @@ ZAP_NOTES: Final[dict[str, tuple[str, ...]]] = {
     "db file is flocked by another process, or taking too long": ("path",),
     "forcing restart member": (),
 }  # fmt: skip
-"""Messages of zap's that become notes, with the fields worth showing. (3.4 swaps drift and rtt: both.)"""
+"""Messages that become notes, with the fields to show. etcd 3.4 swaps `clock-drift` and `rtt`."""
 
 NOISE: Final = re.compile(
     r"simple token is not|(?:established|closed|stopped|started|lost)(?: the| an existing)? TCP streaming|request stats"
@@ -56,11 +56,11 @@ ZAP_TEXTS: Final = (
     "Applying entry",
     *ZAP_NOTES,
 )
-"""All messages of zap's, beside raft's, that are looked at."""
+"""The messages that are read at any level, apart from those of Raft."""
 
 
 class Text(NamedTuple):
-    """A text of capnslog's: the form it becomes, and for notes what is said (the pattern's groups by number)."""
+    """A pattern for capnslog and its form. `note` is the text of a note, with the pattern's groups by number."""
 
     form: str
     pattern: str
@@ -144,7 +144,7 @@ _COMPILED: Final = tuple((text, re.compile(text.pattern, re.ASCII | re.DOTALL)) 
 
 
 def server_text(message: str) -> tuple[str, tuple[str, ...]] | None:
-    """(form, args) of a text of capnslog's, without its package; None if it is none of these."""
+    """Return the form and the arguments of a text without its package, or None."""
     for text, pattern in _COMPILED:
         found = pattern.fullmatch(message)
         if found is not None:

@@ -1,4 +1,4 @@
-"""How a line of an etcd log begins, once whatever wraps it is off, and which lines are worth a closer look.
+"""Patterns for the start of a line in etcd's log, and for the lines that matter.
 
 zap writes an object of JSON; capnslog text with microseconds (`2026-11-23 19:14:15.476921 I | pkg: text`, at level
 debug with the place in the source before the level); raft's own logger, which 3.4 uses beside capnslog, whole seconds
@@ -36,7 +36,7 @@ def _zap_matters(quote: bytes) -> re.Pattern[bytes]:
 
 
 ZAP_MATTERS: Final = _zap_matters(b'"')
-"""Whether an object of zap's may be about raft. Nineteen of twenty aren't, and are never decoded."""
+"""Finds the lines of zap that can be about Raft. Most lines aren't, and are never decoded."""
 
 QUOTED_ZAP_START: Final = rb"{\"level\""
 QUOTED_ZAP_MATTERS: Final = _zap_matters(rb'\\"')
@@ -63,7 +63,7 @@ _ID_DIGITS: Final = 8
 
 
 def passes(line: bytes) -> bool:
-    """Whether a line, whatever wraps it, is surely a whole object of zap's that isn't about raft."""
+    """Whether a line is surely a whole line of zap with no trouble and nothing about Raft."""
     begin = line.find(ZAP_START)
     if begin >= 0:
         if ZAP_MATTERS.search(line, begin) is not None:
@@ -76,7 +76,7 @@ def passes(line: bytes) -> bool:
 
 
 def is_etcds(line: bytes) -> bool:
-    """Whether an unwrapped line is surely one of an etcd server's (another program's may look alike)."""
+    """Whether a line without envelopes surely comes from etcd."""
     if line.startswith(b"{"):
         return all(key in line for key in (b'"level":', b'"ts":', b'"msg":'))
     head = TEXT.match(line)
@@ -90,7 +90,7 @@ def is_etcds(line: bytes) -> bool:
 
 
 def _is_bare(line: bytes) -> bool:
-    """Whether a text without a head is raft's beyond doubt: a known form, and the id of a node in it.
+    """Whether a text without a head surely comes from Raft: it has a known form and a node's id.
 
     Prose and settings have lines that begin like one of raft's.
     """

@@ -1,4 +1,4 @@
-"""A line of text: capnslog's, raft's own logger's, Fabric's, or a text that an envelope bears without a head."""
+"""Read a line of text from capnslog, from Raft's own logger, from Fabric, or from journald."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ from raftlab.importers.text_log import NAMES_ONLY, NOT_RAFT
 
 if TYPE_CHECKING:
     from raftlab.importers.etcd.log.envelopes import Wrapping
-    from raftlab.importers.etcd.log.file_facts import Account
+    from raftlab.importers.etcd.log.file_facts import FileFacts
 
 _FABRICS_END: Final = re.compile(r"(.*) channel=(\S+) node=(\d+)", re.DOTALL)
 _ZONES_OF_0: Final = frozenset({"UTC", "GMT", "Z"})
@@ -20,49 +20,49 @@ _LEVELS: Final = {b"W": "warning", b"E": "error"}
 _DEADLY: Final = frozenset({"PANI", "FATA", "PANIC", "FATAL"})
 
 
-def take(account: Account, number: int, line: bytes, head: re.Match[bytes], wrapping: Wrapping) -> str | None:
-    """Tell the account what a line with a known head says; why not, if it says nothing."""
+def take(facts: FileFacts, number: int, line: bytes, head: re.Match[bytes], wrapping: Wrapping) -> str | None:
+    """Add the fact of a line with a known head. Return the reason if the line is skipped."""
     kind = head.lastgroup
     if kind == "level":
-        return _capnslog(account, number, line, head, wrapping)
+        return _capnslog(facts, number, line, head, wrapping)
     if kind in ("whole", "header"):
         if RAFT_MATTERS.match(line, head.end()) is None:
             return NOT_RAFT
         stamp = head["whole"].decode()
-        return _raft(account, number, _rest(line, head), stamp, wrapping)
+        return _raft(facts, number, _rest(line, head), stamp, wrapping)
     if kind == "grpc":
         return NOT_RAFT
-    return _fabric(account, number, line, head, wrapping)
+    return _fabric(facts, number, line, head, wrapping)
 
 
-def take_bare(account: Account, number: int, line: bytes, wrapping: Wrapping) -> str | None:
-    """The same for a line without a head: what the envelope bears is the text itself."""
+def take_bare(facts: FileFacts, number: int, line: bytes, wrapping: Wrapping) -> str | None:
+    """Do the same for a line without a head. Its time comes from the envelope."""
     if line.startswith(b"panic: "):
-        return account.add(
-            number, wrapping, _own_time(account, wrapping), "fatal", (line.decode("utf-8", "replace").strip(),)
+        return facts.add(
+            number, wrapping, _own_time(facts, wrapping), "fatal", (line.decode("utf-8", "replace").strip(),)
         )
     found = BARE_MATTERS.match(line) if wrapping.stamp else None
     if found is None:
         return NOT_RAFT if wrapping.stamp else NOT_ETCDS
     text = line.decode("utf-8", "replace").strip()
     if found["server"]:
-        return _server(account, number, text, "", wrapping)
-    return _raft(account, number, text, "", wrapping)
+        return _server(facts, number, text, "", wrapping)
+    return _raft(facts, number, text, "", wrapping)
 
 
-def _own_time(account: Account, wrapping: Wrapping) -> str:
-    """Go's runtime prints no time: a panic comes just after the last line that has one."""
+def _own_time(facts: FileFacts, wrapping: Wrapping) -> str:
+    """Return the time of the line before a panic, because Go prints a panic without a time."""
     if wrapping.stamp:
         return ""
-    fine = account.fine.get(wrapping.key)
+    fine = facts.fine.get(wrapping.key)
     if fine is not None:
         return fine.decode()
-    last = account.said[-1].fact if account.said else None
+    last = facts.said[-1].fact if facts.said else None
     return last.stamp if last is not None and last.form != "fatal" else ""
 
 
-def _capnslog(account: Account, number: int, line: bytes, head: re.Match[bytes], wrapping: Wrapping) -> str | None:
-    account.fine[wrapping.key] = head["fine"]
+def _capnslog(facts: FileFacts, number: int, line: bytes, head: re.Match[bytes], wrapping: Wrapping) -> str | None:
+    facts.fine[wrapping.key] = head["fine"]
     matters = CAPNSLOG_MATTERS.match(line, head.end())
     critical = head["level"] == b"C"
     if matters is None and not critical and head["level"] not in _LEVELS:
@@ -72,47 +72,47 @@ def _capnslog(account: Account, number: int, line: bytes, head: re.Match[bytes],
     if critical:
         found = form_of(message) if package == "raft" else None
         node = found[1] if found is not None else ""
-        return account.add(number, wrapping, stamp, "fatal", (message or text,), node)
+        return facts.add(number, wrapping, stamp, "fatal", (message or text,), node)
     if matters is None:
         note = f"{_LEVELS[head['level']]}: {message or text}"
-        return NOT_RAFT if NOISE.match(message) else account.add(number, wrapping, stamp, "note", (note,))
+        return NOT_RAFT if NOISE.match(message) else facts.add(number, wrapping, stamp, "note", (note,))
     if package == "raft":
-        return _raft(account, number, message, stamp, wrapping)
-    return _server(account, number, message, stamp, wrapping)
+        return _raft(facts, number, message, stamp, wrapping)
+    return _server(facts, number, message, stamp, wrapping)
 
 
 def _raft(
-    account: Account, number: int, text: str, stamp: str, wrapping: Wrapping, channel: str = "", owner: str = ""
+    facts: FileFacts, number: int, text: str, stamp: str, wrapping: Wrapping, channel: str = "", owner: str = ""
 ) -> str | None:
     found = form_of(text)
     if found is None:
         return NOT_RAFT
     form, node, args = found
-    return account.add(
+    return facts.add(
         number, wrapping, stamp, form, args, node or owner,
         whole=bool(stamp) and "." not in stamp, channel=channel,
     )  # fmt: skip
 
 
-def _server(account: Account, number: int, message: str, stamp: str, wrapping: Wrapping) -> str | None:
+def _server(facts: FileFacts, number: int, message: str, stamp: str, wrapping: Wrapping) -> str | None:
     found = server_text(message)
     if found is None:
         return NOT_RAFT
     form, args = found
     match form:
         case "initial_cluster":
-            account.names.initial_cluster(args[0])
+            facts.names.initial_cluster(args[0])
             return NAMES_ONLY
         case "lives_at":
-            account.names.lives_at(args[0], tuple(args[1].split(" ")))
+            facts.names.lives_at(args[0], tuple(args[1].split(" ")))
             return NAMES_ONLY
         case "local":
-            account.names.belongs(account.report.file, args[1])
-            return account.add(number, wrapping, stamp, form, (), args[0])
-    return account.add(number, wrapping, stamp, form, args)
+            facts.names.belongs(facts.report.file, args[1])
+            return facts.add(number, wrapping, stamp, form, (), args[0])
+    return facts.add(number, wrapping, stamp, form, args)
 
 
-def _fabric(account: Account, number: int, line: bytes, head: re.Match[bytes], wrapping: Wrapping) -> str | None:
+def _fabric(facts: FileFacts, number: int, line: bytes, head: re.Match[bytes], wrapping: Wrapping) -> str | None:
     level = (head["newer"] or head["older"] or b"").decode()
     matters = RAFT_MATTERS.match(line, head.end())
     if matters is None and level not in _DEADLY:
@@ -128,8 +128,8 @@ def _fabric(account: Account, number: int, line: bytes, head: re.Match[bytes], w
     text, channel, node = found.groups()
     owner = f"{int(node):x}"
     if level in _DEADLY:
-        return account.add(number, wrapping, stamp, "fatal", (text,), owner, channel=channel)
-    return _raft(account, number, text, stamp, wrapping, channel, owner)
+        return facts.add(number, wrapping, stamp, "fatal", (text,), owner, channel=channel)
+    return _raft(facts, number, text, stamp, wrapping, channel, owner)
 
 
 def _rest(line: bytes, head: re.Match[bytes]) -> str:

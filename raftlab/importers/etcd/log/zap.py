@@ -1,4 +1,4 @@
-"""A line of zap's JSON: of raft's, or of the server's beside it. Recognised by its message, never by its caller."""
+"""Read a line of zap's JSON. Only the message decides what it means, never the caller."""
 
 from __future__ import annotations
 
@@ -11,19 +11,19 @@ from raftlab.importers.text_log import NAMES_ONLY, NOT_RAFT
 
 if TYPE_CHECKING:
     from raftlab.importers.etcd.log.envelopes import Wrapping
-    from raftlab.importers.etcd.log.file_facts import Account
+    from raftlab.importers.etcd.log.file_facts import FileFacts
 
 _LEFT: Final = "permanently removed from the cluster"
 
 Fields = dict[str, Any]
 
 
-def take(account: Account, number: int, fields: Fields, wrapping: Wrapping) -> str | None:
-    """Tell the account what an object of zap's says; why not, if it says nothing."""
+def take(facts: FileFacts, number: int, fields: Fields, wrapping: Wrapping) -> str | None:
+    """Add the fact of a line. Return the reason if the line is skipped."""
     text = fields.get("msg")
     if not isinstance(text, str):
         return NOT_RAFT
-    say = _Saying(account, number, fields, wrapping)
+    say = _ZapLine(facts, number, fields, wrapping)
     found = form_of(text)
     if fields.get("level") in ("fatal", "panic") or text == "failed to verify flags":
         return say("fatal", (_with_fields(text, fields),), found[1] if found is not None else "")
@@ -40,39 +40,39 @@ def _with_fields(text: str, fields: Fields) -> str:
     return f"{text} ({' '.join(details.split())})" if details else text
 
 
-class _Saying:
-    """One object, and whom to tell."""
+class _ZapLine:
+    """The fields of one line. A call adds a fact with the line's time and node."""
 
-    __slots__ = ("account", "fields", "number", "wrapping")
+    __slots__ = ("facts", "fields", "number", "wrapping")
 
-    def __init__(self, account: Account, number: int, fields: Fields, wrapping: Wrapping) -> None:
-        self.account, self.number, self.fields, self.wrapping = account, number, fields, wrapping
+    def __init__(self, facts: FileFacts, number: int, fields: Fields, wrapping: Wrapping) -> None:
+        self.facts, self.number, self.fields, self.wrapping = facts, number, fields, wrapping
 
     def __call__(self, form: str, args: tuple[str, ...], node: str = "") -> str | None:
         stamp = self.fields.get("ts", "")
         stamp = stamp if isinstance(stamp, str) else repr(stamp)
-        return self.account.add(self.number, self.wrapping, stamp, form, args, node or self.owner())
+        return self.facts.add(self.number, self.wrapping, stamp, form, args, node or self.owner())
 
     def owner(self) -> str:
-        """The id of the member that speaks, if the object names it. (0: it doesn't know yet.)"""
+        """Return the id of the node that writes the line, or "". A node that doesn't know its id yet writes 0."""
         node = self.text("local-member-id")
         return "" if node == "0" else node
 
     def text(self, key: str) -> str:
-        """A field as text; "" if it isn't there."""
+        """Return a field as text, or "" if it is missing."""
         return str(self.fields.get(key, ""))
 
 
-def _server(say: _Saying, text: str) -> str | None:
-    """What the server says beside raft."""
-    names = say.account.names
+def _server(say: _ZapLine, text: str) -> str | None:
+    """Read a line that doesn't come from the Raft library."""
+    names = say.facts.names
     match text:
         case "starting an etcd server":
             names.initial_cluster(say.text("initial-cluster"))
             flags = {key: say.text(key).strip("[']") for key in ("data-dir", "initial-advertise-peer-urls")}
             return say("process_started", (say.text("name"), _with_fields(text, flags)))
         case "starting local member" | "restarting local member":
-            names.belongs(say.account.report.file, say.text("cluster-id"))
+            names.belongs(say.facts.report.file, say.text("cluster-id"))
             return say("local", ())
         case "published local member to cluster through raft":
             found = re.match(r"\{Name:(.*?) ClientURLs:", say.text("local-member-attributes"))

@@ -1,0 +1,235 @@
+"""Turns cases into sentences. A sentence with a value that the files don't show is left out."""
+
+from __future__ import annotations
+
+import re
+from datetime import UTC, datetime, timedelta
+from typing import TYPE_CHECKING, Any, Final
+
+from msgspec import Struct
+
+from raftlab.core.model import UNKNOWN
+from raftlab.core.times import format_us
+from raftlab.diagnose.chains import find_cases
+from raftlab.diagnose.history import UNNAMED, History
+from raftlab.diagnose.playbook import Action, Sentences, System, kinds, system_of
+from raftlab.diagnose.signs import SECOND, Sign, read_signs
+from raftlab.view.clock_words import clock_sentences, span
+from raftlab.view.describe.phrases import listed
+
+if TYPE_CHECKING:
+    from collections.abc import Sequence
+
+    from raftlab.core.invariants import Broken
+    from raftlab.diagnose.case import Case
+    from raftlab.trace import Timeline
+
+MOST_STEPS: Final = 4
+_LONGEST_VALUE: Final = 160
+_VALUE: Final = re.compile(r"\{(\??)([a-z_.]+)\}")
+_CHOICE: Final = re.compile(r"\[([\w' ]+)\|([\w' ]+)\]|<(\w+):([\w' ]+)\|([\w' ]+)>")
+
+
+class Step(Struct, frozen=True):
+    """One thing that happened, and the line that proves it. `when` is the time in words."""
+
+    text: str
+    event: int
+    at_us: int
+    when: str
+    file: str
+    line: int
+
+
+class Finding(Struct, frozen=True):
+    """One cause with its effects. `main` is the event of the most important step."""
+
+    kind: str
+    headline: str
+    effect: str
+    nodes: tuple[str, ...]
+    from_us: int
+    to_us: int
+    steps: tuple[Step, ...]
+    main: int
+    do_first: tuple[Action, ...]
+
+
+class Diagnosis(Struct, frozen=True):
+    """The findings, the most important one first. `healthy` is None if the files can't tell.
+
+    `remarks` names missing files and wrong clocks. Without findings, `headline` is the whole answer.
+    """
+
+    healthy: bool | None
+    headline: str
+    findings: tuple[Finding, ...] = ()
+    remarks: str = ""
+
+    @property
+    def is_broken(self) -> bool:
+        """Whether a rule of Raft is broken."""
+        return any(it.kind in ("broken-rule", "two-leaders") for it in self.findings)
+
+
+def diagnose(timeline: Timeline, name: str = "trace", broken: Sequence[Broken] = ()) -> Diagnosis:
+    """Say what went wrong in a trace.
+
+    Args:
+        timeline: the whole trace.
+        name: the file of the trace, for events that come from no log file.
+        broken: the broken rules that the checker found.
+    """
+    simulated = len(timeline) > 1 and timeline.header.unit == "us" and timeline.origin(1) is None
+    system = system_of("simulator" if simulated else timeline.header.source)
+    history = History(timeline, read_signs(timeline, system, broken), simulated=simulated)
+    writer = _Writer(timeline, name, history, system)
+    repeated: dict[tuple[object, ...], list[Case]] = {}
+    for case in find_cases(history):
+        repeated.setdefault((case.kind, *case.nodes, case.values.get(kinds()[case.kind].each)), []).append(case)
+    findings = tuple(writer.finding(cases) for cases in repeated.values())
+    if findings:
+        return Diagnosis(False, findings[0].headline, findings, writer.remarks())
+    return writer.without_findings()
+
+
+def fill(sentences: Sentences, values: dict[str, Any]) -> str:
+    """Return the first sentence whose values are all known, or "". The top of kinds.yaml explains the brackets."""
+
+    def choose(found: re.Match[str]) -> str:
+        if found[1]:
+            return found[2 if "back" in values else 1]
+        return found[4 if len(values[found[3]]) == 1 else 5]
+
+    for sentence in (sentences,) if isinstance(sentences, str) else sentences:
+        if all(values.get(key) for _, key in _VALUE.findall(sentence)):
+            text = _VALUE.sub(lambda it: "" if it[1] else _words(values[it[2]]), _CHOICE.sub(choose, sentence))
+            return re.sub(r"(^|\. )the node in", r"\1The node in", text)
+    return ""
+
+
+def _words(value: object) -> str:
+    text = listed(value) if isinstance(value, list) else str(value)
+    text = text.replace("\n", " ")
+    while text.endswith(")") and text.count(")") > text.count("("):
+        text = text[:-1]
+    return text if len(text) <= _LONGEST_VALUE else f"{text[:100]} … {text[-50:]}"
+
+
+def _times(count: int) -> str:
+    return {0: "", 1: "once"}.get(count, f"{count:,} times")
+
+
+class _Writer:
+    """Writes the sentences about one trace."""
+
+    def __init__(self, timeline: Timeline, name: str, history: History, system: System) -> None:
+        self.timeline, self.name, self.history, self.system = timeline, name, history, system
+        leader = history.last("new-leader")
+        voters = [] if history.simulated else history.voters(leader.node if leader else "")
+        self.missing = [node for node in voters if node not in history.files]
+
+    def finding(self, cases: list[Case]) -> Finding:
+        """Describe one of several equal cases: the last one if it hasn't ended, otherwise the longest."""
+        has_ended = "back" in cases[-1].marks or all("back" not in it.marks for it in cases)
+        case = (
+            max(cases, key=lambda it: ("new_leader" in it.marks, it.end_us - it.start_us)) if has_ended else cases[-1]
+        )
+        kind, values = kinds()[case.kind], self._values(case)
+        steps: dict[int, Step] = {}
+        for mark, sentences in kind.steps.items():
+            sign = case.marks.get(mark.removesuffix("_begins"))
+            if sign and len(steps) < MOST_STEPS and (text := fill(sentences, values)):
+                at_us = sign.start_us if mark.endswith("_begins") else sign.at_us
+                steps.setdefault(sign.position, self._step(text, sign, at_us))
+        effect = fill(kind.effect, values) or fill("The first sign is at {time}.", values)
+        if len(cases) > 1:
+            effect += f" This happened {len(cases):,} times, first at {self._time(cases[0].start_us)}."
+        # A command is copied into a shell, so it gets only harmless words from the log file.
+        words = {key: it if re.fullmatch(r"[\w./:@-]+", str(it)) else key.upper() for key, it in values.items()}
+        actions = tuple(
+            Action(text, fill(it.command, words), fill(it.reason, values))
+            for it in self.system.advice.get(case.kind, self.system.advice["other"])
+            if (text := fill(it.text, values))
+        )
+        in_order = tuple(sorted(steps.values(), key=lambda it: (it.at_us, it.event)))
+        return Finding(
+            case.kind, fill(kind.headline, values), effect, tuple(case.nodes), case.start_us, case.end_us, in_order,
+            next(iter(steps), case.first.position), actions,
+        )  # fmt: skip
+
+    def without_findings(self) -> Diagnosis:
+        """Say in one line that all is well, or why the files can't tell. "Healthy" needs a leader at the end."""
+        history = self.history
+        leader = history.last("new-leader")
+        searches = history.all("search", start_us=leader.at_us) if leader else []
+        healthy = None
+        if not leader or any("back" not in it.marks and not history.first("removed", it.node) for it in searches):
+            said = ["These files can't tell if the cluster is healthy: they show no leader at the end."]
+            if not history.simulated:
+                said.append("Collect the log files of all nodes, from before the last election until now.")
+        elif error := history.last("error", start_us=leader.at_us):
+            values = {"node": error.node, **error.values}
+            said = [fill("These files can't tell if the cluster is healthy. {node} logs `{text}`.", values)]
+        else:
+            healthy = None if self.missing or (len(history.files) == 1 and not history.voters()) else True
+            where = "" if history.simulated else " in these files"
+            unsure = "These files show no trouble, but they can't tell about all nodes."
+            said = [f"Nothing went wrong{where}." if healthy else unsure]
+            said.append(fill(("{node} leads term {term}.", "{node} leads."), {**leader.values, "node": leader.node}))
+        removed = sorted({it.node for it in history.all("removed")})
+        said.append(fill("Somebody removed {nodes}.", {"nodes": removed}))
+        if broke := history.last("connection-broke"):
+            said.append(f"At the very end, {broke.node} loses its connection to {broke.peer}.")
+        if history.shutdown:
+            said.append(f"A shutdown begins at {self._time(history.shutdown.at_us)}.")
+        return Diagnosis(healthy, " ".join(filter(None, [*said, self.remarks()])))
+
+    def remarks(self) -> str:
+        """Return the sentences about missing files and corrected clocks."""
+        missing = fill("raftlab found no lines of {nodes}.", {"nodes": self.missing})
+        if any(node.startswith(UNNAMED) for node in self.history.files):
+            missing = ""
+        return " ".join([missing, *(f"{it}." for it in clock_sentences(self.timeline.header.clocks))]).strip()
+
+    def _values(self, case: Case) -> dict[str, Any]:
+        history = self.history
+        flags = history.last("flags", case.node) if case.node else None
+        start = history.last("started", case.node, end_us=case.first.at_us)
+        node = self.timeline.state(case.first.position).nodes.get(case.node)
+        known_id = start.values.get("id") if start else node.id if node and node.id is not UNKNOWN else ""
+        down = {it.node for it in history.all("down", end_us=case.end_us) if it.end_us >= case.start_us}
+        has_name = case.node not in ("", known_id) and not case.node.startswith(UNNAMED)
+        values = {
+            "directory": "DATA_DIR", "url": "PEER_URL", **(flags.values if flags else {}), **case.values,
+            "id": known_id or "ID", "name": case.node if has_name else "NAME",
+            "node": case.node, "nodes": case.nodes, "others": case.others, "size": len(case.voters),
+            "how_many": len(case.nodes), "count": len(case.signs), "times": _times(len(case.signs)),
+            "tries": _times(case.values.get("tries", 0)), "length_us": case.end_us - case.start_us,
+            "time": self._time(case.start_us), "end": self._time(case.end_us),
+            "no_reserve": len(case.voters) in (3, 4) and down & {*case.voters} == {case.node} and not self.missing,
+        }  # fmt: skip
+        for key in [key for key in values if key.endswith("_us")]:
+            values[key.removesuffix("_us")] = self._span(values[key])
+        for mark, sign in case.marks.items():
+            values |= {mark: sign.node or True, f"{mark}.time": self._time(sign.at_us)}
+            values |= {f"{mark}.{key}": value for key, value in sign.values.items()}
+        return values
+
+    def _step(self, text: str, sign: Sign, at_us: int) -> Step:
+        origin = self.timeline.origin(sign.position)
+        file, line = (origin.file, origin.line) if origin else (self.name, sign.position + 2)
+        return Step(text, sign.position, at_us, self._time(at_us), file, line)
+
+    def _span(self, time_us: int) -> str:
+        if time_us <= 0 or self.timeline.header.unit == "step":
+            return ""
+        return span(round(time_us, -5) if time_us > SECOND else time_us)
+
+    def _time(self, at_us: int) -> str:
+        unit, day_us = self.timeline.header.unit, 86_400 * SECOND
+        if unit != "clock":
+            return format_us(at_us) if unit == "us" else f"step {at_us}"
+        moment = datetime(1970, 1, 1, tzinfo=UTC) + timedelta(microseconds=max(0, at_us))
+        is_one_day = self.timeline.time_of(0) // day_us == self.timeline.end_us // day_us
+        return f"{moment:%H:%M:%S}" if is_one_day else f"{moment:%Y-%m-%d %H:%M:%S}"

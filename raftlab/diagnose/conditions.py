@@ -1,0 +1,420 @@
+"""The conditions that `when:` names in kinds.yaml. Each one says if a case is proven, and adds what it found out."""
+
+from __future__ import annotations
+
+from itertools import pairwise
+from typing import TYPE_CHECKING, Final
+
+from raftlab.diagnose.case import Case, is_handover
+from raftlab.diagnose.history import EVER, MOMENT, OLD_NEWS
+from raftlab.diagnose.signs import SECOND
+
+if TYPE_CHECKING:
+    from raftlab.diagnose.signs import Sign
+
+_ROLES: Final = ("leads", "follows", "follower", "election", "lost-majority", "started", "restarted")
+
+# -- data and identity --------------------------------------------------------------------------------------------
+
+
+def empty_nodes_elect(case: Case) -> bool:
+    """A majority starts without data, and one of these nodes becomes the leader."""
+    history = case.history
+    case.nodes = sorted({it.node for it in case.signs})
+    case.voters = history.voters(at_us=case.start_us - 1)
+    case.values["rest"] = [name for name in case.voters if name not in case.nodes]
+    new = history.first("new-leader", start_us=case.start_us)
+    case.mark("before", history.last("new-leader", end_us=case.start_us))
+    if not (new and new.node in case.nodes and case.is_majority(len(case.nodes))):
+        return False
+    for name in case.values["rest"]:
+        case.mark("joins", history.first("follows", name, new.at_us))
+    case.end_us = history.end_us
+    return case.mark("new_leader", new)
+
+
+def log_is_empty(case: Case) -> bool:
+    """The node has no entries, or only those that it wrote itself at a start without data."""
+    wiped = case.history.last("started", case.node, case.start_us - 60 * SECOND, case.first.at_us)
+    case.start_us = case.marks.get("stop", case.first).at_us
+    return case.values.get("has") == "0" or bool(wiped and wiped.values.get("term") == 0)
+
+
+def was_restored(case: Case) -> bool:
+    """The node's last start was from a restored snapshot."""
+    start = case.history.last("started", case.node, end_us=case.first.at_us + SECOND)
+    return bool(start and start.values.get("restored")) and case.mark("start", start)
+
+
+def some_were_restored(case: Case) -> bool:
+    """Some of these starts were from a restored snapshot."""
+    restored = [it for it in case.signs if it.values.get("restored")]
+    if restored:
+        case.nodes = sorted({it.node for it in restored})
+        case.marks["first"], case.start_us, case.end_us = restored[0], restored[0].at_us, restored[-1].at_us
+    return bool(restored)
+
+
+def is_the_writer(case: Case) -> bool:
+    """The node complains about the others, and none of them complains about it."""
+    return all(it.node == case.node for it in case.signs)
+
+
+def starts_after_removal(case: Case) -> bool:
+    """The node learns right after a start that it was removed."""
+    start = case.history.last("started", case.node, case.last.at_us - 3 * SECOND, case.last.at_us)
+    case.mark("refused", case.last)
+    case.mark("start", start)
+    return start is not None and not case.history.first("follows", case.node, start.at_us, case.end_us)
+
+
+def alarm_stays(case: Case) -> bool:
+    """Always true. An alarm lasts until somebody removes it."""
+    if not case.mark("back", case.history.first("alarm-removed", start_us=case.end_us)):
+        case.mark("removed", case.history.last("alarm-removed", start_us=case.start_us))
+    case.end_us = case.marks["back"].at_us if "back" in case.marks else case.history.end_us
+    return True
+
+
+def no_data_was_replaced(case: Case) -> bool:
+    """No node got empty or old data. Raft's rules don't hold after that, and the other findings say why."""
+    history = case.history
+    starts = history.all("started", end_us=case.end_us)
+    has_new_id = len({(it.node, it.values.get("id")) for it in starts}) > len({it.node for it in starts})
+    names = ("wiped", "entries-missing", "forced-new-cluster", "stranger", "other-cluster")
+    return not (has_new_id or any(it.values.get("restored") for it in starts) or any(map(history.first, names)))
+
+
+def same_term_twice(case: Case) -> bool:
+    """The signs of one term name two different nodes."""
+    other = next((it for it in case.signs if it.peer != case.first.peer), None)
+    return "term" in case.values and case.mark("other", other)
+
+
+# -- processes ----------------------------------------------------------------------------------------------------
+
+
+def logs_nothing_while_late(case: Case) -> bool:
+    """A heartbeat is more than 1 s late, and the node logs nothing in that time."""
+    lines = case.history.first("line", case.node, case.start_us + MOMENT, case.end_us - SECOND)
+    case.values["unsure"] = not case.history.first("line", case.node, end_us=case.start_us + MOMENT)
+    return case.end_us - case.start_us > SECOND and not lines
+
+
+def old_leader_sleeps(case: Case) -> bool:
+    """The old leader logs nothing long after the election. If it ran, etcd would step down by itself."""
+    history = case.history
+    wakes = case.node and history.first("line", case.node, case.start_us - SECOND // 2)
+    if not (history.is_etcd and wakes and wakes.at_us > case.start_us + 3 * SECOND // 2):
+        return False
+    case.end_us = wakes.at_us
+    return (
+        bool(history.first("line", case.node, end_us=case.start_us))
+        and not history.period("down", case.node, wakes.at_us, SECOND)
+        and not history.period("search", case.node, wakes.at_us, SECOND)
+        and case.mark("step_down", history.first("higher-term", case.node, wakes.at_us, wakes.at_us + SECOND))
+    )
+
+
+def peer_sleeps(case: Case) -> bool:
+    """The peer doesn't answer and logs nothing, but it goes on later. A node that is cut off would start elections."""
+    history, node = case.history, case.node
+    error = case.marks["first"].values.get("error", "timeout")
+    if not history.is_etcd or "timeout" not in error or "dial tcp" in error:  # a paused process still gets connections
+        return False
+    wakes = history.first("line", node, case.start_us - 3 * SECOND)
+    wakes_us = wakes.at_us if wakes else history.last_us.get(node, -EVER)
+    case.mark("wakes", wakes)
+    case.end_us = min(wakes_us, case.end_us + 2 * OLD_NEWS)
+    return (
+        bool(history.first("line", node, end_us=case.start_us))
+        and wakes_us > max(case.start_us + SECOND, case.last.at_us - OLD_NEWS)
+        and not history.period("down", node, wakes_us, SECOND)
+        and not _writer_is_cut_off(case)
+    )
+
+
+def _writer_is_cut_off(case: Case) -> bool:
+    """Whether only one node complains, and it isn't the leader. Then the trouble can be its own."""
+    leader, _ = case.history.leaders_around(case.first)
+    return len(case.others) == 1 and (not leader or leader.node != case.first.node)
+
+
+def until_resumed(case: Case) -> bool:
+    """Always true. A pause or a cut in the simulator lasts until it ends, or to the end of the run."""
+    history = case.history
+    if case.node:
+        back = history.first("resumed", case.node, case.end_us)
+    else:
+        ends = {(it.values["source"], it.peer): it for it in reversed(history.all("healed", "", case.end_us + 1))}
+        links = {(it.values["source"], it.peer) for it in case.signs}
+        back = max((ends[link] for link in links), key=lambda it: it.at_us) if links <= ends.keys() else None
+        case.values["links"] = _links_in_words(links)
+    case.mark("back", back)
+    case.end_us = back.at_us if back else history.end_us
+    leader = history.last("new-leader", end_us=case.start_us)
+    case.mark_new_leader(case.node or (leader.node if leader else ""))
+    return True
+
+
+def _links_in_words(links: set[tuple[str, str]]) -> str:
+    far = sorted({b for a, b in links if a == min(links)[0]})
+    near = sorted({name for link in links for name in link}.difference(far))
+    if links == {link for a in near for b in far for link in ((a, b), (b, a))}:
+        return f"between {'+'.join(near)} and {'+'.join(far)}"
+    arrows = (f"{a}↔{b}" if (b, a) in links else f"{a}→{b}" for a, b in sorted(links) if a < b or (b, a) not in links)
+    return f"at {', '.join(arrows)}"
+
+
+def all_end_together(case: Case) -> bool:
+    """All voters end suddenly, and none of them logs anything before the first one restarts."""
+    history, back = case.history, case.marks.get("back")
+    downs = [history.first("down", name, case.start_us) for name in case.voters]
+    if history.simulated or not back or len(downs) < 2:
+        return False
+    for down in downs:
+        if not down or down.values["how"] != "sudden":
+            return False
+        if history.first("line", down.node, case.start_us + MOMENT, down.at_us - MOMENT):
+            return False
+        if down.at_us > min(case.start_us + MOMENT, back.at_us) and "unseen" not in down.values:
+            return False
+    case.nodes, case.end_us = case.voters, max(it.end_us for it in downs if it)
+    case.mark("leader_again", history.first("new-leader", start_us=back.at_us))
+    return True
+
+
+def too_few_run(case: Case) -> bool:
+    """With this node, so many voters are down that the rest is no majority."""
+    history = case.history
+    downs = [it for name in case.voters if (it := history.period("down", name, case.start_us))]
+    if len(case.voters) < 2 or case.node not in case.voters or case.is_majority(len(case.voters) - len(downs)):
+        return False
+    downs.sort(key=lambda it: it.end_us)
+    needed = downs[len(downs) - (len(case.voters) + 1) // 2]  # when this node is back, a majority runs
+    case.marks = {"first": case.first}
+    case.mark("back", needed.marks.get("back"))
+    case.mark("stop", min((it for it in downs if it is not case.first), key=lambda it: it.at_us, default=None))
+    case.mark("alone", history.first("search", "", case.start_us, needed.end_us))
+    case.nodes, case.end_us = sorted(it.node for it in downs), needed.end_us
+    return case.end_us - case.start_us > (0 if history.simulated else SECOND // 2)
+
+
+def by_signal(case: Case) -> bool:
+    """The node got a signal to stop."""
+    return bool(case.values["how"] == "signal")
+
+
+def without_a_word(case: Case) -> bool:
+    """The node logged neither a signal nor a fatal error."""
+    return bool(case.values["how"] == "sudden")
+
+
+def simulated(case: Case) -> bool:
+    """The trace comes from raftlab's simulator."""
+    return case.history.simulated
+
+
+# -- elections ----------------------------------------------------------------------------------------------------
+
+
+def writer_leads(case: Case) -> bool:
+    """The node that logs the sign is the leader at this moment, as far as the files show."""
+    history, sign = case.history, case.first
+    leader, _ = history.leaders_around(sign)
+    if leader and leader.node != sign.node and "answer" in sign.values:
+        return False
+    since = history.last("leads", sign.node, end_us=sign.at_us)
+    lines = history.all("line", sign.node, since.at_us if since else -EVER, sign.at_us)
+    roles = [it for it in lines if it.position < sign.position and it.name in _ROLES]
+    return not roles or (roles[-1].name in ("leads", "follows") and roles[-1].peer == sign.node)
+
+
+def term_has_no_leader(case: Case) -> bool:
+    """The higher term comes from lost elections. If the others had elected a leader, it would be only an effect."""
+    history, sign = case.history, case.first
+    leader, new = history.leaders_around(sign)
+    tries = sign.values.get("term", 0) - leader.values.get("term", EVER) if leader else 0
+    search = history.period("search", case.node, sign.at_us, 3 * SECOND)
+    is_won = new and "term" in sign.values and new.values.get("term") == sign.values["term"]
+    keeps_losing = leader and search and (tries > 2 or (search.values["tries"] > 2 and not is_won))
+    if (is_won or not sign.values.get("answer", True)) and not keeps_losing:
+        return False
+    case.marks = {"first": sign}
+    if search and case.mark("asks", search.marks.get("first_try")):
+        case.start_us = search.at_us
+        case.mark("gave_up", search.marks.get("gave_up"))
+        early = history.all("refused-lease", "", search.at_us, sign.at_us - SECOND)
+        is_heard = case.mark("heard", next((it for it in early if it.peer == case.node), None))
+        was_cut = history.is_etcd or history.first("healed", "", search.at_us + 1, sign.at_us)
+        case.values["away"] = was_cut and not is_heard and tries > 1
+    if new:
+        case.marks["new_leader"], case.end_us = new, new.at_us
+        if case.is_majority(len(history.files)):
+            case.values["leaderless_us"] = new.at_us - sign.at_us
+    return True
+
+
+def arrive_one_by_one(case: Case) -> bool:
+    """The requests arrive at 3 different times. After a partition they arrive together."""
+    times = [it.at_us for it in case.signs]
+    leader = case.history.last("new-leader", end_us=case.end_us)
+    if leader and leader.node != case.node:
+        case.values["leader"] = leader.node
+    if search := case.history.period("search", case.node, case.start_us + MOMENT):
+        case.marks |= search.marks
+    return sum(later - earlier > MOMENT for earlier, later in pairwise(times)) >= 2
+
+
+def keeps_asking(case: Case) -> bool:
+    """The node loses its majority, or loses elections. At a start it is normal to wait a little for the others."""
+    history, tries = case.history, case.values["tries"]
+    before = history.last("new-leader", end_us=case.start_us) or history.first("lost-leader")
+    if not before and "back" in case.marks and (history.simulated or history.first("started", case.node)):
+        return case.end_us - case.start_us > 30 * SECOND
+    won = "back" in case.marks and case.marks["back"].name == "leads"
+    return "gave_up" in case.marks or tries - won >= (2 if before else 3)
+
+
+def few_answer(case: Case) -> bool:
+    """The nodes that answer before the last election are no majority."""
+    last = case.marks.get("last_try", case.first)
+    end_us = last.at_us - 1 if "back" in case.marks else case.end_us + SECOND
+    answered = {it.peer for it in _answers(case, end_us)}
+    failed = case.history.all("unreachable", case.node, case.start_us - OLD_NEWS, end_us)
+    case.mark("failed", next((it for it in reversed(failed) if it.values.get("error")), None))
+    if case.history.is_etcd:  # other systems don't log each answer
+        case.values["silent"] = [name for name in case.voters if name not in {case.node, *answered}]
+    elif "gave_up" not in case.marks and not failed:
+        return False
+    return not case.is_majority(len(answered) + 1)
+
+
+def _answers(case: Case, end_us: int) -> list[Sign]:
+    return [it for name in ("yes", "no") for it in case.history.all(name, case.node, case.start_us, end_us)]
+
+
+def others_have_a_leader(case: Case) -> bool:
+    """Another node leads while this one asks, and the files show that it still leads afterwards."""
+    history, last = case.history, case.marks.get("last_try", case.first)
+    leader = history.last("new-leader", end_us=last.at_us - (SECOND if "last_try" in case.marks else 0))
+    lost, back = history.first("lost-leader", case.node, case.start_us, case.end_us), case.marks.get("back")
+    name = leader.node if leader else lost.peer if lost else case.node
+    if name == case.node or any(history.period(it, name, last.at_us, 2 * SECOND) for it in ("down", "search")):
+        return False
+    case.values |= {"leader": name, "absent": name not in history.files}
+    if leader and leader.peer == case.node and leader.at_us > case.start_us - 3 * SECOND:
+        case.marks["new_leader"] = leader
+    if back and back.peer == name and back.values.get("term") == (leader or last).values.get("term"):
+        return True
+    return history.last_us.get(name, -EVER) >= last.at_us - SECOND and not _is_asleep(case, name, last)
+
+
+def _is_asleep(case: Case, leader: str, last: Sign) -> bool:
+    """Whether the leader's next line shows that it stood still or had ended."""
+    line = case.history.first("line", leader, case.start_us)
+    return bool(
+        line and line.at_us > last.at_us and line.name in ("heartbeat-late", "flags", "restarted", "higher-term")
+    )
+
+
+def name_all_who_search(case: Case) -> bool:
+    """Always true. Nodes that look for a leader at the same time are one case."""
+    case.nodes = sorted({it.node for it in case.history.all("search", "", case.start_us, case.end_us)})
+    return True
+
+
+def is_refused(case: Case) -> bool:
+    """Other nodes answer "no" at least 3 times, and the node finds no leader."""
+    refusals = case.history.all("no", case.node, case.start_us, case.end_us + SECOND)
+    case.others = sorted({it.peer for it in refusals})
+    return len(refusals) >= 3 and "back" not in case.marks and case.mark("refusal", refusals[0])
+
+
+def refusal_matters(case: Case) -> bool:
+    """Several nodes refuse the candidate, or no leader follows. One refusal alone is normal."""
+    new = case.history.first("new-leader", start_us=case.start_us)
+    case.mark("new_leader", new)
+    leader = case.history.last("new-leader", end_us=case.start_us)
+    return all(it.node != case.node for it in (leader, new) if it) and (len(case.others) > 1 or not new)
+
+
+def no_leader_follows(case: Case) -> bool:
+    """The files show no leader after these signs."""
+    return not any(case.history.first(name, start_us=case.end_us) for name in ("leads", "follows"))
+
+
+def was_not_planned(case: Case) -> bool:
+    """There was a leader before. It didn't hand over its role, and nobody removed it."""
+    history, new = case.history, case.first
+    voters = history.voters(new.node, new.at_us)
+    is_gone = (voters and case.node not in voters) or history.first(
+        "removed", case.node, new.at_us - 10 * SECOND, new.at_us
+    )
+    case.mark("election", history.last("election", new.node, end_us=new.at_us))
+    case.values["absent"] = case.node not in history.files
+    return bool(case.node) and not is_gone and not is_handover(history, new)
+
+
+# -- connections --------------------------------------------------------------------------------------------------
+
+
+def should_answer(case: Case) -> bool:
+    """The connection fails although both nodes have run for a while. Failures around a start are normal."""
+    history = case.history
+    signs = [it for it in case.signs if not _is_near_a_start(case, it)]
+    if not signs:
+        return False
+    case.marks["first"], case.start_us = signs[0], signs[0].at_us
+    case.values["error"] = next((it.values["error"] for it in reversed(signs) if it.values.get("error")), "")
+    broke = history.all("connection-broke", "", case.start_us - 10 * SECOND, case.start_us)
+    if broken := next((it for it in broke if it.peer == case.node), None):
+        case.marks["broke"], case.start_us = broken, broken.at_us
+        case.mark_new_leader(case.node)
+    again = history.all("connected", start_us=max(case.start_us, case.end_us - 5 * SECOND))
+    case.mark("back", next((it for it in again if it.peer == case.node), None))
+    return case.start_us < history.end_us - SECOND // 2 or "EOF" not in case.values["error"]
+
+
+def _is_near_a_start(case: Case, sign: Sign) -> bool:
+    history, at_us = case.history, sign.at_us
+    start = history.first("started", case.node, at_us - OLD_NEWS, at_us + 30 * SECOND)
+    if start and start.at_us > at_us:
+        return start is history.first("line", case.node) and not start.values.get("term")  # a new node
+    just_started = start and (start.values.get("term") or at_us < start.at_us + 4 * SECOND)
+    return bool(just_started or history.first("started", sign.node, at_us - 2 * SECOND, at_us))
+
+
+def peer_runs(case: Case) -> bool:
+    """The address refuses connections, but the same process logs lines before and after that."""
+    history, node, at_us = case.history, case.node, case.marks["first"].at_us
+    after = history.first("line", node, at_us + MOMENT)
+    before = history.first("line", node, end_us=at_us - 4 * SECOND)
+    if not (before and after and "refused" in case.values["error"]):
+        return False
+    return not history.period("down", node, after.at_us, after.at_us - at_us) and case.mark("runs", after)
+
+
+def others_go_on(case: Case) -> bool:
+    """The node's own connections fail, and the other nodes elect a new leader."""
+    case.start_us -= OLD_NEWS
+    case.mark_new_leader(case.node)
+    return "new_leader" in case.marks and not case.history.period("down", case.node, case.first.at_us, OLD_NEWS)
+
+
+def is_not_the_end(case: Case) -> bool:
+    """The files go on after this sign."""
+    return case.start_us < case.history.end_us - SECOND // 2
+
+
+def until_finished(case: Case) -> bool:
+    """The defragmentation takes more than 1 s."""
+    case.mark("back", case.history.first("defragmented", case.node, case.start_us))
+    case.end_us = case.marks["back"].at_us if "back" in case.marks else case.history.last_us[case.node]
+    return case.end_us - case.start_us > SECOND
+
+
+def in_many_groups(case: Case) -> bool:
+    """The signs name at least 2 Raft groups."""
+    case.values["groups"] = len({it.values["group"] for it in case.signs})
+    return bool(case.values["groups"] > 1)

@@ -1,0 +1,281 @@
+"""The signs of a cluster, and what follows from them. It adds four signs that no single line shows.
+
+- "new-leader": a node leads. Its peer is the leader before it, if the files name one.
+- "down": a period in which a process doesn't run.
+- "search": a period in which one node knows no leader and asks for votes.
+- "wiped": a known node starts without data.
+"""
+
+from __future__ import annotations
+
+import re
+from bisect import bisect_left, bisect_right
+from collections import defaultdict
+from itertools import pairwise
+from operator import attrgetter
+from pathlib import PurePath
+from typing import TYPE_CHECKING, Final
+
+from msgspec.structs import replace
+
+from raftlab.diagnose.signs import SECOND, Sign
+
+if TYPE_CHECKING:
+    from raftlab.trace import Timeline
+
+UNNAMED: Final = "the node in"
+EVER: Final = 1 << 62
+MOMENT: Final = 300_000
+"""Lines of different threads or nodes can be so far apart, and still mean the same moment."""
+
+OLD_NEWS: Final = 6 * SECOND
+"""etcd reports a failed connection up to so long after it saw it."""
+
+_TIME: Final = attrgetter("at_us")
+_NO_PROOF_OF_LIFE: Final = ("ended", "removed", "cut", "healed", "broken-rule", "poll")
+_STARTS: Final = ("started", "restarted")
+
+
+class History:
+    """Finds signs by name, node and time. The name "line" finds all that a node logged itself.
+
+    `files` has the nodes whose own lines are in the trace. `shutdown` is when somebody stopped them all at the end.
+    """
+
+    def __init__(self, timeline: Timeline, signs: list[Sign], *, simulated: bool) -> None:
+        self.simulated = simulated
+        self.is_etcd = "etcd" in timeline.header.source
+        self._lists: dict[tuple[str, str], list[Sign]] = defaultdict(list)
+        wiped = _wiped(signs)
+        signs = sorted(_without_removed(signs) + wiped, key=attrgetter("position"))
+        signs = _renamed(timeline, signs)
+        self.files = sorted({it.node for it in signs if it.node and it.name not in _NO_PROOF_OF_LIFE})
+        self.shutdown = _shutdown(signs)
+        self.end_us = self.shutdown.at_us if self.shutdown else timeline.end_us
+        self.last_us = {it.node: it.at_us for it in signs if it.name not in _NO_PROOF_OF_LIFE}
+        signs = [it for it in signs if not self.shutdown or it.position < self.shutdown.position]
+        own = defaultdict(list)
+        for sign in signs:
+            own[sign.node].append(sign)
+            if sign.name not in _NO_PROOF_OF_LIFE:
+                self._lists["line", sign.node].append(sign)
+        self._add(signs)
+        self._add(self._new_leaders(signs))
+        self._add([it for node in self.files for it in self._downs(node, own[node])])
+        self._add([it for node in self.files for it in self._searches(own[node])])
+        for name in ("unreachable", "connection-broke"):
+            self._lists[name, ""] = [it for it in self.all(name) if not self._peer_is_down(it)]
+
+    def all(self, name: str, node: str = "", start_us: int = -EVER, end_us: int = EVER) -> list[Sign]:
+        """Return the signs of this name between two times, of one node or of all."""
+        signs = self._lists[name, node]
+        return signs[bisect_left(signs, start_us, key=_TIME) : bisect_right(signs, end_us, key=_TIME)]
+
+    def first(self, name: str, node: str = "", start_us: int = -EVER, end_us: int = EVER) -> Sign | None:
+        """Return the first of these signs."""
+        signs = self._lists[name, node]
+        place = bisect_left(signs, start_us, key=_TIME)
+        return signs[place] if place < len(signs) and signs[place].at_us <= end_us else None
+
+    def last(self, name: str, node: str = "", start_us: int = -EVER, end_us: int = EVER) -> Sign | None:
+        """Return the last of these signs."""
+        signs = self._lists[name, node]
+        place = bisect_right(signs, end_us, key=_TIME)
+        return signs[place - 1] if place and signs[place - 1].at_us >= start_us else None
+
+    def period(self, name: str, node: str, at_us: int, after_us: int = 0) -> Sign | None:
+        """Return the node's period that lasts at this time, or that ended at most `after_us` before it."""
+        found = self.last(name, node, end_us=at_us)
+        return found if found and found.end_us + after_us >= at_us else None
+
+    def leaders_around(self, sign: Sign) -> tuple[Sign | None, Sign | None]:
+        """Return the last new leader before a sign, and the first one after it."""
+        leaders = self._lists["new-leader", ""]
+        place = bisect_left(leaders, sign.position, key=attrgetter("position"))
+        return leaders[place - 1] if place else None, leaders[place] if place < len(leaders) else None
+
+    def voters(self, node: str = "", at_us: int = EVER) -> list[str]:
+        """Return the voters at this time, as the node knows them. The list is empty if the files don't name them."""
+        for name in (node, ""):
+            found = self.last("voters", name, end_us=at_us)
+            if found and found.values["voters"]:
+                return sorted(found.values["voters"])
+        asking = self.last("election", end_us=at_us) or self.first("election")
+        return sorted({asking.node, *asking.values["asked"]}) if asking and asking.values.get("asked") else []
+
+    def _add(self, signs: list[Sign]) -> None:
+        for sign in sorted(signs, key=_TIME):
+            for node in {"", sign.node}:
+                self._lists[sign.name, node].append(sign)
+
+    def _peer_is_down(self, sign: Sign) -> bool:
+        later = self.first("down", sign.peer, sign.at_us)
+        if later and not self.first("line", sign.peer, sign.at_us, later.at_us - MOMENT) and "unseen" in later.values:
+            return True
+        return self.period("down", sign.peer, sign.at_us + MOMENT, OLD_NEWS) is not None
+
+    def _new_leaders(self, signs: list[Sign]) -> list[Sign]:
+        found: list[Sign] = []
+        elected = {(it.node, it.values.get("term")) for it in self.all("leads")}
+        for sign in signs:
+            if sign.name not in ("leads", "follows") or not sign.peer:
+                continue
+            term, before = sign.values.get("term"), found[-1] if found else None
+            if sign.name == "follows":
+                is_old = before and (before.node == sign.peer if term is None else term <= before.values.get("term", 0))
+                if is_old or (sign.peer, term) in elected:
+                    continue
+            old = before.node if before else self._leader_before(sign)
+            found.append(replace(sign, name="new-leader", node=sign.peer, values=sign.values | {"peer": old}))
+        return found
+
+    def _leader_before(self, first: Sign) -> str:
+        """Return the node that led when the files begin, or ""."""
+        if lost := self.first("lost-leader", end_us=first.at_us):
+            return lost.peer
+        for name in ("lost-majority", "heartbeat-late"):  # only a leader logs these
+            sign = self.first(name)
+            if sign and not sign.node.startswith(UNNAMED) and not self.first("leads", sign.node, end_us=sign.at_us):
+                return sign.node if sign.node != first.peer or sign.at_us < first.at_us else ""
+        return ""
+
+    def _downs(self, node: str, own: list[Sign]) -> list[Sign]:
+        """Return the times in which a node didn't run."""
+        downs: list[Sign] = []
+        down, started_us = None, -EVER
+        for sign in own:
+            if not down and (down := self._end_at(sign, started_us)):
+                downs.append(down)
+            if down and sign.name in _STARTS:
+                down.end_us, down.marks["back"] = sign.at_us, sign
+                down, started_us = None, sign.at_us
+        later = self.all("connected", start_us=self.last_us[node] + MOMENT)
+        again = next((it for it in later if it.peer == node), None)  # the node runs on after the end of its file
+        if down and again and again.at_us > down.at_us:
+            down.end_us, down.marks["back"] = again.at_us, replace(again, node=node)
+        seen = None if down or again else self._seen_to_end(node, started_us, EVER)
+        # At the very end of the files, lost connections only show that the recording stops.
+        if seen and self.last_us[node] - MOMENT <= seen.at_us < self.end_us - SECOND // 2:
+            downs.append(self._down(node, seen, "sudden"))
+        return downs
+
+    def _end_at(self, sign: Sign, started_us: int) -> Sign | None:
+        """Return the period "down" if this sign shows that the process has ended."""
+        node, first = sign.node, self.first("line", sign.node) or sign
+        if sign.name == "signal":
+            return self._down(node, sign, "signal")
+        is_fatal = sign.values.get("fatal")
+        if not (is_fatal or sign.name == "ended" or (sign is first and sign.name == "started")):
+            return None
+        if self.first("already-running", node, sign.at_us, sign.at_us + SECOND):
+            return None  # a second process wrote to this file, and the first one can still run
+        if seen := self._seen_to_end(node, started_us, sign.at_us):
+            return self._down(node, seen, "sudden")
+        if is_fatal or self.simulated:
+            return self._down(node, sign, "fatal" if is_fatal else "sudden")
+        # A file that begins just before the end can lack the line about the signal.
+        is_whole = first.at_us < sign.at_us - 10 * SECOND or self.first("started", node, end_us=sign.at_us - 1)
+        return self._down(node, sign, "sudden" if is_whole else "unknown", "unseen") if sign.name == "ended" else None
+
+    def _down(self, node: str, sign: Sign, how: str, moment: str = "seen") -> Sign:
+        """Return a period that lasts to the end. With `moment` "unseen", it began at some time before the sign."""
+        values = {"how": how, moment: True, "witness": sign.node if sign.node != node else ""}
+        return replace(sign, name="down", node=node, end_us=self.end_us, values=values, marks={})
+
+    def _seen_to_end(self, node: str, started_us: int, next_start_us: int) -> Sign | None:
+        """Return where another node loses its connection, after the last line of this node."""
+        last = self.last("line", node, end_us=next_start_us - MOMENT)
+        since_us = max(started_us, last.at_us - MOMENT if last else -EVER)
+        signs = self.all("connection-broke", "", since_us, next_start_us - 1)
+        return next((it for it in signs if it.peer == node), None)
+
+    def _searches(self, own: list[Sign]) -> list[Sign]:
+        """Return the times in which a node looked for a leader. `tries` counts its elections."""
+        searches: list[Sign] = []
+        search = None
+        for sign in own:
+            if sign.name in ("election", "lost-majority"):
+                if not search:
+                    search = replace(sign, name="search", values={"tries": 0}, marks={})
+                    searches.append(search)
+                before = search.marks.get("last_try")
+                search.end_us = sign.at_us
+                search.marks.setdefault("first_try" if sign.name == "election" else "gave_up", sign)
+                if sign.name == "election":
+                    won_pre_vote = before and "real" in sign.values and "real" not in before.values
+                    search.values["tries"] += not won_pre_vote
+                    search.marks["last_try"] = sign
+            elif search and sign.name in ("leads", "follows"):
+                search.end_us, search.marks["back"] = sign.at_us, sign
+                search = None
+            elif sign.name in ("ended", "signal", "removed"):
+                search = None
+        return searches
+
+
+def _wiped(signs: list[Sign]) -> list[Sign]:
+    """Return the starts without data of ids that had data. A new id without data is a healthy new node."""
+    had_data, found = set(), []
+    for sign in signs:
+        if sign.name in ("follows", "leads"):
+            had_data.add(sign.node)
+        elif sign.name == "started" and sign.values.get("term") == 0 and sign.node in had_data:
+            found.append(replace(sign, name="wiped"))
+    return found
+
+
+def _without_removed(signs: list[Sign]) -> list[Sign]:
+    """Leave out how a removed node ends, and that the others miss it."""
+    gone = {it.node: it.at_us - 2 * SECOND for it in reversed(signs) if it.name == "removed"}
+
+    def is_expected(sign: Sign) -> bool:
+        if sign.name in ("connection-broke", "unreachable"):
+            return sign.at_us >= min(gone.get(sign.peer, EVER), gone.get(sign.node, EVER))
+        return sign.name in ("ended", "fatal", "error") and sign.at_us >= gone.get(sign.node, EVER)
+
+    return [it for it in signs if not is_expected(it)]
+
+
+def _renamed(timeline: Timeline, signs: list[Sign]) -> list[Sign]:
+    """Keep a node's name when its file goes on with a new id. Call a node without any name after its file."""
+    last = {it.node: it.position for it in signs if it.name not in _NO_PROOF_OF_LIFE}
+    names: dict[str, str] = {}
+    writers: dict[str, str] = {}
+    removed = {it.node for it in signs if it.name == "removed"}
+    ends = []
+    for sign in signs:
+        if sign.node in names or sign.name in _NO_PROOF_OF_LIFE or not (origin := timeline.origin(sign.position)):
+            continue
+        before, name = writers.get(origin.file), sign.node
+        if name.startswith("unnamed") or (not name and "text" in sign.values):
+            name = f"{UNNAMED} {PurePath(origin.file).name}"
+        elif (
+            before
+            and last.get(before, 0) < sign.position
+            and sign.name == "started"
+            and re.fullmatch("[0-9a-f]{8,}", name)
+        ):
+            name = names[before]
+            ends += [] if before in removed else [replace(sign, name="ended", node=name)]
+        names[sign.node], writers[origin.file] = name, sign.node
+    for sign in signs:
+        sign.node = names.get(sign.node, sign.node)
+        if sign.peer:
+            sign.values["peer"] = names.get(sign.peer, sign.peer)
+        for key in sign.values.keys() & {"voters", "asked"}:
+            sign.values[key] = [names.get(name, name) for name in sign.values[key]]
+    return sorted(ends + signs, key=attrgetter("position"))
+
+
+def _shutdown(signs: list[Sign]) -> Sign | None:
+    """Return the first of the signals that stop all running nodes at the end, one right after the other."""
+    last = {it.node: it for it in signs if it.name in ("signal", *_STARTS)}
+    signals = sorted((it for it in last.values() if it.name == "signal"), key=attrgetter("position"), reverse=True)
+    last_us = {it.node: it.at_us for it in signs if it.node and it.name != "poll"}
+    together = signals[:1]
+    for later, earlier in pairwise(signals):
+        if later.at_us > last_us[earlier.node] + 2 * SECOND:
+            break
+        together.append(earlier)
+    others = last_us.keys() - {it.node for it in together}
+    return together[-1] if together and all(last_us[node] < together[-1].at_us for node in others) else None

@@ -1,0 +1,79 @@
+"""Reads the YAML files beside this one: the kinds of trouble, and the signs and the advice of each system."""
+
+from __future__ import annotations
+
+import re
+from functools import cache
+from importlib.resources import files
+from typing import Any, Final, Literal
+
+import msgspec
+import yaml
+from msgspec import Struct
+
+Sentences = str | tuple[str, ...]
+"""One sentence, or several. The first one whose {values} are all known is used."""
+
+_FILES: Final = {
+    "etcd": "etcd", "hashicorp": "hashicorp", "raft-rs": "tikv", "kafka": "kafka", "rabbitmq": "rabbitmq",
+    "dragonboat": "dragonboat", "simulator": "simulator",
+}  # fmt: skip
+"""For a word in the name of a format, the file of its system."""
+
+
+class Action(Struct, frozen=True, forbid_unknown_fields=True):
+    """One thing to do. `reason` also names the risk."""
+
+    text: str
+    command: str = ""
+    reason: str = ""
+
+
+class Kind(Struct, frozen=True, forbid_unknown_fields=True):
+    """A kind of trouble. The top of kinds.yaml explains the fields."""
+
+    headline: Sentences
+    steps: dict[str, Sentences]
+    effect: Sentences = ()
+    sign: str = ""
+    about: Literal["node", "peer", "odd-one", "cluster"] = "node"
+    each: str = ""
+    least: int = 1
+    when: tuple[str, ...] = ()
+    unless: tuple[str, ...] = ()
+
+
+class System(Struct, frozen=True, forbid_unknown_fields=True):
+    """The patterns of each sign, and the advice for each kind of trouble."""
+
+    signs: dict[str, tuple[str, ...]] = {}
+    advice: dict[str, tuple[Action, ...]] = {}
+
+
+@cache
+def kinds() -> dict[str, Kind]:
+    """Return all kinds of trouble, causes before their effects."""
+    return msgspec.convert(_read("kinds"), dict[str, Kind])
+
+
+@cache
+def system_of(source: str) -> System:
+    """Return what is known about the system that writes this format. general.yaml fills the gaps."""
+    name = next((file for word, file in _FILES.items() if word in source), "general")
+    own, general = (msgspec.convert(_read(file), System) for file in (name, "general"))
+    return System(
+        own.signs | {sign: texts for sign, texts in general.signs.items() if sign not in own.signs},
+        own.advice if name == "simulator" else general.advice | own.advice,
+    )
+
+
+def pattern_of(text: str) -> re.Pattern[str]:
+    """Compile a regular expression in which `…` is any text, `{name}` one word, and `{name…}` the rest."""
+    text = re.sub(r"\{([a-z_]+)…\}", r"(?P<\1>.+)", text)
+    text = re.sub(r"\{([a-z_]+)\}", lambda it: rf"(?P<{it[1]}>[^\s,()\[\]\"]+)", text)
+    return re.compile(text.replace("…", ".*?"), re.IGNORECASE)
+
+
+def _read(name: str) -> Any:
+    text = (files(__name__) / f"{name}.yaml").read_text("utf-8")
+    return yaml.load(text, getattr(yaml, "CSafeLoader", yaml.SafeLoader))

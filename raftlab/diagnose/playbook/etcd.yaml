@@ -1,0 +1,209 @@
+# etcd 2.3 to 3.6. The advice follows etcd's documentation (op-guide, faq, tuning).
+#
+# A sign has regular expressions for the text of a note, as `raftlab events` shows it. The first one that matches wins.
+# `…` is any text, {name} is one word, and {name…} is the rest of the line.
+signs:
+  poll: ['^[\w ]*answers?( a)? polls?']
+  connected: ['^peer became active \(peer-id: {peer}']
+  flags: ['^starting an etcd server \(data-dir: {directory}, initial-advertise-peer-urls: {url}\)']
+  signal: ['^received signal']
+  lost-leader: ['^lost leader {peer}']
+  lost-majority: ['^(?!warning|error|fatal)…majority…steps down']
+  slow-disk: ['^slow fdatasync \(took: {took}']
+  heartbeat-late: ['^leader failed to send out heartbeat…exceeded-duration: {took}']
+  slow-requests: ['^apply \w+ took too long \(took: {took}', '^waiting for ReadIndex', '^timed out waiting for read index']
+  clock-difference: ['^prober found high clock drift \(remote-peer-id: {peer}']
+  defragmentation: ['^starting defragment']
+  defragmented: ['^finished defragment']
+  forced-new-cluster: ['^forcing restart']
+  other-cluster:
+    - 'request sent was ignored…cluster ID mismatch \(…remote-peer-id: {peer}'
+    - 'request sent was ignored \(cluster ID mismatch: \w+\[{peer}\]'
+  stranger: ['cluster ID mismatch']
+  entries-missing:
+    - 'tocommit\({had}\) is out of range \[lastIndex\({has}\)'
+    - 'state.commit {had} is out of range \[\d+, {has}\]'
+  already-bootstrapped: ['has already been bootstrapped']
+  disk-error: ['no space left on device|read-only file system|input/output error|disk quota exceeded|file too large']
+  alarm-removed: ['alarm disarmed']
+  no-space: ['exceeded backend quota(…quota-size: (?P<limit>[\d.]+ \w+))?', 'alarm…NOSPACE', 'database space exceeded|etcdserver: no space']
+  corrupt-alarm:
+    - 'alarm…CORRUPT|hashes must match|compaction hash (check|mismatch)|data inconsistency with peers|corrupt cluster'
+    - '''s hash \d+ != '
+  wrong-flags:
+    - '^fatal: (failed to verify flags \(error:|error verifying flags,) (?P<error>.+?)(\. See .etcd.*)?$'
+    - '^fatal: …(?P<error>couldn.t find local name.*|conflicting environment variable…command-line flag)'
+    - '^fatal: …(?P<error>(open|listen|mkdir) \S+( \S+)?: (permission denied|bind: cannot assign).*)'
+    - '^fatal: …(?P<error>open \S+(crt|key|pem): no such file or directory)'
+  damaged-files:
+    - '^fatal: …(?P<error>(wal(pb)?: |snap: |crc mismatch|database file…missing|read wal error|failed to (read|open) WAL).*)'
+    - '^fatal: …(?P<error>(failed to recover v3|recovering backend from|(failed to|cannot) open database|freepages|invalid page).*)'
+  peer-url-mismatch:
+    - '^fatal: …(?P<error>member count is unequal|no match found for existing member|unmatched member)'
+    - '^fatal: …(?P<error>--initial-cluster has \S+ but missing from \S+|error validating peerURLs)'
+  already-running: ['listen tcp {address}: bind: address already in use', 'holds the file lock|db file is flocked']
+  dns: ['lookup {host}( on \S+)?: ', '(failed resolving|could not resolve) host {host}', 'failed to resolve']
+  discovery: ['discovery (server|service|token)(…error: {error…})?']
+  version-skew: ['invalid downgrade|cannot be downgraded|is not compatible; too|version incompatib|disallowed custom content']
+  unknown-peer-removal: ['unexpected removal of unknown']
+  file-limit: ['file descriptors are used|file descriptor limit|too many open files']
+  fatal: ['^fatal: (discovery failed \(error: )?{error…}']
+  certificate-expired: ['(-id:|for peer|of member|to dial) {peer}…(?P<error>certificate has expired)…is after (?P<date>[\d-]+)']
+  certificate-early: ['(-id:|for peer|of member|to dial) {peer}…(?P<error>not yet valid)…is before (?P<date>[\d-]+)']
+  tls-rejected: ['(-id:|for peer|of member|to dial) {peer}…x509: (?P<error>[^()]*[^() ])']
+  own-certificate: ['(-id:|for peer|of member|to dial) {peer}…remote error: (?P<error>tls: [\w ]+)']
+  plain-http: ['(-id:|for peer|of member|to dial) {peer}…(HTTP response to HTTPS|not look like a TLS)']
+  connection-rejected: ['rejected connection…(addr: |from "){address}:\d+…(?P<error>(x509|tls): [^"()]+)']
+  removed-still-running: ['data-dir used by this member must be removed']
+  member-change-refused: ['rejecting (member|remove member)|unhealthy cluster|not enough started members']
+  learner-not-ready: ['(member-id: {peer}…)?(?P<error>can only promote a learner.*)', 'learner is not ready|not supported for learner|too many learner']
+  snapshot-slow: ['snapshotting (is )?taking']
+  snapshot-fails:
+    - 'failed to send database snapshot…remote-peer-id: {peer}…error: {error…}'
+    - 'database snapshot \[index: \d+, to: {peer}\] failed to be sent out \({error…}'
+    - 'failed to save incoming database snapshot'
+  send-buffer-full: ['sending buffer is full…remote-peer-id: {peer}…active: true', 'dropped internal raft message to {peer}']
+  request-too-large: ['(?P<error>request is too large|message larger than max)']
+  too-many-requests: ['(?P<error>etcdserver: too many requests)']
+  revision-back: ['(?P<error>required revision is a future revision)']
+  connection-broke: ['failed to read {peer} on stream…(unexpected EOF|connection reset)']
+  unreachable:
+    - '(prober detected unhealthy status|failed to reach the peer URL)…-id: {peer}(…error: (Get \S+ )?{error…})?'
+    - 'health check for peer {peer} could not connect: (<nil>|{error…})'
+    - 'failed to reach the peerURL\S+ of member {peer} \((Get \S+ )?{error…}'
+    - 'failed to (read|dial|write) {peer} on …\((?P<error>.*(timeout|no route|unreachable))'
+  note: ['failed to (read|dial|write) \S+ on |rejected connection|sending buffer|raft: stopped|transfer']
+  error: ['^(warning|error): (?P<start>[a-z ]*)']
+
+advice:
+  other:
+    - text: Look at the state of all nodes.
+      command: etcdctl endpoint status --cluster -w table
+      reason: This changes nothing. It shows the leader, the terms and the alarms.
+    - text: Give raftlab the log files of all nodes for the same 5 minutes.
+  empty-majority:
+    - text: "Stop {rest} at once, and copy the data directory."
+      reason: Each new request mixes more new keys into the old data.
+    - text: Stop all nodes. Restore each one from the same copy or backup.
+      command: &restore |-
+        etcdutl snapshot restore FILE --name NAME --data-dir NEW_DIR \
+          --initial-cluster ALL --initial-cluster-token NEW \
+          --initial-advertise-peer-urls PEER_URL
+      reason: "For a copy of `member/snap/db`, add `--skip-hash-check`. Before 3.5, use `etcdctl`. Risk: newer changes are lost."
+    - text: Set `--initial-cluster-state=existing` on all nodes, so that this can't happen again.
+  empty-disk: &lost-data
+    - &is-back {text: "{?back}Check that {node} is healthy now. If it is, skip the repair.", command: etcdctl endpoint health --cluster}
+    - &replace
+      text: "Remove {node}, then add it again with an empty directory."
+      command: |-
+        etcdctl member remove {id}
+        etcdctl member add {name} --peer-urls={url}
+      reason: >-
+        First check that all other nodes are healthy, and save a snapshot. Move `{directory}` away, and start {node} with
+        `--initial-cluster-state=existing`. Risk: until then, a cluster of 3 nodes can't lose another node.
+    - text: "Find out why the data was gone: a new machine, a wrong volume, or an old backup."
+  old-data: *lost-data
+  wiped: *lost-data
+  damaged-files:
+    - &copy {text: "Copy {node}'s data directory to a safe place.", command: "cp -a {directory} BACKUP_DIR"}
+    - *replace
+    - text: If the other nodes are no majority, restore a snapshot instead. Also check the disk with `journalctl -k`.
+  unknown-peer-removal: [*copy, *replace]
+  already-bootstrapped:
+    - text: "Look for {node}'s data. If it is there, correct `--data-dir` or the mount, and you are done."
+      command: "ls -la {directory}/member/wal; findmnt -T {directory}"
+      reason: "Don't only change the state to `existing`: without its data, the node panics."
+    - *replace
+  corrupt-alarm:
+    - text: Save a snapshot of each node, and find the node whose hash differs.
+      command: etcdctl endpoint hashkv --cluster -w table
+      reason: The alarm doesn't prove which node is wrong. That node can answer reads with wrong values.
+    - text: Remove that node, add it again with an empty directory, and run `etcdctl alarm disarm`.
+  no-space:
+    - text: Free space, then remove the alarm.
+      command: |-
+        etcdctl snapshot save backup.db
+        etcdctl compact REVISION
+        etcdctl defrag --endpoints=ONE_NODE
+        etcdctl alarm disarm
+      reason: >-
+        `etcdctl endpoint status -w json` shows the revision. Run `defrag` for one node after the other, the leader last.
+        Risk: older revisions are deleted, and a node doesn't answer during its `defrag`.
+    - text: Turn on `--auto-compaction-retention`, or raise `--quota-backend-bytes`.
+  restore-mistake:
+    - text: "If the other nodes are a healthy majority, don't restore. Remove {node}, and add it again with an empty directory."
+    - text: If the whole cluster is lost, stop all nodes. Restore the same file on each one.
+      command: *restore
+      reason: "Risk: all changes after the snapshot are lost. Keep the old directories."
+  cluster-id-mismatch: &two-clusters
+    - text: Compare the data of both sides before you delete any.
+      command: etcdctl --endpoints=EACH_NODE endpoint status -w json
+      reason: Look at `cluster_id` and `revision`. The single node can have the data that you need.
+    - text: Stop the wrong node and keep a copy of its data. Remove it, and add it again with an empty directory.
+      reason: Start it with `--initial-cluster-state=existing`.
+  stranger: *two-clusters
+  forced-new-cluster:
+    - text: "Remove the flag. If the other nodes still run, stop {node} at once."
+      reason: Otherwise two clusters take requests, and their data differs more and more.
+    - text: Choose the side whose data you keep. Add the other nodes to it with empty directories.
+  certificate-expired: &certificates
+    - text: Check the certificate, the CA file and the clock of every node.
+      command: openssl x509 -noout -dates -issuer -ext subjectAltName,extendedKeyUsage -in PEER.crt
+      reason: A certificate needs the node's address, and both server and client authentication.
+    - text: Make new certificates, and restart one node after the other.
+      reason: With kubeadm, run `kubeadm certs renew all`.
+  certificate-early: *certificates
+  trusts-nobody: *certificates
+  tls-rejected: *certificates
+  own-certificate: *certificates
+  connection-rejected: [{text: "Find the client or node at {address}. Check its certificate, its CA file, and that it uses `https`."}]
+  plain-http: [{text: "Start {node} with `--peer-cert-file`, `--peer-key-file` and `https` addresses."}]
+  removed-still-running:
+    - text: "If the removal was on purpose, turn off the service on {node}."
+    - text: "To get {node} back, add it again. Start it with an empty directory and `--initial-cluster-state=existing`."
+      command: "etcdctl member add {name} --peer-urls={url}"
+  discovery: [{text: Check that the discovery service answers., command: curl -s DISCOVERY_URL, reason: A token works for only one new cluster.}]
+  dns: [{text: "Look up the name on {node}, in the same container.", command: "getent hosts {host}"}]
+  wrong-flags: [*is-back, {text: "Correct what the error names, and start {node}.", reason: Also look at the variables `ETCD_…`. Don't delete any data.}]
+  peer-url-mismatch:
+    - text: Copy the names and addresses of this list to `--initial-cluster` and `--initial-advertise-peer-urls`.
+      command: etcdctl member list -w table
+      reason: "If {node} isn't in the list, run `etcdctl member add` first."
+  already-running: [{text: Find the other process., command: ss -ltnp; pgrep -a etcd, reason: Don't stop it before you know if it is the working node.}]
+  version-skew: [{text: "Start {node} with the version that the cluster uses.", reason: Upgrade only one minor version at a time.}]
+  file-limit:
+    - {text: Find the client with the most connections., command: "ss -tn 'sport = :2379'"}
+    - text: Raise the limit with `LimitNOFILE=65536` in the service.
+  restored: &watchers
+    - text: After a restore, restart all programs that watch keys, such as kube-apiserver.
+      reason: The revision went back, so they can miss changes. Next time, restore with `--bump-revision` and `--mark-compacted`.
+  revision-back: *watchers
+  slow-disk:
+    - &fsync
+      text: "Measure {node}'s disk."
+      command: curl -s http://127.0.0.1:2379/metrics | grep wal_fsync_duration
+      reason: 99 % of the writes must take less than 10 ms.
+    - text: Move other programs off this disk, or give etcd its own SSD.
+  overloaded: &load
+    - {text: "Check if {node} gets enough CPU time.", command: vmstat 1 5; cat /sys/fs/cgroup/cpu.stat, reason: Look at `st` and `nr_throttled`.}
+    - *fsync
+  heartbeat-late: *load
+  too-many-requests: *load
+  slow-requests: [{text: "Compare the keys in these lines. If they are always the same, one client asks for too much."}, *fsync]
+  defragmentation: [{text: "Let it finish. Defragment only one node at a time, the leader last."}]
+  returning-node:
+    - text: Turn on PreVote on all nodes.
+      command: --pre-vote=true
+      reason: >-
+        Then a node that was cut off can't make a leader step down. The flag exists from etcd 3.4 on.
+        Restart one node after the other, the leader last. Risk: one short election.
+    - text: "Find out why {node} heard no leader."
+  not-listening: [{text: "Compare {node}'s `--listen-peer-urls` with its address in this list.", command: etcdctl member list -w table, reason: "If they fit, look for a firewall or a proxy."}]
+  snapshot-fails: &smaller
+    - {text: "Check the bandwidth, and make the database smaller with `etcdctl compact` and `etcdctl defrag`.", reason: "Risk: a node doesn't answer during its `defrag`."}
+  snapshot-slow: *smaller
+  learner-not-ready: [{text: "Check that the learner runs. Promote it when its `RAFT INDEX` is near the leader's.", command: etcdctl endpoint status --cluster -w table}]
+  member-change-refused:
+    - {text: "Wait 10 s, check all nodes, and try again.", command: etcdctl endpoint health --cluster, reason: Remove a broken node before you add a new one.}
+  send-buffer-full: [{text: "Check that {peer} runs, and measure the traffic.", command: sar -n DEV 1}]
+  request-too-large: [{text: "Make the value smaller, or split it.", reason: A higher `--max-request-bytes` can make other requests slower.}]

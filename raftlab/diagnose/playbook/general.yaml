@@ -1,0 +1,53 @@
+# For all systems. The file of a system can replace each sign, and the advice for each kind.
+signs:
+  fatal: ['^(fatal|fatal error|panic): {error…}']
+  many-groups: ['^in another group \((?P<group>.+?)\): (?!.*term:? 1\b).*(vote|leader)']
+  error: ['(?P<start>error|fail|DATA RACE)']
+
+advice:
+  other: [{text: Give raftlab the log files of all nodes for the same 5 minutes.}]
+  broken-rule: &bug
+    - text: Check that the files come from one run of one cluster.
+    - text: Open this step with `raftlab debug`, and follow its causes.
+      reason: A node must save its vote before it answers. A late answer from an older term must not count.
+  two-leaders: *bug
+  fatal: [{text: "Read the lines before this error. Copy {node}'s data before you change it."}]
+  disk-error: [{text: "Check {node}'s disk.", command: df -h; dmesg | tail, reason: Don't delete files in the data directory.}]
+  all-ended: [{text: "Look for a cause that the machines share: power, a host, or a script.", command: last -x reboot; journalctl -k}]
+  majority-lost:
+    - text: "{?back}Find out why {nodes} stopped."
+      command: &killed journalctl -k | grep -i -E 'oom|killed process'
+    - text: Start each node that is still down with its old data.
+      reason: With a majority, the cluster works again by itself. Restore a backup only if the disks are lost for ever.
+  killed:
+    - {text: "Find out on {node}'s machine what ended the process.", command: *killed, reason: "In Kubernetes, also read `kubectl describe pod`."}
+    - &start {text: "If {node} is still down, start it with its old data. Don't restart the other nodes."}
+  stopped: [{text: "If this wasn't planned, find out who stopped {node}: a person, systemd, or a liveness probe."}, *start]
+  paused: &paused
+    - text: "Find out what paused {node}'s process or machine at {time}."
+      command: journalctl -k
+      reason: Look for a migration or a snapshot of the virtual machine, for swapping, and for the signal STOP.
+  paused-leader: *paused
+  paused-follower: *paused
+  returning-node: [{text: "Read {node}'s log file: why did it hear no leader?"}, {text: "Turn on PreVote, if your system has it."}]
+  one-way-network: [{text: "Test the way from the leader to {node}.", command: &connect nc -vz ADDRESS PORT, reason: Run this on the leader. Also check its routes and its firewall.}]
+  cut-off:
+    - &network {text: "Test the connections between {node} and the other nodes, in both directions.", command: *connect}
+    - text: "Look for changes of the firewall or the network at {time}."
+  mute-leader: [*network]
+  no-majority:
+    - {text: Check that the other nodes run. Start stopped nodes with their old data., reason: "If only {node} is cut off, the others can still have a leader."}
+    - *network
+  unreachable: &unreachable [{text: "Check that {node} runs, and read the end of its log file."}, *network]
+  connection-broke: *unreachable
+  log-behind:
+    - {text: "If there is no leader, start the nodes that are down.", reason: "Don't delete the data of {others}: it can be the only copy of some entries."}
+    - text: "Find out why {node} got no entries."
+  votes-refused: [{text: "Add the log files of {others}. They show the reason.", reason: Often the candidate's log is behind.}]
+  many-elections: [{text: Check that the election timeouts are random and much longer than a message needs.}]
+  leader-lost:
+    - text: "{?absent}Add the log file of {node}."
+    - text: "Check {node}'s network, CPU and disk at {time}."
+  not-a-member: [{text: "If {node} was removed on purpose, stop its process."}]
+  many-groups: [{text: "Check the node that led these groups before."}]
+  clock-difference: [{text: Check the clocks., command: chronyc tracking, reason: Let chrony correct them slowly. A big jump can disturb other programs.}]

@@ -1,0 +1,38 @@
+# hashicorp/raft, in Consul, Nomad and Vault. The top of etcd.yaml explains the signs.
+signs:
+  lost-majority: ['failed to contact quorum']
+  higher-term:
+    - 'peer (\{\w+ \S+ )?(?P<peer>[^\s}]+)\}? has newer term'
+    - 'has newer term…peer="?(\{\w+ \S+ )?(?P<peer>[^\s}"]+)'
+  snapshot-fails:
+    - 'failed to send snapshot to (\{\w+ \S+ )?(?P<peer>[^\s}]+)\}?: {error…}'
+    - 'failed to send snapshot to: peer="?(\{\w+ \S+ )?(?P<peer>[^\s}"]+)…error={error…}'
+    - 'failed to (receive whole|copy) snapshot'
+  unreachable:
+    - 'failed to (make \w+ RPC|heartbeat|appendEntries) to (\{\w+ \S+ )?(?P<peer>[^\s}]+)\}?: {error…}'
+    - 'failed to (make \w+ RPC|heartbeat to|appendEntries to): \w+="?(\{\w+ \S+ )?(?P<peer>[^\s}"]+)…error="?(?P<error>[^"]+)'
+    - 'failed to contact(: server-id=| ){peer}'
+  not-a-member: ['node is not in configuration: from={peer}']
+  never-joined: ['no known peers|not part of stable configuration']
+  disk-error: ['failed to (commit logs|persist vote|append to logs)|no space left']
+  note: ['failed to get (previous )?log|pre-vote campaign failed']
+
+advice:
+  returning-node: &is-it-listed
+    - text: "Check that {node} belongs to the cluster. If it doesn't, stop its process."
+      command: &list consul operator raft list-peers -stale=true
+      reason: Nomad and Vault have `operator raft list-peers`, too.
+    - text: "If it does, test the way from the leader to {node}, and read its log file."
+  one-way-network: *is-it-listed
+  no-majority:
+    - {text: Check which nodes run. Start stopped nodes with their old data., command: *list}
+    - text: "If all nodes run, check {node}'s network, CPU and disk at {time}."
+    - text: Only if a majority is lost for ever, stop all nodes and write the same `raft/peers.json` on each.
+      reason: "Risk: committed entries can be lost. Copy the data directories first."
+  never-joined:
+    - text: "Let {node} join the cluster."
+      command: consul join ADDRESS
+      reason: "Risk: with `bootstrap_expect`, a node that should join can start a second cluster."
+  snapshot-fails:
+    - text: Read the log file of the node that should get the snapshot.
+      reason: If the leader logs `no such file`, its snapshot is gone. Then let another node lead.

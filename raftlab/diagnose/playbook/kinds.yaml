@@ -1,0 +1,551 @@
+# The kinds of trouble, for all systems. Causes come before their effects, and the answer has the same order.
+#
+# sign:     the sign that starts a case. Default: the name of the kind. See signs.py, history.py and the systems' files.
+# about:    who has the trouble: the `node` that logs (default), the `peer` that it names, the `odd-one`, the `cluster`.
+# each:     `sign` makes a case of each sign. The name of a value makes a case for each different value.
+# least:    so many signs are needed.
+# when:     functions of conditions.py. All must be true.
+# unless:   an earlier case at the same time explains the sign: of these kinds, about the same `node`, or `any`.
+# steps:    for each mark of the case (see case.py) its sentence, the most important one first. At most 4 are shown.
+#
+# Of a list of sentences, the first one whose {values} are all known is used. {?value} must be known, but isn't shown.
+# {mark} is the node of a mark. [is|was] depends on the mark `back`. <nodes:is|are> depends on the number of `nodes`.
+
+# -- lost data ---------------------------------------------------------------------------------------------------
+empty-majority:
+  sign: wiped
+  about: cluster
+  when: [empty_nodes_elect]
+  headline: "{nodes} lost <nodes:its|their> data and formed a new, empty cluster."
+  effect: ["The old keys are gone at {time}. Only {rest} can still have them.", "The old keys are gone at {time}."]
+  steps:
+    first: "{nodes} <nodes:starts|start> without data."
+    new_leader: "{new_leader} leads the empty cluster in term {new_leader.term}."
+    joins: "{joins} follows this leader. New entries can now mix with its old data."
+    before: "{before} leads the old cluster in term {before.term}."
+empty-disk:
+  sign: entries-missing
+  when: [log_is_empty]
+  headline: "{node} lost its data and [can't|could not] start."
+  effect: &start-fails
+    - "{node} fails at {first.time}. It starts again at {back.time}."
+    - "{?no_reserve}{node} fails at {first.time}. If one more node fails, nobody can write."
+    - "{node} fails at {first.time}."
+  steps:
+    first: ["{node} had confirmed {had} entries. Now they are gone, and it stops.", "{node} finds no data."]
+    start: "{node} restarts, but its disk is empty."
+    stop: &stops "{?stop.seen}{node} stops."
+    back: &works "{node} starts without this error."
+old-data:
+  sign: entries-missing
+  unless: [node]
+  headline: "{node} lost entries that it had confirmed, and [can't|could not] start."
+  effect: "{node} fails at {first.time}. Its data is an old copy, or its disk lost the last writes."
+  steps:
+    first: ["{node} had confirmed entry {had}. Now its log ends at entry {has}, and it stops.", "{node} logs `{text}`."]
+    start: &restarts "{node} restarts."
+    stop: *stops
+    back: *works
+voter-lost-data:
+  headline: "{node} sees older data than before. A voter has probably lost data."
+  steps: {first: "{node} logs `{text}`."}
+damaged-files:
+  headline: "{node} [can't|could not] start: a file of its data is damaged or missing."
+  effect: *start-fails
+  steps: &fatal-steps
+    first: ["{node} stops with `{error}`.", "{node} stops with `{text}`."]
+    stop: *stops
+    last: "{node} has logged this error {times}."
+    back: *works
+already-bootstrapped:
+  unless: [node]
+  headline: "{node} [can't|could not] start: its data is lost or in another place."
+  effect: *start-fails
+  steps:
+    <<: *fatal-steps
+    first: "{node} starts as a new node, with an empty log. The cluster knows it already, so etcd stops."
+corrupt-alarm:
+  about: cluster
+  when: [alarm_stays]
+  headline: "The nodes have different data (CORRUPT)."
+  effect: "etcd finds the difference at {time}. While its alarm is on, nobody can write."
+  steps: {first: &logs "{first} logs `{text}`.", last: "{last} logs `{last.text}`.", back: &disarmed "Somebody removes the alarm."}
+no-space:
+  about: cluster
+  when: [alarm_stays]
+  headline: "The database [is|was] full (NOSPACE)."
+  effect: ["Nobody could write from {time} to {back.time}.", "etcd refuses writes at {time}. Nobody can write until you remove the alarm."]
+  steps:
+    first: ["{first}'s database reaches its limit of {limit}.", "{first} reports that a database has reached its limit."]
+    back: *disarmed
+    removed: *disarmed
+    last: ["{?removed}The alarm is back.", "{last} has the alarm, and refuses writes."]
+disk-error:
+  headline: "{node} could not write to its disk."
+  steps: {first: *logs, last: &again "{last} logs such a line again. There are {count} in all.", new_leader: &leads ["{new_leader} leads term {new_leader.term}.", "{new_leader} leads."]}
+
+# -- identity ----------------------------------------------------------------------------------------------------
+restore-mistake:
+  sign: other-cluster
+  about: odd-one
+  when: [was_restored]
+  headline: "{node} was restored from a snapshot without the others, so they ignored it."
+  effect: &mismatch "The cluster IDs differ from {time} to at least {end}."
+  steps: &mismatch-steps
+    first: "{first} is ignored by a node with another cluster ID."
+    start: "{node} starts from a restored snapshot."
+    stop: *stops
+    last: "The nodes have logged this {times}."
+cluster-id-mismatch:
+  sign: other-cluster
+  about: odd-one
+  unless: [restore-mistake]
+  headline: "{node} has another cluster ID than the nodes that it talks to."
+  effect: *mismatch
+  steps: {<<: *mismatch-steps, start: *restarts}
+stranger:
+  unless: [restore-mistake, cluster-id-mismatch]
+  headline: "{node} and another node have different cluster IDs."
+  effect: *mismatch
+  steps: &line-steps {first: *logs, last: *again}
+forced-new-cluster:
+  headline: "{node} was started with `--force-new-cluster`, and left the other nodes."
+  effect: "From {time} on, {node} is a cluster of its own."
+  steps: {first: "{node} removes all other nodes from its list.", stop: *stops}
+certificate-expired:
+  about: peer
+  headline: "{node}'s certificate expired on {date}."
+  effect: &refuse "The first connection fails at {time}. Connections that are already open can still work."
+  steps: &tls-steps
+    first: "{first} refuses {peer}'s certificate: `{error}`."
+    start: *restarts
+    stop: *stops
+    last: "The nodes have logged this {times}."
+certificate-early:
+  about: peer
+  headline: "{node}'s certificate is not valid before {date}."
+  effect: *refuse
+  steps: *tls-steps
+trusts-nobody:
+  sign: tls-rejected
+  about: odd-one
+  when: [is_the_writer]
+  headline: "{node} refused the certificates of {others}."
+  effect: "This begins at {time}. {node}'s own CA file or clock can be the reason."
+  steps: *tls-steps
+tls-rejected:
+  about: odd-one
+  each: error
+  unless: [trusts-nobody]
+  headline: "{others} refused {node}'s certificate: `{error}`."
+  effect: *refuse
+  steps: *tls-steps
+own-certificate:
+  unless: [certificate-expired, certificate-early, trusts-nobody, tls-rejected]
+  headline: "{others} refused {node}'s certificate."
+  effect: "This begins at {time}. The reason is in the log file of {peer}."
+  steps: {first: "{node} connects to {peer}, and gets `{error}`.", start: *restarts, stop: *stops}
+plain-http:
+  about: peer
+  headline: "{node} speaks plain HTTP, but {others} <others:expects|expect> TLS."
+  steps: {first: "{first} connects to {node} with TLS, and gets an answer without TLS.", start: *restarts, stop: *stops}
+removed-still-running:
+  when: [starts_after_removal]
+  headline: "{node} was removed from the cluster, but somebody started it again."
+  effect: "{node} stops itself at {end}. It can never join with its old data."
+  steps:
+    refused: "The cluster refuses {node}, and {node} stops itself."
+    start: "{node} restarts with its old data."
+    first: "{node} learns that it was removed."
+    stop: *stops
+not-a-member:
+  about: peer
+  headline: "{node} asks for votes, but it doesn't belong to the cluster."
+  steps: *line-steps
+
+# -- a start fails -----------------------------------------------------------------------------------------------
+discovery:
+  headline: "{node} can't use the discovery service."
+  steps: &error-steps {first: ["{first} gets the error `{error}`.", *logs], last: *again}
+dns:
+  headline: ["{node} can't find `{host}` in DNS.", "{node} can't find a name in DNS."]
+  steps: *error-steps
+wrong-flags:
+  each: error
+  headline: "{node} [can't|could not] start because of a setting: `{error}`."
+  effect: *start-fails
+  steps: *fatal-steps
+peer-url-mismatch:
+  headline: "{node} [can't|could not] start: its flags don't match the list of the cluster's nodes."
+  effect: *start-fails
+  steps: *fatal-steps
+already-running:
+  headline: ["A start of {node} failed: another process uses {address}.", "{node} waits for its database file. Another process can have locked it."]
+  steps: *line-steps
+version-skew:
+  headline: "{node}'s version of etcd doesn't fit the cluster."
+  steps: {<<: *line-steps, stop: *stops}
+unknown-peer-removal:
+  headline: "{node} stopped at the removal of a node that it doesn't know. This is a bug of etcd."
+  effect: *start-fails
+  steps: *fatal-steps
+file-limit:
+  headline: "{node} can't open enough files and connections."
+  steps: *line-steps
+fatal:
+  unless: [node]
+  headline: "{node} stopped with a fatal error: `{error}`."
+  effect: *start-fails
+  steps: *fatal-steps
+wiped:
+  unless: [node]
+  headline: "{node} lost its data: it restarted with an empty log."
+  steps: {first: "{node} starts without its data.", stop: *stops}
+restored:
+  sign: started
+  about: cluster
+  when: [some_were_restored]
+  headline: "{nodes} started from a restored snapshot."
+  effect: "The first start is at {time}. A restored node lacks all changes after the snapshot."
+  steps: {first: "{first} starts with the data of the snapshot."}
+
+# -- broken rules ------------------------------------------------------------------------------------------------
+broken-rule:
+  about: cluster
+  each: rule
+  when: [no_data_was_replaced]
+  headline: "A rule of Raft is broken: {rule}."
+  steps: {first: "{text}."}
+two-leaders:
+  sign: leads
+  about: cluster
+  each: term
+  least: 2
+  when: [same_term_twice, no_data_was_replaced]
+  unless: [broken-rule]
+  headline: "There are two leaders in term {term}: {first} and {other}."
+  steps: {other: "{other} becomes the leader of term {term}, too.", first: "{first} becomes the leader of term {term}."}
+
+# -- processes ---------------------------------------------------------------------------------------------------
+all-ended:
+  sign: down
+  each: sign
+  when: [all_end_together]
+  unless: [all-ended, empty-majority]
+  headline: "All {size} nodes ended suddenly. Their log files don't say why."
+  effect: ["They ended at {time} or before. There is a leader again at {leader_again.time}.", "They ended at {time} or before."]
+  steps:
+    first: &seen-to-end "{witness} loses its connection to {node}."
+    back: "{node} restarts. Its log file shows no shutdown before."
+    leader_again: "{leader_again} leads term {leader_again.term}."
+majority-lost:
+  sign: down
+  each: sign
+  when: [too_few_run]
+  unless: [majority-lost, all-ended, empty-majority]
+  headline: "{nodes} <nodes:was|were> down, so the cluster of {size} nodes lost its majority."
+  effect: ["From {time} on, nobody could write for at least {length}.{?back}", "From {time} on, nobody can write."]
+  steps:
+    first: "{node} stops. Now too few nodes run."
+    stop: "{stop} stops."
+    alone: "{alone} finds no majority."
+    back: "{back} restarts."
+slow-disk:
+  headline: ["{node}'s disk was too slow, so {new_leader} replaced it as the leader.", "{node}'s disk was slow."]
+  effect: ["From {time} on, {count} writes to disk were slow. The slowest took {took}.{?last}", "At {time}, a write to disk took {took}."]
+  steps:
+    first_begins: "{node} starts a write to disk that takes more than 1 s."
+    <<: &takeover
+      new_leader: *leads
+      election: "{election} hears no leader and starts an election."
+      step_down: "{node} sees the higher term and steps down."
+    last: "Another slow write ends."
+disk-stalled:
+  headline: "{node}'s disk stopped working for a while."
+  steps: {first: "{node}'s disk hangs.", new_leader: *leads}
+clock-speed:
+  headline: "{node}'s clock ran at a wrong speed."
+  steps: {first: "{node}'s clock changes its speed."}
+defragmentation:
+  each: sign
+  when: [until_finished]
+  headline: "{node} was busy with a defragmentation for at least {length}."
+  effect: "From {time} on, {node} answered no requests."
+  steps: {first: "{node} starts the defragmentation.", back: "{node} is done."}
+paused:
+  sign: heartbeat-late
+  each: sign
+  when: [logs_nothing_while_late]
+  unless: [node, paused]
+  headline:
+    - "{?unsure}{node} probably stood still for {took}."
+    - "{node} stood still for {took}, so {new_leader} replaced it as the leader."
+    - "{node} stood still for {took}."
+  effect: "From {time} to {end}, {node} sent no heartbeats. These lines show no slow disk and no restart."
+  steps:
+    first_begins: "{node} stands still. Its next heartbeat is {took} late."
+    <<: *takeover
+paused-leader:
+  sign: new-leader
+  about: peer
+  each: sign
+  when: [old_leader_sleeps]
+  unless: [node]
+  headline: "{node} probably stood still, so {first} replaced it as the leader."
+  effect: "{node} noticed nothing for {length} after the election at {time}."
+  steps: *takeover
+pause:
+  each: sign
+  when: [until_resumed]
+  headline: ["{node} was paused, so {new_leader} replaced it as the leader.", "{node} was paused."]
+  effect: &lasts ["This lasted from {time} to {back.time}.", "This lasts from {time} to the end."]
+  steps: {first: "{node} is paused.", back: "{node} goes on.", <<: *takeover}
+not-listening:
+  sign: unreachable
+  about: peer
+  when: [should_answer, peer_runs]
+  unless: [node]
+  headline: "{node} runs, but its address refuses connections."
+  effect: "From {time} on, {others} can't connect to {node}."
+  steps: {first: &no-connection ["{first} can't connect to {node}: `{error}`.", "{first} gets no answer from {node}."], runs: "{node} still writes to its log file."}
+crashed:
+  sign: down
+  each: sign
+  when: [simulated]
+  unless: [majority-lost]
+  headline: ["Leader {node} crashed, and {new_leader} replaced it.", "{node} crashed."]
+  effect: *lasts
+  steps: {first: "{node} crashes.", new_leader: *leads, back: *restarts}
+killed:
+  sign: down
+  each: sign
+  when: [without_a_word]
+  unless: [node, empty-majority, all-ended, crashed]
+  headline: ["Leader {node} ended suddenly, and {new_leader} replaced it.", "{node} ended suddenly. Its log file doesn't say why."]
+  effect: &down
+    - "{?unseen}{node} restarts at {back.time}. The files don't show when it ended."
+    - "{?unseen}{node} ended at {time} or before."
+    - "From {time} on, {node} was down for {length}.{?back}"
+    - "{?no_reserve}{node} is down from {time} on. If one more node fails, nobody can write."
+    - "The files show no start of {node} after {time}."
+  steps:
+    first: [*seen-to-end, "{node}'s process is gone, but its log file shows no shutdown."]
+    new_leader: *leads
+    election: "{election} hears no leader and starts an election."
+    back: *restarts
+stopped:
+  sign: down
+  each: sign
+  when: [by_signal]
+  unless: [node]
+  headline: "{node} was stopped with a signal."
+  effect: *down
+  steps: {first: "{node} gets a signal and shuts down.", new_leader: *leads, back: *restarts}
+
+# -- the network and elections -----------------------------------------------------------------------------------
+paused-follower:
+  sign: unreachable
+  about: peer
+  when: [should_answer, peer_sleeps]
+  unless: [node]
+  headline: "{node} probably stood still: it didn't answer, and it started no election."
+  effect: "{first} notices this at {time}. {node} goes on later, without a restart."
+  steps: {first: "{first} gets no answer from {node}.", last: "{last} gets no answer.", wakes: "{node} logs a line again."}
+returning-node:
+  sign: higher-term
+  about: peer
+  each: sign
+  when: [term_has_no_leader, writer_leads]
+  unless: [slow-disk, paused, paused-leader, paused-follower, majority-lost]
+  headline:
+    - "{?away}{node} came back and made the leader step down."
+    - "{?heard}{node} could not hear the leader, and its higher term made the leader step down."
+    - "{node} had a higher term and made the leader step down."
+  effect: ["At {first.time} the cluster lost its leader. Nobody could write for {leaderless}.", "{first} lost its role at {first.time}."]
+  steps:
+    first: ["{?away}{node} is back. Its term is higher, so {first} steps down.", "{first} sees the higher term of {node} and steps down."]
+    asks: "{node} starts elections. Its term goes up to {term}."
+    heard: "{heard} gets {node}'s request. So {node} can still send."
+    gave_up: &gives-up "{node} hears no majority and steps down."
+    new_leader: *leads
+cut:
+  about: cluster
+  each: time
+  when: [until_resumed]
+  headline: "The network was cut {links}."
+  effect: *lasts
+  steps: {first: "The network is cut.", new_leader: *leads, back: "Messages pass again."}
+one-way-network:
+  sign: refused-lease
+  about: peer
+  when: [arrive_one_by_one]
+  unless: [node, cut]
+  headline: ["{node} could not hear leader {leader}, but its own messages reached {others}.", "{node} heard no leader, but {others} still had one."]
+  effect: "From {time} to {end}, {node} asked for votes without success."
+  steps:
+    first: "{first} still hears a leader or leads itself, so it ignores {node}'s request."
+    first_try: "{node} hears no leader and asks for votes."
+    last: "{last} ignores one more request."
+    back: &follows "{node} has a leader again: {back.peer}."
+cut-off:
+  sign: search
+  each: sign
+  when: [keeps_asking, few_answer, others_have_a_leader]
+  unless: [node, cut, majority-lost]
+  headline:
+    - "{?absent}{node} could not hear leader {leader}. The others went on."
+    - "{node} was cut off from the majority. The others went on with leader {leader}."
+  effect: &no-leader ["{node} had no leader for {length}, from {time} to {back.time}.", "From {time} to at least {end}, {node} finds no leader."]
+  steps: &search-steps
+    first_try: ["{node} asks for votes {tries}. It gets no answer from {silent}.", "{node} asks for votes {tries}."]
+    gave_up: *gives-up
+    failed: "{node} can't connect to {failed.peer}: `{failed.error}`."
+    back: *follows
+    new_leader: *leads
+    last_try: "{node} asks again."
+no-majority:
+  sign: search
+  each: sign
+  when: [keeps_asking, few_answer, name_all_who_search]
+  unless: [node, no-majority, majority-lost, all-ended, cut, pause]
+  headline:
+    - "{?gave_up}Leader {node} lost its majority: {silent} didn't answer."
+    - "{?gave_up}{node} lost its majority and stepped down."
+    - "{node} [can't|could not] reach a majority: {silent} didn't answer."
+    - "{node} [can't|could not] reach a majority."
+  effect: *no-leader
+  steps: *search-steps
+log-behind:
+  sign: refused-log
+  about: peer
+  least: 2
+  when: [refusal_matters]
+  unless: [any]
+  headline: "{node} could not become the leader: its log is behind."
+  effect: "From {time} on, {others} refused to vote for {node}."
+  steps: {first: "{first} refuses to vote for {node}: its own log is newer.", last: "{last} refuses for the same reason.", new_leader: *leads}
+votes-refused:
+  sign: search
+  each: sign
+  when: [is_refused]
+  unless: [any]
+  headline: "{node} can't become the leader: {others} <others:refuses|refuse> to vote for it."
+  effect: *no-leader
+  steps: {refusal: "{refusal.peer} answers no. So the network between them works.", <<: *search-steps}
+snapshot-fails:
+  about: peer
+  unless: [node]
+  headline: ["{node} is behind, and its snapshot didn't arrive.", "A snapshot didn't arrive."]
+  steps: *error-steps
+learner-not-ready:
+  about: peer
+  headline: ["Somebody tried to promote learner {node} before it had caught up.", "etcd refused a request about a learner."]
+  effect: "etcd refused the request at {time}. This does no harm to the cluster."
+  steps: *error-steps
+mute-leader:
+  sign: unreachable
+  about: odd-one
+  when: [is_the_writer, others_go_on]
+  unless: [node]
+  headline: "Leader {node} could not reach {others}, and {new_leader} replaced it."
+  effect: "{new_leader} leads from {new_leader.time} on."
+  steps: {first: "{node} gets no answer from {peer}.", <<: *takeover}
+unreachable:
+  about: peer
+  when: [should_answer]
+  unless: [node]
+  headline: ["{others} could not reach leader {node}, and {new_leader} replaced it.", "{others} could not reach {node}."]
+  effect: "This begins at {time}. These lines don't show if the reason is {node} or the network."
+  steps: {first: *no-connection, broke: "{broke} loses its connection to {node}.", new_leader: *leads, back: "{back} is connected to {node} again.", last: "{last} fails again."}
+member-change-refused:
+  about: cluster
+  headline: "etcd refused a membership change, to protect its majority."
+  steps: *line-steps
+never-joined:
+  when: [no_leader_follows]
+  headline: "{node} knows no cluster that it belongs to."
+  steps: *line-steps
+
+# -- load, and effects whose cause is not in the files -----------------------------------------------------------
+overloaded:
+  sign: heartbeat-late
+  least: 5
+  unless: [node, slow-disk]
+  headline: "{node} was overloaded. The log file can't tell if the CPU or the disk was slow."
+  effect: "From {time} to {end}, {node} sent {count} heartbeats late."
+  steps: &late-steps {worst: ["{node} sends a heartbeat {took} late.", *logs], first: "{node} sends the first late heartbeat.", new_leader: *leads}
+heartbeat-late:
+  unless: [any]
+  headline: "{node} was too busy to send a heartbeat on time."
+  steps: *late-steps
+send-buffer-full:
+  unless: [any]
+  headline: "{node} dropped messages, because {peer} didn't take them in time."
+  steps: *line-steps
+request-too-large:
+  headline: "A client sent a request that is too large."
+  steps: *error-steps
+too-many-requests:
+  headline: "etcd refused requests, because too many entries wait to be applied."
+  steps: *error-steps
+revision-back:
+  headline: "A client asks for a revision that etcd doesn't have yet. This can happen after a restore."
+  steps: *error-steps
+snapshot-slow:
+  headline: "{node} needs a long time to send a copy of its database."
+  steps: *line-steps
+connection-rejected:
+  least: 3
+  unless: [certificate-expired, certificate-early, trusts-nobody, tls-rejected, plain-http]
+  headline: "TLS connections from {address} to {node} failed: `{error}`."
+  steps: *error-steps
+connection-broke:
+  about: peer
+  when: [is_not_the_end]
+  unless: [any]
+  headline: ["{others} lost the connection to leader {node}, and {new_leader} replaced it.", "{others} suddenly lost the connection to {node}."]
+  steps: {first: "{first}'s connection to {node} breaks.", new_leader: *leads}
+many-elections:
+  sign: search
+  each: sign
+  when: [keeps_asking, name_all_who_search]
+  unless: [any, many-elections]
+  headline: "{node} started several elections without success."
+  effect: *no-leader
+  steps: *search-steps
+leader-lost:
+  sign: new-leader
+  about: peer
+  each: sign
+  when: [was_not_planned]
+  unless: [any]
+  headline: "{node} lost its role as the leader. raftlab can't tell why."
+  effect: "{first} won an election at {time}."
+  steps: {first: ["{first} leads term {term}.", "{first} leads."], election: "{election} starts an election.", step_down: "{node} sees the higher term and steps down."}
+many-groups:
+  when: [in_many_groups]
+  headline: "{node} saw elections in at least {groups} Raft groups."
+  effect: "They happen from {time} to {end}. A common cause is likely, such as one node or its network."
+  steps: {first: "There is an election in {group}.", last: "There is an election in {last.group}."}
+leader-missing:
+  unless: [any]
+  when: [no_leader_follows]
+  headline: "{node} has no leader."
+  steps: *line-steps
+slow-requests:
+  least: 3
+  unless: [any]
+  headline: "{node} answered slowly: it logs {count} slow requests."
+  effect: "This lasts from {time} to {end}. The lines don't show the reason."
+  steps: {worst: "The slowest request takes {took}.", first: "The first request is slow.", last: "The last request is slow."}
+clock-difference:
+  least: 2
+  headline: "{node}'s clock differs from the clock of {others} by more than 1 s."
+  effect: "This begins at {time}. Raft doesn't compare clocks, so this causes no elections."
+  steps: *line-steps
+error:
+  each: start
+  least: 3
+  unless: [any]
+  headline: "{node} logs the same problem {times}. raftlab doesn't know its cause."
+  steps: *line-steps

@@ -1,0 +1,117 @@
+# Outages that were caused on purpose on real etcd clusters (3.5 with zap, 3.4 with capnslog), and their headlines.
+# Each headline was compared with what was done to the cluster.
+away-35:
+- n1 was cut off from the majority. The others went on with leader n3.
+cid-34:
+- n1 has another cluster ID than the nodes that it talks to.
+cid-35:
+- n3 has another cluster ID than the nodes that it talks to.
+corrupt-35:
+- The nodes have different data (CORRUPT).
+- n1 ended suddenly. Its log file doesn't say why.
+db-34:
+- 'n3 can''t start: a file of its data is damaged or missing.'
+dead-35:
+- n1 ended suddenly. Its log file doesn't say why.
+- n3 was stopped with a signal.
+disc-35:
+- n1 can't use the discovery service.
+- n1 can't find `_etcd-server-ssl._tcp.example.invalid` in DNS.
+- 'n1 can''t start because of a setting: `multiple discovery or bootstrap flags are set. Choose one of "initial-cluster", "discovery" or "discovery-srv"`.'
+disk-35:
+- n1's disk was too slow, so n2 replaced it as the leader.
+- n2's disk was too slow, so n1 replaced it as the leader.
+- n1 was overloaded. The log file can't tell if the CPU or the disk was slow.
+emptymajority-35:
+- n1 and n2 lost their data and formed a new, empty cluster.
+emptyrepair-35:
+- n1 and n3 lost their data and formed a new, empty cluster.
+- n1 started from a restored snapshot.
+evenold-35:
+- n2 and n3 lost their data and formed a new, empty cluster.
+exp-35:
+- n3's certificate expired on 2026-12-07.
+- n3's certificate is not valid before 2026-12-22.
+flag-34:
+- 'n3 can''t start because of a setting: `--election-timeout[100ms] should be at least as 5 times as --heartbeat-interval[100ms]`.'
+flags-35:
+- 'n1 could not start because of a setting: `couldn''t find local name "nX" in the initial cluster configuration`.'
+- 'n1 could not start because of a setting: `expected IP in URL for binding (http://node1.invalid:2380)`.'
+- 'n1 could not start because of a setting: `--election-timeout[1000ms] should be at least as 5 times as --heartbeat-interval[1000ms]`.'
+- 'n1 could not start because of a setting: `conflicting environment variable is shadowed by corresponding command-line flag`.'
+- 'n4 can''t start because of a setting: `couldn''t find local name "n4" in the initial cluster configuration`.'
+- 'n1 could not start: its flags don''t match the list of the cluster''s nodes.'
+- 'n4 can''t start: its flags don''t match the list of the cluster''s nodes.'
+- 'A start of n1 failed: another process uses 10.99.0.1:2380.'
+- n1 and n2 could not reach n3.
+force-34:
+- n1 was started with `--force-new-cluster`, and left the other nodes.
+frozen-35:
+- n2 stood still for 5.8 s, so n3 replaced it as the leader.
+full-34:
+- The database is full (NOSPACE).
+full-35:
+- The database is full (NOSPACE).
+killall-34:
+- All 3 nodes ended suddenly. Their log files don't say why.
+killl-34:
+- Leader n1 ended suddenly, and n2 replaced it.
+learner-35:
+- Somebody tried to promote learner n4 before it had caught up.
+longfreeze-35:
+- n1 stood still for 16.9 s, so n3 replaced it as the leader.
+- 'n2 probably stood still: it didn''t answer, and it started no election.'
+majority-35:
+- n2 and n3 were down, so the cluster of 3 nodes lost its majority.
+nodial-35:
+- n3 runs, but its address refuses connections.
+- n1 ended suddenly. Its log file doesn't say why.
+old-34:
+- n2 lost entries that it had confirmed, and can't start.
+- n2 ended suddenly. Its log file doesn't say why.
+oneway-35:
+- n2 could not hear leader n1, but its own messages reached n1 and n3.
+pause-34:
+- n3 stood still for 4.8 s, so n1 replaced it as the leader.
+pause2-34:
+- 'n1 probably stood still: it didn''t answer, and it started no election.'
+- 'n2 probably stood still: it didn''t answer, and it started no election.'
+- 'Leader n3 lost its majority: n1 and n2 didn''t answer.'
+pausef-34:
+- 'n1 probably stood still: it didn''t answer, and it started no election.'
+removed-35:
+- n1 was removed from the cluster, but somebody started it again.
+- n2 was removed from the cluster, but somebody started it again.
+- n2 was down, so the cluster of 2 nodes lost its majority.
+restore-35:
+- n3 was restored from a snapshot without the others, so they ignored it.
+- n1, n2 and n3 started from a restored snapshot.
+- All 3 nodes ended suddenly. Their log files don't say why.
+rolling-34:
+- n1 was stopped with a signal.
+- n2 was stopped with a signal.
+- n3 was stopped with a signal.
+snapdefrag-35:
+- n1 ended suddenly. Its log file doesn't say why.
+starved-35:
+- n1 was overloaded. The log file can't tell if the CPU or the disk was slow.
+syn-35:
+- n3 ended suddenly. Its log file doesn't say why.
+term2-34:
+- n1 and n3 were down, so the cluster of 3 nodes lost its majority.
+tls-35:
+- 'n1 and n2 refused n3''s certificate: `certificate signed by unknown authority`.'
+- 'n1 and n2 refused n3''s certificate: `certificate is valid for 10.99.0.77, not 10.99.0.3`.'
+- n3 speaks plain HTTP, but n1 expects TLS.
+- 'n3 could not start because of a setting: `open /var/lib/etcd.crt: no such file or directory`.'
+toolarge-35:
+- Nothing went wrong in these files. n2 leads term 2. At the very end, n3 loses its connection to n1.
+torn-35:
+- 'n2 can''t start: a file of its data is damaged or missing.'
+- 'n1 can''t start: its data is lost or in another place.'
+- n1 and n2 were down, so the cluster of 3 nodes lost its majority.
+- n1 ended suddenly. Its log file doesn't say why.
+wipe-34:
+- n3 lost its data and can't start.
+wipenew-35:
+- n2 lost its data and could not start.

@@ -1,0 +1,106 @@
+"""Outages of real clusters: with all files, with one file, and with files that are cut off."""
+
+from __future__ import annotations
+
+import gzip
+import json
+import re
+from pathlib import Path
+
+import pytest
+import yaml
+
+from raftlab.diagnose import Diagnosis, as_text, diagnose
+from raftlab.session import open_traces
+from tests.importers.recordings import SHARED
+
+OUTAGES = Path(__file__).parents[1] / "data" / "outages"
+ANSWERS = yaml.safe_load((OUTAGES / "answers.yaml").read_text("utf-8"))
+PUBLIC = SHARED.parent / "outages" / "cases.json"
+
+
+def diagnosed(*paths: Path) -> Diagnosis:
+    opened = open_traces([str(path) for path in paths])
+    return diagnose(opened.timeline, "trace", opened.broken)
+
+
+@pytest.mark.parametrize("name", ANSWERS)
+def test_the_headlines_say_what_was_done(name: str) -> None:
+    found = diagnosed(OUTAGES / name)
+
+    assert ([it.headline for it in found.findings] or [found.headline]) == ANSWERS[name]
+    assert all(1 <= len(it.steps) <= 4 and it.do_first for it in found.findings)
+    assert "clock" not in found.remarks, "all nodes ran on one machine"
+
+
+@pytest.mark.parametrize(
+    ("path", "words"),
+    [
+        ("majority-35", "From 07:23:03 on, nobody could write for at least 9 s."),
+        ("disk-35", "1  07:24:42  n1 starts a write to disk"),
+        ("away-35", "n1 asks for votes 5 times. It gets no answer from n2 and n3."),
+        ("wipenew-35", "etcdctl member remove 5c44cfd05d5b063c"),
+        ("wipenew-35", "etcdctl member add n2 --peer-urls=http://10.99.0.2:2380"),
+        ("emptymajority-35", "Do this first: Stop n3 at once"),
+        ("torn-35", "n2 fails at 07:24:48.\n"),
+        ("majority-35/n1.log.gz", "raftlab found no lines of n2 and n3."),
+        ("oneway-35/n2.log.gz", "n2 could not hear leader n1."),
+        ("../etcd/asym_deaf-zap351", "n2 could not hear the leader, and its higher term"),
+        ("../etcd/asym_mute-zap351", "Leader n2 could not reach n1 and n3"),
+        ("../etcd/paused_leader-zap351", "n3 stood still for 2.9 s"),
+    ],
+)
+def test_an_answer_has_the_true_details(path: str, words: str) -> None:
+    assert words in as_text(diagnosed(OUTAGES / path), 500)
+
+
+@pytest.mark.parametrize("name", ["away-35", "frozen-35", "majority-35", "nodial-35", "toolarge-35", "term2-34"])
+def test_one_file_proves_nothing_about_the_whole_cluster(name: str) -> None:
+    for path in (OUTAGES / name).iterdir():
+        found = diagnosed(path)
+
+        assert found.healthy is not True
+        assert not re.search("(?i)nobody c|were down", as_text(found, 500))
+
+
+@pytest.mark.parametrize(
+    ("name", "false"),
+    [
+        ("oneway-35", "ended|stood still|down"),
+        ("majority-35", "n1 (and n. )?(ended|was|were)|stood still|runs, but"),
+        ("starved-35", "lost its role|stood still|ended"),
+        ("frozen-35", "cut off|ended|disk"),
+        ("rolling-34", "suddenly|runs, but|majority"),
+        ("syn-35", "lost its data|majority"),
+    ],
+)
+def test_files_that_are_cut_off_give_no_false_headline(name: str, false: str, tmp_path: Path) -> None:
+    logs = {it.stem: gzip.decompress(it.read_bytes()).splitlines(keepends=True) for it in (OUTAGES / name).iterdir()}
+    for start, end in ((0, 55), (0, 80), (55, 100), (75, 100), (90, 100)):
+        for cut in ("", *logs):
+            for file, lines in logs.items():
+                kept = lines[len(lines) * start // 100 : len(lines) * end // 100] if cut in ("", file) else lines
+                (tmp_path / file).write_bytes(b"".join(kept))
+
+            found = diagnosed(tmp_path)
+
+            assert not [it.headline for it in found.findings if re.search(false, it.headline)], (cut, start, end)
+            assert "clock" not in found.remarks
+
+
+@pytest.mark.skipif(not PUBLIC.exists(), reason="the outages beside the repository are not there")
+def test_outages_like_those_in_public_issues() -> None:
+    for case in json.loads(PUBLIC.read_text("utf-8")):
+        text = " ".join(as_text(diagnosed(PUBLIC.parent / case["name"])).split())
+
+        assert re.search(case["must"], text), case["name"]
+        assert not (case["must_not"] and re.search(case["must_not"], text)), case["name"]
+
+
+@pytest.mark.skipif(not SHARED.exists(), reason="the recordings beside the repository are not there")
+@pytest.mark.parametrize("name", ["election3-zap", "members-zap", "members-capnslog"])
+def test_a_healthy_recording_gets_one_line(name: str) -> None:
+    found = diagnosed(SHARED / "etcd" / name)
+
+    assert found.healthy, found.headline
+    assert "\n" not in as_text(found)

@@ -1,0 +1,125 @@
+"""The playbook itself, single lines of trouble, and runs of the simulator."""
+
+from __future__ import annotations
+
+import json
+from pathlib import Path
+
+import pytest
+
+from raftlab.diagnose import Diagnosis, as_markdown, conditions, diagnose
+from raftlab.diagnose.playbook import kinds, pattern_of, system_of
+from raftlab.session import open_scenario
+from raftlab.trace import Timeline
+from tests.diagnose.test_outages import diagnosed
+from tests.runs import record
+
+A, B = "a" * 16, "b" * 16
+
+
+def of_lines(folder: Path, *lines: str) -> Diagnosis:
+    """Diagnose lines of etcd 3.3, one in each second."""
+    path = folder / "etcd.log"
+    path.write_text("".join(f"2026-03-09 02:14:{at:02}.000000 {line}\n" for at, line in enumerate(lines)), "utf-8")
+    return diagnosed(path)
+
+
+@pytest.mark.parametrize(
+    "source", ["etcd-log", "hashicorp-raft", "raft-rs", "kafka-kraft", "rabbitmq-ra", "dragonboat"]
+)
+def test_all_names_in_the_playbook_exist(source: str) -> None:
+    system = system_of(source)
+
+    assert all(pattern_of(text) for texts in system.signs.values() for text in texts)
+    assert system.advice.keys() <= {*kinds(), "other"}
+    earlier = {"any", "node"}
+    for name, kind in kinds().items():
+        earlier.add(name)
+        assert set(kind.unless) <= earlier, name
+        assert all(hasattr(conditions, it) for it in kind.when)
+
+
+@pytest.mark.parametrize(
+    ("line", "kind"),
+    [
+        (f"C | raft: {A} state.commit 90 is out of range [1, 50]", "old-data"),
+        (f"C | rafthttp: unexpected removal of unknown peer '{B}'", "unknown-peer-removal"),
+        ("C | etcdserver: cluster cannot be downgraded (current version: 3.3.1)", "version-skew"),
+        ("C | etcdserver: raft save state and entries error: no space left on device", "disk-error"),
+        ("C | etcdmain: something new", "fatal"),
+        ("W | etcdserver: something new", "error"),
+        ("W | etcdserver: 80% of the file descriptor limit is used [used = 900, limit = 1024]", "file-limit"),
+        ("W | etcdserver: not healthy for reconfigure, rejecting member add x", "member-change-refused"),
+        ("W | etcdserver: apply entries took too long [1.2s for 1 entries]", "slow-requests"),
+        ("W | mvcc: snapshotting is taking more than 30 seconds", "snapshot-slow"),
+        ("E | pkg/netutil: could not resolve host etcd-1:2380", "dns"),
+        ("W | etcdserver: etcdserver: request is too large", "request-too-large"),
+        ("W | etcdserver: etcdserver: too many requests", "too-many-requests"),
+        ("W | mvcc: required revision is a future revision", "revision-back"),
+        (f"W | rafthttp: database snapshot [index: 9, to: {B}] failed to be sent out (EOF)", "snapshot-fails"),
+        (f"W | rafthttp: dropped internal raft message to {B} since it is full", "send-buffer-full"),
+        (f"W | rafthttp: the clock difference against peer {B} is too high [3s > 1s]", "clock-difference"),
+        (f"W | rafthttp: health check for peer {B} could not connect: dial tcp a:1: i/o timeout", "unreachable"),
+        (f"W | rafthttp: health check for peer {B} could not connect: x509: certificate has expired", "tls-rejected"),
+    ],
+)
+def test_a_line_of_trouble_is_enough(line: str, kind: str, tmp_path: Path) -> None:
+    (finding,) = of_lines(tmp_path, line, line, line).findings
+
+    assert finding.kind == kind
+    assert finding.headline
+    assert finding.steps[0].line == 1
+
+
+def test_a_higher_term_that_has_a_leader_is_no_cause(tmp_path: Path) -> None:
+    found = of_lines(
+        tmp_path,
+        f"I | raft: {A} became leader at term 2",
+        f"I | raft: {A} [term: 2] received a MsgAppResp message with higher term from {B} [term: 3]\n"
+        f"2026-03-09 02:14:01.000000 I | raft: {A} became follower at term 3",
+        f"I | raft: raft.node: {A} elected leader {B} at term 3",
+    )
+
+    assert [it.kind for it in found.findings] == ["leader-lost"]
+
+
+def test_an_election_without_an_end_is_not_healthy(tmp_path: Path) -> None:
+    lines = f"I | raft: raft.node: {A} elected leader {B} at term 3", f"I | raft: {A} became candidate at term 4"
+
+    assert "no leader at the end" in of_lines(tmp_path, *lines).headline
+
+
+def test_a_long_defragmentation_explains_slow_requests(tmp_path: Path) -> None:
+    slow = ["W | etcdserver: apply entries took too long [1s for 1 entries]"] * 3
+
+    found = of_lines(tmp_path, "N | etcdserver: starting to defragment the storage backend...", *slow)
+
+    assert [it.kind for it in found.findings] == ["defragmentation"]
+
+
+def test_a_log_file_cannot_put_code_into_a_command(tmp_path: Path) -> None:
+    line = {"level": "warn", "ts": "2026-03-09T02:14:05.120Z", "msg": "could not resolve host a;reboot"}
+    (tmp_path / "n1.log").write_text(json.dumps(line, separators=(",", ":")) + "\n", "utf-8")
+
+    assert "    getent hosts HOST" in as_markdown(diagnosed(tmp_path))
+
+
+@pytest.mark.parametrize(
+    ("scenario", "headline"),
+    [
+        ("split-vote", "Nothing went wrong. n3 leads term 2."),
+        ("leadership-transfer", "Nothing went wrong. n3 leads term 2."),
+        ("removed-leader", "Nothing went wrong. n3 leads term 2. Somebody removed n1."),
+        ("leader-crash", "Leader n4 crashed, and n5 replaced it."),
+        ("symmetric-partition", "The network was cut between n1+n2 and n3+n4+n5."),
+        ("disruptive-server", "n5 came back and made the leader step down."),
+        ("one-way-partition", "n3 had a higher term and made the leader step down."),
+        ("transfer-aborted", "n3 was paused."),
+    ],
+)
+def test_a_simulated_run_gets_a_true_answer(scenario: str, headline: str) -> None:
+    timeline = Timeline()
+    for event in record(open_scenario(scenario))[0]:
+        timeline.append(event)
+
+    assert diagnose(timeline).headline == headline
