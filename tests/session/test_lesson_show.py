@@ -275,3 +275,17 @@ def test_two_leaders_of_one_term_are_both_named() -> None:
     show.rest()
 
     assert show.players[0].scene().sentence == "n1 and n3 lead the same term."
+
+
+@pytest.mark.parametrize(
+    ("lesson", "step", "end"),
+    [
+        ("disks", "one-entry-two-commands", "n1 and n3 lead the same term."),
+        ("final-exam", "mailbox", "n1 leads. 4 nodes do not have the same log yet."),
+    ],
+)
+def test_the_last_sentence_agrees_with_the_story(lesson: str, step: str, end: str) -> None:
+    show = course_step(lesson, step)
+    show.answer(show.play.step.answer)
+
+    assert told(show)[-1] == end
