@@ -78,7 +78,7 @@ class Imported(Struct):
 UNSEEN_AFTER_US: Final = 1_000_000
 
 
-class Said(Protocol):
+class TimedLine(Protocol):
     """A line with its number and its time."""
 
     at_us: int
@@ -90,10 +90,10 @@ class Said(Protocol):
     def stamp(self) -> str: ...
 
 
-S = TypeVar("S", bound=Said)
+S = TypeVar("S", bound=TimedLine)
 
 
-class Story:
+class TraceBuilder:
     """The events so far. `now_us` and `origin` belong to the current line."""
 
     def __init__(self) -> None:
@@ -113,20 +113,20 @@ class Story:
             self.emit(MessageDropped, to, position, sender=sender, reason="unseen")
         self.now_us, self.origin = at_us, origin
 
-    def tell(self, report: FileReport, said: S, tell: Callable[[S], str | None]) -> None:
+    def add_line(self, report: FileReport, line: S, make_events: Callable[[S], str | None]) -> None:
         """Add the events of one line, and count the line in its report.
 
-        The given function makes the events. If it makes none, it returns the reason.
+        If `make_events` makes no event, it returns the reason.
         """
-        self.turn_to(said.at_us, Origin(report.file, said.line, said.stamp))
-        before = self.told()
-        reason = tell(said)
-        told = self.told() - before
-        if told:
+        self.turn_to(line.at_us, Origin(report.file, line.line, line.stamp))
+        before = self.event_count()
+        reason = make_events(line)
+        added = self.event_count() - before
+        if added:
             report.told += 1
-            report.events += told
+            report.events += added
         else:
-            assert reason, f"line {said.line} told nothing, and no reason was given"
+            assert reason, f"line {line.line} gave no event, and no reason was given"
             report.skip(reason)
 
     def imported(self, reports: list[FileReport], knows: tuple[str, ...], lacks: str, unit: str = "clock") -> Imported:
@@ -157,7 +157,7 @@ class Story:
             fact.at_us = len(self.events)
             yield fact
 
-    def told(self) -> int:
+    def event_count(self) -> int:
         """Return the number of events, without the ClusterCreated."""
         return max(0, len(self.events) - 1)
 

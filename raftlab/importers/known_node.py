@@ -10,7 +10,7 @@ from raftlab.core.model import CANDIDATE, FOLLOWER, LEADER, PRE_CANDIDATE
 
 if TYPE_CHECKING:
     from raftlab.core.model import Config, Role
-    from raftlab.importers.imported import Story
+    from raftlab.importers.imported import TraceBuilder
 
 
 class KnownNode:
@@ -20,7 +20,7 @@ class KnownNode:
     and `next_leader` whom it will follow then.
     """
 
-    def __init__(self, name: str, trace: Story) -> None:
+    def __init__(self, name: str, trace: TraceBuilder) -> None:
         self.name, self.trace = name, trace
         self.known: dict[str, Any] = {}
         self.cause: int | None = None

@@ -45,7 +45,7 @@ def clean_lines(source: Source, progress: Progress | None = None) -> Iterator[tu
     """Return all lines of a file with their numbers, cleaned, and the oldest first."""
     lines = source.lines(progress)
     if _needs_cleaning(source.head):
-        lines = ((number, _clean(line)) for number, line in lines if line != b"\0")
+        lines = _clean_all(source, lines)
     if _newest_first(clean_head(source.head).splitlines()[:_LINES_TO_LOOK_AT]):
         return reversed(list(lines))
     return lines
@@ -64,6 +64,15 @@ def read_prefix(prefix: str) -> tuple[str, str]:
 
 def _needs_cleaning(head: bytes) -> bool:
     return b"\x1b[" in head or any(map(_MARGIN.match, head.splitlines()))
+
+
+def _clean_all(source: Source, lines: Iterator[tuple[int, bytes]]) -> Iterator[tuple[int, bytes]]:
+    count = 0
+    for number, line in lines:
+        if line != b"\0":  # in UTF-16, this is the second half of the last line break
+            count = number
+            yield number, _clean(line)
+    source.line_count = count
 
 
 def _clean(line: bytes) -> bytes:

@@ -18,7 +18,7 @@ from raftlab.core.errors import TraceError
 from raftlab.core.events import NodeObserved, SourceNoted
 from raftlab.core.model import UP
 from raftlab.core.origin import Origin
-from raftlab.importers.imported import FileReport, Imported, Story
+from raftlab.importers.imported import FileReport, Imported, TraceBuilder
 from raftlab.importers.regexes import compiled, patience
 from raftlab.importers.text_log import Line, wait_for_known
 from raftlab.importers.weave import weave
@@ -155,14 +155,14 @@ def _record(found: re.Match[str], source: int, line: int) -> Line | str:
     return Line(str(own), line, host, text, source=source, line=line, clock=clock)
 
 
-def _make_events(hosts: dict[str, list[Line]], reports: Sequence[FileReport]) -> Story:
-    trace = Story()
+def _make_events(hosts: dict[str, list[Line]], reports: Sequence[FileReport]) -> TraceBuilder:
+    trace = TraceBuilder()
     for step, record in enumerate(weave(list(hosts.values()))):
         report = reports[record.source]
         trace.turn_to(step, Origin(report.file, record.line, record.stamp))
-        before = trace.told()
+        before = trace.event_count()
         if record.node not in trace.nodes:
             trace.emit(NodeObserved, record.node, status=UP)
         record.position = trace.emit(SourceNoted, record.node, record.cause(), text=record.text)
-        report.events += trace.told() - before
+        report.events += trace.event_count() - before
     return trace

@@ -50,7 +50,7 @@ class Source:
         TraceError: it can't be read, or is empty.
     """
 
-    __slots__ = ("binary", "cut_short", "found_in_directory", "head", "name", "path", "segments", "size")
+    __slots__ = ("binary", "cut_short", "found_in_directory", "head", "line_count", "name", "path", "segments", "size")
 
     def __init__(self, path: Path | str, *, found_in_directory: bool = False, segments: Sequence[Path] = ()) -> None:
         self.name = str(path)
@@ -58,6 +58,7 @@ class Source:
         self.segments = tuple(segments) or (self.path,)
         self.found_in_directory = found_in_directory
         self.cut_short = ""
+        self.line_count = 0  # known after the lines are read
         try:
             self.size = sum(segment.stat().st_size for segment in self.segments)
             if self.path.is_dir():
@@ -90,6 +91,7 @@ class Source:
                         progress(raw.tell(), self.size)
             except _DAMAGES as error:
                 self.cut_short = f"the packed file breaks off here, after line {number} ({error}): copy it again"
+        self.line_count = number
         if progress is not None:
             progress(self.size, self.size)
 

@@ -12,7 +12,7 @@ from msgspec import Struct
 from raftlab.core import events as e
 from raftlab.core.model import UNKNOWN, UP, Config, Role
 from raftlab.importers.fact import Fact
-from raftlab.importers.imported import Story
+from raftlab.importers.imported import TraceBuilder
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterable, Mapping, Sequence
@@ -85,7 +85,7 @@ class Builder:
     """The growing trace and its nodes. `leaders` has the leader of each term, `speaking` the nodes with own files."""
 
     def __init__(self, names: Names, leaders: Mapping[str, Fact | str], reports: Sequence[FileReport]) -> None:
-        self.trace = Story()
+        self.trace = TraceBuilder()
         self.names = names
         self.leaders = leaders
         self.reports = reports
@@ -111,7 +111,7 @@ class Builder:
         for fact in facts:
             if observer is not None:
                 observer.forget(fact.at_us)
-            self.trace.tell(self.reports[fact.source], fact, handle)
+            self.trace.add_line(self.reports[fact.source], fact, handle)
 
     def member(self, identifier: str) -> Member:
         """Return the node with this id."""

@@ -12,7 +12,7 @@ from raftlab.core import events as e
 from raftlab.core.errors import TraceError
 from raftlab.core.log import UNKNOWN
 from raftlab.core.model import CANDIDATE, UP
-from raftlab.importers.imported import FileReport, Imported, Story
+from raftlab.importers.imported import FileReport, Imported, TraceBuilder
 from raftlab.importers.known_node import KnownNode
 from raftlab.importers.pasted import clean_lines
 from raftlab.importers.patterns.fields import own_state, split_names
@@ -105,13 +105,13 @@ class _EventMaker:
     """Plans the events of all lines, puts the lines in order, and then makes the events."""
 
     def __init__(self, log: Log) -> None:
-        self.log, self.format, self.trace = log, log.format, Story()
+        self.log, self.format, self.trace = log, log.format, TraceBuilder()
         self.nodes: dict[str, KnownNode] = {}
         self.has_run: set[str] = set()
         self.plans: dict[LogLine, tuple[dict[str, Any], list[_Planned], str]] = {}
         self.line_number = 0
 
-    def run(self) -> Story:
+    def run(self) -> TraceBuilder:
         self.log.finish()
         by_node: dict[str, list[LogLine]] = {}
         for line in self.log.lines:
@@ -125,7 +125,7 @@ class _EventMaker:
         self._pair_messages()
         for step, line in enumerate(in_order([line for line in self.log.lines if line in self.plans])):
             line.at_us = line.at_us if self.log.has_times else step
-            self.trace.tell(self.log.reports[line.source], line, self._make_events)
+            self.trace.add_line(self.log.reports[line.source], line, self._make_events)
         return self.trace
 
     def knows(self) -> tuple[str, ...]:

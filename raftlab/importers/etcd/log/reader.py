@@ -61,6 +61,7 @@ def gather(
     modified_us = source.path.stat().st_mtime_ns // 1000
     reader = _Reader(FileFacts(number, report, names, modified_us))
     reader.read(clean_lines(source, progress))
+    report.lines = source.line_count
     return reader.facts.finish()
 
 
@@ -75,10 +76,9 @@ class _Reader:
     def read(self, lines: Iterator[tuple[int, bytes]]) -> None:
         """Read all lines, and count the skipped ones in the report."""
         may_matter = ZAP_MATTERS.search
-        count = others = 0
+        others = 0
         skipped = {NOT_RAFT: 0}
         for number, line in lines:
-            count += 1
             reason: str | None
             if line.startswith(ZAP_HARMLESS):
                 if may_matter(line) is not None:
@@ -97,7 +97,6 @@ class _Reader:
             if reason is not None:
                 skipped[reason] = skipped.get(reason, 0) + 1
         skipped[NOT_RAFT] += others
-        self.facts.report.lines = count
         for reason, count in skipped.items():
             if count:
                 self.facts.report.skip(reason, count)

@@ -11,7 +11,7 @@ from raftlab.core import events as e
 from raftlab.core.messages import AppendEntries, InstallSnapshot, OtherMessage
 from raftlab.core.model import CANDIDATE, FOLLOWER, LEADER, PRE_CANDIDATE, UNKNOWN, UP, Config, Entry
 from raftlab.importers.etcd.messages import FROM_LEADER, ROLES, message_of
-from raftlab.importers.imported import Story
+from raftlab.importers.imported import TraceBuilder
 from raftlab.importers.known_node import KnownNode
 
 if TYPE_CHECKING:
@@ -128,7 +128,7 @@ class TracedNode(KnownNode):
     `heard` is the last message that it received, and `receipt` that event. `pending` are the entries in that message.
     """
 
-    def __init__(self, line: Line, trace: Story) -> None:
+    def __init__(self, line: Line, trace: TraceBuilder) -> None:
         super().__init__(line.node, trace)
         self.log: list[Entry] = []
         self.last, self.has_gap = line.log, line.log > 0

@@ -15,7 +15,7 @@ from msgspec import Struct
 from raftlab.core.events import NodeCrashed, NodeRestarted
 from raftlab.importers.etcd.messages import ROLES
 from raftlab.importers.etcd.ndjson.events import Line, TracedNode, link
-from raftlab.importers.imported import FileReport, Imported, Story
+from raftlab.importers.imported import FileReport, Imported, TraceBuilder
 from raftlab.importers.stamps import micros
 from raftlab.importers.text_log import NO_TIME, read_objects
 from raftlab.importers.weave import weave
@@ -65,7 +65,7 @@ def read(sources: Sequence[Source], progress: Progress | None = None) -> Importe
         for before, after in pairwise(stream):
             after.at_us = max(before.at_us, after.at_us)
     link(streams.values())
-    trace = Story()
+    trace = TraceBuilder()
     nodes: dict[str, TracedNode] = {}
 
     def emit(line: Line) -> str:
@@ -80,7 +80,7 @@ def read(sources: Sequence[Source], progress: Progress | None = None) -> Importe
         return nodes[line.node].read(line)
 
     for line in weave(list(streams.values())):
-        trace.tell(reports[line.source], line, emit)
+        trace.add_line(reports[line.source], line, emit)
     return trace.imported(
         reports, KNOWS, 'this file has no events of Raft. Such a line has "event":{"name":"BecomeLeader","nid":"1",...}'
     )
