@@ -115,6 +115,14 @@ class Show:
     def _whole_act(self, number: int) -> Act:
         """Return what a beat shows, with all that learners don't know yet."""
         act = self._director.act(self.beats[number])
+        if self.beats[number].kind == "elect.start" and number + 1 < len(self.beats):
+            # A person can act before the next beat. A node that hears the request later must keep its term.
+            nodes = self.timeline.state(self.beats[number + 1].position).nodes
+            pairs = zip(act.start.rows, act.end.rows, strict=True)
+            rows = (
+                old if old.name in nodes and nodes[old.name].current_term == old.term else new for old, new in pairs
+            )
+            act = replace(act, end=replace(act.end, rows=tuple(rows)))
         if number and self._start_us(number) - self.beats[number - 1].at_us < SOON_US:
             # The beat before has shown what happens a moment later. The picture never goes back.
             before = (self._whole_act if self._hidden else self.act)(number - 1).end

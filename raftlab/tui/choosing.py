@@ -92,7 +92,7 @@ def written(cluster: Cluster) -> Iterator[Put]:
 
 def next_value(cluster: Cluster) -> str:
     """Return a value that nobody has written yet: the last key with the next number, such as "shop=7"."""
-    for put in written(cluster):
-        if put.value.isdecimal() and len(put.value) < 10:
-            return f"{put.key}={int(put.value) + 1}"
+    if puts := [put for put in written(cluster) if put.value.isdecimal() and len(put.value) < 10]:
+        key = puts[0].key
+        return f"{key}={max(int(put.value) for put in puts if put.key == key) + 1}"
     return f"x={max(node.log.last_index for node in cluster.nodes.values()) + 1}"

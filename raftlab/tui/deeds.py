@@ -75,7 +75,7 @@ def _rate_ppm(text: str) -> int:
     return int(found[1]) * 10_000 + int((found[2] or "").ljust(4, "0"))
 
 
-_KEY: Final = "a key, such as x. {} gets the request"
+_KEY: Final = "the name of a key. {} gets the request"
 DEEDS: Final = {
     "read": Deed(
         "read a key", "you get the newest value, or no answer", "read",
@@ -231,7 +231,8 @@ class More:
         cluster, place = self._cluster, 0
         if DEEDS[name].word in ("read", "watch"):
             options = [*node_options(cluster, lambda node: True), Option("", "  the leader")]
-            place = len(options) - 1 if cluster.leader() else 0
+            running = (at for at, node in enumerate(present(cluster)) if cluster.nodes[node].status is UP)
+            place = len(options) - 1 if cluster.leader() else next(running, 0)
         else:
             reasons = {node: node_refusal(cluster, name, node) for node in present(cluster)}
             options = [Option(it, node_label(cluster, it), reason, not reason) for it, reason in reasons.items()]

@@ -20,7 +20,7 @@ if TYPE_CHECKING:
     from raftlab.scene.cells import Canvas
 
 _ALWAYS: Final = ("q", "?")
-"""Keys that are always shown, at the end of the line."""
+"""These keys have their own room at the end of the line."""
 
 _DISPLAY: Final = {
     "right": "→", "left": "←", "up": "↑", "down": "↓", "question_mark": "?", "slash": "/", "colon": ":", "plus": "+",
@@ -113,8 +113,11 @@ class KeyLine(Cells):
         # The message matters more than the keys: `?` lists them, too.
         busy = fit(self._busy, width - reserve - 2)
         room = width - (len(busy) + 2 if busy else 0)
+        fitting = _fitting(rest, room - reserve - 1)
+        if ("h", "hint", "hint") in rest[len(fitting) :]:
+            last[0] = ("h", "hint", "hint")  # In a hard task, a learner needs `h` more than `q`.
         x = 1
-        for key, word, action in [*_fitting(rest, room - reserve - 1), *last]:
+        for key, word, action in [*fitting, *last]:
             canvas.text(x, 0, key, theme.ink, "", BOLD)
             canvas.text(x + len(key) + 1, 0, word, theme.muted)
             end = x + len(key) + 1 + len(word)

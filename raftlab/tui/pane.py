@@ -73,9 +73,9 @@ class Pane(Cells):
                     break  # what follows has no room either
         below = len(rows) - self.top - height
         if below > 0:
-            self._mark(canvas, height - 1, f" ↓ {below} more ")
-        if self.top > 0:
-            self._mark(canvas, 0, f" ↑ {self.top} more ")
+            self._mark(canvas, height - 1, rows[self.top + height - 1], "↓", below)
+        if 0 < self.top < len(rows):
+            self._mark(canvas, 0, rows[self.top], "↑", self.top)
         return canvas
 
     def rows(self, line: Line, room: int) -> list[Line]:
@@ -90,6 +90,9 @@ class Pane(Cells):
             *((Said(inset + more, said.ink, said.attributes),) for more in rest),
         ]
 
-    def _mark(self, canvas: Canvas, y: int, text: str) -> None:
-        theme = self.word_colours
+    def _mark(self, canvas: Canvas, y: int, row: Line, arrow: str, hidden: int) -> None:
+        """Say how many rows are hidden. If that would cover words, show only the arrow."""
+        theme, text = self.word_colours, f" {arrow} {hidden} more "
+        if self._margin + len("".join(said.text for said in row).rstrip(" ─") + text) > canvas.width:
+            text = arrow
         canvas.text(max(0, canvas.width - len(text)), y, text, theme.ground, theme.muted)

@@ -68,7 +68,8 @@ class WatchScreen(Acting):
         """Show the story where it is."""
         if self.is_mounted:
             label = modified_label(variants_of(self.timeline(), self.cluster()))
-            self.query_one(TitleLine).show(self._title, "", "", "", label)
+            note = "now you decide what happens" if self.player.has_acted else ""
+            self.query_one(TitleLine).show(self._title, "", note, "", label)
             self.query_one(SceneView).follow()
             self.query_one(KeyLine).redraw()
 

@@ -1,0 +1,50 @@
+"""The screens of the first lessons don't mislead a newcomer."""
+
+from __future__ import annotations
+
+from raftlab.core.commands import Propose, Read, SetTimer
+from tests.tui.screens import SMALL, given, showing, watching, words_in
+from tests.tui.test_task_keys import screen_at
+
+
+async def test_p_offers_a_value_that_is_not_in_the_log() -> None:
+    async with showing(lambda: screen_at("why-logs", 3)) as (app, pilot):
+        await pilot.press("p", "enter")
+
+        assert given(app)[-1] == Propose("shop=6")
+
+
+async def test_without_a_leader_a_running_node_is_offered_for_a_read() -> None:
+    async with showing(lambda: screen_at("why-logs", 6)) as (app, pilot):
+        await pilot.press("c", "2", "c", "1", "m", "2", "enter", "enter")
+
+        assert given(app)[-1] == Read("p2", "n3", "serializable")
+
+
+async def test_a_task_with_many_keys_still_offers_its_hint() -> None:
+    async with showing(lambda: screen_at("elections", 4), size=SMALL) as (app, _):
+        assert "h hint" in words_in(app, "#keys")
+
+
+async def test_the_sign_for_more_text_covers_no_word() -> None:
+    async with showing(lambda: screen_at("commit", 1), size=SMALL) as (app, pilot):
+        await pilot.press("n")
+
+        assert "safe for" in words_in(app, "#text")
+        assert "↑" in words_in(app, "#text")
+
+
+async def test_after_an_action_the_title_says_that_the_scenario_has_ended() -> None:
+    async with showing(watching) as (app, pilot):
+        await pilot.press("c", "2")
+
+        assert "now you decide" in words_in(app, "#title")
+
+
+def test_a_vote_request_raises_no_term_before_it_arrives() -> None:
+    show = screen_at("elections", 4).show
+    show.do(SetTimer("n2", 0))
+    show.hold()
+
+    shown = {row.name: row.term for row in show.players[0].show.act(0).end.rows}
+    assert shown["n3"] == show.play.session.state().nodes["n3"].current_term
