@@ -179,6 +179,8 @@ class _Writer:
             said.append(fill(("{node} leads term {term}.", "{node} leads."), {**leader.values, "node": leader.node}))
         removed = sorted({it.node for it in history.all("removed")})
         said.append(fill("Somebody removed {nodes}.", {"nodes": removed}))
+        restarted = sorted({it.node for it in history.all("started") if it.values.get("term")})
+        said.append(fill("The files don't show why {nodes} restarted.", {"nodes": restarted}))
         if broke := history.last("connection-broke"):
             said.append(f"At the very end, {broke.node} loses its connection to {broke.peer}.")
         if history.shutdown:

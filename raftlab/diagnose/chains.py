@@ -12,6 +12,8 @@ from raftlab.diagnose.playbook import Kind, kinds
 from raftlab.diagnose.signs import SECOND, Sign
 
 if TYPE_CHECKING:
+    from collections.abc import Iterable, Iterator
+
     from raftlab.diagnose.history import History
 
 _MINUTE: Final = 60 * SECOND
@@ -26,14 +28,29 @@ def find_cases(history: History) -> list[Case]:
         signs = history.all(kind.sign or name)
         causes = [it for it in found if {"any", "node", it.kind} & set(kind.unless)]
         about = zip(_subjects(kind, signs, history), signs, strict=True)
-        left = [(node, sign) for node, sign in about if not any(_explains(it, kind, node, sign) for it in causes)]
-        for node, group in _groups(kind, left):
+        for node, group in _groups(kind, _unexplained(kind, about, causes)):
             if len(group) < kind.least or (found and name in kind.unless and _repeats(found[-1], name, group[0])):
                 continue
             case = Case(name, node, group, history)
             if all(getattr(conditions, condition)(case) for condition in kind.when):
                 found.append(case)
     return found
+
+
+def _unexplained(kind: Kind, signs: Iterable[tuple[str, Sign]], causes: list[Case]) -> Iterator[tuple[str, Sign]]:
+    """Yield the signs that no cause explains. Only causes near in time are tried: a long log file has thousands."""
+
+    def begins_us(case: Case) -> int:
+        return min(case.start_us, case.marks.get("stop", case.first).at_us)
+
+    waiting = sorted(causes, key=begins_us, reverse=True)
+    near: list[Case] = []
+    for node, sign in signs:
+        while waiting and begins_us(waiting[-1]) < sign.at_us + _MINUTE:
+            near.append(waiting.pop())
+        near = [it for it in near if it.end_us + _MINUTE > sign.start_us]
+        if not any(_explains(it, kind, node, sign) for it in near):
+            yield node, sign
 
 
 def _repeats(before: Case, kind: str, sign: Sign) -> bool:
@@ -65,7 +82,7 @@ def _subjects(kind: Kind, signs: list[Sign], history: History) -> list[str]:
     return [it.node if 2 * len(peers[it.node]) > size else it.peer for it in signs]
 
 
-def _groups(kind: Kind, signs: list[tuple[str, Sign]]) -> list[tuple[str, list[Sign]]]:
+def _groups(kind: Kind, signs: Iterable[tuple[str, Sign]]) -> list[tuple[str, list[Sign]]]:
     """Put the signs about one node together, until none comes for a minute."""
     groups: list[tuple[str, list[Sign]]] = []
     current: dict[tuple[str, object], list[Sign]] = {}

@@ -21,7 +21,7 @@ def empty_nodes_elect(case: Case) -> bool:
     """A majority starts without data, and one of these nodes becomes the leader."""
     history = case.history
     case.nodes = sorted({it.node for it in case.signs})
-    case.voters = history.voters(at_us=case.start_us - 1)
+    case.voters = history.voters(at_us=case.start_us - 1) or history.voters()
     case.values["rest"] = [name for name in case.voters if name not in case.nodes]
     new = history.first("new-leader", start_us=case.start_us)
     case.mark("before", history.last("new-leader", end_us=case.start_us))
@@ -31,6 +31,11 @@ def empty_nodes_elect(case: Case) -> bool:
         case.mark("joins", history.first("follows", name, new.at_us))
     case.end_us = history.end_us
     return case.mark("new_leader", new)
+
+
+def had_data(case: Case) -> bool:
+    """The node's own lines show that this id had a leader before."""
+    return bool(case.values["had_data"])
 
 
 def log_is_empty(case: Case) -> bool:
@@ -246,7 +251,8 @@ def term_has_no_leader(case: Case) -> bool:
         case.mark("gave_up", search.marks.get("gave_up"))
         early = history.all("refused-lease", "", search.at_us, sign.at_us - SECOND)
         is_heard = case.mark("heard", next((it for it in early if it.peer == case.node), None))
-        was_cut = history.is_etcd or history.first("healed", "", search.at_us + 1, sign.at_us)
+        led_on = leader and leader.at_us < sign.at_us - 2 * SECOND
+        was_cut = (history.is_etcd and led_on) or history.first("healed", "", search.at_us + 1, sign.at_us)
         case.values["away"] = was_cut and not is_heard and tries > 1
     if new:
         case.marks["new_leader"], case.end_us = new, new.at_us
@@ -299,6 +305,8 @@ def others_have_a_leader(case: Case) -> bool:
     history, last = case.history, case.marks.get("last_try", case.first)
     leader = history.last("new-leader", end_us=last.at_us - (SECOND if "last_try" in case.marks else 0))
     lost, back = history.first("lost-leader", case.node, case.start_us, case.end_us), case.marks.get("back")
+    if back and "real" not in last.values and back.values.get("term") == last.values.get("term"):
+        lost = back  # PreVote keeps the term, so this is the same leader as before
     name = leader.node if leader else lost.peer if lost else case.node
     if name == case.node or any(history.period(it, name, last.at_us, 2 * SECOND) for it in ("down", "search")):
         return False
@@ -365,8 +373,10 @@ def should_answer(case: Case) -> bool:
     signs = [it for it in case.signs if not _is_near_a_start(case, it)]
     if not signs:
         return False
-    case.marks["first"], case.start_us = signs[0], signs[0].at_us
-    case.values["error"] = next((it.values["error"] for it in reversed(signs) if it.values.get("error")), "")
+    case.start_us = signs[0].at_us
+    case.marks["first"] = next((it for it in signs[:4] if it.values.get("error")), signs[0])
+    case.values["error"] = case.marks["first"].values.get("error", "")
+    case.values["refused"] = "refused" in case.values["error"]
     broke = history.all("connection-broke", "", case.start_us - 10 * SECOND, case.start_us)
     if broken := next((it for it in broke if it.peer == case.node), None):
         case.marks["broke"], case.start_us = broken, broken.at_us
@@ -390,7 +400,7 @@ def peer_runs(case: Case) -> bool:
     history, node, at_us = case.history, case.node, case.marks["first"].at_us
     after = history.first("line", node, at_us + MOMENT)
     before = history.first("line", node, end_us=at_us - 4 * SECOND)
-    if not (before and after and "refused" in case.values["error"]):
+    if not (before and after and case.values["refused"]):
         return False
     return not history.period("down", node, after.at_us, after.at_us - at_us) and case.mark("runs", after)
 

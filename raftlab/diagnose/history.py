@@ -214,13 +214,15 @@ class History:
 
 
 def _wiped(signs: list[Sign]) -> list[Sign]:
-    """Return the starts without data of ids that had data. A new id without data is a healthy new node."""
-    had_data, found = set(), []
+    """Return the starts without data of nodes that ran before. A new id without data is a healthy new node."""
+    had_data, ran, found = set(), set(), []
     for sign in signs:
         if sign.name in ("follows", "leads"):
             had_data.add(sign.node)
-        elif sign.name == "started" and sign.values.get("term") == 0 and sign.node in had_data:
-            found.append(replace(sign, name="wiped"))
+        elif sign.name == "connection-broke":
+            ran |= {sign.node, sign.peer}
+        elif sign.name == "started" and sign.values.get("term") == 0 and sign.node in had_data | ran:
+            found.append(replace(sign, name="wiped", values={"had_data": sign.node in had_data}))
     return found
 
 

@@ -88,6 +88,24 @@ def test_files_that_are_cut_off_give_no_false_headline(name: str, false: str, tm
             assert "clock" not in found.remarks
 
 
+@pytest.mark.parametrize(
+    ("name", "words"),
+    [
+        ("away-35", "was cut off"),
+        ("emptymajority-35", "n1 and n2 lost their data"),
+        ("frozen-35", "probably stood still for 5.8 s, so"),
+        ("killall-34", "why n1, n2 and n3 restarted"),
+        ("syn-35", "n3 ended suddenly"),
+    ],
+)
+def test_files_can_begin_after_the_first_election(name: str, words: str, tmp_path: Path) -> None:
+    for path in (OUTAGES / name).iterdir():
+        rest = gzip.decompress(path.read_bytes()).partition(b"enabled capabilities")[2]
+        (tmp_path / path.stem).write_bytes(rest.partition(b"\n")[2])
+
+    assert words in diagnosed(tmp_path).headline
+
+
 @pytest.mark.skipif(not PUBLIC.exists(), reason="the outages beside the repository are not there")
 def test_outages_like_those_in_public_issues() -> None:
     for case in json.loads(PUBLIC.read_text("utf-8")):

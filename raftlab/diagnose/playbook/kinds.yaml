@@ -198,6 +198,7 @@ fatal:
   effect: *start-fails
   steps: *fatal-steps
 wiped:
+  when: [had_data]
   unless: [node]
   headline: "{node} lost its data: it restarted with an empty log."
   steps: {first: "{node} starts without its data.", stop: *stops}
@@ -278,6 +279,7 @@ paused:
   when: [logs_nothing_while_late]
   unless: [node, paused]
   headline:
+    - "{?unsure}{node} probably stood still for {took}, so {new_leader} replaced it as the leader."
     - "{?unsure}{node} probably stood still for {took}."
     - "{node} stood still for {took}, so {new_leader} replaced it as the leader."
     - "{node} stood still for {took}."
@@ -455,7 +457,9 @@ unreachable:
   when: [should_answer]
   unless: [node]
   headline: ["{others} could not reach leader {node}, and {new_leader} replaced it.", "{others} could not reach {node}."]
-  effect: "This begins at {time}. These lines don't show if the reason is {node} or the network."
+  effect:
+    - "{?refused}This begins at {time}. {node}'s address refuses connections: often the process doesn't run."
+    - "This begins at {time}. These lines don't show if the reason is {node} or the network."
   steps: {first: *no-connection, broke: "{broke} loses its connection to {node}.", new_leader: *leads, back: "{back} is connected to {node} again.", last: "{last} fails again."}
 member-change-refused:
   about: cluster

@@ -91,6 +91,8 @@ def _server(say: _ZapLine, text: str) -> str | None:
             return NAMES_ONLY
         case "removed member":
             return say("removed", (say.text("removed-remote-peer-id"),))
+        case "lost TCP streaming connection with remote peer" if say.owner():
+            return say("local", ())  # in a short file, this can be the only line with the node's id
         case "closed etcd server":
             name = say.text("name")
             return say("process_ended", (name,) if name else ())
