@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from contextlib import contextmanager
 from typing import TYPE_CHECKING, ClassVar, Final
 
 from textual.binding import Binding, BindingType
@@ -30,6 +31,8 @@ from raftlab.tutor.report import free_path, write_report
 from raftlab.view.command_words import describe_command
 
 if TYPE_CHECKING:
+    from collections.abc import Iterator
+
     from textual import events
     from textual.app import ComposeResult
 
@@ -223,6 +226,16 @@ class LearnScreen(Acting):
         self._moved = True
         self.update_views()
 
+    @contextmanager
+    def _attempt(self) -> Iterator[None]:
+        """Show the result of what the learner does, or say why it can't be done."""
+        self._said = ""
+        try:
+            yield
+        except CommandError as error:
+            self._said = str(error)
+        self._changed()
+
     # -- going through the lesson -------------------------------------------------------------------------------------
 
     def action_enter(self) -> None:
@@ -342,12 +355,8 @@ class LearnScreen(Acting):
         self._changed()
 
     def action_solution(self) -> None:
-        self._said = ""
-        try:
+        with self._attempt():
             self.show.solve()
-        except CommandError as error:
-            self._said = str(error)
-        self._changed()
 
     # -- answering ------------------------------------------------------------------------------------------
 
@@ -441,15 +450,12 @@ class LearnScreen(Acting):
         window.ask(self, lambda answer: self._make(f"{key.move} {answer}"))
 
     def _make(self, move: str) -> None:
-        self._said, self._reads, self._turned = "", False, False
+        self._reads = self._turned = False
         verdict = self.play.verdict
         if verdict and not verdict.right and any(it.key == "enter" for it in self.play.boards[-1].controls()):
             self.play.reset()  # the learner looks for another answer, and enter must give it
-        try:
+        with self._attempt():
             self.show.move(move)
-        except CommandError as error:
-            self._said = str(error)
-        self._changed()
 
     # -- acting ------------------------------------------------------------------------------------------
 
@@ -464,14 +470,10 @@ class LearnScreen(Acting):
         return self.play.session.timeline
 
     def give(self, command: AnyCommand) -> None:
-        self._said = ""
-        try:
+        with self._attempt():
             self.show.do(command)
             if not self.show.telling:
                 self._said = f"Done: {describe_command(command)}."
-        except CommandError as error:
-            self._said = str(error)
-        self._changed()
 
     def action_propose(self) -> None:
         """Let the learner choose one of the step's commands, or type one."""
