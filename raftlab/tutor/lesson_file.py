@@ -30,7 +30,7 @@ if TYPE_CHECKING:
     from raftlab.tutor.lesson import Action
     from raftlab.tutor.steps import Step
 
-_SLUG = re.compile(r"[a-z0-9]+(-[a-z0-9]+)*")
+NAME = re.compile(r"[a-z0-9]+(-[a-z0-9]+)*")
 _COMMON = ("show", "focus", "do", "tables", "beats")
 _DEFAULT_WITHIN_US = 30_000_000
 _NOTHING = Query("False")  # what a mistaken query is read as, so that reading goes on
@@ -50,6 +50,11 @@ def read_lesson(text: str, name: str, file: str, folder: Path | None = None) -> 
     steps = _steps(fields["steps"], clusters, boards) if "steps" in fields and clusters else ()
     document.finish()
     return Lesson(name, minutes, clusters, steps, file, boards, folder)
+
+
+def _check_name(reader: Reader, name: str, what: str) -> None:
+    if not NAME.fullmatch(name):
+        reader.wrong(f"{what} must be lower-case words with hyphens, not {name!r}")
 
 
 def _boards(reader: Reader, clusters: dict[str, Scenario], folder: Path) -> dict[str, Board]:
@@ -72,8 +77,7 @@ def _clusters(reader: Reader) -> dict[str, Scenario]:
         described[name] = value.extended("like", described)
     found = {name: _cluster(name, value) for name, value in described.items()}
     for name, value in reader.pairs().items():
-        if not _SLUG.fullmatch(name):
-            (value.key or value).wrong(f"a cluster's name must be lower-case words with hyphens, not {name!r}")
+        _check_name(value.key or value, name, "a cluster's name")
     if not found and reader.is_mapping:
         reader.wrong("a lesson needs at least one cluster")
     return found
@@ -115,8 +119,7 @@ def _steps(reader: Reader, clusters: dict[str, Scenario], boards: dict[str, Boar
         fields = StepFields(found, clusters, boards, show, focus)
         show, focus = fields.show, fields.focus  # the next step shows the same, unless it says otherwise
         identifier = found[kind.kind].text()
-        if not _SLUG.fullmatch(identifier):
-            found[kind.kind].wrong(f"a step's id must be lower-case words with hyphens, not {identifier!r}")
+        _check_name(found[kind.kind], identifier, "a step's id")
         if any(step.id == identifier for step in steps):
             found[kind.kind].wrong(f"two steps have the id {identifier!r}: change one")
         setup = fields.actions("do")
@@ -196,8 +199,7 @@ class StepFields:
         reader = self._fields[name]
         names = reader.texts()
         for item in reader.items():
-            if not _SLUG.fullmatch(item.text()):
-                item.wrong(f"an option's name must be lower-case words with hyphens, not {item.text()!r}")
+            _check_name(item, item.text(), "an option's name")
         if len(set(names)) != len(names):
             reader.wrong("two options have the same name: change one")
         return names
@@ -206,7 +208,7 @@ class StepFields:
         """Failures: a name and a query each."""
         found = self._fields[name].pairs() if name in self._fields else {}
         for fail, value in found.items():
-            if not _SLUG.fullmatch(fail) or fail in (LATE, NOT_YET):
+            if not NAME.fullmatch(fail) or fail in (LATE, NOT_YET):
                 (value.key or value).wrong(f"a failure's name must be lower-case words with hyphens, not {fail!r}")
         return tuple(Fail(fail, self._condition(value, self.focus)) for fail, value in found.items())
 
@@ -229,23 +231,18 @@ class StepFields:
         return replace(self._condition(reader, self._cluster(fields)), holds_for_us=holds_for, within_us=within)
 
     def _condition(self, reader: Reader, focus: str) -> Goal:
-        queries = dict(self._queries(reader, focus))
+        queries = {}
+        for name, value in (reader.pairs() if reader.is_mapping else {focus: reader}).items():
+            if name in self.show:
+                queries[name] = self._query(value, name)
+            else:
+                (value.key or value).wrong(f"this step shows {', '.join(self.show)}, not {name!r}")
+        queries = queries or {self.focus: _NOTHING}
         on_board = queries.pop(self.board, None)
         return Goal(tuple(queries.items()), on_board=on_board)
 
     def _cluster(self, fields: dict[str, Reader]) -> str:
         return fields["in"].choice(self.show) if "in" in fields else self.focus
-
-    def _queries(self, reader: Reader, cluster: str) -> tuple[tuple[str, Query], ...]:
-        if not reader.is_mapping:
-            return ((cluster, self._query(reader, cluster)),)
-        found = []
-        for name, value in reader.pairs().items():
-            if name in self.show:
-                found.append((name, self._query(value, name)))
-            else:
-                (value.key or value).wrong(f"this step shows {', '.join(self.show)}, not {name!r}")
-        return tuple(found) or ((self.focus, _NOTHING),)
 
     def _query(self, reader: Reader, cluster: str) -> Query:
         try:

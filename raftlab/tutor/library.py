@@ -12,7 +12,7 @@ from raftlab.content import data_path
 from raftlab.core.errors import LessonError
 from raftlab.files import read_text_file
 from raftlab.tutor.lesson import Lesson
-from raftlab.tutor.lesson_file import read_lesson
+from raftlab.tutor.lesson_file import NAME, read_lesson
 from raftlab.tutor.text_file import Words, read_words
 
 STRUCTURE = "lesson.yaml"
@@ -68,7 +68,7 @@ def new_lesson(name: str) -> Path:
     """
     course = own_course() or Path()
     others = _folders_in(course)
-    if not re.fullmatch(r"[a-z0-9]+(-[a-z0-9]+)*", name):
+    if not NAME.fullmatch(name):
         raise LessonError(f"a lesson's name must be lower-case words with hyphens, such as one-crash, not {name!r}")
     if name in map(_name_of, others):
         raise LessonError(f"there is a lesson {name!r} already: choose another name")

@@ -1,8 +1,7 @@
 """What a learner has done: kept in one small JSON file, written after every step.
 
-The only place in the tutor that reads and writes. The file is under the platform's state directory, or in
-RAFTLAB_STATE_DIR. No crash leaves half a file. A file that can't be read is moved aside and said so (`notice`), never
-overwritten.
+The file is in the platform's state directory, or in RAFTLAB_STATE_DIR. No crash leaves half a file. A damaged file is
+never overwritten: raftlab renames it, and says so in `notice`.
 """
 
 from __future__ import annotations

@@ -160,7 +160,9 @@ class WatchStep(Step, frozen=True, kw_only=True):
 
 
 class AskStep(Step, frozen=True, kw_only=True):
-    """A question. The answer is one of the options, or a whole number."""
+    """A question. The answer is one of the options, or a whole number. Longer answers have `parts`."""
+
+    parts: tuple[str, ...] = ()
 
     kind = "ask"
     wanted = "First answer the question."
@@ -190,7 +192,9 @@ class AskStep(Step, frozen=True, kw_only=True):
 
     @property
     def sections(self) -> tuple[str, ...]:
-        return _sections(self.options, self.wrong)
+        options = [f"option {name}" for name in self.options or self.parts]
+        general = [] if options else ["wrong"]
+        return ("question", *options, "right", *general, *(f"wrong {path.leads_to}" for path in self.wrong))
 
     def read_answer(self, text: str) -> str:
         if not self.options:
@@ -223,9 +227,7 @@ class PredictStep(AskStep, frozen=True, kw_only=True):
 
 
 class OrderStep(AskStep, frozen=True, kw_only=True):
-    """Sentences to put in order. `cards` names them as they are shown. An answer has their numbers, such as "312"."""
-
-    cards: tuple[str, ...]
+    """Sentences to put in order. `parts` names them as they are shown. An answer has their numbers, such as "312"."""
 
     kind = "order"
     required = ("options", "answer")
@@ -233,34 +235,30 @@ class OrderStep(AskStep, frozen=True, kw_only=True):
 
     @staticmethod
     def read(fields: StepFields) -> dict[str, Any]:
-        cards, order = fields.names("options"), fields.names("answer")
-        if not 2 <= len(cards) <= 9:
+        parts, order = fields.names("options"), fields.names("answer")
+        if not 2 <= len(parts) <= 9:
             fields["options"].wrong("name 2 to 9 sentences to put in order")
-        elif sorted(cards) != sorted(order) or cards == order:
+        elif sorted(parts) != sorted(order) or parts == order:
             fields["answer"].wrong("the answer must name each option once, in another order than 'options'")
-        digits = {name: str(cards.index(name) + 1) for name in order if name in cards}
+        digits = {name: str(parts.index(name) + 1) for name in order if name in parts}
         answer = "".join(digits.values())
         wrong = {name: digit + answer.replace(digit, "") for name, digit in list(digits.items())[1:]}
-        return {"cards": cards, **_question(fields, answer, wrong)}
-
-    @property
-    def sections(self) -> tuple[str, ...]:
-        return _sections(self.cards, self.wrong)
+        return {"parts": parts, **_question(fields, answer, wrong)}
 
     def read_answer(self, text: str) -> str:
         if sorted(text) != sorted(self.answer):
-            raise CommandError(f"the answer must have each number from 1 to {len(self.cards)} once")
+            raise CommandError(f"the answer must have each number from 1 to {len(self.parts)} once")
         return text
 
     def type_key(self, typed: str, key: str) -> str:
         return typed + key if key in self.answer and key not in typed else typed
 
     def missing(self, typed: str) -> str:
-        return "" if len(typed) == len(self.cards) else f"Type the numbers of all {len(self.cards)} sentences first."
+        return "" if len(typed) == len(self.parts) else f"Type the numbers of all {len(self.parts)} sentences first."
 
     def form(self, typed: str, labels: Mapping[str, str], cursor: str) -> list[str]:
         """Return the chosen sentences in the learner's order, and the others below them."""
-        left = {str(number): f"**{number}**  {labels[name]}" for number, name in enumerate(self.cards, 1)}
+        left = {str(number): f"**{number}**  {labels[name]}" for number, name in enumerate(self.parts, 1)}
         chosen = [left.pop(digit) for digit in typed]
         rest = ["", "Type the number of the next sentence:", *left.values()] if left else []
         return [f"Your order: {_bold(' '.join(typed))}{cursor}", *chosen, *rest]
@@ -270,17 +268,15 @@ class OrderStep(AskStep, frozen=True, kw_only=True):
         return ", ".join(self.answer)
 
     def lines_for_a_hall(self, labels: Mapping[str, str], *, solved: bool) -> list[str]:
-        return [f"{it}. {labels[self.cards[int(it) - 1]]}" for it in (self.answer if solved else sorted(self.answer))]
+        return [f"{it}. {labels[self.parts[int(it) - 1]]}" for it in (self.answer if solved else sorted(self.answer))]
 
     def mistake(self, answer: str) -> str:
         """Return the name of the first sentence that comes too early."""
-        return next(self.cards[int(it) - 1] for it, right in zip(answer, self.answer, strict=True) if it != right)
+        return next(self.parts[int(it) - 1] for it, right in zip(answer, self.answer, strict=True) if it != right)
 
 
 class NumbersStep(AskStep, frozen=True, kw_only=True):
     """A question with a number for each of its `parts`. An answer has spaces between them, such as "3 12"."""
-
-    parts: tuple[str, ...]
 
     kind = "numbers"
     required = ("answer",)
@@ -293,10 +289,6 @@ class NumbersStep(AskStep, frozen=True, kw_only=True):
             fields["answer"].wrong("name at least two numbers, such as {voters: 5, majority: 3}")
         wrong = {name: " ".join(str(it + (part == name)) for part, it in numbers.items()) for name in numbers}
         return {"parts": tuple(numbers), **_question(fields, " ".join(map(str, numbers.values())), wrong)}
-
-    @property
-    def sections(self) -> tuple[str, ...]:
-        return _sections(self.parts, self.wrong)
 
     def read_answer(self, text: str) -> str:
         if self.missing(text):
@@ -335,12 +327,6 @@ def _question(fields: StepFields, answer: str, wrong: Mapping[str, str]) -> dict
         "solution": (Answer(answer),),
         "wrong": tuple(WrongPath((Answer(text),), name) for name, text in wrong.items()),
     }
-
-
-def _sections(options: tuple[str, ...], wrong: tuple[WrongPath, ...]) -> tuple[str, ...]:
-    general = [] if options else ["wrong"]
-    own = [f"wrong {path.leads_to}" for path in wrong]
-    return ("question", *(f"option {name}" for name in options), "right", *general, *own)
 
 
 class ActStep(Step, frozen=True, kw_only=True):
