@@ -15,6 +15,7 @@ if TYPE_CHECKING:
     from collections.abc import Sequence
 
 Look = Literal["plain", "muted", "strong", "bad", "filled", "dashed", "bar"]
+ENTRY_LOOKS = ("filled", "dashed")
 
 
 class Box(Struct, frozen=True):

@@ -8,6 +8,7 @@ from typing import TYPE_CHECKING, Final
 from raftlab.scene.colours import term_colour, term_line, text_on_term
 from raftlab.scene.measure import width_of
 from raftlab.scene.shapes import DASHED, Box, Shape, Text, moved
+from raftlab.scene.sheet import ENTRY_LOOKS
 
 if TYPE_CHECKING:
     from raftlab.scene.colours import Theme
@@ -16,7 +17,6 @@ if TYPE_CHECKING:
 ROW: Final = 52
 """The height that a row needs for text of the usual size."""
 _SIZE: Final = 36
-_ENTRIES: Final = ("filled", "dashed")
 _LEAST_BAR: Final = 500
 _LETTERS: Final = 80
 
@@ -35,7 +35,7 @@ def draw_table(sheet: Sheet, theme: Theme, width: float, height: float) -> list[
     ]
     widths = [0.0] * max(map(len, rows))
     for line, column, box, length in fields:
-        if box.look in _ENTRIES or column + 1 < len(rows[line]):
+        if box.look in ENTRY_LOOKS or column + 1 < len(rows[line]):
             widths[column] = max(widths[column], length)
     lefts = list(accumulate((it + 8 for it in widths), initial=0.0))
     needed = max(lefts[column] + length + _LEAST_BAR * (box.look == "bar") for _, column, box, length in fields)
@@ -48,7 +48,7 @@ def draw_table(sheet: Sheet, theme: Theme, width: float, height: float) -> list[
     for line, column, box, length in fields:
         key, x, top = f"field {first + line} {column}", lefts[column], (line + 0.08) * step
         fill, rim = term_colour(box.colour), term_line(box.colour, theme)
-        if box.look in _ENTRIES:
+        if box.look in ENTRY_LOOKS:
             look = (fill, fill, 3, 0) if box.look == "filled" else (theme.ground, rim, 4, DASHED)
             found.append(Box(key, 1, x, top, widths[column], step * 0.84, 11, *look))
             x += (widths[column] - length) / 2 + 16

@@ -61,6 +61,14 @@ class Lane:
         self.position = len(timeline) - 1 if live is not None else -1
 
     @classmethod
+    def forked(cls, timeline: Timeline, position: int, title: str) -> Lane:
+        """Return a new run that goes on from an event of a timeline."""
+        lane = cls(timeline, title=title)
+        lane.position = position
+        lane.fork()
+        return lane
+
+    @classmethod
     def begin(cls, scenario: Scenario) -> Lane:
         """A new cluster, alive, at time 0."""
         from raftlab.core.invariants import Checker

@@ -1,7 +1,6 @@
 """One learner in one lesson: what a screen shows, and what its keys do.
 
-A screen talks only to `LessonPlay`. It shows the clusters of `session`, which stays the same object for the whole
-lesson, and calls one method for each key.
+`session` has the clusters, and stays the same object for the whole lesson. `LessonShow` makes their pictures.
 
 Simulated time passes only in what the learner does, never by a clock. `next` lets the clusters do what there is to
 watch, or goes to the next step. `back` and `go` show an earlier step again. Every step keeps its clusters.
@@ -209,11 +208,6 @@ class LessonPlay:
     def problems(self) -> list[str]:
         """Mistakes of the lesson's that playing it has found (a scripted command that can't be)."""
         return self._runner.problems
-
-    @property
-    def notice(self) -> str:
-        """What the learner should know of the progress file; "" when all is well."""
-        return self.progress.notice
 
     # -- going through the lesson ----------------------------------------------------------------------------
 

@@ -6,7 +6,7 @@ who acts does so at the moment of the beat that is shown: the clusters are never
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Final
+from typing import TYPE_CHECKING, Final, NamedTuple
 
 from msgspec.structs import replace
 
@@ -34,6 +34,12 @@ _REQUESTS: Final = frozenset({"propose", "read", "members", "transfer"})
 """With only these commands, a learner can't stop what has begun. So the verdict doesn't wait."""
 
 
+class _Turn(NamedTuple):
+    at_us: int
+    cluster: int
+    beat: int
+
+
 class LessonShow:
     """The picture beside a lesson's text: one player for each cluster of the step, and its board.
 
@@ -46,9 +52,9 @@ class LessonShow:
         self.board: BoardShow | None = None
         self.paused = False
         self.stands_still = False
-        self._queue: list[tuple[int, int, int]] = []  # (time, cluster, beat)
-        self._later: list[tuple[int, int, int]] = []  # the beats that wait while the story stands still
-        self._now: tuple[int, int, int] | None = None
+        self._queue: list[_Turn] = []
+        self._later: list[_Turn] = []  # the beats that wait while the story stands still
+        self._now: _Turn | None = None
         self._in_step = False
         self._from: list[int] = []
         self._since_us = 0
@@ -68,7 +74,7 @@ class LessonShow:
     @property
     def front(self) -> int:
         """The number of the cluster whose story is told now."""
-        return self.play.session.focus if self._now is None else self._now[1]
+        return self.play.session.focus if self._now is None else self._now.cluster
 
     def tables(self, *, headings: bool = False) -> Rows:
         """Return the step's tables for the cluster in front. They change when the movement of a beat is over."""
@@ -156,15 +162,14 @@ class LessonShow:
         """Stop while the learner chooses what to do. The clusters live until the beat that is shown, and no further."""
         self.paused = True
         if self._in_step and self._now is not None:
-            self._catch_up(self._shown_us())
+            self._catch_up()
             self._from = [lane.position for lane in self.play.session.lanes]
 
     def _shown_us(self) -> int:
         """Return the time of the last event that the picture shows."""
         assert self._now is not None
-        at_us, number, place = self._now
-        show = self.players[number].show
-        return max(at_us, show.timeline.time_of(show.last_of(place)))
+        show = self.players[self.front].show
+        return max(self._now.at_us, show.timeline.time_of(show.last_of(self._now.beat)))
 
     def do(self, command: AnyCommand) -> None:
         """Do something to the cluster in focus, and tell what follows.
@@ -228,9 +233,7 @@ class LessonShow:
         self._in_step = True
         shows, aheads = [], []
         for lane, first in zip(self.play.session.lanes, self._first_positions(), strict=True):
-            ahead = Lane(lane.timeline, title=lane.title)
-            ahead.position = lane.position
-            ahead.fork()
+            ahead = Lane.forked(lane.timeline, lane.position, lane.title)
             longest_us = lane.state().parameters.election_timeout_max_us
             ahead.move_to(now_us + max(LEAST_AHEAD_US, 3 * longest_us))
             shows.append(Show(ahead.timeline, start=first + 1))
@@ -266,9 +269,9 @@ class LessonShow:
                 continue
             self.players[number] = Player(lane, show)
             quiet = "stays" if self._in_step else ""  # the learner's time doesn't pass while nothing happens
-            self._queue += [(beat.at_us, number, place) for place, beat in enumerate(show.beats) if beat.kind != quiet]
+            self._queue += [_Turn(it.at_us, number, place) for place, it in enumerate(show.beats) if it.kind != quiet]
         self._queue.sort()
-        in_time = [beat for beat in self._queue if lost_us is None or beat[0] < lost_us]
+        in_time = [beat for beat in self._queue if lost_us is None or beat.at_us < lost_us]
         self.stands_still = lost_us is not None and bool(in_time)
         if self.stands_still:
             self._queue, self._later = in_time, self._queue[len(in_time) :]
@@ -278,22 +281,21 @@ class LessonShow:
     def _next(self) -> None:
         """Begin the next beat, or end the story."""
         if self._now is not None and self._in_step:
-            self._catch_up(self._shown_us())
+            self._catch_up()
         if self._in_step and self._now is not None and self.play.verdict is not None:
             # It is decided. What has happened until then is still to be seen.
-            self._queue = [beat for beat in self._queue if beat[0] <= self.play.session.now_us]
+            self._queue = [beat for beat in self._queue if beat.at_us <= self.play.session.now_us]
         if not self._queue:
             self._end()
             return
         self._now = self._queue.pop(0)
-        _, number, place = self._now
-        player = self.players[number]
-        player.go(place)
+        player = self.players[self.front]
+        player.go(self._now.beat)
         player.begin()
 
-    def _catch_up(self, at_us: int) -> None:
+    def _catch_up(self) -> None:
         """Let the lesson's own clusters live until the beat that was shown."""
-        now_us = self.play.session.now_us
+        at_us, now_us = self._shown_us(), self.play.session.now_us
         if at_us > now_us:
             self.play.let_pass(at_us - now_us)
 
@@ -323,8 +325,7 @@ class LessonShow:
             return
         if not self.moving or self._now is None:
             return
-        _, number, place = self._now
-        player = self.players[number]
+        player, place = self.players[self.front], self._now.beat
         player.at_ms += elapsed_ms
         # After the last beat, the tutor speaks at once.
         end_ms = player.show.duration_ms(place) if self._queue else player.show.result_ms(place)
@@ -336,8 +337,7 @@ class LessonShow:
         if self.board is not None and self.board.telling:
             self.board.skip()
         elif self._now is not None:
-            _, number, place = self._now
-            player = self.players[number]
+            player, place = self.players[self.front], self._now.beat
             if player.at_ms < player.show.result_ms(place):
                 player.at_ms = float(player.show.result_ms(place))
             else:
@@ -348,8 +348,7 @@ class LessonShow:
         if self.board is not None:
             self.board.finish()
         while self._now is not None:
-            _, number, place = self._now
-            self.players[number].go(place)
+            self.players[self.front].go(self._now.beat)
             self._next()
 
 

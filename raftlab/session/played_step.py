@@ -44,7 +44,7 @@ class PlayedStep:
         self.passed = self.begun = self.showing = self.kept = False
         self.clusters: dict[str, Cluster] = {}
         self._seen: list[int] = []
-        self._start: list[tuple[Timeline, int]] = []
+        self._start: list[tuple[Timeline, int, str]] = []
         self._start_us = now_us
         self.remember()
 
@@ -73,7 +73,7 @@ class PlayedStep:
 
     def begin(self, now_us: int) -> None:
         """The first try begins here."""
-        self._start = [(lane.timeline, lane.position) for lane in self.lanes]
+        self._start = [(lane.timeline, lane.position, lane.title) for lane in self.lanes]
         self._start_us = now_us
         del self.boards[:-1]
         self.begun = True
@@ -81,13 +81,7 @@ class PlayedStep:
 
     def restart(self, session: Session) -> None:
         """Another try, from the start of the step."""
-        fresh = []
-        for lane, (timeline, position) in zip(self.lanes, self._start, strict=True):
-            again = Lane(timeline, title=lane.title)
-            again.position = position
-            again.fork()
-            fresh.append(again)
-        self.lanes = fresh
+        self.lanes = [Lane.forked(*start) for start in self._start]
         self.boards = [self.boards[-1].again(start) for start in self.boards[:1]]
         self.keep(session)
         self.now_us = self._start_us

@@ -131,7 +131,7 @@ class LearnScreen(Acting):
             self.play.words.title,
             "",
             f"step {self.play.index + 1} of {self.play.steps}  {marks}",
-            self.play.notice,
+            self.play.progress.notice,
             self.play.label,
         )
         self.query_one(KeyLine).redraw()

@@ -3,17 +3,16 @@
 from __future__ import annotations
 
 from textwrap import wrap
-from typing import TYPE_CHECKING, Final
+from typing import TYPE_CHECKING
 
 from raftlab.scene.cells.canvas import BOLD, Canvas
 from raftlab.scene.cells.palette import hue
 from raftlab.scene.cells.places import MARGIN
+from raftlab.scene.sheet import ENTRY_LOOKS
 
 if TYPE_CHECKING:
     from raftlab.scene.cells.palette import Palette
     from raftlab.scene.sheet import Box, Rows, Sheet
-
-_ENTRIES: Final = ("filled", "dashed")
 
 
 def draw_sheet(sheet: Sheet, width: int, height: int, palette: Palette, *, flat: bool = False) -> Canvas:
@@ -38,14 +37,15 @@ class _Table:
         self.widths = [0] * max(map(len, rows), default=0)
         for row in rows:
             for column, box in enumerate(row):
-                if box.look in _ENTRIES or column + 1 < len(row):
-                    self.widths[column] = max(self.widths[column], len(box.text) + (4 if box.look in _ENTRIES else 1))
+                if box.look in ENTRY_LOOKS or column + 1 < len(row):
+                    around = 4 if box.look in ENTRY_LOOKS else 1
+                    self.widths[column] = max(self.widths[column], len(box.text) + around)
         self.bar_words = max((len(box.text) for row in rows for box in row if box.look == "bar"), default=0)
 
     def draw(self, top: int, cursor: int | None, *, flat: bool) -> None:
         """Paint the rows that there is room for, around the cursor."""
         canvas, room = self.canvas, self.canvas.height - top
-        heights = [3 if any(box.look in (*_ENTRIES, "bar") for box in row) else 1 for row in self.rows]
+        heights = [3 if any(box.look in (*ENTRY_LOOKS, "bar") for box in row) else 1 for row in self.rows]
         if flat or sum(heights) > room:
             # Bars that touch each other look like one shape.
             heights = [2 if self.bar_words and 2 * len(heights) <= room else 1] * len(heights)
@@ -77,7 +77,7 @@ class _Table:
             length = max(1, round(min(1.0, box.part) * (room - self.bar_words - 2)))
             canvas.block(x, y, length, palette.fills[colour], high=high)
             x += length + 1
-        if box.look in _ENTRIES:
+        if box.look in ENTRY_LOOKS:
             x += (width - len(box.text)) // 2
         text = box.text if len(box.text) <= room else box.text[: max(0, room - 1)] + "…"
         canvas.text(x, y, text, ink or palette.ink, style=BOLD if box.look == "strong" else style)
