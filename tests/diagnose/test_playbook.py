@@ -123,3 +123,35 @@ def test_a_simulated_run_gets_a_true_answer(scenario: str, headline: str) -> Non
         timeline.append(event)
 
     assert diagnose(timeline).headline == headline
+
+
+SLOW = "W | wal: sync duration of 1.1s, expected less than 1s"
+QUIET = ["I | mvcc: nothing"] * 6
+LEADS = f"I | raft: {A} became leader at term 2"
+
+
+def test_a_node_that_logs_while_it_is_late_did_not_stand_still(tmp_path: Path) -> None:
+    busy = [f"I | rafthttp: peer {B} became active"] * 4
+    late = f"W | etcdserver: failed to send out heartbeat on time (exceeded the 100ms timeout for 4s, to {B})"
+
+    assert [it.kind for it in of_lines(tmp_path, LEADS, *busy, late).findings] == ["heartbeat-late"]
+
+
+def test_a_slow_disk_does_not_explain_a_stop(tmp_path: Path) -> None:
+    stop = "N | pkg/osutil: received terminated signal, shutting down..."
+    start = f"I | raft: newRaft {A} [peers: [], term: 2, commit: 5, applied: 0, lastindex: 5, lastterm: 2]"
+
+    assert [it.kind for it in of_lines(tmp_path, LEADS, SLOW, stop, start, SLOW).findings] == ["slow-disk", "stopped"]
+
+
+def test_slow_writes_at_other_times_are_not_the_cause_of_an_election(tmp_path: Path) -> None:
+    new = f"I | raft: {A} became follower at term 3", f"I | raft: raft.node: {A} elected leader {B} at term 3"
+
+    assert of_lines(tmp_path, LEADS, SLOW, *QUIET, *new, *QUIET, SLOW).headline == f"{A}'s disk was slow."
+
+
+def test_a_pre_vote_and_its_election_count_once(tmp_path: Path) -> None:
+    roles = ("pre-candidate", 0), ("candidate", 1)
+    lines = [f"I | raft: {A} became {role} at term {term + more}" for term in (2, 3, 4) for role, more in roles]
+
+    assert "asks for votes 3 times" in as_markdown(of_lines(tmp_path, *lines))
