@@ -310,6 +310,8 @@ def others_have_a_leader(case: Case) -> bool:
     name = leader.node if leader else lost.peer if lost else case.node
     if name == case.node or any(history.period(it, name, last.at_us, 2 * SECOND) for it in ("down", "search")):
         return False
+    if leader and leader.at_us > case.start_us + 3 * SECOND:  # the others had no leader either
+        return False
     case.values |= {"leader": name, "absent": name not in history.files}
     if leader and leader.peer == case.node and leader.at_us > case.start_us - 3 * SECOND:
         case.marks["new_leader"] = leader

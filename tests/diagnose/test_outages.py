@@ -71,6 +71,7 @@ def test_one_file_proves_nothing_about_the_whole_cluster(name: str) -> None:
         ("starved-35", "lost its role|stood still|ended"),
         ("frozen-35", "cut off|ended|disk"),
         ("rolling-34", "suddenly|runs, but|majority"),
+        ("pause2-34", "cut off|came back|ended"),
         ("syn-35", "lost its data|majority"),
     ],
 )
