@@ -25,6 +25,8 @@ if TYPE_CHECKING:
     from raftlab.core.model import Cluster
 
 _ENVELOPE: Final = ("level", "ts", "caller", "logger", "msg")
+_NOISE: Final = ("prober detected", "failed to reach the peer URL")
+"""etcd repeats these warnings seconds after their cause. They would hide the lines of Raft."""
 
 
 class Line(Struct, frozen=True):
@@ -66,7 +68,7 @@ def read_lines(files: tuple[Path, ...], end: str) -> tuple[Line, ...]:
                 flights = _flights(event, cluster)
             text = _readable(texts[origin.file].get(origin.line, ""), ids)
             lines[name] = Line(name, time, event.node, text, _rows(cluster), flights)
-    return tuple(lines.values())
+    return tuple(it for it in lines.values() if not it.text.startswith(_NOISE))
 
 
 def _texts(file: Path) -> dict[int, str]:

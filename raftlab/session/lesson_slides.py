@@ -22,9 +22,10 @@ _KEY: Final = r"`(?:[a-z/]|enter|space)`"
 _KEYS: Final = re.compile(rf" with {_KEY}(?: and {_KEY})?| \((?:Press )?{_KEY}[^)]*\)| Press \d.*|`↑`.*|▸ ")
 _PRESS: Final = re.compile(rf"(?:Then press|Press) {_KEY},? (?:and |to )?(\w)")
 _ABOUT_A_KEY: Final = re.compile(
-    r"(?:^|(?<=[.?]) )(?:(?:Keys: |With )?`[celmpr/]`(?! is| has| was)|In its window, `|[^.?]*: press `)[^.]*\."
+    r"(?:^|(?<=[.?]) )(?:Keys: `|With `e`,|In its window, `|[^.?]*: press `"
+    r"|`e` starts an election|`m` hands|`c` crashes|`l` can cut|`p` sends a command)[^.]*\."
 )
-"""A sentence that only explains keys. This could be better, because a key of the store can have such a name, too."""
+"""A sentence that only explains keys. The verbs are part of it, because a key of the store can be called `c`, too."""
 
 
 def solve_on_slides(play: LessonPlay) -> list[Slide]:

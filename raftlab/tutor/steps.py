@@ -272,7 +272,9 @@ class OrderStep(AskStep, frozen=True, kw_only=True):
 
     def mistake(self, answer: str) -> str:
         """Return the name of the first sentence that comes too early."""
-        return next(self.parts[int(it) - 1] for it, right in zip(answer, self.answer, strict=True) if it != right)
+        names = {str(number): name for number, name in enumerate(self.parts, 1)}
+        # The author can have changed the question since this answer was saved.
+        return next((names.get(it, "") for it, right in zip(answer, self.answer, strict=False) if it != right), "")
 
 
 class NumbersStep(AskStep, frozen=True, kw_only=True):
@@ -314,8 +316,8 @@ class NumbersStep(AskStep, frozen=True, kw_only=True):
 
     def mistake(self, answer: str) -> str:
         """Return the name of the first wrong number."""
-        numbers = zip(self.parts, answer.split(), self.answer.split(), strict=True)
-        return next(name for name, number, right in numbers if number != right)
+        numbers = zip(self.parts, answer.split(), self.answer.split(), strict=False)
+        return next((name for name, number, right in numbers if number != right), "")
 
 
 def _question(fields: StepFields, answer: str, wrong: Mapping[str, str]) -> dict[str, Any]:

@@ -37,7 +37,7 @@ async def test_a_note_is_written_shown_and_there_when_the_trace_is_opened_again(
         screen_of(app).seek(40)
         await type_in(pilot, "a", "n4 leads from here")
         assert "The note is stored in run.trace.notes.yaml" in words_in(app, "#keys")
-    assert notes_in(tmp_path) == [Note(40, recorded().time_of(40), "n4 leads from here")]
+    assert notes_in(tmp_path) == [Note(40, recorded().time_of(40), "n4 leads from here", "BecameLeader n4")]
 
     async with showing(noted) as (app, pilot):
         await pilot.press("full_stop")
@@ -225,7 +225,7 @@ async def test_help_groups_keys_by_what_they_are_for(size: tuple[int, int]) -> N
             assert f" {title} " in found.replace("\n", " "), title
         assert "run back to the previous breakpoint" in found
         assert "…" not in found, "a sentence is cut"
-        assert "go back to where you pressed u" in found
+        assert "undo u" in found
         titles = [group[0][0].text for group in app.screen._keys()]
         assert "keys" not in titles, "every key of the debugger has a group"
 

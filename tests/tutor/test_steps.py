@@ -8,7 +8,7 @@ import pytest
 
 from raftlab.session.lesson_check import check_lesson
 from raftlab.session.lesson_play import LessonPlay
-from raftlab.tutor import Progress
+from raftlab.tutor import Progress, open_lesson
 from raftlab.tutor.lesson import Answer, WrongPath
 from raftlab.tutor.lesson_file import StepFields
 from raftlab.tutor.steps import KINDS, Step
@@ -45,3 +45,9 @@ def test_a_new_kind_of_step_is_one_class(monkeypatch: pytest.MonkeyPatch) -> Non
     verdicts = [play.answer("3 4"), play.answer("3 2")]
     assert [verdict and verdict.words for verdict in verdicts] == ["No", "Yes"]
     assert play.kind == "numbers"
+
+
+def test_a_saved_answer_can_be_read_after_the_author_has_changed_the_question() -> None:
+    steps = [step for step in open_lesson("final-exam")[0].steps if step.kind in ("order", "numbers")]
+
+    assert {step.mistake(saved) for step in steps for saved in (step.answer, step.answer + " 9", "")} == {""}
