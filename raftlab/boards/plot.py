@@ -28,7 +28,7 @@ if TYPE_CHECKING:
 MEASURES: Final = {
     "latency": ("ms", "the typical time (median) from a request to its answer"),
     "rate": ("a second", "how many requests get their answer"),
-    "messages": ("messages", "all that the busiest node sends for 100 requests"),
+    "messages": ("messages", "what the busiest node sends for 100 requests"),
 }
 """The unit and the meaning of all that can be measured."""
 

@@ -129,7 +129,7 @@ class Recording(Board, frozen=True):
         files = (
             f"{self.only}'s log file. Press 0 for all"
             if self.only
-            else "all log files. Press 1 for only the first file"
+            else "all log files. Press 1 for the first file only"
         )
         return Sheet(" · ".join(nodes), f"These are Raft's lines in {files}.", tuple(rows), cursor, act)
 

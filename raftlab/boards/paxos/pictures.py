@@ -56,7 +56,7 @@ def _cut_links(paxos: Paxos) -> str:
 
 def still(paxos: Paxos) -> Sheet:
     """Return the sheet before the first move."""
-    reason = "A node shows its promised ballot. A box shows an accepted ballot and value."
+    reason = "A node shows the ballot it promised. Its box shows what it accepted."
     return Sheet(
         "" if paxos.ballot else "No node has promised or accepted anything yet.",
         reason,
