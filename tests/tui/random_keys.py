@@ -18,7 +18,8 @@ from random import Random
 from raftlab.session.lane import header_of
 from raftlab.session.opening import open_scenario, scenario_names
 from raftlab.trace.writer import TraceWriter
-from raftlab.tutor.library import lesson_names
+from raftlab.tutor.library import lesson_names, open_lesson
+from raftlab.tutor.progress import FILE, Progress
 from tests.tui.screens import recorded
 from tests.tui.terminal import RAFTLAB, Terminal
 
@@ -97,9 +98,13 @@ def run(seed: int, number: int, presses: int, gap_s: float) -> str:
     """Play one run. Return what went wrong, or "" if nothing did."""
     chance = Random(f"{seed} {number}")
     arguments, opening = screen(chance)
-    done = [opening]
+    done, place = [opening], ""
     with tempfile.TemporaryDirectory(prefix="keys-") as name:
         folder = Path(name)
+        if arguments[:1] == ["learn"]:
+            step = chance.choice(open_lesson(arguments[1])[0].steps).id
+            Progress(folder / FILE).move_to(arguments[1], step)
+            place = f", from the step {step}"
         with TraceWriter(folder / "run.trace", header_of(open_scenario("leader-crash"))) as writer:
             for event in recorded():
                 writer.append(event)
@@ -126,7 +131,7 @@ def run(seed: int, number: int, presses: int, gap_s: float) -> str:
             problem += f"it hangs:\n{(folder / 'hang.txt').read_text()}"
         if code and not problem:
             problem = f"exit code {code}: {terminal.output.decode(errors='replace')}"
-    what = f"run {number} of seed {seed}: raftlab {' '.join(arguments)}"
+    what = f"run {number} of seed {seed}: raftlab {' '.join(arguments)}{place}"
     return f"{what}\nlast keys: {[it[:60] for it in done[-12:]]}\n{problem}" if problem else ""
 
 
