@@ -78,7 +78,7 @@ def read_text_file(path: Path | str, error: type[Located]) -> str:
     if len(data) > MOST_TEXT_BYTES:
         raise error(f"this file is too large: it can have at most {MOST_TEXT_BYTES >> 20} MB", file=str(path))
     try:
-        return data.decode("utf-8").replace("\r\n", "\n")
+        return data.decode("utf-8").removeprefix("\ufeff").replace("\r\n", "\n")
     except UnicodeDecodeError as wrong:
         line = data.count(b"\n", 0, wrong.start) + 1
         message = "this isn't text in UTF-8. Name a text file, or save this one as UTF-8"

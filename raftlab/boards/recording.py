@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import os
 import re
 import zlib
 from functools import cached_property
@@ -85,7 +86,7 @@ class Recording(Board, frozen=True):
         fields = reader.fields(("files",), ("from", "to", "beats", "cuts"))
         files = fields["files"].items() if "files" in fields else []
         for file in files:
-            if not (folder / file.text()).is_file():
+            if not os.path.isfile(folder / file.text()):  # Path.is_file fails for a very long name
                 file.wrong(f"there is no file {file.text()!r} in the lesson's folder")
         beats, cuts = (fields[key].pairs() if key in fields else {} for key in ("beats", "cuts"))
         return cls(

@@ -42,9 +42,13 @@ def _list(names: tuple[str, ...], form: str) -> None:
     progress = Progress.open()
     if progress.notice:
         say(f"note: {progress.notice}", err=True)
-    rows = []
+    rows, mistakes = [], []
     for name in names:
-        lesson, words = open_lesson(name)
+        try:
+            lesson, words = open_lesson(name)
+        except LessonError as error:
+            mistakes.append(str(error))
+            continue
         known = progress.lessons.get(lesson.name)
         done = sum(1 for step in lesson.steps if known is not None and step.id in known.steps)
         rows.append((lesson, words, done))
@@ -52,10 +56,12 @@ def _list(names: tuple[str, ...], form: str) -> None:
         print_json(
             [{"name": it.name, "title": words.title, "steps": len(it.steps), "done": done} for it, words, done in rows]
         )
-        return
-    width = max((len(it.name) for it, _, _ in rows), default=0)
-    for it, words, done in rows:
-        say(f"{it.name:<{width}}  {done:>2} of {len(it.steps):>2} steps  {it.minutes} min  {words.summary}")
+    else:
+        width = max((len(it.name) for it, _, _ in rows), default=0)
+        for it, words, done in rows:
+            say(f"{it.name:<{width}}  {done:>2} of {len(it.steps):>2} steps  {it.minutes} min  {words.summary}")
+    if mistakes:
+        raise LessonError("\n".join(mistakes))
 
 
 def _check(names: tuple[str, ...], form: str) -> None:

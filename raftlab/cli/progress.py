@@ -9,6 +9,7 @@ import click
 from raftlab.cli.options import lessons_option
 from raftlab.cli.output import say
 from raftlab.core.errors import RaftlabError
+from raftlab.files import STANDARD_OUTPUT
 from raftlab.tutor import Progress, open_lesson
 from raftlab.tutor.course import course
 from raftlab.tutor.report import write_report
@@ -28,7 +29,8 @@ def command() -> None:
 def export(file: Path) -> None:
     """Write your progress to FILE. If FILE has progress already, that stays, too."""
     _checked(Progress.open()).export(file)
-    say(f"Your progress is in {file} now.")
+    if str(file) not in STANDARD_OUTPUT:
+        say(f"Your progress is in {file} now.")
 
 
 @command.command("import", epilog="Example: raftlab progress import mine.json")

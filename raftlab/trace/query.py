@@ -33,7 +33,7 @@ from typing import TYPE_CHECKING, Protocol
 
 from raftlab.core.errors import QueryError
 from raftlab.trace.query_keys import required_keys
-from raftlab.trace.scope import CLUSTER_NAMES, EVENT_NAMES, FUNCTIONS, METHODS, Scope
+from raftlab.trace.scope import CLUSTER_NAMES, EVENT_NAMES, FUNCTIONS, METHODS, NODE_NAMES, Scope
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Collection, Mapping
@@ -80,10 +80,13 @@ class Query:
         self._describe = describe
         try:
             tree = ast.parse(self.text, mode="eval")
+            _check(tree, self.text)
+            self._code = compile(tree, "<query>", "eval")
+        except (RecursionError, MemoryError):
+            raise QueryError("this search has too many parts: make it shorter") from None
         except SyntaxError as error:
             column = error.offset or len(self.text) + 1  # 0 means: something is missing at the end
             raise QueryError(f"{self.text!r} is not a valid search: {error.msg} at column {column}") from None
-        _check(tree, self.text)
         self._names = {found.id for found in ast.walk(tree) if isinstance(found, ast.Name)}
         self.needs_state = bool(self._names - EVENT_NAMES - set(FUNCTIONS) - {"at"})
         bound = {
@@ -97,11 +100,21 @@ class Query:
         """Whether the answer can change only when the state does."""
         self.required = required_keys(tree.body)
         """Posting lists outside of which nothing can match: one of each of these alternatives; may be empty."""
-        self._code = compile(tree, "<query>", "eval")
+        self._tree = tree
 
     def unknown_names(self, nodes: Collection[str]) -> list[str]:
         """The names that mean nothing in a cluster of these nodes."""
         return sorted(self.asks_for.difference(nodes, EVENT_NAMES, CLUSTER_NAMES))
+
+    def unknown_fields(self) -> list[str]:
+        """Return the names after a dot that no node has. Names that come from `event` aren't checked."""
+        parts = list(ast.walk(self._tree))
+        loops = [it for it in parts if isinstance(it, ast.comprehension) and ast.unparse(it.iter).startswith("event.")]
+        free = {"event", *(ast.unparse(it.target) for it in loops)}
+        fields = {
+            it.attr for it in parts if isinstance(it, ast.Attribute) and ast.unparse(it).split(".")[0] not in free
+        }
+        return sorted(fields.difference(NODE_NAMES))
 
     def matches(self, source: Source, position: int) -> bool:
         """Whether the predicate holds at a position."""
@@ -153,7 +166,12 @@ def _check(tree: ast.AST, text: str) -> None:
     for found in ast.walk(tree):
         if not isinstance(found, _ALLOWED):
             raise QueryError(f"{text!r} is not a valid search: {type(found).__name__} isn't part of the language")
-        if isinstance(found, ast.Attribute) and found.attr.startswith("_"):
+        # A loop that replaces a function could call anything, and a generator's gi_frame leads to all of Python.
+        if isinstance(found, ast.comprehension) and (
+            not isinstance(found.target, ast.Name) or found.target.id in FUNCTIONS
+        ):
+            raise QueryError(f"{text!r} is not a valid search: write one new name after `for`, as in `for n in nodes`")
+        if isinstance(found, ast.Attribute) and found.attr.startswith(("_", "gi_", "ag_")):
             raise QueryError(f"{text!r} is not a valid search: {found.attr!r} isn't part of the language")
         if isinstance(found, ast.Name) and found.id.startswith("_"):
             raise QueryError(f"{text!r} is not a valid search: {found.id!r} isn't part of the language")

@@ -163,8 +163,7 @@ class NodeView:
             return _COUNTED[name](node)
         attribute = _NODE_FIELDS.get(name)
         if attribute is None:
-            there = sorted({*_NODE_FIELDS, *_COUNTED, "role", "status", "up", "leads", "hears", "reaches", *METHODS})
-            raise QueryError(f"a node has no {name!r}. It has {', '.join(there)}")
+            raise QueryError(f"a node has no {name!r}. It has {', '.join(NODE_NAMES)}")
         if attribute.startswith("log."):
             return getattr(node.log, attribute[4:])
         return getattr(node, attribute)
@@ -234,3 +233,4 @@ _NODE_FIELDS = {
     "config_index": "config_index",
     "transfer_to": "transfer_to",
 }
+NODE_NAMES: Final = sorted({*_NODE_FIELDS, *_COUNTED, "role", "status", "up", "leads", "hears", "reaches", *METHODS})

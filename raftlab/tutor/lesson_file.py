@@ -22,6 +22,7 @@ from raftlab.documents.story import read_story
 from raftlab.scene.tables import KINDS as TABLES
 from raftlab.scene.tables import Table
 from raftlab.trace.query import Query
+from raftlab.trace.scope import NODE_NAMES
 from raftlab.tutor.lesson import LATE, NOT_YET, Fail, Give, Goal, Lesson, Move, Until, Wait, WrongPath
 from raftlab.tutor.steps import KINDS
 
@@ -257,6 +258,8 @@ class StepFields:
         elif unknown := query.unknown_names(self._clusters[cluster].nodes):
             nodes = ", ".join(self._clusters[cluster].nodes)
             reader.wrong(f"a query can't use {', '.join(unknown)}. The nodes of {cluster!r} are {nodes}")
+        elif unknown := query.unknown_fields():
+            reader.wrong(f"a node has no {unknown[0]!r}. It has {', '.join(NODE_NAMES)}")
         return query
 
     def _actions(self, reader: Reader) -> tuple[Action, ...]:

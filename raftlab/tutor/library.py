@@ -5,6 +5,7 @@ from __future__ import annotations
 import os
 import re
 import shlex
+import shutil
 from difflib import get_close_matches
 from pathlib import Path
 
@@ -74,8 +75,12 @@ def new_lesson(name: str) -> Path:
         raise LessonError(f"there is a lesson {name!r} already: choose another name")
     folder = course / f"{max(map(_number_of, others), default=0) + 1:02}-{name}"
     folder.mkdir(parents=True)
-    for file in data_path("assets", "new-lesson").iterdir():
-        (folder / file.name).write_bytes(file.read_bytes())
+    try:
+        for file in data_path("assets", "new-lesson").iterdir():
+            (folder / file.name).write_bytes(file.read_bytes())
+    except OSError:
+        shutil.rmtree(folder)
+        raise
     return folder
 
 
@@ -84,7 +89,7 @@ def last_change(lesson: Lesson) -> int | None:
     if lesson.folder is None or data_path("lessons") in lesson.folder.parents:
         return None
     try:
-        return max((file.stat().st_ctime_ns for file in lesson.folder.glob("[!.]*")), default=0)
+        return max((file.stat().st_ctime_ns for file in lesson.folder.glob("[!.]*") if file.exists()), default=0)
     except OSError:
         return 0  # an editor is replacing a file
 

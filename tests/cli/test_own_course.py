@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from pathlib import Path
+from unittest.mock import Mock
 
 import pytest
 from click.testing import CliRunner
@@ -101,3 +102,60 @@ def test_another_kind_of_file_is_refused_and_stays(verb: str) -> None:
 
     assert "Name another file" in run(f"progress {verb} thesis.txt", 2)
     assert Path("thesis.txt").read_text() == "mine"
+
+
+@pytest.mark.parametrize(
+    "query",
+    [
+        "n1.log > 1",
+        "any(n.trem for n in up)",
+        "any(a for a, b in leaders)",
+        "[abs(1) for abs in [len]]",
+        "[1 for n1.term in [1]]",
+        "[event.gi_frame for event in [(n for n in up)]]",
+        pytest.param("1+" * 5000 + "1", id="deep"),
+    ],
+)
+def test_a_wrong_or_dangerous_query_is_refused_when_the_lesson_is_read(query: str) -> None:
+    run("lessons --lessons mine --new first")
+    file = Path("mine/01-first/lesson.yaml")
+    file.write_text(file.read_text().replace("leader is not None", repr(query)))
+
+    assert "lesson.yaml:9:12" in run("learn --lessons mine first", 2)
+
+
+def test_a_damaged_lesson_does_not_hide_the_others() -> None:
+    for name in ("first", "second"):
+        run(f"lessons --lessons mine --new {name}")
+    with Path("mine/01-first/lesson.yaml").open("a") as file:
+        file.write(f"boards: {{old: {{recording: {{files: [{'a' * 300}]}}}}}}")
+
+    output = run("lessons --lessons mine", 2)
+
+    assert "there is no file" in output
+    assert "second" in output
+
+
+async def test_a_byte_order_mark_and_a_broken_link_do_not_stop_the_reload() -> None:
+    run("lessons --lessons mine --new first")
+    text = Path("mine/01-first/text.en.md")
+    text.with_name("link").symlink_to("nowhere")
+    async with showing(lambda: learn_screen("first")) as (app, _):
+        text.write_text(text.read_text().replace("# ", "# New ", 1), "utf-8-sig")
+        app.screen.reload()
+
+        assert app.screen.play.words.title.startswith("New")
+
+
+def test_a_full_disk_leaves_no_half_lesson(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(Path, "write_bytes", Mock(side_effect=OSError("full")))
+
+    run("lessons --lessons mine --new first", 2)
+
+    assert not list(Path("mine").iterdir())
+
+
+def test_progress_on_standard_output_can_be_imported() -> None:
+    Path("mine.json").write_text(run("progress export -"))
+
+    run("progress import mine.json")
