@@ -47,6 +47,11 @@ def apply_committed(step: Step) -> None:
                 step.emit(answered)
     if node.watches:
         notify_watches(step, results)
+    if node.leases:
+        for result in results:
+            if result.lease is not None and result.lease.lease in node.leases:
+                # The lease has ended. A new one with the same name must not get its remaining time.
+                step.emit(LeaseRenewed(*step.stamp, "expire_leases", result.lease.lease, None))
     if parameters.snapshot_count or parameters.config_on == "apply" or node.reads or node.role is LEADER:
         follow_up(step, entries)
 
@@ -129,7 +134,8 @@ def expire_leases(step: Step) -> None:
         # The leader appends nothing during a transfer, so it tries again later.
         step.set_timer("lease", step.cluster.parameters.heartbeat_interval_us, "expire_leases")
         return
-    for name in [name for name, due_us in node.leases.items() if due_us <= clock_us]:
+    alive = running_leases(node)  # a second end in the log could hit a new lease with the same name
+    for name in [name for name, due_us in node.leases.items() if due_us <= clock_us and name in alive]:
         step.emit(LeaseExpired(*step.stamp, "expire_leases", name))
         step.rules.accept_batch(step, [f"lease revoke {name}"])
     if node.role is LEADER:

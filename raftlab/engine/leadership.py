@@ -182,6 +182,8 @@ def check_quorum(step: Step) -> None:
 def transfer_leadership(step: Step, target: str) -> None:
     """Dissertation 3.10: take no more requests, send the target all entries, then let it start an election at once."""
     node = step.node
+    if target == node.name and node.transfer_to is not None:
+        step.rules.give_up_transfer(step)
     if node.role is not LEADER or target == node.name or target not in node.config.voters or node.transfer_to == target:
         return
     step.because(step.emit(TransferStarted(*step.stamp, "transfer_leadership", target)))
@@ -199,8 +201,10 @@ def let_take_over(step: Step, target: str) -> None:
 
 
 def give_up_transfer(step: Step) -> None:
-    """Dissertation 3.10: take requests again if no new leader has come within an election timeout."""
+    """Dissertation 3.10: take requests again, because the transfer has taken too long or is useless now."""
     step.emit(TransferStarted(*step.stamp, "give_up_transfer", None))
+    if "transfer" in step.node.timers:
+        step.emit(TimerCancelled(*step.stamp, "give_up_transfer", "transfer"))
 
 
 def take_over(step: Step, leader: str, message: TimeoutNow) -> None:

@@ -64,6 +64,8 @@ def follow_config(step: Step) -> None:
     for peer in members:
         if peer not in node.progress and peer != node.name:
             step.emit(ProgressChanged(*step.stamp, "see_config", peer, 0, last + 1, last, "probe"))
+    if node.transfer_to is not None and node.transfer_to not in node.config.voters:
+        step.rules.give_up_transfer(step)
 
 
 # -- What a leader does -------------------------------------------------------------------------------------------

@@ -160,8 +160,11 @@ def advance_commit(step: Step) -> None:
         if rules.is_quorum(step, holders):
             if rules.commit_own_term(step, index):
                 step.because(step.emit(CommitAdvanced(*step.stamp, "advance_commit", index)))
+                config = node.config
                 rules.apply_committed(step)
                 rules.after_commit(step)
+                if node.config is not config and node.role is LEADER:
+                    rules.advance_commit(step)  # the new majority can already have later entries
             return
 
 

@@ -612,6 +612,7 @@ _CLIENT_WORDS: Final = {
     "client.told": ("has the answer", "{answer}", True),
     "client.hint": ("must ask {leader}", "{leader}", True),
     "client.wrong": ("must ask {leader}", "{leader}", True),
+    "client.down": ("gets no answer", "", False),
     "client.lost": ("must wait", "", False),
     "watch": ("watches {key}", "{key}", True),
 }

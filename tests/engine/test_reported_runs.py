@@ -137,3 +137,18 @@ def test_a_run_says_why_a_command_of_the_script_does_nothing() -> None:
     result = CliRunner().invoke(command, [str(FOLDER / "members-with-stopped-node.yaml")])
 
     assert "a removed node can't return: n4" in result.output
+
+
+@pytest.mark.parametrize("name", ["lease-granted-again", "lease-granted-again-late"])
+def test_a_lease_does_not_end_with_an_older_lease_of_the_same_name(name: str) -> None:
+    assert [read.value for read in run(name).all(e.ReadAnswered)] == ["1"]
+
+
+def test_an_applied_removal_commits_what_the_smaller_majority_has() -> None:
+    assert run("commit-after-removal").all(e.ClientAnswered, outcome="ok")
+
+
+@pytest.mark.parametrize("name", ["transfer-to-removed", "transfer-to-learner", "transfer-back"])
+def test_a_leader_ends_a_useless_transfer_at_once(name: str) -> None:
+    assert run(name).all(e.ClientAnswered, outcome="ok")
+    assert len(run(name).all(e.TransferStarted, target=None)) == 1

@@ -392,7 +392,7 @@ def test_a_leader_whose_disk_hangs_does_not_count_itself() -> None:
         (
             "learner-answers",
             "n1 sends `x=2`, but only n4 can answer.",
-            "1 of 3 nodes is no majority, so n1 can't commit it.",
+            "1 of 3 voters is no majority, so n1 can't commit it.",
         ),
         ("links", "n1 can't reach n2, n3 and n4 any more.", "The other direction still works."),
         ("links", "Some links work again.", ""),

@@ -5,6 +5,7 @@ from __future__ import annotations
 import pytest
 
 from raftlab.session.lesson_show import LessonShow
+from tests.scene.shows import show as story
 from tests.session.test_lesson_tables import STRUCTURE, play
 
 
@@ -26,3 +27,20 @@ def test_the_story_follows_the_list_of_each_node(actions: str, expected: str) ->
     show.watch()
 
     assert expected in [text for beat in show.players[0].show.beats for text in (beat.sentence, beat.reason)]
+
+
+@pytest.mark.parametrize(
+    ("name", "true", "false"),
+    [
+        ("stories/lost-change", "n1 tries to change the voters", "n5 can't vote"),
+        ("stories/crashed-node-asked", "n3 doesn't run", "knows no leader"),
+        ("stories/only-voter-reads", "n1 answers", "asks the others if"),
+        ("stories/catch-up-given-up", "n1 gives up", "n4 can vote"),
+        ("engine/transfer-back", "n1 sends", "within an election timeout"),
+    ],
+)
+def test_the_story_says_only_what_happens(name: str, true: str, false: str) -> None:
+    told = " ".join(f"{beat.sentence} {beat.reason}" for beat in story(f"tests/data/{name}.yaml").beats)
+
+    assert true in told
+    assert false not in told

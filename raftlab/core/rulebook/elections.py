@@ -270,7 +270,8 @@ ELECTIONS: tuple[Rule, ...] = (
     Rule(
         "give_up_transfer",
         "dissertation 3.10",
-        "A leader gives up an unfinished transfer after an election timeout. Then it accepts new commands again.",
+        "A leader gives up an unfinished transfer after an election timeout. Then it accepts new commands again. "
+        "It gives up at once if the next leader is no longer a voter.",
         "Liveness",
     ),
 )

@@ -101,16 +101,17 @@ def tell(
 def _find(timeline: Timeline, start: int, stop: int) -> tuple[list[Beat], Walk, Cluster, int]:
     """Return all beats of a run, the walk, its last state, and where it ends for a reader."""
     walk = Walk(timeline, start, stop)
-    faults, elections = Faults(walk), Elections(walk)
+    faults, elections, changes = Faults(walk), Elections(walk), Members(walk)
     end = stop - 1
     if "roles" in timeline.header.knows:
         handlers: dict[type[e.Event], list[Any]] = defaultdict(list)
-        for observer in (faults, elections, Entries(walk), Members(walk), Clients(walk), Others(walk)):
+        for observer in (faults, elections, Entries(walk), changes, Clients(walk), Others(walk)):
             for kind, handler in observer.handlers.items():
                 handlers[kind].append(handler)
         walk.run(handlers, faults.tick)
         faults.finish()
         elections.finish()
+        changes.finish()
     else:
         _without_roles(walk)
     found = sorted(walk.beats, key=lambda beat: beat.position)
@@ -279,7 +280,8 @@ def status(cluster: Cluster) -> str:
     if behind:
         return f"{leader.name} leads. {listed(behind)} {one_or_more(behind, 'does', 'do')} not have the same log yet."
     noun = "nodes" if len(voters) == len(members(cluster)) else "voters"
-    return f"{leader.name} leads, and all {len(voters)} {noun} have the same log."
+    count = "both" if len(voters) == 2 else f"all {len(voters)}"
+    return f"{leader.name} leads, and {count} {noun} have the same log."
 
 
 def _written(beats: list[Beat], cluster: Cluster) -> list[Beat]:

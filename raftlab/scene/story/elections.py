@@ -164,7 +164,10 @@ class Elections:
         if event.target:
             self.walk.note("transfer", node=event.node, target=event.target)
         else:
-            self.walk.note("transfer.end", node=event.node)
+            because = f"{event.node} has given up the transfer."
+            if event.cause is not None and isinstance(self.walk.timeline.event(event.cause), e.TimerFired):
+                because = f"{event.node} has heard of no new leader within an election timeout."
+            self.walk.note("transfer.end", node=event.node, because=because)
 
     # -- at the end of the run ------------------------------------------------------------------------------------
 

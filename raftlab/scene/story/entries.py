@@ -75,8 +75,8 @@ class Entries:
             walk.note(
                 "entry.wait", node=name, what=what, first=what, it="it", count=1, nodes=others,
                 only=f"only {listed(others)}" if others else "nobody",
-                reach=reach, n=n, group=f"{group}voters" if group else "nodes", are="is" if reach == 1 else "are",
-                situation=walk.situation, index=entry.index,
+                reach=reach, n=n, group=f"{group}voters" if group or config.learners else "nodes",
+                are="is" if reach == 1 else "are", situation=walk.situation, index=entry.index,
             )  # fmt: skip
 
     def _catch_up(self, node: Node) -> None:

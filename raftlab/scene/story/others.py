@@ -8,9 +8,9 @@ from raftlab.core import events as e
 from raftlab.core import messages as m
 from raftlab.core.log import UNKNOWN
 from raftlab.core.model import LEADER, Config
-from raftlab.scene.reach import runs
+from raftlab.scene.reach import config_of, runs
 from raftlab.scene.story.words import CHANGE_REFUSED, entry_name, listed, subject
-from raftlab.view.quorum import majority, voters_of
+from raftlab.view.quorum import is_quorum, majority, voters_of
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
@@ -33,6 +33,7 @@ class Members:
             e.ConfigChanged: self.change,
             e.ConfigRefused: self.refuse,
             e.CatchUpStarted: self.catch_up,
+            e.CatchUpEnded: self.give_up,
             e.ProgressChanged: self.progress,
             e.CommitAdvanced: self.commit,
         }
@@ -74,11 +75,21 @@ class Members:
             result = ""
             if walk.before.config is not UNKNOWN and walk.before.config.outgoing:
                 text, result = "A second entry lists only the new voters.", f"{text} ".lstrip()
+            result += f"{need} of {n} voters are a majority now." if n > 1 else "Only 1 voter is left."
             walk.note(
-                "conf.new", node=event.node, text=text, result=result, voters=config.voters, n=n, need=need,
-                index=event.index,
+                "conf.new", node=event.node, text=text, because=result, voters=config.voters, n=n, need=need,
+                index=event.index, entry_term=walk.cluster.nodes[event.node].log.term_at(event.index),
             )  # fmt: skip
         walk.situation += 1
+
+    def finish(self) -> None:
+        """Tell an uncommitted change as a try: other nodes can still count the old voters."""
+        if self.walk.timeline.header.source != "raftlab":
+            return  # log files don't show every commit
+        for facts in (beat.facts for beat in self.walk.noted("conf.new")):
+            if not self.walk.commits.has(facts["index"], facts["entry_term"]):
+                facts["text"] = f"{facts['node']} tries to change the voters to {listed(facts['voters'], 5)}."
+                facts["because"] = "This change isn't committed. Nodes without this entry use an older list."
 
     def progress(self, event: e.ProgressChanged) -> None:
         """A node confirms the joint configuration. It is news when only one of the two groups has a majority."""
@@ -152,6 +163,12 @@ class Members:
                 self.walk.forget("conf.learner", beat)
         self.walk.note("conf.learn", node=event.node, **subject(new))
 
+    def give_up(self, event: e.CatchUpEnded) -> None:
+        """A new node doesn't catch up, so it gets no vote."""
+        if event.outcome != "done":
+            problem = "hasn't answered for a long time" if event.outcome == "silent" else "is too slow to catch up"
+            self.walk.note("conf.end", node=event.node, who=event.new_node or "A new node", problem=problem)
+
 
 class Clients:
     """Follows requests, reads and their answers."""
@@ -192,7 +209,7 @@ class Clients:
         if node.role is not LEADER:
             if node.leader:
                 self.walk.once("read.index", node=event.node, leader=node.leader)
-        elif cluster.parameters.read_mode == "read_index":
+        elif cluster.parameters.read_mode == "read_index" and not is_quorum(config_of(cluster, node.name), [node.name]):
             self.walk.once("read.proof", "situation", node=event.node, situation=self.walk.situation)
 
     def store_read(self, event: e.RequestAccepted) -> None:
@@ -244,7 +261,7 @@ class Clients:
             else:
                 self._refuse_read(asked.node or event.node, asked.text, event.outcome)
         elif event.outcome == "ok" and event.answer and " " in asked.text:
-            answer = event.answer[:24]
+            answer = event.answer if len(event.answer) <= 28 else f"{event.answer[:27]}…"
             self.walk.note(
                 "client.told", node=event.node, client=_title(event.client).replace("The", "the"), answer=answer
             )
@@ -253,7 +270,8 @@ class Clients:
                 self.walk.once("client.wrong", node=event.node, leader=event.leader, client=_title(event.client))
             self.walk.once("client.hint", node=event.node, leader=event.leader, client=_title(event.client))
         elif event.outcome in ("refused", "nobody") and event.node:
-            self.walk.once("client.lost", node=event.node, client=_title(event.client))
+            kind = "client.lost" if event.outcome == "refused" else "client.down"
+            self.walk.once(kind, node=event.node, client=_title(event.client))
 
     def _refuse_read(self, name: str | None, key: str, outcome: str) -> None:
         node = self.walk.cluster.nodes.get(name or "")

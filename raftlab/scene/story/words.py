@@ -58,9 +58,7 @@ TEXTS: Final[dict[str, tuple[int, str, str]]] = {
     "transfer": (
         8, "{node} wants {target} to lead.", "{node} sends {target} all missing entries and accepts no new commands."
     ),
-    "transfer.end": (
-        8, "{node} accepts new commands again.", "{node} has heard of no new leader within an election timeout."
-    ),
+    "transfer.end": (8, "{node} accepts new commands again.", "{because}"),
     # Entries
     "entry.send": (
         6, "{node} stores {what} and sends it to the others.",
@@ -106,7 +104,8 @@ TEXTS: Final[dict[str, tuple[int, str, str]]] = {
         "{need} of {n} old voters and {need2} of {n2} new voters must confirm it.",
     ),
     "conf.yes": (8, "{who} confirm{s} the new list{too}.", "{because}"),
-    "conf.new": (9, "{text}", "{result}{need} of {n} voters are a majority now."),
+    "conf.new": (9, "{text}", "{because}"),
+    "conf.end": (8, "{node} gives up the membership change.", "{who} {problem}."),
     "conf.no": (8, "{node} refuses the membership change.", "{because}"),
     # Reads, clients, disks
     "read.ask": (6, "A client asks {node} for `{key}`.", ""),
@@ -136,6 +135,7 @@ TEXTS: Final[dict[str, tuple[int, str, str]]] = {
         "The client must ask again until there is a new leader.",
     ),
     "client.lost": (5, "{node} knows no leader, so the client must wait.", ""),
+    "client.down": (5, "{node} doesn't run, so the client gets no answer.", ""),
     "disk.wait": (
         5, "{node} writes {what} to its disk before it answers.",
         "If {node} crashes after the answer, the entry must still be on its disk."
