@@ -49,7 +49,7 @@ def import_(file: Path) -> None:
 @click.option("--name", default="", help="Your name, for the top of the page.")
 @lessons_option
 def report(file: Path, name: str) -> None:
-    """Write one web page for your teacher, with your lessons and your result in the exam."""
+    """Write a web page with your results, for your teacher."""
     if file.suffix.lower() not in (".html", ".htm"):
         raise RaftlabError(f"the report is a web page. Choose a name that ends with .html, not {str(file)!r}")
     exams = [open_lesson(lesson.name) for group in course() for lesson in group.lessons if lesson.is_exam]
@@ -61,7 +61,10 @@ def report(file: Path, name: str) -> None:
 @click.argument("lessons", nargs=-1, metavar="[LESSON...]")
 @lessons_option
 def reset(lessons: tuple[str, ...]) -> None:
-    """Begin some lessons again, or the whole course. raftlab keeps a copy of your progress."""
+    """Begin some lessons again, or the whole course.
+
+    raftlab keeps a copy of your progress.
+    """
     progress = _checked(Progress.open())
     names = [open_lesson(name)[0].name for name in lessons] or list(progress.lessons)
     if progress.path is None or progress.lessons.keys().isdisjoint(names):

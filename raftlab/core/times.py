@@ -36,7 +36,7 @@ def format_us(time_us: int) -> str:
 
 def format_span(span_us: int) -> str:
     """Return a duration in a fitting unit: 40 us, 71 ms, 1.3 s."""
-    if span_us < 1_000:
+    if span_us and span_us < 1_000:
         return f"{span_us} us"
     if span_us < 1_000_000:
         return f"{span_us / 1000:.0f} ms"

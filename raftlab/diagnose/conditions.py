@@ -283,7 +283,7 @@ def keeps_asking(case: Case) -> bool:
 
 
 def few_answer(case: Case) -> bool:
-    """The nodes that answer before the last election are no majority."""
+    """The nodes that answer before the last election are not a majority."""
     last = case.marks.get("last_try", case.first)
     end_us = last.at_us - 1 if "back" in case.marks else case.end_us + SECOND
     answered = {it.peer for it in _answers(case, end_us)}

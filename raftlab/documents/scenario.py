@@ -193,7 +193,7 @@ def _script(reader: Reader, nodes: tuple[str, ...], parameters: Parameters) -> t
                 parameters = replace(parameters, **command.values)
         if len(known) > MOST_NODES:
             item.wrong(
-                f"a cluster can have at most {MOST_NODES} nodes, and removed nodes count. This one has {len(known)}"
+                f"a cluster can have at most {MOST_NODES} nodes, including removed ones. This one has {len(known)}"
             )
         for _, message in settings.conflicts(parameters) if isinstance(command, SetParameters) else ():
             item.wrong(message)

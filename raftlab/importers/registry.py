@@ -172,7 +172,7 @@ def _read_all(chosen: list[tuple[Source, Importer | Part]], progress: Progress |
 
 def _no_kind(source: Source) -> TraceError:
     if source.binary:
-        return TraceError("raftlab doesn't know this kind of binary file. Name a log that is text", file=source.name)
+        return TraceError("raftlab doesn't know this kind of binary file. Name a text file", file=source.name)
     return TraceError(f"raftlab doesn't know the format of this log. {_KNOWN}", file=source.name, line=1)
 
 

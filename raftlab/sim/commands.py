@@ -133,7 +133,7 @@ def check(cluster: Cluster, command: AnyCommand) -> None:
     if isinstance(command, ChangeMembers):
         _check_members(cluster, command)
     if isinstance(command, SetClock) and not 1 <= command.rate_ppm <= 100_000_000:
-        raise CommandError("a clock can't run so fast or so slowly. Choose a speed from 0.0001% to 10000%")
+        raise CommandError("raftlab can't simulate this clock speed. Choose a speed from 0.0001% to 10000%")
     if isinstance(command, SetTimer):
         _check_timer(cluster, command)
     if isinstance(command, KeepAlive):
@@ -172,7 +172,7 @@ def _check_members(cluster: Cluster, command: ChangeMembers) -> None:
     if nobody:
         raise CommandError(f"there is no {nobody[0]} now. Use the name of a node")
     if len(cluster.nodes) + len(strangers) > MOST_NODES:
-        raise CommandError(f"a cluster can have at most {MOST_NODES} nodes, and removed nodes count")
+        raise CommandError(f"a cluster can have at most {MOST_NODES} nodes, including removed ones")
     gone = [name for name in names if name in cluster.nodes and cluster.nodes[name].status is REMOVED]
     if gone:
         raise CommandError(f"a removed node can't return: {', '.join(gone)}. Use a new name")

@@ -119,7 +119,7 @@ class MembersScreen(Columns[ChangeMembers]):
         shown("a", "add", "add a node"),
         shown("w", "way", "joint, or one voter at a time"),
         shown("s", "stay", "stay joint"),
-        shown("enter", "ask", "ask the leader"),
+        shown("enter", "ask", "send the change"),
     ]
 
     def __init__(self, cluster: Cluster, now: ChangeMembers, refusal: Callable[[ChangeMembers], str]) -> None:
@@ -201,5 +201,5 @@ def next_name(taken: list[str]) -> str:
 _HINTS: Final[tuple[Line, ...]] = (
     (Said("a digit or space: move a node · a: add a new node", "muted"),),
     (Said("w: joint, or one voter at a time · s: stay joint until you leave it", "muted"),),
-    (Said("enter: ask the leader · esc: close", "muted"),),
+    (Said("enter: send the change · esc: close", "muted"),),
 )

@@ -28,8 +28,8 @@ class WatchScreen(Acting):
     """Plays a story. At its end, the cluster lives on."""
 
     BINDINGS: ClassVar[list[BindingType]] = [
-        shown("right,enter,pagedown", "next", "next", "play the next beat", display="→"),
-        shown("left,pageup", "back", "back", "go to the previous beat", display="←"),
+        shown("right,enter,pagedown", "next", "next", "play the next step", display="→"),
+        shown("left,pageup", "back", "back", "go to the previous step", display="←"),
         shown("space", "play", "play", "play the story, or stop it"),
         *Acting.BINDINGS,
         shown("u", "undo", "undo", "take back your last action"),

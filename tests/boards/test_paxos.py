@@ -80,7 +80,7 @@ def test_two_values_are_chosen_only_if_the_rule_is_broken(
 @pytest.mark.parametrize(
     ("moves", "sentence"),
     [
-        ("crash n2, cut n3 n1, prepare n1", "n1 gets 1 of 3 promises. That is no majority."),
+        ("crash n2, cut n3 n1, prepare n1", "n1 gets 1 of 3 promises. That is not a majority."),
         ("prepare n1, accept n1, prepare n3", "n3 gets 3 of 3 promises, and must send tea."),
         ("prepare n1, prepare n3, accept n1", "Ballot 1 is refused."),
         ("prepare n1, crash n2, crash n3, accept n1, accept n1", "1 of 3 nodes accepted tea in ballot 1."),

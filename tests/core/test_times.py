@@ -37,7 +37,7 @@ def test_a_moment_has_three_digits_or_six(time_us: int, words: str) -> None:
 
 @pytest.mark.parametrize(
     ("span_us", "words"),
-    [(0, "0 us"), (999, "999 us"), (1_000, "1 ms"), (71_400, "71 ms"), (1_000_000, "1.0 s"), (90_000_000, "90.0 s")],
+    [(0, "0 ms"), (999, "999 us"), (1_000, "1 ms"), (71_400, "71 ms"), (1_000_000, "1.0 s"), (90_000_000, "90.0 s")],
 )
 def test_a_span_has_a_fitting_unit(span_us: int, words: str) -> None:
     assert format_span(span_us) == words

@@ -47,7 +47,7 @@ def test_the_headlines_say_what_was_done(name: str) -> None:
         ("oneway-35/n2.log.gz", "n2 could not hear leader n1."),
         ("../etcd/asym_deaf-zap351", "n2 could not hear the leader, and its higher term"),
         ("../etcd/asym_mute-zap351", "Leader n2 could not reach n1 and n3"),
-        ("../etcd/paused_leader-zap351", "n3 stood still for 2.9 s"),
+        ("../etcd/paused_leader-zap351", "n3 was paused for 2.9 s"),
     ],
 )
 def test_an_answer_has_the_true_details(path: str, words: str) -> None:
@@ -66,9 +66,9 @@ def test_one_file_proves_nothing_about_the_whole_cluster(name: str) -> None:
 @pytest.mark.parametrize(
     ("name", "false"),
     [
-        ("oneway-35", "ended|stood still|down"),
-        ("majority-35", "n1 (and n. )?(ended|was|were)|stood still|runs, but"),
-        ("starved-35", "lost its role|stood still|ended"),
+        ("oneway-35", "ended|paused|down"),
+        ("majority-35", "n1 (and n. )?(ended|was|were)|paused|runs, but"),
+        ("starved-35", "lost its role|paused|ended"),
         ("frozen-35", "cut off|ended|disk"),
         ("rolling-34", "suddenly|runs, but|majority"),
         ("pause2-34", "cut off|came back|ended"),
@@ -94,7 +94,7 @@ def test_files_that_are_cut_off_give_no_false_headline(name: str, false: str, tm
     [
         ("away-35", "was cut off"),
         ("emptymajority-35", "n1 and n2 lost their data"),
-        ("frozen-35", "probably stood still for 5.8 s, so"),
+        ("frozen-35", "was probably paused for 5.8 s, so"),
         ("killall-34", "why n1, n2 and n3 restarted"),
         ("syn-35", "n3 ended suddenly"),
     ],

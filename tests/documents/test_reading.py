@@ -212,7 +212,7 @@ WRONG = [
     ("script: [{at: 1s, members: [n1, leader]}]", "'leader' can't be used here: write the name of a node, such as n1"),
     ("script: [{at: 1s, members: {learners: [n1]}}]", "1:28: 'script[0].members' needs the key 'voters'"),
     ("script: [{at: 1s, members: {voters: [n1], mode: both}}]", "'script[0].members.mode' can't be 'both'. Choose"),
-    ("nodes: 9\nscript: [{at: 1s, members: [n1, a]}]", "2:10: a cluster can have at most 9 nodes, and removed nodes"),
+    ("nodes: 9\nscript: [{at: 1s, members: [n1, a]}]", "2:10: a cluster can have at most 9 nodes, including removed"),
     ("script: [{at: 2s, members: [n1, n7]}, {at: 1s, crash: n7}]", "1:39: there is no node 'n7'"),
     ("script: [{at: 1s, set: {heartbeat-interval: 200ms}}]", "1:10: the heartbeat-interval (200ms) must be shorter"),
     ("script: [{at: 1s, set: {election-timeout: 1s}}, {at: 2s, set: {heartbeat-interval: 1s}}]", "1:49: the"),

@@ -155,12 +155,12 @@ def test_an_old_leader_steps_down_before_it_leaves_a_client_without_an_answer() 
         (
             "several-at-once",
             "n2 and n3 are cut off from the others.",
-            "On the other side, 1 of 3 voters runs. That is no majority.",
+            "On the other side, 1 of 3 voters runs. That is not a majority.",
         ),
         (
             "one-change-at-a-time",
             "n2 and n3 are cut off from the others.",
-            "On the other side, 1 of 3 voters runs. That is no majority.",
+            "On the other side, 1 of 3 voters runs. That is not a majority.",
         ),
         ("vote-arrives-twice", "The network works again.", ""),
         ("symmetric-partition", "All nodes reach each other again.", ""),
@@ -240,17 +240,17 @@ def test_a_rule_of_raft_is_given_as_a_reason_only_once() -> None:
 def test_a_joint_change_shows_that_one_majority_is_not_enough() -> None:
     first, last = [beat for beat in show("joint-consensus").beats if beat.kind == "conf.yes"]
 
-    assert first.reason == "The leader counts all old voters, but only 1 of 3 new voters. That isn't enough."
+    assert first.reason == "All old voters have confirmed it, but only 1 of 3 new voters. That isn't enough."
     assert (last.sentence, last.reason) == (
         "n5 confirms the new list, too.",
-        "Now the leader counts a majority of the old voters and of the new voters.",
+        "Now a majority of the old voters and of the new voters have confirmed it.",
     )
 
 
 def test_a_leader_that_never_commits_its_joint_change_has_one_majority() -> None:
     reasons = [beat.reason for beat in show("both-halves").beats if beat.kind == "conf.yes"]
 
-    assert reasons == ["The leader counts all new voters, but only 1 of 3 old voters. That isn't enough."]
+    assert reasons == ["All new voters have confirmed it, but only 1 of 3 old voters. That isn't enough."]
 
 
 def test_figure_8_shows_how_the_old_entry_gets_its_third_copy() -> None:
@@ -359,7 +359,7 @@ def test_a_leader_whose_disk_hangs_does_not_count_itself() -> None:
         (
             "joint-crash",
             "n1 sends `x=2`, but only n3 and n2 can answer.",
-            "1 of 3 new voters is no majority, so n1 can't commit it.",
+            "1 of 3 new voters is not a majority, so n1 can't commit it.",
         ),
         ("joint-growth", "A second entry lists only the new voters.", "3 of 5 voters are a majority now."),
         (
@@ -392,7 +392,7 @@ def test_a_leader_whose_disk_hangs_does_not_count_itself() -> None:
         (
             "learner-answers",
             "n1 sends `x=2`, but only n4 can answer.",
-            "1 of 3 voters is no majority, so n1 can't commit it.",
+            "1 of 3 voters is not a majority, so n1 can't commit it.",
         ),
         ("links", "n1 can't reach n2, n3 and n4 any more.", "The other direction still works."),
         ("links", "Some links work again.", ""),

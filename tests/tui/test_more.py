@@ -117,7 +117,7 @@ async def test_a_wish_that_is_refused_keeps_the_line_open_and_says_why() -> None
         await pilot.press("0", "enter")
         await pilot.pause()
         assert isinstance(app.screen, Prompt)
-        assert "a clock can't run so fast" in str(app.screen.query_one("#prompt-hint").render())
+        assert "can't simulate this clock speed" in str(app.screen.query_one("#prompt-hint").render())
 
         await pilot.press("f", "enter")
         await pilot.pause()
@@ -248,7 +248,7 @@ async def test_all_of_it_fits_on_the_screen(size: tuple[int, int]) -> None:
 
         await pilot.press("5", "a", "a", "a", "a", "w", "6")
         await pilot.pause()
-        assert "enter: ask the leader" in words_in(app, "#box-lines")
+        assert "enter: send the change" in words_in(app, "#box-lines")
 
 
 async def test_a_lesson_offers_what_its_step_allows() -> None:

@@ -100,7 +100,7 @@ def _after_promises(paxos: Paxos, name: str) -> tuple[str, str]:
     own, highest, wants = paxos.round_of(name), paxos.highest(name), paxos.node(name).wants
     gets = f"{name} gets {len(own.promises)} of {len(paxos.nodes)} promises"
     if not own.value:
-        return f"{gets}. That is no majority.", f"{name} can't send a value in this ballot."
+        return f"{gets}. That is not a majority.", f"{name} can't send a value in this ballot."
     if highest is None:
         return f"{gets}, and can send its own value: {wants}.", "None of these nodes has accepted a value."
     if paxos.own_value:
@@ -143,7 +143,7 @@ def _after_accepts(before: Paxos, after: Paxos, name: str) -> tuple[str, str]:
         return f"The value {own.value} {'stays' if before.chosen else 'is'} chosen.", f"{count} That is a majority."
     if refusing := after.refusing(name):
         return f"Ballot {own.ballot} is refused.", f"{listed(sorted(refusing))} promised a higher ballot."
-    return count, f"That is no majority. {_missing(after, name)}"
+    return count, f"That is not a majority. {_missing(after, name)}"
 
 
 def _missing(paxos: Paxos, name: str) -> str:

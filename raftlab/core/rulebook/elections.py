@@ -217,7 +217,8 @@ ELECTIONS: tuple[Rule, ...] = (
         "keep_to_leader",
         "dissertation 4.2.3",
         "A node does not vote for a candidate while the node still hears a leader. A leadership transfer is an "
-        "exception. For votes, the rule works only with `vote-heeds-leader`, CheckQuorum or lease reads.",
+        "exception. Turn this rule on with `vote-heeds-leader`, CheckQuorum or lease reads. "
+        "`pre-vote-heeds-leader` turns it on only for PreVote.",
         "Liveness",
         (
             Variant(

@@ -102,7 +102,7 @@ LOGS: tuple[Rule, ...] = (
         (
             Variant(
                 "acknowledge-past-message",
-                "A follower confirms its whole log. But the leader's log perhaps does not contain the last entries.",
+                "A follower confirms its whole log. But its last entries can differ from the leader's.",
                 "answer-to-a-heartbeat",
                 ("Quorum Commit", "Leader Completeness", "State Machine Safety"),
                 "Students' Guide to Raft, microsoft/CCF #6001",
@@ -129,7 +129,7 @@ LOGS: tuple[Rule, ...] = (
     Rule(
         "back_off",
         "5.3",
-        "If a follower's log does not match, the leader tries again from an earlier entry on.",
+        "If a follower's log does not match, the leader tries again from an earlier entry.",
         "Liveness",
     ),
     Rule(

@@ -96,7 +96,7 @@ MEMBERS: tuple[Rule, ...] = (
     Rule(
         "catch_up",
         "dissertation 4.2.1",
-        "A new node copies the log in rounds. It can vote after a round that is shorter than an election timeout. "
+        "A new node copies the log in rounds. When a round is shorter than an election timeout, it becomes a voter. "
         "If the node is too slow or doesn't answer, the leader gives up. In etcd, a new voter can vote immediately.",
         "Liveness",
     ),

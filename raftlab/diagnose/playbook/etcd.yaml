@@ -92,7 +92,7 @@ advice:
       reason: "For a copy of `member/snap/db`, add `--skip-hash-check`. Before 3.5, use `etcdctl`. Risk: newer changes are lost."
     - text: Set `--initial-cluster-state=existing` on all nodes, so that this can't happen again.
   empty-disk: &lost-data
-    - &is-back {text: "{?back}Check that {node} is healthy now. If it is, skip the repair.", command: etcdctl endpoint health --cluster}
+    - &is-back {text: "{?back}Check if {node} is healthy now. If it is, skip the repair.", command: etcdctl endpoint health --cluster}
     - &replace
       text: "Remove {node}, then add it again with an empty directory."
       command: |-
@@ -100,19 +100,19 @@ advice:
         etcdctl member add {name} --peer-urls={url}
       reason: >-
         First check that all other nodes are healthy, and save a snapshot. Move `{directory}` away, and start {node} with
-        `--initial-cluster-state=existing`. Risk: until then, a cluster of 3 nodes can't lose another node.
+        `--initial-cluster-state=existing`. Risk: if one more of 3 nodes fails before then, nobody can write.
     - text: "Find out why the data was gone: a new machine, a wrong volume, or an old backup."
   old-data: *lost-data
   wiped: *lost-data
   damaged-files:
     - &copy {text: "Copy {node}'s data directory to a safe place.", command: "cp -a {directory} BACKUP_DIR"}
     - *replace
-    - text: If the other nodes are no majority, restore a snapshot instead. Also check the disk with `journalctl -k`.
+    - text: If the other nodes are not a majority, restore a snapshot instead. Also check the disk with `journalctl -k`.
   unknown-peer-removal: [*copy, *replace]
   already-bootstrapped:
     - text: "Look for {node}'s data. If it is there, correct `--data-dir` or the mount, and you are done."
       command: "ls -la {directory}/member/wal; findmnt -T {directory}"
-      reason: "Don't only change the state to `existing`: without its data, the node panics."
+      reason: "`--initial-cluster-state=existing` alone doesn't help: without its data, the node panics."
     - *replace
   corrupt-alarm:
     - text: Save a snapshot of each node, and find the node whose hash differs.
@@ -138,7 +138,7 @@ advice:
   cluster-id-mismatch: &two-clusters
     - text: Compare the data of both sides before you delete any.
       command: etcdctl --endpoints=EACH_NODE endpoint status -w json
-      reason: Look at `cluster_id` and `revision`. The single node can have the data that you need.
+      reason: Look at `cluster_id` and `revision`. Perhaps only the smaller side has the data that you need.
     - text: Stop the wrong node and keep a copy of its data. Remove it, and add it again with an empty directory.
       reason: Start it with `--initial-cluster-state=existing`.
   stranger: *two-clusters
@@ -190,7 +190,7 @@ advice:
   heartbeat-late: *load
   too-many-requests: *load
   slow-requests: [{text: "Compare the keys in these lines. If they are always the same, one client asks for too much."}, *fsync]
-  defragmentation: [{text: "Let it finish. Defragment only one node at a time, the leader last."}]
+  defragmentation: [{text: "Let the defragmentation finish. Defragment only one node at a time, the leader last."}]
   returning-node:
     - text: Turn on PreVote on all nodes.
       command: --pre-vote=true

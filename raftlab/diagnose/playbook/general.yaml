@@ -30,7 +30,7 @@ advice:
   paused-leader: *paused
   paused-follower: *paused
   returning-node: [{text: "Read {node}'s log file: why did it hear no leader?"}, {text: "Turn on PreVote, if your system has it."}]
-  one-way-network: [{text: "Test the way from the leader to {node}.", command: &connect nc -vz ADDRESS PORT, reason: Run this on the leader. Also check its routes and its firewall.}]
+  one-way-network: [{text: "Test the connection from the leader to {node}.", command: &connect nc -vz ADDRESS PORT, reason: Run this on the leader. Also check its routes and its firewall.}]
   cut-off:
     - &network {text: "Test the connections between {node} and the other nodes, in both directions.", command: *connect}
     - text: "Look for changes of the firewall or the network at {time}."
@@ -44,10 +44,10 @@ advice:
     - {text: "If there is no leader, start the nodes that are down.", reason: "Don't delete the data of {others}: it can be the only copy of some entries."}
     - text: "Find out why {node} got no entries."
   votes-refused: [{text: "Add the log files of {others}. They show the reason.", reason: Often the candidate's log is behind.}]
-  many-elections: [{text: Check that the election timeouts are random and much longer than a message needs.}]
+  many-elections: [{text: Check that the election timeouts are random and much longer than a round trip.}]
   leader-lost:
     - text: "{?absent}Add the log file of {node}."
     - text: "Check {node}'s network, CPU and disk at {time}."
   not-a-member: [{text: "If {node} was removed on purpose, stop its process."}]
-  many-groups: [{text: "Check the node that led these groups before."}]
+  many-groups: [{text: "Check the previous leader of these groups."}]
   clock-difference: [{text: Check the clocks., command: chronyc tracking, reason: Let chrony correct them slowly. A big jump can disturb other programs.}]

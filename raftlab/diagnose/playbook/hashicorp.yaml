@@ -22,7 +22,7 @@ advice:
     - text: "Check that {node} belongs to the cluster. If it doesn't, stop its process."
       command: &list consul operator raft list-peers -stale=true
       reason: Nomad and Vault have `operator raft list-peers`, too.
-    - text: "If it does, test the way from the leader to {node}, and read its log file."
+    - text: "If it does, test the connection from the leader to {node}, and read its log file."
   one-way-network: *is-it-listed
   no-majority:
     - {text: Check which nodes run. Start stopped nodes with their old data., command: *list}

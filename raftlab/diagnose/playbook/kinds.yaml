@@ -50,7 +50,7 @@ voter-lost-data:
   headline: "{node} sees older data than before. A voter has probably lost data."
   steps: {first: "{node} logs `{text}`."}
 damaged-files:
-  headline: "{node} [can't|could not] start: a file of its data is damaged or missing."
+  headline: "{node} [can't|could not] start: one of its data files is damaged or missing."
   effect: *start-fails
   steps: &fatal-steps
     first: ["{node} stops with `{error}`.", "{node} stops with `{text}`."]
@@ -82,7 +82,7 @@ no-space:
     last: ["{?removed}The alarm is back.", "{last} has the alarm, and refuses writes."]
 disk-error:
   headline: "{node} could not write to its disk."
-  steps: {first: *logs, last: &again "{last} logs such a line again. There are {count} in all.", new_leader: &leads ["{new_leader} leads term {new_leader.term}.", "{new_leader} leads."]}
+  steps: {first: *logs, last: &again "{last} logs this problem again. There are {count} such lines.", new_leader: &leads ["{new_leader} leads term {new_leader.term}.", "{new_leader} leads."]}
 
 # -- identity ----------------------------------------------------------------------------------------------------
 restore-mistake:
@@ -92,7 +92,7 @@ restore-mistake:
   headline: "{node} was restored from a snapshot without the others, so they ignored it."
   effect: &mismatch "The cluster IDs differ from {time} to at least {end}."
   steps: &mismatch-steps
-    first: "{first} is ignored by a node with another cluster ID."
+    first: "{first} talks to a node with a different cluster ID, and this node ignores it."
     start: "{node} starts from a restored snapshot."
     stop: *stops
     last: "The nodes have logged this {times}."
@@ -100,7 +100,7 @@ cluster-id-mismatch:
   sign: other-cluster
   about: odd-one
   unless: [restore-mistake]
-  headline: "{node} has another cluster ID than the nodes that it talks to."
+  headline: "{node} has a different cluster ID from the nodes that it talks to."
   effect: *mismatch
   steps: {<<: *mismatch-steps, start: *restarts}
 stranger:
@@ -180,7 +180,7 @@ peer-url-mismatch:
   effect: *start-fails
   steps: *fatal-steps
 already-running:
-  headline: ["A start of {node} failed: another process uses {address}.", "{node} waits for its database file. Another process can have locked it."]
+  headline: ["A start of {node} failed: another process uses {address}.", "{node} waits for its database file. Perhaps another process has locked it."]
   steps: *line-steps
 version-skew:
   headline: "{node}'s version of etcd doesn't fit the cluster."
@@ -237,7 +237,7 @@ all-ended:
   effect: ["They ended at {time} or before. There is a leader again at {leader_again.time}.", "They ended at {time} or before."]
   steps:
     first: &seen-to-end "{witness} loses its connection to {node}."
-    back: "{node} restarts. Its log file shows no shutdown before."
+    back: "{node} restarts. Its log file shows no shutdown before this start."
     leader_again: "{leader_again} leads term {leader_again.term}."
 majority-lost:
   sign: down
@@ -279,13 +279,13 @@ paused:
   when: [logs_nothing_while_late]
   unless: [node, paused]
   headline:
-    - "{?unsure}{node} probably stood still for {took}, so {new_leader} replaced it as the leader."
-    - "{?unsure}{node} probably stood still for {took}."
-    - "{node} stood still for {took}, so {new_leader} replaced it as the leader."
-    - "{node} stood still for {took}."
+    - "{?unsure}{node} was probably paused for {took}, so {new_leader} replaced it as the leader."
+    - "{?unsure}{node} was probably paused for {took}."
+    - "{node} was paused for {took}, so {new_leader} replaced it as the leader."
+    - "{node} was paused for {took}."
   effect: "From {time} to {end}, {node} sent no heartbeats. These lines show no slow disk and no restart."
   steps:
-    first_begins: "{node} stands still. Its next heartbeat is {took} late."
+    first_begins: "{node} is paused. Its next heartbeat is {took} late."
     <<: *takeover
 paused-leader:
   sign: new-leader
@@ -293,7 +293,7 @@ paused-leader:
   each: sign
   when: [old_leader_sleeps]
   unless: [node]
-  headline: "{node} probably stood still, so {first} replaced it as the leader."
+  headline: "{node} was probably paused, so {first} replaced it as the leader."
   effect: "{node} noticed nothing for {length} after the election at {time}."
   steps: *takeover
 pause:
@@ -350,7 +350,7 @@ paused-follower:
   about: peer
   when: [should_answer, peer_sleeps]
   unless: [node]
-  headline: "{node} probably stood still: it didn't answer, and it started no election."
+  headline: "{node} was probably paused: it didn't answer, and it started no election."
   effect: "{first} notices this at {time}. {node} goes on later, without a restart."
   steps: {first: "{first} gets no answer from {node}.", last: "{last} gets no answer.", wakes: "{node} logs a line again."}
 returning-node:
@@ -467,7 +467,7 @@ member-change-refused:
   steps: *line-steps
 never-joined:
   when: [no_leader_follows]
-  headline: "{node} knows no cluster that it belongs to."
+  headline: "{node} doesn't know which cluster it belongs to."
   steps: *line-steps
 
 # -- load, and effects whose cause is not in the files -----------------------------------------------------------
@@ -541,7 +541,7 @@ slow-requests:
   unless: [any]
   headline: "{node} answered slowly: it logs {count} slow requests."
   effect: "This lasts from {time} to {end}. The lines don't show the reason."
-  steps: {worst: "The slowest request takes {took}.", first: "The first request is slow.", last: "The last request is slow."}
+  steps: {worst: "The slowest request takes {took}.", first: "{node} logs the first slow request.", last: "{node} logs the last slow request."}
 clock-difference:
   least: 2
   headline: "{node}'s clock differs from the clock of {others} by more than 1 s."

@@ -11,6 +11,6 @@ advice:
   leader-missing: *region
   empty-disk: &replace
     - text: Remove this store in PD, then add it again with an empty directory.
-      reason: "Risk: check first that all regions keep a majority without it."
+      reason: "Risk: a region can lose its majority. Check all regions first."
   old-data: *replace
   stranger: [{text: Check that `--pd` names the right cluster., reason: "Don't delete TiKV's data. If PD is new, this is your only copy."}]

@@ -240,7 +240,7 @@ def _way(links: list[tuple[str, str]]) -> str:
 
 
 def _is_enough(enough: bool) -> str:
-    return "That is a majority." if enough else "That is no majority."
+    return "That is a majority." if enough else "That is not a majority."
 
 
 def _cuts(event: e.LinkChanged, name: str, others: list[str]) -> bool:

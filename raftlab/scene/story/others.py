@@ -110,7 +110,7 @@ class Members:
                 count = f"only {have}" if have else "none"
                 short = f"{count} of {len(group)} {title} voters"
         if ready and short:
-            because = f"The leader counts {ready}, but {short}. That isn't enough."
+            because = f"{ready.capitalize()} have confirmed it, but {short}. That isn't enough."
             if self._half is None:
                 self._half = self._confirm(self._counted[1:], because)
             else:
@@ -136,7 +136,7 @@ class Members:
         before = () if self._half is None else self._half.facts["nodes"]
         who = [name for name in self._counted[1:] if name not in before]
         if who:
-            because = "Now the leader counts a majority of the old voters and of the new voters."
+            because = "Now a majority of the old voters and of the new voters have confirmed it."
             self._confirm(who, because, before).position -= 1
         self._joint = None
 

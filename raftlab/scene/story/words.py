@@ -71,7 +71,7 @@ TEXTS: Final[dict[str, tuple[int, str, str]]] = {
     "entry.more": (2, "{follow} in the same way.", ""),
     "entry.wait": (
         9, "{node} sends {what}, but {only} can answer.",
-        "{reach} of {n} {group} {are} no majority, so {node} can't commit {it}.",
+        "{reach} of {n} {group} {are} not a majority, so {node} can't commit {it}.",
     ),
     "entry.copy": (10, "{node} sends {what} to {to}.", ""),
     "entry.old": (

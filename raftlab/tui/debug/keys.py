@@ -53,14 +53,14 @@ DEBUG_KEYS: list[BindingType] = [
     ),
     *group(
         "see",
-        shown("tab", "tab(1)", "detail", "next detail (in a narrow window: list or picture)"),
+        shown("tab", "tab(1)", "view", "next view (in a narrow window: list or picture)"),
         hidden("shift+tab", "tab(-1)", "previous view, such as `why` or `node`"),
         hidden("t", "diagram", "the space-time diagram"),
         hidden("1", "number(1)", "show this step of the diagnosis, or this node", display="1-9"),
         *(hidden(f"{number}", f"number({number})") for number in range(2, 10)),
         hidden("0", "follow", "show the node of each event again"),
-        hidden("ctrl+up", "scroll(-3)", "scroll the detail up"),
-        hidden("ctrl+down", "scroll(3)", "scroll the detail down"),
+        hidden("ctrl+up", "scroll(-3)", "scroll the view up"),
+        hidden("ctrl+down", "scroll(3)", "scroll the view down"),
     ),
     *group(
         "run",

@@ -107,8 +107,8 @@ def _forgotten(event: e.PeerForgotten) -> str:
 
 
 def _confirmed(event: e.LeadConfirmed) -> str:
-    when = f"at {format_us(event.sent_us)} on {event.node}'s clock"
-    return f"{event.peer}'s answer shows that {event.peer} had no newer leader than {event.node} {when}"
+    when = f"at {format_us(event.sent_us)} (on {event.node}'s clock)"
+    return f"{event.peer}'s answer shows that {event.peer} had no higher term than {event.node} {when}"
 
 
 def _snapshot_taken(event: e.SnapshotTaken) -> str:

@@ -3,14 +3,14 @@
 away-35:
 - n1 was cut off from the majority. The others went on with leader n3.
 cid-34:
-- n1 has another cluster ID than the nodes that it talks to.
+- n1 has a different cluster ID from the nodes that it talks to.
 cid-35:
-- n3 has another cluster ID than the nodes that it talks to.
+- n3 has a different cluster ID from the nodes that it talks to.
 corrupt-35:
 - The nodes have different data (CORRUPT).
 - n1 ended suddenly. Its log file doesn't say why.
 db-34:
-- 'n3 can''t start: a file of its data is damaged or missing.'
+- 'n3 can''t start: one of its data files is damaged or missing.'
 dead-35:
 - n1 ended suddenly. Its log file doesn't say why.
 - n3 was stopped with a signal.
@@ -47,7 +47,7 @@ flags-35:
 force-34:
 - n1 was started with `--force-new-cluster`, and left the other nodes.
 frozen-35:
-- n2 stood still for 5.8 s, so n3 replaced it as the leader.
+- n2 was paused for 5.8 s, so n3 replaced it as the leader.
 full-34:
 - The database is full (NOSPACE).
 full-35:
@@ -59,8 +59,8 @@ killl-34:
 learner-35:
 - Somebody tried to promote learner n4 before it had caught up.
 longfreeze-35:
-- n1 stood still for 16.9 s, so n3 replaced it as the leader.
-- 'n2 probably stood still: it didn''t answer, and it started no election.'
+- n1 was paused for 16.9 s, so n3 replaced it as the leader.
+- 'n2 was probably paused: it didn''t answer, and it started no election.'
 majority-35:
 - n2 and n3 were down, so the cluster of 3 nodes lost its majority.
 nodial-35:
@@ -72,13 +72,13 @@ old-34:
 oneway-35:
 - n2 could not hear leader n1, but its own messages reached n1 and n3.
 pause-34:
-- n3 stood still for 4.8 s, so n1 replaced it as the leader.
+- n3 was paused for 4.8 s, so n1 replaced it as the leader.
 pause2-34:
-- 'n1 probably stood still: it didn''t answer, and it started no election.'
-- 'n2 probably stood still: it didn''t answer, and it started no election.'
+- 'n1 was probably paused: it didn''t answer, and it started no election.'
+- 'n2 was probably paused: it didn''t answer, and it started no election.'
 - 'Leader n3 lost its majority: n1 and n2 didn''t answer.'
 pausef-34:
-- 'n1 probably stood still: it didn''t answer, and it started no election.'
+- 'n1 was probably paused: it didn''t answer, and it started no election.'
 removed-35:
 - n1 was removed from the cluster, but somebody started it again.
 - n2 was removed from the cluster, but somebody started it again.
@@ -107,7 +107,7 @@ tls-35:
 toolarge-35:
 - Nothing went wrong in these files. n2 leads term 2. At the very end, n3 loses its connection to n1.
 torn-35:
-- 'n2 can''t start: a file of its data is damaged or missing.'
+- 'n2 can''t start: one of its data files is damaged or missing.'
 - 'n1 can''t start: its data is lost or in another place.'
 - n1 and n2 were down, so the cluster of 3 nodes lost its majority.
 - n1 ended suddenly. Its log file doesn't say why.
