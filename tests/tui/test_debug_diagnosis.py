@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import pytest
+
 from raftlab.session import Lane, Session, open_traces
 from raftlab.tui.debug import DebugScreen
 from tests.tui.screens import SMALL, WIDE, debugger, showing, words_in, words_on
@@ -37,8 +39,27 @@ async def test_a_digit_goes_to_a_step_of_the_diagnosis() -> None:
 
 async def test_in_a_narrow_window_the_diagnosis_is_seen_first() -> None:
     async with showing(etcd, SMALL) as (app, _):
-        assert "n1.log:146" in words_on(app)
-        assert "1  19:50:3" in words_on(app)
+        assert "made the leader step down" in words_on(app)
+        assert "Do this first" in words_on(app)
+
+
+@pytest.mark.parametrize(("keys", "front"), [((), "diagnosis"), (("right",), "why")])
+async def test_a_large_trace_is_shown_before_its_diagnosis(
+    keys: tuple[str, ...], front: str, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    timers = []
+    monkeypatch.setattr("raftlab.tui.debug.screen.DIAGNOSE_AT_ONCE", 10)
+    monkeypatch.setattr(DebugScreen, "set_timer", lambda _screen, _delay, call: timers.append(call))
+    async with showing(etcd, WIDE) as (app, pilot):
+        assert "diagnosis" not in words_in(app, "#tabs")
+
+        await pilot.press(*keys)
+        for call in timers:
+            call()
+        await pilot.pause()
+
+        assert "diagnosis" in words_in(app, "#tabs")
+        assert app.screen.front == front  # type: ignore[attr-defined]
 
 
 async def test_a_run_without_a_diagnosis_shows_no_empty_details() -> None:

@@ -44,8 +44,8 @@ def _muted(text: str) -> list[Line]:
 # -- the diagnosis ------------------------------------------------------------------------------------------------
 
 
-def diagnosis(view: View) -> list[Line]:
-    """Say what went wrong, in a few steps, and what to do first."""
+def diagnosis(view: View, *, advice_first: bool = False) -> list[Line]:
+    """Say what went wrong, in a few steps, and what to do first. A low window needs `advice_first`."""
     found = view.diagnosis
     if found is None:
         return _muted("This run has not been diagnosed.")
@@ -57,9 +57,11 @@ def diagnosis(view: View) -> list[Line]:
             lines.append((Said(text, "ink", BOLD if step.event == view.position else 0),))
         lines.append(())
         for number, action in enumerate(finding.do_first):
-            lines.append((Said(f"{'Then' if number else 'Do this first'}: {action.text}", "gold_text", BOLD),))
-            lines += [(Said(row, "ink", BOLD),) for row in action.command.splitlines()]
-            lines += _muted(action.reason) if action.reason else []
+            advice: list[Line] = [(Said(f"{'Then' if number else 'Do this first'}: {action.text}", "gold_text", BOLD),)]
+            advice += [(Said(row, "ink", BOLD),) for row in action.command.splitlines()]
+            advice += _muted(action.reason) if action.reason else []
+            place = 1 if advice_first and not number else len(lines)
+            lines[place:place] = advice
     return lines + [(Said(f"Also found: {it.headline}", "ink", BOLD),) for it in found.findings[1:]]
 
 

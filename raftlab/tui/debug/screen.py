@@ -21,7 +21,7 @@ from raftlab.session.workbench import Workbench
 from raftlab.tui.bars import TabLine, TitleLine
 from raftlab.tui.clock import short_time
 from raftlab.tui.debug.bench import Breaks, Notes, Watches, words_after
-from raftlab.tui.debug.details import DETAILS, LONGEST
+from raftlab.tui.debug.details import DETAILS, LONGEST, diagnosis
 from raftlab.tui.debug.event_list import FILTERS, EventList
 from raftlab.tui.debug.keys import DEBUG_KEYS
 from raftlab.tui.debug.searches import Searches
@@ -55,6 +55,8 @@ EVERY_S: Final = 0.03
 """What takes long is done in such slices, so often."""
 SHOW_AFTER: Final = 20
 """After so many slices, the screen shows what has been found until then."""
+DIAGNOSE_AT_ONCE: Final = 20_000
+"""With more events, the first screen doesn't wait for the diagnosis."""
 LOAD_AFTER_S: Final = 0.25
 """The rest of a large trace is loaded when its beginning can be seen."""
 
@@ -143,14 +145,28 @@ class DebugScreen(Screen[None]):
             self.session.timeline.load_in_background()
         self.update_views()
 
-    def _diagnose(self, opened: Opened) -> None:
+    def _diagnose(self, opened: Opened, *, show: bool) -> None:
         """Find out what went wrong. For the files of a real cluster, this is what the user wants to see first."""
         self._diagnosis = diagnose(opened.timeline, self._title, opened.broken)
-        if opened.files and self._moments is None:
+        if opened.files and show:
             self.front = "diagnosis"
             self.add_class("-picture")
             if self._diagnosis.findings:
                 self.session.seek(self._diagnosis.findings[0].main)
+
+    def _diagnose_soon(self, opened: Opened) -> None:
+        """Diagnose a small trace now, and a large one after it is drawn. A user who has moved by then stays there."""
+        is_first, place = self._moments is None, (self.session.position, self.front)
+
+        def later() -> None:
+            with self.staying():
+                self._diagnose(opened, show=is_first and place == (self.session.position, self.front))
+            self.call_after_refresh(self.update_views)
+
+        if len(opened.timeline) <= DIAGNOSE_AT_ONCE:
+            self._diagnose(opened, show=is_first)
+        else:
+            self.call_after_refresh(self.set_timer, LOAD_AFTER_S, later)
 
     def take(self, opened: Opened) -> None:
         """Go on with files that have grown."""
@@ -235,7 +251,7 @@ class DebugScreen(Screen[None]):
         if timeline.complete and not self._is_settled:
             self._is_settled = True
             if self._opened is not None and 0 < len(timeline) <= LONGEST:
-                self._diagnose(self._opened)
+                self._diagnose_soon(self._opened)
             if moved := bench.notes.settle(timeline):
                 self._said = f"{moved} note{'s' * (moved != 1)} moved: the trace is read differently now."
         if self._is_behind and self._working is None:
@@ -272,6 +288,8 @@ class DebugScreen(Screen[None]):
             diagram.show(view.timeline, view.position, self.named)
         else:
             lines = DETAILS[self.front](view)
+            if self.front == "diagnosis" and not self.has_class("-high"):
+                lines = diagnosis(view, advice_first=True)
             if self.front == "why":  # the event itself is always to be seen, with its nearest causes
                 pane.top = max(0, len(view.causes) - pane.size.height)
             pane.show_lines(lines)
