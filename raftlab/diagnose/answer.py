@@ -201,6 +201,7 @@ class _Writer:
         node = self.timeline.state(case.first.position).nodes.get(case.node)
         known_id = start.values.get("id") if start else node.id if node and node.id is not UNKNOWN else ""
         down = {it.node for it in history.all("down", end_us=case.end_us) if it.end_us >= case.start_us}
+        running = [name for name in case.voters if not history.period("down", name, history.end_us)]
         has_name = case.node not in ("", known_id) and not case.node.startswith(UNNAMED)
         values = {
             "directory": "DATA_DIR", "url": "PEER_URL", **(flags.values if flags else {}), **case.values,
@@ -209,6 +210,7 @@ class _Writer:
             "how_many": len(case.nodes), "count": len(case.signs), "times": _times(len(case.signs)),
             "tries": _times(case.values.get("tries", 0)), "length_us": case.end_us - case.start_us,
             "time": self._time(case.start_us), "end": self._time(case.end_us),
+            "too_few": bool(case.voters) and not case.is_majority(len(running)),
             "no_reserve": len(case.voters) in (3, 4) and down & {*case.voters} == {case.node} and not self.missing,
         }  # fmt: skip
         for key in [key for key in values if key.endswith("_us")]:

@@ -31,6 +31,7 @@ class Case:
         worst = max(signs, key=lambda it: it.at_us - it.start_us)
         self.marks: dict[str, Sign] = {"first": self.first, "worst": worst, **self.first.marks}
         self.values: dict[str, Any] = {**self.first.values, "took_us": worst.at_us - worst.start_us}
+        self.mark("ends", next((it for it in signs if it.values.get("fatal")), None))
         if len(signs) > 1:
             self.marks["last"] = self.last
         if node:

@@ -33,6 +33,24 @@ def empty_nodes_elect(case: Case) -> bool:
     return case.mark("new_leader", new)
 
 
+def has_another_id(case: Case) -> bool:
+    """A process has the id of another node. Its lines seem to come from that node, so they prove nothing about it."""
+    history, writer = case.history, case.first.node
+    case.nodes = sorted({case.node, writer})
+    if case.mark("panic", history.first("entries-missing", writer, case.start_us - SECOND, case.end_us + OLD_NEWS)):
+        again = history.first("started", case.node, case.end_us)
+        case.end_us = again.at_us if again else history.end_us
+    return case.values["owner"] != case.node and not history.first("removed", case.node, end_us=case.first.at_us)
+
+
+def name_all_who_stop(case: Case) -> bool:
+    """Always true. Nodes that reach a forced new cluster learn that they were removed."""
+    told = case.history.all("removed-still-running", "", case.start_us, case.end_us + OLD_NEWS)
+    case.values["gone"] = sorted({it.node for it in told})
+    case.mark("told", told[0] if told else None)
+    return True
+
+
 def had_data(case: Case) -> bool:
     """The node's own lines show that this id had a leader before."""
     return bool(case.values["had_data"])
@@ -86,7 +104,7 @@ def no_data_was_replaced(case: Case) -> bool:
     history = case.history
     starts = history.all("started", end_us=case.end_us)
     has_new_id = len({(it.node, it.values.get("id")) for it in starts}) > len({it.node for it in starts})
-    names = ("wiped", "entries-missing", "forced-new-cluster", "stranger", "other-cluster")
+    names = ("wiped", "entries-missing", "forced-new-cluster", "stranger", "other-cluster", "wrong-id")
     return not (has_new_id or any(it.values.get("restored") for it in starts) or any(map(history.first, names)))
 
 
@@ -294,6 +312,27 @@ def few_answer(case: Case) -> bool:
     elif "gave_up" not in case.marks and not failed:
         return False
     return not case.is_majority(len(answered) + 1)
+
+
+def some_hear_nothing(case: Case) -> bool:
+    """Some voters get no request in the first half of this time. If all get one, the answers are only too late."""
+    start_us, end_us = case.start_us + 2 * SECOND, (case.start_us + case.end_us) // 2
+    names = ("voted", "higher-term", *(f"refused-{reason}" for reason in ("voted", "term", "log")))
+    hearing = {it.node for name in names for it in case.history.all(name, "", start_us, end_us)}
+    return not (case.voters and hearing.issuperset(case.voters))
+
+
+def needs_the_new_voter(case: Case) -> bool:
+    """The leader steps down soon after it adds a voter. Without this voter, it would still have a majority."""
+    history, silent = case.history, case.values.get("silent", ())
+    added = history.last("voters", case.node, case.start_us - 30 * SECOND, case.start_us)
+    if not (added and "gave_up" in case.marks and history.first("leads", case.node, end_us=added.at_us)):
+        return False
+    old = set(history.voters(case.node, added.at_us - 1))
+    new = case.values["new"] = [name for name in silent if name not in old]
+    if len(new) != 1 or any(it.peer in new for it in history.all("connected", "", added.at_us, case.start_us)):
+        return False
+    return 2 * len(old.difference(silent)) > len(old) and case.mark("added", added)
 
 
 def _answers(case: Case, end_us: int) -> list[Sign]:

@@ -20,11 +20,17 @@ signs:
     - 'request sent was ignored…cluster ID mismatch \(…remote-peer-id: {peer}'
     - 'request sent was ignored \(cluster ID mismatch: \w+\[{peer}\]'
   stranger: ['cluster ID mismatch']
+  wrong-id:
+    - 'ID mismatch…stream-handler: {owner}, remote-peer-id-header: {peer}'
+    - 'streaming request ignored \(ID mismatch got {peer} want {owner}'
   entries-missing:
     - 'tocommit\({had}\) is out of range \[lastIndex\({has}\)'
     - 'state.commit {had} is out of range \[\d+, {has}\]'
   already-bootstrapped: ['has already been bootstrapped']
   disk-error: ['no space left on device|read-only file system|input/output error|disk quota exceeded|file too large']
+  file-limit: ['file descriptors are used|file descriptor limit|too many open files']
+  no-memory: ['cannot allocate memory|out of memory']
+  no-access: ['^fatal: …(error listing data dir|failed to list data dir|cannot access \w+ directory|/member…permission denied)']
   alarm-removed: ['alarm disarmed']
   no-space: ['exceeded backend quota(…quota-size: (?P<limit>[\d.]+ \w+))?', 'alarm…NOSPACE', 'database space exceeded|etcdserver: no space']
   corrupt-alarm:
@@ -36,7 +42,7 @@ signs:
     - '^fatal: …(?P<error>(open|listen|mkdir) \S+( \S+)?: (permission denied|bind: cannot assign).*)'
     - '^fatal: …(?P<error>open \S+(crt|key|pem): no such file or directory)'
   damaged-files:
-    - '^fatal: …(?P<error>(wal(pb)?: |snap: |crc mismatch|database file…missing|read wal error|failed to (read|open) WAL).*)'
+    - '^fatal: …(?P<error>((?<!/)(wal|walpb|snap): |crc mismatch|database file…missing|read wal error|failed to (read|open) WAL).*)'
     - '^fatal: …(?P<error>(failed to recover v3|recovering backend from|(failed to|cannot) open database|freepages|invalid page).*)'
   peer-url-mismatch:
     - '^fatal: …(?P<error>member count is unequal|no match found for existing member|unmatched member)'
@@ -46,13 +52,13 @@ signs:
   discovery: ['discovery (server|service|token)(…error: {error…})?']
   version-skew: ['invalid downgrade|cannot be downgraded|is not compatible; too|version incompatib|disallowed custom content']
   unknown-peer-removal: ['unexpected removal of unknown']
-  file-limit: ['file descriptors are used|file descriptor limit|too many open files']
   fatal: ['^fatal: (discovery failed \(error: )?{error…}']
   certificate-expired: ['(-id:|for peer|of member|to dial) {peer}…(?P<error>certificate has expired)…is after (?P<date>[\d-]+)']
   certificate-early: ['(-id:|for peer|of member|to dial) {peer}…(?P<error>not yet valid)…is before (?P<date>[\d-]+)']
   tls-rejected: ['(-id:|for peer|of member|to dial) {peer}…x509: (?P<error>[^()]*[^() ])']
   own-certificate: ['(-id:|for peer|of member|to dial) {peer}…remote error: (?P<error>tls: [\w ]+)']
   plain-http: ['(-id:|for peer|of member|to dial) {peer}…(HTTP response to HTTPS|not look like a TLS)']
+  key-usage: ['rejected connection…(addr: |from "){address}:\d+…incompatible key usage']
   connection-rejected: ['rejected connection…(addr: |from "){address}:\d+…(?P<error>(x509|tls): [^"()]+)']
   removed-still-running: ['data-dir used by this member must be removed']
   member-change-refused: ['rejecting (member|remove member)|unhealthy cluster|not enough started members']
@@ -81,6 +87,12 @@ advice:
       command: etcdctl endpoint status --cluster -w table
       reason: This changes nothing. It shows the leader, the terms and the alarms.
     - text: Give raftlab the log files of all nodes for the same 5 minutes.
+  wrong-id:
+    - text: "Compare the addresses in this list with your machines. Don't remove {owner}."
+      command: etcdctl member list -w table
+      reason: Correct a wrong address with `etcdctl member update`.
+    - text: "If {node} has a copy of {owner}'s data, stop {node}. Remove it, and add it again with an empty directory."
+      reason: A data directory contains the ID of its node, so no other node can use it.
   empty-majority:
     - text: "Stop {rest} at once, and copy the data directory."
       reason: Each new request mixes more new keys into the old data.
@@ -93,6 +105,9 @@ advice:
     - text: Set `--initial-cluster-state=existing` on all nodes, so that this can't happen again.
   empty-disk: &lost-data
     - &is-back {text: "{?back}Check if {node} is healthy now. If it is, skip the repair.", command: etcdctl endpoint health --cluster}
+    - &majority
+      text: "{?too_few}Get a majority back: start the nodes that still have good data. If they are too few, restore a snapshot."
+      reason: "Without a majority, you can't remove a node. After a restore, skip the removal. Risk: a restore loses newer changes."
     - &replace
       text: "Remove {node}, then add it again with an empty directory."
       command: |-
@@ -106,13 +121,15 @@ advice:
   wiped: *lost-data
   damaged-files:
     - &copy {text: "Copy {node}'s data directory to a safe place.", command: "cp -a {directory} BACKUP_DIR"}
+    - *majority
     - *replace
     - text: If the other nodes are not a majority, restore a snapshot instead. Also check the disk with `journalctl -k`.
-  unknown-peer-removal: [*copy, *replace]
+  unknown-peer-removal: [*copy, *majority, *replace]
   already-bootstrapped:
     - text: "Look for {node}'s data. If it is there, correct `--data-dir` or the mount, and you are done."
       command: "ls -la {directory}/member/wal; findmnt -T {directory}"
       reason: "`--initial-cluster-state=existing` alone doesn't help: without its data, the node panics."
+    - *majority
     - *replace
   corrupt-alarm:
     - text: Save a snapshot of each node, and find the node whose hash differs.
@@ -143,6 +160,8 @@ advice:
       reason: Start it with `--initial-cluster-state=existing`.
   stranger: *two-clusters
   forced-new-cluster:
+    - text: "{?gone}Keep the data of {gone}, although etcd tells you to remove it."
+      reason: "It can have changes that {node} lacks."
     - text: "Remove the flag. If the other nodes still run, stop {node} at once."
       reason: Otherwise two clusters take requests, and their data differs more and more.
     - text: Choose the side whose data you keep. Add the other nodes to it with empty directories.
@@ -155,6 +174,7 @@ advice:
   certificate-early: *certificates
   trusts-nobody: *certificates
   tls-rejected: *certificates
+  key-usage: *certificates
   own-certificate: *certificates
   connection-rejected: [{text: "Find the client or node at {address}. Check its certificate, its CA file, and that it uses `https`."}]
   plain-http: [{text: "Start {node} with `--peer-cert-file`, `--peer-key-file` and `https` addresses."}]
@@ -171,7 +191,23 @@ advice:
       reason: "If {node} isn't in the list, run `etcdctl member add` first."
   already-running: [{text: Find the other process., command: ss -ltnp; pgrep -a etcd, reason: Don't stop it before you know if it is the working node.}]
   version-skew: [{text: "Start {node} with the version that the cluster uses.", reason: Upgrade only one minor version at a time.}]
+  no-access:
+    - text: Check that the directory and its files belong to the user who runs etcd.
+      command: "namei -l {directory}; ls -lR {directory}"
+      reason: Also check the mount. Don't delete any data.
+  no-memory: [{text: "Check {node}'s free memory and its limits.", command: free -m; cat /sys/fs/cgroup/memory.max, reason: Don't delete any data.}]
+  new-voter-missing:
+    - text: "If {new} doesn't run, start it with `--initial-cluster-state=existing`, at the address that you added."
+      reason: Without a majority, you can't remove it or change its address.
+    - text: "If that is impossible, stop all nodes and copy {node}'s data. Start {node} once with `--force-new-cluster`."
+      reason: "Risk: this removes all other nodes. Next time, add the node with `--learner`."
+  many-elections:
+    - text: Measure the network between the nodes.
+      command: ping -c 20 OTHER_NODE
+      reason: "`--election-timeout` should be at least 10 times as long as a round trip."
+    - text: If the network is fast, check the disks and the CPUs.
   file-limit:
+    - text: "{?ends}If {node} is still down, start it with its old data."
     - {text: Find the client with the most connections., command: "ss -tn 'sport = :2379'"}
     - text: Raise the limit with `LimitNOFILE=65536` in the service.
   restored: &watchers

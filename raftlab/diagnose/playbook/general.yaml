@@ -36,7 +36,7 @@ advice:
     - text: "Look for changes of the firewall or the network at {time}."
   mute-leader: [*network]
   no-majority:
-    - {text: Check that the other nodes run. Start stopped nodes with their old data., reason: "If only {node} is cut off, the others can still have a leader."}
+    - {text: Check that the other nodes run. Start stopped nodes with their old data., reason: "If the others are a majority without {node}, they can still have a leader."}
     - *network
   unreachable: &unreachable [{text: "Check that {node} runs, and read the end of its log file."}, *network]
   connection-broke: *unreachable

@@ -12,6 +12,15 @@
 # {mark} is the node of a mark. [is|was] depends on the mark `back`. <nodes:is|are> depends on the number of `nodes`.
 
 # -- lost data ---------------------------------------------------------------------------------------------------
+wrong-id:
+  about: peer
+  when: [has_another_id]
+  headline: "The process at {node}'s address has the ID of {owner}."
+  effect: "This begins at {first.time}. The process uses {owner}'s data or a copy of it, or the address is wrong."
+  steps:
+    first: "The process refuses a connection for {node}, because its own ID is that of {owner}."
+    stop: &stops "{?stop.seen}{node} stops."
+    panic: "A process with this ID stops: it lacks entries that {owner} had confirmed."
 empty-majority:
   sign: wiped
   about: cluster
@@ -26,6 +35,7 @@ empty-majority:
 empty-disk:
   sign: entries-missing
   when: [log_is_empty]
+  unless: [wrong-id]
   headline: "{node} lost its data and [can't|could not] start."
   effect: &start-fails
     - "{node} fails at {first.time}. It starts again at {back.time}."
@@ -34,7 +44,7 @@ empty-disk:
   steps:
     first: ["{node} had confirmed {had} entries. Now they are gone, and it stops.", "{node} finds no data."]
     start: "{node} restarts, but its disk is empty."
-    stop: &stops "{?stop.seen}{node} stops."
+    stop: *stops
     back: &works "{node} starts without this error."
 old-data:
   sign: entries-missing
@@ -82,6 +92,7 @@ no-space:
     last: ["{?removed}The alarm is back.", "{last} has the alarm, and refuses writes."]
 disk-error:
   headline: "{node} could not write to its disk."
+  effect: &can-be-fatal "{?ends}The first sign is at {time}. {node} stops at {ends.time}."
   steps: {first: *logs, last: &again "{last} logs this problem again. There are {count} such lines.", new_leader: &leads ["{new_leader} leads term {new_leader.term}.", "{new_leader} leads."]}
 
 # -- identity ----------------------------------------------------------------------------------------------------
@@ -109,9 +120,10 @@ stranger:
   effect: *mismatch
   steps: &line-steps {first: *logs, last: *again}
 forced-new-cluster:
+  when: [name_all_who_stop]
   headline: "{node} was started with `--force-new-cluster`, and left the other nodes."
-  effect: "From {time} on, {node} is a cluster of its own."
-  steps: {first: "{node} removes all other nodes from its list.", stop: *stops}
+  effect: ["From {time} on, {node} is a cluster of its own. {gone} stopped because of this.", "From {time} on, {node} is a cluster of its own."]
+  steps: {first: "{node} removes all other nodes from its list.", told: "{told} learns that it was removed, and stops.", stop: *stops}
 certificate-expired:
   about: peer
   headline: "{node}'s certificate expired on {date}."
@@ -140,8 +152,14 @@ tls-rejected:
   headline: "{others} refused {node}'s certificate: `{error}`."
   effect: *refuse
   steps: *tls-steps
+key-usage:
+  about: cluster
+  each: address
+  headline: "The certificate from {address} doesn't allow client authentication."
+  effect: *refuse
+  steps: {first: "{first} refuses the certificate: `incompatible key usage`.", last: "The nodes have logged this {times}."}
 own-certificate:
-  unless: [certificate-expired, certificate-early, trusts-nobody, tls-rejected]
+  unless: [certificate-expired, certificate-early, trusts-nobody, tls-rejected, key-usage]
   headline: "{others} refused {node}'s certificate."
   effect: "This begins at {time}. The reason is in the log file of {peer}."
   steps: {first: "{node} connects to {peer}, and gets `{error}`.", start: *restarts, stop: *stops}
@@ -191,7 +209,16 @@ unknown-peer-removal:
   steps: *fatal-steps
 file-limit:
   headline: "{node} can't open enough files and connections."
+  effect: *can-be-fatal
   steps: *line-steps
+no-memory:
+  headline: "{node} could not get enough memory."
+  effect: *can-be-fatal
+  steps: *line-steps
+no-access:
+  headline: "{node} [can't|could not] use its data directory."
+  effect: *start-fails
+  steps: *fatal-steps
 fatal:
   unless: [node]
   headline: "{node} stopped with a fatal error: `{error}`."
@@ -243,7 +270,7 @@ majority-lost:
   sign: down
   each: sign
   when: [too_few_run]
-  unless: [majority-lost, all-ended, empty-majority]
+  unless: [majority-lost, all-ended, empty-majority, wrong-id]
   headline: "{nodes} <nodes:was|were> down, so the cluster of {size} nodes lost its majority."
   effect: ["From {time} on, nobody could write for at least {length}.{?back}", "From {time} on, nobody can write."]
   steps:
@@ -405,10 +432,22 @@ cut-off:
     back: *follows
     new_leader: *leads
     last_try: "{node} asks again."
+new-voter-missing:
+  sign: search
+  each: sign
+  when: [few_answer, needs_the_new_voter, name_all_who_search]
+  unless: [node, cut, pause]
+  headline: "Somebody added {new}, but it didn't answer. So leader {node} lost its majority."
+  effect: *no-leader
+  steps:
+    added: "{new} becomes a voter. From now on, it counts for the majority."
+    gave_up: *gives-up
+    failed: "{node} can't connect to {failed.peer}: `{failed.error}`."
+    back: *follows
 no-majority:
   sign: search
   each: sign
-  when: [keeps_asking, few_answer, name_all_who_search]
+  when: [keeps_asking, few_answer, some_hear_nothing, name_all_who_search]
   unless: [node, no-majority, majority-lost, all-ended, cut, pause]
   headline:
     - "{?gave_up}Leader {node} lost its majority: {silent} didn't answer."
@@ -500,7 +539,7 @@ snapshot-slow:
   steps: *line-steps
 connection-rejected:
   least: 3
-  unless: [certificate-expired, certificate-early, trusts-nobody, tls-rejected, plain-http]
+  unless: [certificate-expired, certificate-early, trusts-nobody, tls-rejected, key-usage, plain-http]
   headline: "TLS connections from {address} to {node} failed: `{error}`."
   steps: *error-steps
 connection-broke:
@@ -514,7 +553,7 @@ many-elections:
   each: sign
   when: [keeps_asking, name_all_who_search]
   unless: [any, many-elections]
-  headline: "{node} started several elections without success."
+  headline: "{nodes} started several elections without success."
   effect: *no-leader
   steps: *search-steps
 leader-lost:

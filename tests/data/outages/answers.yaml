@@ -1,11 +1,15 @@
 # Outages that were caused on purpose on real etcd clusters (3.5 with zap, 3.4 with capnslog), and their headlines.
 # Each headline was compared with what was done to the cluster.
+addtypo-35:
+- Somebody added e0dc0bde8ac6a8f4, but it didn't answer. So leader n1 lost its majority.
 away-35:
 - n1 was cut off from the majority. The others went on with leader n3.
 cid-34:
 - n1 has a different cluster ID from the nodes that it talks to.
 cid-35:
 - n3 has a different cluster ID from the nodes that it talks to.
+clone-35:
+- The process at n3's address has the ID of n2.
 corrupt-35:
 - The nodes have different data (CORRUPT).
 - n1 ended suddenly. Its log file doesn't say why.
@@ -46,6 +50,8 @@ flags-35:
 - n1 and n2 could not reach n3.
 force-34:
 - n1 was started with `--force-new-cluster`, and left the other nodes.
+forcenew-35:
+- n3 was started with `--force-new-cluster`, and left the other nodes.
 frozen-35:
 - n2 was paused for 5.8 s, so n3 replaced it as the leader.
 full-34:
@@ -56,6 +62,10 @@ killall-34:
 - All 3 nodes ended suddenly. Their log files don't say why.
 killl-34:
 - Leader n1 ended suddenly, and n2 replaced it.
+latency-34:
+- n1, n2 and n3 started several elections without success.
+latency-35:
+- n1, n2 and n3 started several elections without success.
 learner-35:
 - Somebody tried to promote learner n4 before it had caught up.
 longfreeze-35:
@@ -66,6 +76,9 @@ majority-35:
 nodial-35:
 - n3 runs, but its address refuses connections.
 - n1 ended suddenly. Its log file doesn't say why.
+nofile-34:
+- n1 can't open enough files and connections.
+- n1 was too busy to send a heartbeat on time.
 old-34:
 - n2 lost entries that it had confirmed, and can't start.
 - n2 ended suddenly. Its log file doesn't say why.
@@ -79,6 +92,8 @@ pause2-34:
 - 'Leader n3 lost its majority: n1 and n2 didn''t answer.'
 pausef-34:
 - 'n1 was probably paused: it didn''t answer, and it started no election.'
+perm-34:
+- n2 can't use its data directory.
 removed-35:
 - n1 was removed from the cluster, but somebody started it again.
 - n2 was removed from the cluster, but somebody started it again.
@@ -102,6 +117,7 @@ term2-34:
 tls-35:
 - 'n1 and n2 refused n3''s certificate: `certificate signed by unknown authority`.'
 - 'n1 and n2 refused n3''s certificate: `certificate is valid for 10.99.0.77, not 10.99.0.3`.'
+- The certificate from 10.99.0.3 doesn't allow client authentication.
 - n3 speaks plain HTTP, but n1 expects TLS.
 - 'n3 could not start because of a setting: `open /var/lib/etcd.crt: no such file or directory`.'
 toolarge-35:
