@@ -21,7 +21,7 @@ from raftlab.tui.deeds import DEEDS, WITH_KEY
 from raftlab.tui.keys import KeyLine, hidden, shown
 from raftlab.tui.playing import Clock
 from raftlab.tui.prompt import Prompt
-from raftlab.tui.prose import ProsePane
+from raftlab.tui.prose import ProsePane, prose
 from raftlab.tui.scene_view import SceneView
 from raftlab.tui.sheet_view import SheetView
 from raftlab.tui.task import reply_lines, step_lines
@@ -69,11 +69,11 @@ class LearnScreen(Acting):
         shown("space", "space", "play", "stop the picture, or let time go on"),
         shown("h", "hint", "hint", "get a hint"),
         shown("e", "report", "report", "after an exam: write a report for your teacher"),
+        shown("tab", "tab", "other picture", "show the other cluster, or switch between text and picture"),
         shown("t", "reset", "try again", "start this step again"),
         shown("b", "previous", "back", "go back to the step before"),
         hidden("n", "next", "go to the next step, without waiting for the picture"),
         hidden("s", "solution", "show the solution"),
-        hidden("tab", "tab", "show the other cluster, or switch between text and picture"),
         hidden("pageup", "scroll(-5)", "scroll the text up"),
         hidden("pagedown", "scroll(5)", "scroll the text down"),
         hidden("1", "digit(1)", "choose an answer, or type a number", display="0-9"),
@@ -162,7 +162,8 @@ class LearnScreen(Acting):
             # The newest lines must be seen: the reply from its beginning, or else the question.
             pane.top = 0 if not with_picture else max(0, min(needed - room, before if reply else needed))
             self._moved = False
-        pane.show_lines(step + reply)
+        way = [] if with_picture else [(), *prose("Press `tab` to see the picture.", "muted")]
+        pane.show_lines(step + reply + way)
 
     def _tables(self) -> Sheet:
         """Return the tables below the cluster. They stay when a long text takes the place of the picture."""
@@ -519,6 +520,8 @@ class LearnScreen(Acting):
             return next(deed.label for deed in DEEDS.values() if deed.word in words)
         if action == "deed('set')" and len(play.step.parameters) == 1:
             return f"set {play.step.parameters[0]}"
+        if action == "tab":
+            return "" if len(self._pictures()) > 1 and self._with_picture and not self.beside else None
         if action.startswith("choice"):
             return "" if self._asks and play.choices and "down" not in self._board_keys() else None
         if action == "space":
@@ -550,12 +553,13 @@ class LearnScreen(Acting):
         self._changed()
 
     def action_tab(self) -> None:
+        """Go from a long text to the first picture, to the second one, and back."""
         session = self.play.session
-        if len(session.lanes) > 1 and not self.show.telling:
-            session.focus = 1 - session.focus
-        self._turned = not self._turned
-        if not self.beside:
-            self._reads = not self._reads
+        if self._with_picture and len(self._pictures()) > 1:
+            self._turned = not self._turned
+            if len(session.lanes) > 1 and not self.show.telling:
+                session.focus = 1 - session.focus
+        self._reads = self._with_picture and not self._turned
         self._changed()
 
     def action_quit(self) -> None:

@@ -204,3 +204,16 @@ async def test_leaving_keeps_progress() -> None:
         await pilot.pause()
 
     assert progress.lesson("small").steps["quorum"].credit == 3
+
+
+async def test_a_text_that_hides_the_picture_says_how_to_see_it() -> None:
+    lesson = play()
+    lesson.words.steps["hello"].text = "A long text. " * 70
+    async with showing(lambda: LearnScreen(lesson), SMALL) as (app, pilot):
+        assert "Press tab to see the picture." in words_in(app, "#text")
+
+        await pilot.press("tab")
+        await pilot.pause()
+
+        assert "n3" in picture_on(app)
+        assert "Press tab" not in words_in(app, "#text")
