@@ -90,7 +90,8 @@ def _carry_out(world: World, block: Block) -> list[str]:
         else:
             try:
                 action(world, command)
-            except AssertionError as error:  # A script can give its nodes first logs that contradict each other.
+            except (AssertionError, ValueError) as error:
+                # First logs can contradict each other, and a follower can forward an impossible membership change.
                 raise Unsupported(f"unsupported: our engine can't go on from this state: {error}") from None
     return handlers
 

@@ -7,6 +7,7 @@ from typing import TYPE_CHECKING, Final, TypeVar
 import msgspec
 from msgspec import Struct
 
+from raftlab.importers.clocks import Delay, find_offsets
 from raftlab.importers.imported import FileReport
 from raftlab.importers.weave import weave
 
@@ -48,6 +49,28 @@ class Line(Struct, eq=False):
 
 L = TypeVar("L", bound=Line)
 T = TypeVar("T")
+
+
+def correct_clocks(lines: Sequence[Line]) -> dict[str, int]:
+    """Shift the lines of each node with a wrong clock. Return by how many microseconds each such clock was ahead."""
+    shown: dict[object, list[Line]] = {}
+    for line in lines:
+        shown.setdefault(line.shows, []).append(line)
+    offsets = find_offsets(
+        _delay(cause, line)
+        for line in lines
+        if line.needs or line.awaits
+        for cause in (*line.needs, *(shown[it][0] for it in line.awaits if len(shown.get(it, ())) == 1))
+        if cause.stamp and line.stamp
+    )
+    for line in lines if offsets else ():
+        line.at_us -= offsets.get(line.node, 0)
+    return offsets
+
+
+def _delay(cause: Line, effect: Line) -> Delay:
+    has_fractions = cause.at_us % 1_000_000 and effect.at_us % 1_000_000
+    return Delay(cause.node, effect.node, effect.at_us - cause.at_us, 1_000 if has_fractions else 1_000_000)
 
 
 def in_order(lines: Sequence[L]) -> Iterator[L]:

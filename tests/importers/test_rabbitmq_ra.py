@@ -273,17 +273,17 @@ def test_recovering_again_is_a_restart(tmp_path: Path) -> None:
     assert at_the_end(imported).nodes[A].role is FOLLOWER
 
 
-def test_the_node_by_its_directory_its_files_name_or_the_files_own(tmp_path: Path) -> None:
+def test_a_node_gets_its_name_from_a_line_and_never_from_its_file(tmp_path: Path) -> None:
     system = "2023-06-07 08:00:00.000000+00:00 [info] <0.9.0> starting Ra system: quorum_queues in directory: "
     body = ONE.removeprefix(banner(A))
 
     assert import_of(tmp_path, f"{system}/var/lib/mnesia/{C}/quorum/{C}\n{body}").nodes == (C,)
-    assert import_of(tmp_path, body).nodes == ("0",)
+    assert import_of(tmp_path, body).nodes == ("unnamed-1",)
     named = tmp_path / f"{B}.log"
     named.write_text(body)
-    assert read([named]).nodes == (B,)
+    assert read([named]).nodes == ("unnamed-1",)
     named.write_text(compose(body))
-    assert read([named]).nodes == (B,)
+    assert read([named]).nodes == ("unnamed-1",)
     assert import_of(tmp_path, compose(body)).nodes == ("red-1",)
 
 

@@ -8,8 +8,9 @@ import pytest
 
 from raftlab.core.events import BecameLeader, MessageReceived, MessageSent, VoteGranted, VoteRefused
 from raftlab.core.invariants import Checker
-from raftlab.core.model import FOLLOWER, LEADER, Cluster
+from raftlab.core.model import FOLLOWER, LEADER, UNKNOWN, Cluster
 from raftlab.importers import detect, read
+from tests.importers.looking import of
 
 if TYPE_CHECKING:
     from pathlib import Path
@@ -168,3 +169,77 @@ def test_other_loggers(text: str, tmp_path: Path) -> None:
     assert "MessageSent" in kinds
     assert [event.term for event in imported.events if isinstance(event, VoteGranted)] == [25]
     assert imported.files[0].lines == 4 == imported.files[0].told
+
+
+@pytest.mark.parametrize(("minute", "skew_s"), [("19:09", 0), ("19:02", 420), ("21:09", 7200)])
+def test_a_wrong_clock_is_corrected(minute: str, skew_s: int, tmp_path: Path) -> None:
+    imported = import_of(tmp_path, ONE, TWO.replace("19:09", minute))
+
+    times = [event.at_us for event in of(imported, MessageReceived) if event.cause is not None]
+    assert [round(abs(offset) / 1e6) for offset in imported.clocks.values()] == ([skew_s] if skew_s else [])
+    assert 0 < times[1] - times[0] < 9_000
+
+
+def test_a_request_is_not_paired_with_one_of_another_term(tmp_path: Path) -> None:
+    imported = import_of(tmp_path, ONE, TWO.replace("term 8", "term 9").replace("term=8", "term=9"))
+
+    assert {event.cause for event in of(imported, MessageReceived)} == {None}
+
+
+def test_the_log_of_a_leader_grows_without_lines(tmp_path: Path) -> None:
+    leader = at_the_end(import_of(tmp_path, ONE)).nodes["32835"]
+
+    assert (leader.commit_index, leader.log.last_index) == (UNKNOWN, UNKNOWN)
+
+
+@pytest.mark.parametrize(
+    ("text", "event"),
+    [
+        ("[term: 8] received a MsgAppend message with higher term from 2 [term: 9]", "AppendEntries(term=9"),
+        ("[term: 8] received a MsgAppendResponse message with higher term from 2 [term: 9]", "EntriesReply(term=9"),
+        ("[term: 8] ignored a MsgHeartbeat message with lower term from 2 [term: 7]", "Heartbeat(term=7"),
+        ("[term: 8] ignored a MsgAppendResponse message with lower term from 2 [term: 7]", "OtherMessage(term=7"),
+        ("[term: 8] ignored a MsgRequestVote message with lower term from 2 [term: 7]", "RequestVote(term=7"),
+        ("[logterm: 0, index: 5] rejected msgApp [logterm: 7, index: 5] from 2", "AppendRefused("),
+        ("received msgApp rejection(lastindex: 3) from 2 for index 5", "rejected_index=5"),
+        ("decreased progress of 2 to [StateProbe match=1 next=4]", "next_index=4, sent_index=3, state='probe'"),
+        ("restored progress of 2 [Progress { matched: 3, next_idx: 4, state: Replicate }]", "state='replicate'"),
+        ("found conflict at index 5 [existing term: 6, conflicting term: 7]", "from_index=5"),
+        ("sent MsgTimeoutNow to 2 after received MsgAppResp", "TimeoutNow(term=8"),
+    ],
+)
+def test_replication_and_other_messages(text: str, event: str, tmp_path: Path) -> None:
+    start = "2019/03/07 14:02:39.776 INFO raft.rs:1: [region 4] 1"
+
+    assert event in str(import_of(tmp_path, f"{start} became follower at term 8\n{start} {text}\n").events)
+
+
+@pytest.mark.parametrize(
+    ("sent", "received", "fields"),
+    [
+        ("sends MsgTimeoutNow to 2 immediately", "[term 8] received MsgTimeoutNow from 1 and starts an election", ""),
+        ("rejected msgApp [logterm: 7, index: 5] from 2", "received msgAppend rejection", "[index=5] [from=1]"),
+        ("sent snapshot[index: 9, term: 7] to 2", "restored snapshot", "[snapshot_term=7] [snapshot_index=9]"),
+    ],
+)
+def test_other_messages_are_paired(sent: str, received: str, fields: str, tmp_path: Path) -> None:
+    imported = import_of(tmp_path, tikv(1, sent, "", 1), tikv(2, received, fields, 2))
+
+    (arrival,) = of(imported, MessageReceived, "2")
+    assert (arrival.sender, imported.events[arrival.cause].node) == ("1", "1")
+
+
+@pytest.mark.parametrize(
+    "texts",
+    [
+        ("received MsgTimeoutNow from 1", "starting a new election", "became pre-candidate at term 9"),
+        ("received a message with higher term from 1", "became follower at term 9"),
+    ],
+)
+def test_a_message_is_the_cause_of_the_new_role(texts: tuple[str, ...], tmp_path: Path) -> None:
+    fields = '["msg type"=MsgHeartbeat] [message_term=9] [term=8]'
+
+    events = import_of(tmp_path, "".join(tikv(1, text, fields, 2) for text in texts)).events
+
+    cause = events[events[-1].cause]
+    assert isinstance(cause if cause.cause is None else events[cause.cause], MessageReceived)

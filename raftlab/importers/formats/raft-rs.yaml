@@ -20,6 +20,9 @@ parts:
   OWN_LOG: '\[log_?term: (?<own_last_term>\d+), index: (?<own_last_index>\d+)'
   ASKER: '(?<candidate>(?<sender>\d+)) \[log_?term: (?<last_log_term>\d+), index: (?<last_log_index>\d+)\]'
   COMPARED: '(?=\d+ \[log_?term: (?<candidate_last_term>\d+), index: (?<candidate_last_index>\d+))'
+  # The kind of a message stands before or behind these words.
+  OTHER_TERM: '^(?=.*(?:higher|lower) term from (?<sender>\d+).*(?:(?:message_|msg )term"?[=:] ?|\[term: )(?<term>\d+)).*'
+  PROGRESS: '(?:progress of|replication messages to|send message to) (?<peer>\d+)(?=.*\bmatch(?:ed: | = |=)(?<match_index>\d+))(?=.*\bnext(?:_idx: | = |=)(?<next_index>\d+)).*[sS]tate(?:: | = )?'
 events:
   - match: 'became follower at term (?<term>\d+)'
     event: BecameFollower
@@ -30,6 +33,7 @@ events:
     event: BecameCandidate
   - match: 'became leader at term (?<term>\d+)'
     event: BecameLeader
+    unknown: &growing [commit, applied, last_index, last_term]
   - match: 'starting a new election'
     event: TimerFired
     with: {timer: election}
@@ -75,38 +79,89 @@ events:
     then: {event: VoteCounted}
   - match: 'received%{PRE}%{TERM} \w+VoteResponse from (?<voter>(?<sender>\d+))'
     event: MessageReceived
-    with: {id: 'true{pre}'}
+    message: RequestVoteReply
+    with: {term: '{own_term}', granted: 'true', id: 'true{pre}'}
     then: {event: VoteCounted, with: {granted: 'true'}}
   - match: 'received%{PRE}%{TERM} \w+VoteResponse rejection from (?<voter>(?<sender>\d+))'
     event: MessageReceived
-    with: {id: 'false{pre}'}
+    message: RequestVoteReply
+    with: {term: '{own_term}', id: 'false{pre}'}
     then: {event: VoteCounted, with: {granted: 'false'}}
+  - {match: '%{OTHER_TERM}MsgAppend\b', event: MessageReceived, message: AppendEntries, go_on: true}
+  - {match: '%{OTHER_TERM}MsgHeartbeat\b', event: MessageReceived, message: Heartbeat, go_on: true}
+  - {match: '%{OTHER_TERM}MsgHeartbeatResponse\b', event: MessageReceived, message: HeartbeatReply, go_on: true}
+  - {match: '%{OTHER_TERM}MsgSnapshot\b', event: MessageReceived, message: InstallSnapshot, go_on: true}
+  # An answer with a higher term is a refusal. For an answer with a lower term, the line doesn't show that.
+  - {match: '^(?=.*higher term)%{OTHER_TERM}MsgAppendResponse', event: MessageReceived, message: AppendEntriesReply, go_on: true}
+  - match: '^(?=.*higher term)%{OTHER_TERM}MsgRequest(?<pre>Pre)?VoteResponse'
+    event: MessageReceived
+    message: RequestVoteReply
+    with: {id: 'false{pre}'}
+    go_on: true
+  - match: '^(?=.*lower term)%{OTHER_TERM}(?<name>Msg(?!Heartbeat)\w+Response|MsgTimeoutNow|MsgReadIndex\w*)'
+    event: MessageReceived
+    message: OtherMessage
   # Only a leader sends these messages.
   - match: '^(?=.*higher term from (?<next_leader>\d+)).*Msg(?:Append|Heartbeat|Snapshot)\b'
     event: SourceNoted
     steps_down: '{next_leader} has a higher term'
+    unknown: *growing
   - match: 'higher term from (?<peer>\d+)(?:.*(?:\[term=|, term: )(?<own_term>\d+))?'
     event: SourceNoted
     steps_down: '{peer} has a higher term'
-  - match: '^(?=.*lower term from (?<candidate>\d+)).*MsgRequest(?<pre>Pre)?Vote\b'
-    event: VoteRefused
-    with: {reason: term}
+  - match: '%{OTHER_TERM}MsgRequest(?<pre>Pre)?Vote\b'
+    event: MessageReceived
+    message: RequestVote
+    with: {id: 'ask{pre}'}
+    then: {event: VoteRefused, with: {candidate: '{sender}', reason: term}}
   - match: 'quorum is not active'
     event: SourceNoted
     steps_down: no majority (quorum) answered it in time
   - match: 'switched to configuration.*?incoming: [^\d}]*(?<voters>\d[\d, ]*).*?outgoing: [^\d}]*(?<outgoing>[\d, ]*).*?learners: \{(?<learners>[\d, ]*)'
     event: ConfigChanged
   - match: 'restored snapshot(?=.*(?:snapshot_| \[)index%{IS}(?<index>\d+))(?=.*snapshot_term%{IS}(?<term>\d+))'
-    event: SnapshotInstalled
-    unknown: applied
+    event: MessageReceived
+    with: {sender: '?', id: snapshot}
+    then: {event: SnapshotInstalled, unknown: *growing}
   - match: '^\[commit[^\]]*lastterm: \d+\] restored snapshot \[index: (?<index>\d+), term: (?<term>\d+)'
-    event: SnapshotInstalled
-    unknown: applied
+    event: MessageReceived
+    with: {sender: '?', id: snapshot}
+    then: {event: SnapshotInstalled, unknown: *growing}
   - match: 'starts to transfer leadership to (?<target>\d+)'
     event: TransferStarted
   - match: 'abort previous transferring'
     event: TransferStarted
     with: {target: nobody}
+  - match: 'sen(?:ds|t) MsgTimeoutNow to (?<to>\d+)'
+    event: MessageSent
+    message: TimeoutNow
+    with: {term: '0'}
+  - match: 'received MsgTimeoutNow from (?<sender>\d+)'
+    event: MessageReceived
+    message: TimeoutNow
+    with: {term: '0'}
+  - match: 'found conflict at index (?<from_index>\d+)'
+    event: LogTruncated
+    unknown: *growing
+  # These lines have the level debug.
+  - match: 'rejected [mM]sgApp \[logterm: (?<prev_log_term>\d+), index: (?<prev_log_index>\d+)\] from (?<leader>(?<sender>\d+))'
+    event: MessageReceived
+    message: AppendEntries
+    with: {term: '0'}
+    then:
+      - {event: AppendRefused}
+      - {event: MessageSent, message: AppendEntriesReply, with: {to: '{sender}', term: '0', rejected_index: '{prev_log_index}'}}
+  - match: 'received msgApp(?:end)? rejection(?=.*\bfrom[=:]? ?(?<sender>\d+))(?=.*(?:\[index=|, index: |for index )(?<rejected_index>\d+))'
+    event: MessageReceived
+    message: AppendEntriesReply
+    with: {term: '0'}
+  - match: 'sent snapshot\[index: (?<last_index>\d+), term: (?<last_term>\d+)\] to (?<to>\d+)'
+    event: MessageSent
+    message: InstallSnapshot
+    with: {term: '0', id: snapshot}
+  - {match: '%{PROGRESS}Probe', event: ProgressChanged, with: {state: probe}}
+  - {match: '%{PROGRESS}Replicate', event: ProgressChanged, with: {state: replicate}}
+  - {match: '%{PROGRESS}Snapshot', event: ProgressChanged, with: {state: snapshot}}
   - match: 'MsgTimeoutNow|lower term from|dropping |cannot campaign|ignor\w+ (?:snapshot|conf)|sent snapshot|found conflict'
     event: SourceNoted
 samples:

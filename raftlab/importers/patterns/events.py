@@ -6,11 +6,11 @@ import re
 from typing import TYPE_CHECKING, Any, Final
 
 import msgspec
-from msgspec import Struct
 
 from raftlab.core import events as e
 from raftlab.core.errors import TraceError
 from raftlab.core.log import UNKNOWN
+from raftlab.core.messages import TimeoutNow
 from raftlab.core.model import CANDIDATE, UP
 from raftlab.importers.imported import FileReport, Imported, TraceBuilder
 from raftlab.importers.known_node import KnownNode
@@ -18,8 +18,9 @@ from raftlab.importers.pasted import clean_lines
 from raftlab.importers.patterns.fields import own_state, split_names
 from raftlab.importers.patterns.format_file import UNITS_US
 from raftlab.importers.patterns.lines import Log, LogLine, groups_of
+from raftlab.importers.patterns.pairing import ANY_SENDER, Planned, pair_by_time, pair_votes
 from raftlab.importers.regexes import patience
-from raftlab.importers.text_log import NOTHING_NEW, in_order
+from raftlab.importers.text_log import NOTHING_NEW, correct_clocks, in_order
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator, Sequence
@@ -69,7 +70,7 @@ def read_with(format_: Format, sources: Sequence[Source], progress: Progress | N
     unit = (
         "step" if not log.has_times else "us" if 0 <= trace.now_us < _YEAR_US and format_.time in UNITS_US else "clock"
     )
-    return trace.imported(reports, maker.knows(), lacks, unit)
+    return msgspec.structs.replace(trace.imported(reports, maker.knows(), lacks, unit), clocks=maker.clocks)
 
 
 def check_samples(format_: Format) -> None:
@@ -91,16 +92,6 @@ def _as_texts(event: e.Event) -> dict[str, str]:
     return {key: str(value).lower() if isinstance(value, bool) else str(value) for key, value in fields.items()}
 
 
-class _Planned(Struct, eq=False):
-    """An event that a line will give. A sent message and its arrival are each other's `partner`."""
-
-    step: Step
-    fields: dict[str, Any]
-    values: dict[str, str]
-    partner: _Planned | None = None
-    position: int | None = None
-
-
 class _EventMaker:
     """Plans the events of all lines, puts the lines in order, and then makes the events."""
 
@@ -108,8 +99,9 @@ class _EventMaker:
         self.log, self.format, self.trace = log, log.format, TraceBuilder()
         self.nodes: dict[str, KnownNode] = {}
         self.has_run: set[str] = set()
-        self.plans: dict[LogLine, tuple[dict[str, Any], list[_Planned], str]] = {}
+        self.plans: dict[LogLine, tuple[dict[str, Any], list[Planned], str]] = {}
         self.line_number = 0
+        self.clocks: dict[str, int] = {}
 
     def run(self) -> TraceBuilder:
         self.log.finish()
@@ -122,8 +114,13 @@ class _EventMaker:
                 for line in lines:
                     self.line_number = line.line
                     self._plan(line, rules if line.about_raft else [])
-        self._pair_messages()
-        for step, line in enumerate(in_order([line for line in self.log.lines if line in self.plans])):
+        lines = [line for line in self.log.lines if line in self.plans]
+        messages = [it for _, events, _ in self.plans.values() for it in events if it.step.event in _KNOWS["messages"]]
+        pair_votes(messages)
+        if self.log.has_times and len(by_node) > 1:
+            self.clocks = correct_clocks(lines)
+        pair_by_time(messages)
+        for step, line in enumerate(in_order(lines)):
             line.at_us = line.at_us if self.log.has_times else step
             self.trace.add_line(self.log.reports[line.source], line, self._make_events)
         return self.trace
@@ -160,36 +157,14 @@ class _EventMaker:
         else:
             self.log.reports[line.source].skip(reason)
 
-    def _plan_step(self, line: LogLine, step: Step, groups: dict[str, str]) -> Iterator[_Planned]:
+    def _plan_step(self, line: LogLine, step: Step, groups: dict[str, str]) -> Iterator[Planned]:
         values = groups | {key: _GROUP.sub(lambda it: groups.get(it[1], ""), text) for key, text in step.given.items()}
         for key, pattern in step.find_all.items():
             values[key] = " ".join(dict.fromkeys(it[it.lastindex or 0] for it in pattern.finditer(line.text)))
         # One line can name several receivers or voters. Each of them gets its own event.
         key = "to" if step.event is e.MessageSent else "voter" if step.event is e.VoteCounted else ""
         for each in [values | {key: name} for name in split_names(values[key])] if key in values else [values]:
-            yield _Planned(step, step.fields.build(each, self.log.name), each)
-
-    def _pair_messages(self) -> None:
-        """From the last arrival backwards, give each one the latest equal message that was sent before it."""
-        sent: dict[object, list[tuple[LogLine, _Planned]]] = {}
-        arrived: dict[object, list[tuple[LogLine, _Planned]]] = {}
-        for line in sorted(self.plans, key=lambda line: line.at_us):
-            for event in self.plans[line][1]:
-                what = event.values.get("id", event.fields.get("message"))
-                if event.step.event is e.MessageSent:
-                    sent.setdefault((line.node, event.fields["to"], what), []).append((line, event))
-                elif event.step.event is e.MessageReceived:
-                    arrived.setdefault((event.fields["sender"], line.node, what), []).append((line, event))
-        for key, arrivals in arrived.items():
-            left = sent.get(key, [])
-            alone = len(left) == len(arrivals) == 1  # then clocks that disagree don't matter
-            for line, arrival in reversed(arrivals):
-                while left and left[-1][0].at_us > line.at_us and not alone:
-                    left.pop()
-                if left:
-                    senders_line, sending = left.pop()
-                    arrival.partner, sending.partner = sending, arrival
-                    line.needs += (senders_line,)
+            yield Planned(line, step, step.fields.build(each, self.log.name), each)
 
     def _make_events(self, line: LogLine) -> str:
         """Make the events of a line. Return the reason to count if there is none."""
@@ -219,23 +194,26 @@ class _EventMaker:
             if event.step.unknown:
                 names_leader = event.step.event is e.BecameFollower and node["leader"] is not None
                 node.forget(*(field for field in event.step.unknown if field != "leader" or not names_leader))
-        if e.MessageReceived in kinds and e.VoteCounted not in kinds:
+        if e.MessageReceived in kinds and e.VoteCounted not in kinds and not (node.reason or self._takes_over(node)):
             node.cause = None
         return reason
 
-    def _make_event(self, node: KnownNode, event: _Planned, own_term: int) -> None:
+    def _make_event(self, node: KnownNode, event: Planned, own_term: int) -> None:
         kind, fields, values = event.step.event, event.fields, event.values
         starting = kind is e.BecameFollower and node["role"] is UNKNOWN
         if not starting and kind not in (e.SourceNoted, e.ConfigChanged):
             self.has_run.add(node.name)
         if kind in (e.BecameLeader, e.VoteCounted) and node["role"] == CANDIDATE:
             own_term = node["term"]
+        if "message" in fields and not fields["message"].term:
+            fields["message"] = msgspec.structs.replace(fields["message"], term=node.known.get("term", 0))
         if kind in _HEARD_BY:
             _HEARD_BY[kind](node, **{"term": own_term, **fields})
         elif kind is e.VoteCounted:
             node.count_vote(self._arrival(), **{"term": own_term, **fields})
         elif kind is e.TimerFired:
-            node.cause = node.emit(kind, **fields)
+            if not self._takes_over(node):
+                node.cause = node.emit(kind, **fields)
         elif kind is e.TermAdvanced:
             node.hear_term(max(fields["term"], node.known.get("term", 0)), just_now=True)
         elif kind is e.ConfigChanged:
@@ -249,16 +227,23 @@ class _EventMaker:
             self.trace.send(node.name, fields["to"], fields["message"], node.cause, arrives=event.partner is not None)
         elif kind is e.MessageReceived:
             sent_at = event.partner.position if event.partner else None
-            if event.partner or fields["sender"] != node.name:  # a node's own vote needs no message
+            if event.partner or fields["sender"] not in (node.name, ANY_SENDER):  # a node's own vote needs no message
                 node.cause = self.trace.arrive(node.name, fields["sender"], fields.get("message"), sent_at)
         elif kind is not e.NodeRestarted:
             node.emit(kind, self._arrival(), **fields)
             if kind is e.SnapshotInstalled:
                 node.known.update(commit=fields["index"], applied=fields["index"])
+            if kind in (e.SnapshotInstalled, e.LogTruncated):
+                node.known.update(last_index=None, last_term=None)  # The event has moved the end of the log.
         if event.step.steps_down:
             node.cause = len(self.trace.events) - 1
             node.reason = _GROUP.sub(lambda it: self.log.name(values.get(it[1], "another node")), event.step.steps_down)
             node.next_leader = self.log.name(values["next_leader"]) if "next_leader" in values else None
+
+    def _takes_over(self, node: KnownNode) -> bool:
+        """Return whether the leader has just asked the node to start an election."""
+        cause = None if node.cause is None else self.trace.events[node.cause]
+        return isinstance(cause, e.MessageReceived) and isinstance(cause.message, TimeoutNow)
 
     def _arrival(self) -> int | None:
         """Return the position of the last event, if it is the arrival of a message in the current line."""

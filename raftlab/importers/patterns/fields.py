@@ -59,6 +59,8 @@ class Fields:
             ends = [_number(values[group]) for group in LOG_ENDS]
             if ends[:2] < ends[2:]:
                 fields["reason"] = "log"
+        if "next_index" in fields:
+            fields.setdefault("sent_index", max(0, fields["next_index"] - 1))
         return fields
 
 

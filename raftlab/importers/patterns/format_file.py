@@ -34,7 +34,7 @@ _MESSAGES: Final[dict[str, type[Message]]] = {kind.__name__: kind for kind in An
 _SEARCH_KEYS: Final = ("other_groups", "new_run", "knows_if")
 _KEYS: Final = ("patterns", "parts", "words", "json", "line", "time", "names", "node_prefix", "owner", "aliases")
 _STEP_KEYS: Final = ("message", "with", "find_all", "unknown", "steps_down")
-_STATE: Final = ("role", "term", "vote", "leader", "commit", "applied")
+_STATE: Final = ("role", "term", "vote", "leader", "commit", "applied", "last_index", "last_term")
 
 
 class Step(Struct, frozen=True):

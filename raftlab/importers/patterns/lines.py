@@ -6,7 +6,6 @@ import re
 from collections import Counter
 from datetime import UTC, datetime
 from functools import cached_property
-from pathlib import Path
 from typing import TYPE_CHECKING, Any, Final
 
 import msgspec
@@ -168,13 +167,9 @@ class Log:
             elif not line.about_raft and (len(nodes) > 1 or (writer not in named and line.source in files)):
                 continue  # this note can be from any node, or from another program
             elif writer not in latest:
-                latest[writer] = next(iter(nodes), "") or self.name(self._owners.get(writer) or self._guess_name(line))
+                owner = self._owners.get(writer) or line.writer or f"unnamed-{line.source + 1}"
+                latest[writer] = next(iter(nodes), "") or self.name(owner)
             line.node = latest[writer]
-
-    def _guess_name(self, line: LogLine) -> str:
-        """Return a name for a node that no line names. An Erlang node names its file after itself: `rabbit@host`."""
-        file = re.sub(r"(?<=.)(?:\.log|\.txt|\.gz|\.zst|\.\d+)+$", "", Path(self.reports[line.source].file).name)
-        return file if "@" in file else line.writer or file
 
     def _fill_times(self) -> None:
         """Give a line without a time the time of the line above it, or else the first time of its file."""

@@ -1,0 +1,109 @@
+"""Find from the messages how far the clocks of the nodes differ.
+
+A message can't arrive before it is sent. So each message from a to b gives a bound: offset(b) - offset(a) <= arrival -
+sending. Only messages that occur once are used.
+
+Clocks that can agree are left alone. For the others, the correction is the middle of both bounds, as in NTP. If
+messages went only one way, it is the smallest one that puts each arrival after its sending.
+"""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, Final, NamedTuple
+
+if TYPE_CHECKING:
+    from collections.abc import Iterable, Sequence
+
+SLACK_US: Final = 20_000
+"""Clocks that seem further apart than this (and than their stamps are coarse) are put right."""
+
+_NO_BOUND: Final = 1 << 62
+
+Bounds = dict[tuple[str, str], tuple[int, int]]
+"""(a, b): offset(b) - offset(a) is at most the first, give or take the second, in microseconds."""
+
+
+class Delay(NamedTuple):
+    """How long a message from clock `a` to clock `b` seems to take, and how coarse its two times are."""
+
+    a: str
+    b: str
+    delay_us: int
+    resolution_us: int
+
+
+class _Edge(NamedTuple):
+    """Two clocks: offset(b) - offset(a) is between `least` and `most`, give or take `slack`."""
+
+    width: int
+    a: str
+    b: str
+    least: int
+    most: int
+    slack: int
+
+    @property
+    def agree(self) -> bool:
+        return self.least - self.slack <= 0 <= self.most + self.slack
+
+    @property
+    def guess(self) -> int:
+        if self.agree:
+            return 0
+        if self.width < _NO_BOUND:
+            return (self.least + self.most) // 2
+        return self.most if self.most < 0 else self.least
+
+
+def find_offsets(delays: Iterable[Delay]) -> dict[str, int]:
+    """Return by how many microseconds each wrong clock is ahead of the clock that agrees with most others."""
+    edges = sorted(_edges(_bounds(delays)), key=lambda edge: (edge.width >= _NO_BOUND, not edge.agree, edge))
+    clocks = sorted({clock for edge in edges for clock in (edge.a, edge.b)})
+    if all(edge.agree for edge in edges):
+        return {}
+    offsets: dict[str, int] = {}
+    for clock in sorted(clocks, key=lambda each: (-_friends(each, edges), each)):
+        if clock not in offsets:
+            _spread(clock, edges, offsets)
+    return {clock: offset for clock, offset in offsets.items() if abs(offset) > SLACK_US}
+
+
+def _friends(clock: str, edges: Iterable[_Edge]) -> int:
+    return sum(edge.agree for edge in edges if clock in (edge.a, edge.b))
+
+
+def _spread(root: str, edges: Sequence[_Edge], offsets: dict[str, int]) -> None:
+    """Find the offsets of all clocks that are connected with `root`, by the surest edge first."""
+    offsets[root] = 0
+    while True:
+        edge = next((edge for edge in edges if (edge.a in offsets) != (edge.b in offsets)), None)
+        if edge is None:
+            return
+        if edge.a in offsets:
+            offsets[edge.b] = _near(edge, offsets[edge.a])
+        else:
+            offsets[edge.a] = -_near(edge, -offsets[edge.b])
+
+
+def _near(edge: _Edge, known: int) -> int:
+    """Return one clock's offset from that of the other. Prefer 0 if it is possible."""
+    may_be_right = edge.least - edge.slack <= -known <= edge.most + edge.slack
+    return 0 if may_be_right else known + edge.guess
+
+
+def _edges(bounds: Bounds) -> Iterable[_Edge]:
+    for (a, b), (most, slack) in bounds.items():
+        back = bounds.get((b, a))
+        if back is None:
+            yield _Edge(_NO_BOUND, a, b, -_NO_BOUND, most, slack)
+        elif a < b:
+            yield _Edge(most + back[0], a, b, -back[0], most, slack)
+
+
+def _bounds(delays: Iterable[Delay]) -> Bounds:
+    """Return the quickest message in each direction between two clocks."""
+    bounds: Bounds = {}
+    for a, b, delay_us, resolution_us in delays:
+        if a != b:
+            bounds[a, b] = min((delay_us, SLACK_US + resolution_us), bounds.get((a, b), (_NO_BOUND, 0)))
+    return bounds

@@ -1,0 +1,72 @@
+"""Pair each line about the arrival of a message with the line about its sending."""
+
+from __future__ import annotations
+
+from typing import Any, Final
+
+from msgspec import Struct
+
+from raftlab.core.events import MessageSent
+from raftlab.core.messages import RequestVote, RequestVoteReply
+from raftlab.importers.clocks import SLACK_US
+from raftlab.importers.patterns.format_file import Step
+from raftlab.importers.text_log import Line
+
+ANY_SENDER: Final = "?"
+_ONCE_IN_A_TERM: Final = (RequestVote, RequestVoteReply)
+
+
+class Planned(Struct, eq=False):
+    """An event that a line will give. A sent message and its arrival are each other's `partner`."""
+
+    line: Line
+    step: Step
+    fields: dict[str, Any]
+    values: dict[str, str]
+    partner: Planned | None = None
+    position: int | None = None
+
+
+def pair_votes(messages: list[Planned]) -> None:
+    """Pair the requests for votes and their answers by their term. This needs no clock."""
+    for sent, arrived in _equal([it for it in messages if _term(it)], by_term=True):
+        if len(sent) == len(arrived) == 1:
+            _link(sent[0], arrived[0])
+
+
+def pair_by_time(messages: list[Planned]) -> None:
+    """From the last free arrival backwards, give each one the latest equal message that was sent before it."""
+    free = sorted((it for it in messages if it.partner is None), key=lambda it: it.line.at_us)
+    for sent, arrived in _equal(free, by_term=False):
+        alone = len(sent) == len(arrived) == 1  # then clocks that disagree don't matter
+        slack_us = SLACK_US if len(sent) == len(arrived) and sent[0].line.stamp else 0
+        for arrival in reversed(arrived):
+            while sent and sent[-1].line.at_us > arrival.line.at_us + slack_us and not alone:
+                sent.pop()
+            if sent and len({_term(sent[-1]), _term(arrival)} - {0}) < 2:
+                _link(sent.pop(), arrival)
+
+
+def _equal(messages: list[Planned], by_term: bool) -> list[tuple[list[Planned], list[Planned]]]:
+    """Return the sendings and the arrivals of each message that looks the same."""
+    found: dict[object, tuple[list[Planned], list[Planned]]] = {}
+    without_sender = {it.values.get("id") for it in messages if it.fields.get("sender") == ANY_SENDER}
+    for it in messages:
+        is_sent = it.step.event is MessageSent
+        sender, to = (it.line.node, it.fields["to"]) if is_sent else (it.fields["sender"], it.line.node)
+        what = it.values.get("id", it.fields.get("message"))
+        way = to if what in without_sender else (sender, to)
+        sent, arrived = found.setdefault((way, what, by_term and _term(it)), ([], []))
+        (sent if is_sent else arrived).append(it)
+    return list(found.values())
+
+
+def _term(event: Planned) -> int:
+    message = event.fields.get("message")
+    return message.term if isinstance(message, _ONCE_IN_A_TERM) else 0
+
+
+def _link(sending: Planned, arrival: Planned) -> None:
+    arrival.partner, sending.partner = sending, arrival
+    arrival.fields["sender"] = sending.line.node
+    arrival.line.needs += (sending.line,)
