@@ -119,10 +119,10 @@ class TraceBuilder:
         If `make_events` makes no event, it returns the reason.
         """
         self.turn_to(line.at_us, Origin(report.file, line.line, line.stamp))
-        before = self.event_count()
+        before = len(self.events) or 1  # The ClusterCreated belongs to no line.
         reason = make_events(line)
-        added = self.event_count() - before
-        if added:
+        added = len(self.events) - before
+        if added > 0:
             report.told += 1
             report.events += added
         else:
@@ -141,10 +141,9 @@ class TraceBuilder:
             self.events.append(ClusterCreated(self.now_us, None, None, None))
             self.origins.append(None)
         for name, value in fields.items():
-            clean = printable(value)
-            if clean is not value:
-                fields[name] = clean
-        if node is not None:
+            if type(value) is not int:
+                fields[name] = printable(value)
+        if node is not None and node not in self.nodes:
             node = printable(node)
             self.nodes[node] = None
         self.events.append(kind(self.now_us, node, cause, None, **fields))

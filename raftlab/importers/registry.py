@@ -6,6 +6,8 @@ Each YAML file in `formats` is a format, and needs no line here.
 
 from __future__ import annotations
 
+import gc
+from contextlib import contextmanager
 from functools import cache
 from pathlib import Path
 from typing import TYPE_CHECKING, Final, Protocol, cast
@@ -28,7 +30,7 @@ from raftlab.importers.patterns.format_file import read_detect, read_format
 from raftlab.importers.source import Source, Unread, gather_sources, head_of
 
 if TYPE_CHECKING:
-    from collections.abc import Sequence
+    from collections.abc import Iterator, Sequence
 
     from raftlab.importers.fact import Stream
     from raftlab.importers.source import Progress
@@ -114,6 +116,19 @@ def _reader_for(head: bytes) -> Importer | Part | None:
     return found
 
 
+@contextmanager
+def _without_collector() -> Iterator[None]:
+    """Pause Python's garbage collector. It would search all lines again and again, although all are still needed."""
+    was_enabled = gc.isenabled()
+    gc.disable()
+    try:
+        yield
+    finally:
+        if was_enabled:
+            gc.enable()
+
+
+@_without_collector()
 def read(paths: Sequence[Path | str], kind: str | None = None, progress: Progress | None = None) -> Imported:
     """Read the files and folders of one cluster into one trace.
 

@@ -10,6 +10,7 @@ import io
 import re
 import zlib
 from filecmp import cmp
+from itertools import chain
 from pathlib import Path
 from typing import TYPE_CHECKING, Any, Final, NamedTuple, cast
 
@@ -81,13 +82,17 @@ class Source:
         Of a line longer than LINE_BYTES the beginning is handed out, without an end of line. Where a packed file breaks
         off, the lines end, and `cut_short` says so.
         """
+        return enumerate(chain.from_iterable(self._blocks(progress)), 1)
+
+    def _blocks(self, progress: Progress | None) -> Iterator[list[bytes]]:
         number = 0
         with self.path.open("rb") as raw:
             file = unpacked(raw)
             try:
-                for number, line in enumerate(_bounded(file), 1):
-                    yield number, line
-                    if progress is not None and not number % _EVERY:
+                for lines in _split_lines(file):
+                    number += len(lines)
+                    yield lines
+                    if progress is not None and number % _EVERY < len(lines):
                         progress(raw.tell(), self.size)
             except _DAMAGES as error:
                 self.cut_short = f"the packed file breaks off here, after line {number} ({error}): copy it again"
@@ -96,14 +101,16 @@ class Source:
             progress(self.size, self.size)
 
 
-def _bounded(file: BinaryIO) -> Iterator[bytes]:
-    """Lines, none longer than LINE_BYTES in memory."""
-    readline = file.readline
-    while line := readline(LINE_BYTES):
-        if len(line) == LINE_BYTES and line[-1:] != b"\n":
-            while (rest := readline(LINE_BYTES)) and rest[-1:] != b"\n":
-                pass
-        yield line
+def _split_lines(file: BinaryIO) -> Iterator[list[bytes]]:
+    """Yield many lines at a time, which is faster. No line is longer than LINE_BYTES."""
+    rest = b""
+    while block := file.read1(HEAD_BYTES):  # type: ignore[attr-defined]
+        lines = io.BytesIO(block).readlines()
+        lines[0] = (rest + lines[0])[:LINE_BYTES]
+        rest = b"" if block.endswith(b"\n") else lines.pop()
+        yield lines
+    if rest:
+        yield [rest]
 
 
 def unpacked(raw: BinaryIO) -> BinaryIO:

@@ -3,12 +3,12 @@
 from __future__ import annotations
 
 import re
-from datetime import UTC, datetime
+from datetime import datetime
 from functools import lru_cache
 from typing import Final
 
 _ISO: Final = re.compile(
-    r"(\d{4}[-/]\d\d[-/]\d\d)[T ](\d\d:\d\d:\d\d)(?:[.,](\d{1,9}))?(?:Z| ?([+-])(\d\d):?(\d\d))?", re.ASCII
+    r"(\d{4}[-/]\d\d[-/]\d\d[T ]\d\d:\d\d):([0-5]\d)(?:[.,](\d{1,6})\d{0,3})?(?:Z| ?([+-]\d\d:?\d\d))?", re.ASCII
 )
 _SECONDS: Final = re.compile(r"(\d{9,11})(?:\.(\d{1,9})\d*)?", re.ASCII)
 
@@ -35,14 +35,9 @@ def micros(stamp: object) -> int | None:
         found = _ISO.fullmatch(stamp)
         if found is None:
             return _of_seconds(stamp)
-        day, clock, fraction, sign, hours, minutes = found.groups()
-        seconds = _seconds(day.replace("/", "-"), clock)
-        if seconds is None:
-            return None
-        if sign:
-            offset = int(hours) * 3600 + int(minutes) * 60
-            seconds += -offset if sign == "+" else offset
-        return seconds * 1_000_000 + (int(fraction[:6].ljust(6, "0")) if fraction else 0)
+        minute, seconds, fraction, zone = found.groups("")
+        minute_us = _minute_us(minute, zone)
+        return None if minute_us is None else minute_us + int(seconds + fraction.ljust(6, "0"))
     if isinstance(stamp, (int, float)) and not isinstance(stamp, bool) and _FIRST_S <= stamp <= _LAST_S:
         return round(stamp * 1_000_000)
     return None
@@ -50,7 +45,7 @@ def micros(stamp: object) -> int | None:
 
 def micros_without_date(stamp: str) -> int | None:
     """Like `micros`, but a missing year is 2000, and a missing day is 1 January."""
-    if stamp[:3] in MONTHS:
+    if stamp[3:4] == " " and stamp[:3] in MONTHS:
         return micros(f"2000-{MONTHS.index(stamp[:3]) + 1:02}-{stamp[4:6].strip():0>2}T{stamp[7:]}")
     return micros(f"2000-01-01T{stamp}" if stamp[2:3] == ":" else stamp)
 
@@ -61,8 +56,8 @@ def _of_seconds(text: str) -> int | None:
 
 
 @lru_cache(maxsize=1024)
-def _seconds(day: str, clock: str) -> int | None:
+def _minute_us(minute: str, zone: str) -> int | None:
     try:
-        return int(datetime.fromisoformat(f"{day}T{clock}").replace(tzinfo=UTC).timestamp())
+        return int(datetime.fromisoformat(minute.replace("/", "-") + (zone or "Z")).timestamp()) * 1_000_000
     except ValueError:
         return None

@@ -32,6 +32,11 @@ def weave(streams: Sequence[Sequence[T]]) -> Iterator[T]:
 
     If items wait for each other in a circle, the earliest one goes first.
     """
+    if len(streams) == 1:
+        for item in streams[0]:
+            yield item
+            item.told = True
+        return
     place = [0] * len(streams)
     heap = [(stream[0].at_us, number) for number, stream in enumerate(streams) if stream]
     heapify(heap)
@@ -45,7 +50,8 @@ def weave(streams: Sequence[Sequence[T]]) -> Iterator[T]:
             heapify(heap)
         else:
             _, number = head = heappop(heap)
-            missing = next((need for need in streams[number][place[number]].needs if not need.told), None)
+            needs = streams[number][place[number]].needs
+            missing = next((need for need in needs if not need.told), None) if needs else None
             if missing is not None:
                 held.setdefault(id(missing), []).append(head)
                 continue

@@ -283,7 +283,7 @@ def test_a_node_gets_its_name_from_a_line_and_never_from_its_file(tmp_path: Path
     named.write_text(body)
     assert read([named]).nodes == ("unnamed-1",)
     named.write_text(compose(body))
-    assert read([named]).nodes == ("unnamed-1",)
+    assert read([named]).nodes == ("red-1",)
     assert import_of(tmp_path, compose(body)).nodes == ("red-1",)
 
 

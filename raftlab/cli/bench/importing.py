@@ -1,8 +1,9 @@
-"""Foreign logs: how fast an etcd server's log becomes events."""
+"""Measure how fast the logs of real systems become events."""
 
 from __future__ import annotations
 
 import tempfile
+from collections.abc import Callable
 from pathlib import Path
 from typing import Any
 
@@ -46,31 +47,59 @@ _ELECTION = (
     "raft.node: {me} elected leader {third} at term {term}",
 )
 
+_CONSUL_ELECTION = (
+    "[WARN]  agent.server.raft: heartbeat timeout reached, starting election: last-leader=b:8300",
+    '[INFO]  agent.server.raft: entering candidate state: node="Node at a:8300 [Candidate]" term={term}',
+    "[DEBUG] agent.server.raft: vote granted: from=b:8300 term={term} tally=2",
+    '[INFO]  agent.server.raft: entering leader state: leader="Node at a:8300 [Leader]"',
+    "[WARN]  agent.server.raft: failed to contact: server-id=b time={term}ms",
+    '[INFO]  agent.server.raft: entering follower state: follower="Node at a:8300 [Follower]" leader=',
+)
+_CONSUL_OTHER = "[DEBUG] agent.http: Request finished: method=GET url=/v1/kv/x from=10.0.0.1:5555 latency=1ms"
+
 
 def measure() -> list[Figure]:
-    """import.zap_lines_per_s: lines of a log at debug level, from the file to events in their final order."""
+    """Return the lines per second, from the file to the events, for etcd's log and for a YAML format."""
+    return [
+        _measure("import.zap_lines_per_s", write_log, _LINES),
+        _measure("import.yaml_lines_per_s", _write_consul_log, _LINES // 2),
+    ]
+
+
+def _measure(name: str, write: Callable[[Path, int], None], lines: int) -> Figure:
     from raftlab.importers import read
 
     with tempfile.TemporaryDirectory() as folder:
         path = Path(folder) / "n1.log"
-        write_log(path, _LINES)
-        params: dict[str, Any] = {"lines": _LINES, "megabytes": round(path.stat().st_size / 1e6), "raft_percent": 5}
+        write(path, lines)
+        params: dict[str, Any] = {"lines": lines, "megabytes": round(path.stat().st_size / 1e6), "raft_percent": 5}
 
         def work() -> int:
             imported = read([path])
-            params["events"] = len(imported.events)
+            params.update(events=len(imported.events), kind=imported.files[0].kind)
             return imported.files[0].lines
 
-        rate = best_rate(work)
-    return [("import.zap_lines_per_s", rate, "lines/s", params)]
+        return name, best_rate(work), "lines/s", params
+
+
+def _stamp(number: int) -> str:
+    seconds, millis = divmod(number, 1000)
+    return f"2026-11-23T00:{seconds // 60:02}:{seconds % 60:02}.{millis:03}Z"
+
+
+def _write_consul_log(path: Path, lines: int) -> None:
+    with path.open("w", encoding="utf-8") as file:
+        for number in range(lines):
+            before, place = divmod(number // 20, len(_CONSUL_ELECTION))
+            text = _CONSUL_OTHER if number % 20 else _CONSUL_ELECTION[place].format(term=before + 1)
+            file.write(f"{_stamp(number)} {text}\n")
 
 
 def write_log(path: Path, lines: int) -> None:
     """A member's log of up to 3.6 million lines, one a millisecond, one in twenty raft's: elections again and again."""
     with path.open("w", encoding="utf-8") as file:
         for number in range(lines):
-            seconds, millis = divmod(number, 1000)
-            stamp = f"2026-11-23T00:{seconds // 60:02}:{seconds % 60:02}.{millis:03}Z"
+            stamp = _stamp(number)
             place, rest = divmod(number % _TERM_EVERY, _TERM_EVERY // len(_ELECTION))
             if rest:
                 line = _OTHERS[number % len(_OTHERS)] % (stamp, stamp)

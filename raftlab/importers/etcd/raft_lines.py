@@ -147,7 +147,7 @@ _SECOND: Final = _by_word(_OF_A_NODE, r"[0-9a-f]+ ")
 _FIRST: Final = _by_word(_OTHERS, "")
 
 _HEX: Final = frozenset("0123456789abcdef")
-_ABSURD: Final = re.compile(r"\d{21}", re.ASCII)
+_ABSURD: Final = re.compile(r"\d\d{20}", re.ASCII)
 """A number that no term, index or id can be: they have 64 bits."""
 
 LINE_STARTS: Final = (
@@ -172,14 +172,14 @@ def form_of(text: str) -> tuple[str, str, tuple[str, ...]] | None:
         for form, pattern in forms:
             found = pattern.fullmatch(text)
             if found is not None:
-                args = tuple(part or "" for part in found.groups())
+                args = found.groups("")
                 return (form, args[0], args[1:]) if form in _NAMED_IN_TEXT else (form, "", args)
     elif len(words) > 1 and _HEX.issuperset(first):
         second = "[quorum:" if words[1].startswith("[quorum:") else words[1]
         for form, pattern in _SECOND.get(second, ()):
             found = pattern.fullmatch(text)
             if found is not None:
-                return form, first, tuple(part or "" for part in found.groups())
+                return form, first, found.groups("")
         if len(first) < 8 and second not in _SECOND:
             return None  # an English word of the letters a to f ("added member"), not an id
     else:

@@ -70,7 +70,7 @@ events:
   - match: '^[Ff]ailed to contact quorum'
     event: SourceNoted
     steps_down: no majority (quorum) answered it in time
-  - match: '^(?=.*has newer term).*peer[ =]"?(?:\{\w+ )?(?!has )(?<peer>[^\s"{]+)|[Nn]ewer term'
+  - match: '^(?:(?=.*has newer term).*peer[ =]"?(?:\{\w+ )?(?!has )(?<peer>[^\s"{]+)|.*ewer term)'
     event: SourceNoted
     steps_down: '{peer} has a higher term'
   - match: '^[Ii]nitial configuration.*Suffrage:'

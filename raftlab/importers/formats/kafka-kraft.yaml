@@ -4,15 +4,15 @@
 detect: ['\[RaftManager (?:nodeId|id)=\d+\] ', 'No `meta\.properties` found in', 'Invalid cluster\.id in']
 words: [RaftManager, WARN, ERROR, FATAL, meta.properties, cluster.id]
 line: '\[RaftManager (?:nodeId|id)=(?<node>\d+)\] (?<text>.*(?= \([\w.$]+\)(?: \[[^\]]*\])?\s*$)|.*)'
-trouble: ' (?:WARN|ERROR|FATAL) |No `meta\.properties`|Invalid cluster\.id'
+trouble: [' (?:WARN|ERROR|FATAL) ', 'No `meta\.properties`', 'Invalid cluster\.id']
 knows: [roles, terms, votes, leaders, config]
 parts:
   TO: '^Completed transition to '
-  # Any text within the new state.
-  IN: '(?:(?! from ).)*?'
+  # Any words within the new state.
+  IN: '(?:[^ ]*+ (?!from ))*?'
   TERM: '(?=.*?\bepoch=(?<term>\d+)[,)])'
-  LEADER: '(?=(?:(?! from ).)*?\bleader(?:Id)?=(?:OptionalInt\[|\S+ \(id: )?(?<leader>\d+)[\], )]|)'
-  ANSWER: '(?<=[{ ])(\d+)=(?:VoterState\([^)]*\), state=)?'
+  LEADER: '(?=(?:[^ ]*+ (?!from ))*?leader(?:Id)?=(?:OptionalInt\[|\S+ \(id: )?(?<leader>\d+)[\], )]|)'
+  ANSWER: '[{ ](\d+)=(?:VoterState\([^)]*\), state=)?'
 events:
   - match: '%{TO}.* from null'
     event: NodeRestarted
@@ -62,14 +62,14 @@ events:
     event: NodeObserved
     with: {vote: nobody}
     go_on: true
-  - match: '%{TO}%{IN} voters=\[(?<voters>[\d, ]+)\]'
+  - match: '%{TO}%{IN}voters=\[(?<voters>[\d, ]+)\]'
     event: ConfigChanged
     go_on: true
   - match: '%{TO}%{IN}voter?States=\{\d[^}]*\}'
     event: ConfigChanged
-    find_all: {voters: '(?<=[{ ])(\d+)=(?=[A-Z])'}
+    find_all: {voters: '[{ ](\d+)=(?=[A-Z])'}
     go_on: true
-  - match: '(?:%{TO}%{IN}highWatermark=|^High watermark set to )(?:Optional\[)?LogOffsetMetadata\(offset=(?<index>\d+)[,)]'
+  - match: '^(?:%{TO}%{IN}highWatermark=|High watermark set to )(?:Optional\[)?LogOffsetMetadata\(offset=(?<index>\d+)[,)]'
     event: CommitAdvanced
   - match: '%{TO}(?!.*epoch=\d)'
     skip: a state that is cut off

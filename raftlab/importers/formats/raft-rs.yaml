@@ -21,7 +21,7 @@ parts:
   ASKER: '(?<candidate>(?<sender>\d+)) \[log_?term: (?<last_log_term>\d+), index: (?<last_log_index>\d+)\]'
   COMPARED: '(?=\d+ \[log_?term: (?<candidate_last_term>\d+), index: (?<candidate_last_index>\d+))'
   # The kind of a message stands before or behind these words.
-  OTHER_TERM: '^(?=.*(?:higher|lower) term from (?<sender>\d+).*(?:(?:message_|msg )term"?[=:] ?|\[term: )(?<term>\d+)).*'
+  OTHER_TERM: '^(?=.*er term from (?<sender>\d+).*(?:(?:message_|msg )term"?[=:] ?|\[term: )(?<term>\d+)).*'
   PROGRESS: '(?:progress of|replication messages to|send message to) (?<peer>\d+)(?=.*\bmatch(?:ed: | = |=)(?<match_index>\d+))(?=.*\bnext(?:_idx: | = |=)(?<next_index>\d+)).*[sS]tate(?:: | = )?'
 events:
   - match: 'became follower at term (?<term>\d+)'

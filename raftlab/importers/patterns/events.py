@@ -23,7 +23,7 @@ from raftlab.importers.regexes import patience
 from raftlab.importers.text_log import NOTHING_NEW, correct_clocks, in_order
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator, Sequence
+    from collections.abc import Callable, Sequence
 
     from raftlab.importers.patterns.format_file import Format, Rule, Step
     from raftlab.importers.source import Progress, Source
@@ -135,19 +135,23 @@ class _EventMaker:
 
     def _plan(self, line: LogLine, rules: list[Rule]) -> None:
         values, reason = line.values, "matches no pattern"
-        matched: list[tuple[Step, dict[str, str]]] = []
+        matched: list[tuple[Rule, dict[str, str]]] = []
         for rule in rules:
             if found := rule.match.search(line.text):
                 groups = {"text": line.text, "node": line.node, **line.values, **groups_of(found)}
-                values, reason = values | groups, rule.skip or NOTHING_NEW
-                matched += [(step, groups) for step in rule.steps]
+                values, reason = values | groups if matched else groups, rule.skip or NOTHING_NEW
+                matched.append((rule, groups))
                 if not rule.go_on:
                     break
+        events: list[Planned] = []
         try:
             state = own_state(values)
-            events = [event for step, groups in matched for event in self._plan_step(line, step, groups)]
+            for rule, groups in matched:
+                for step in rule.steps:
+                    events += self._plan_step(line, step, groups)
             for event in events:
-                _note_order(line, event.step.event, event.fields, event.fields.get("term", state.get("term")))
+                if event.step.event is not e.SourceNoted:
+                    _note_order(line, event.step.event, event.fields, event.fields.get("term", state.get("term")))
             if "clock" in values:
                 line.clock = _clock(values["clock"])
         except ValueError as error:
@@ -157,14 +161,18 @@ class _EventMaker:
         else:
             self.log.reports[line.source].skip(reason)
 
-    def _plan_step(self, line: LogLine, step: Step, groups: dict[str, str]) -> Iterator[Planned]:
-        values = groups | {key: _GROUP.sub(lambda it: groups.get(it[1], ""), text) for key, text in step.given.items()}
+    def _plan_step(self, line: LogLine, step: Step, groups: dict[str, str]) -> list[Planned]:
+        values = groups.copy()
+        for key, text in step.given.items():
+            values[key] = _GROUP.sub(lambda it: groups.get(it[1], ""), text) if "{" in text else text
         for key, pattern in step.find_all.items():
             values[key] = " ".join(dict.fromkeys(it[it.lastindex or 0] for it in pattern.finditer(line.text)))
         # One line can name several receivers or voters. Each of them gets its own event.
         key = "to" if step.event is e.MessageSent else "voter" if step.event is e.VoteCounted else ""
-        for each in [values | {key: name} for name in split_names(values[key])] if key in values else [values]:
-            yield Planned(line, step, step.fields.build(each, self.log.name), each)
+        if key not in values:
+            return [Planned(line, step, step.fields.build(values, self.log.name), values)]
+        for_each = [values | {key: name} for name in split_names(values[key])]
+        return [Planned(line, step, step.fields.build(each, self.log.name), each) for each in for_each]
 
     def _make_events(self, line: LogLine) -> str:
         """Make the events of a line. Return the reason to count if there is none."""
@@ -184,10 +192,11 @@ class _EventMaker:
         if line.clock:
             node.cause = line.cause()
         term = state.pop("term", UNKNOWN)
-        if e.BecameCandidate not in kinds:
+        if term is not UNKNOWN and term != node["term"] and e.BecameCandidate not in kinds:
             begins = any(event.step.event is e.BecameFollower and "term" in event.fields for event in events)
             node.hear_term(term, just_now=begins)
-        node.observe(**state)
+        if state:
+            node.observe(**state)
         for event in events:
             self._make_event(node, event, term)
             event.position = line.position = len(self.trace.events) - 1

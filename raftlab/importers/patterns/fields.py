@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from functools import cache
+from functools import cache, lru_cache
 from typing import TYPE_CHECKING, Any, Final
 
 import msgspec
@@ -81,7 +81,9 @@ def _build(struct: Any, values: dict[str, str], name_of: Callable[[str], str]) -
     for field in _fields_of(struct):
         name = field.name
         if name in values:
-            found[name] = _value(name, field.type, values[name], name_of)
+            found[name] = (
+                _number(values[name]) if field.type is int else _value(name, field.type, values[name], name_of)
+            )
         elif name in ("entry", "entries") and "entry_index" in values:
             found[name] = _entry(values) if name == "entry" else (_entry(values),)
         elif name == "config" and "voters" in values:
@@ -99,14 +101,15 @@ def _value(name: str, kind: Any, text: str, name_of: Callable[[str], str]) -> An
         return None
     if name == "pre" and text.lower().startswith("pre"):
         return True
-    if kind is int:
-        return _number(text)
+    if kind is str:
+        return text
     try:
         return msgspec.convert(split_names(text) if name == "unknown" else text, kind, strict=False)
     except msgspec.ValidationError as error:
         raise ValueError(f"{name} can't be {text!r}: {error}") from None
 
 
+@lru_cache(maxsize=1024)
 def _number(text: str) -> int:
     if not text.removeprefix("-").isdecimal() or len(text) > 18:
         raise ValueError("a term or an index must be a whole number of at most 18 digits")

@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from collections import Counter
 from datetime import UTC, datetime
-from functools import cached_property
+from functools import cache, cached_property
 from typing import TYPE_CHECKING, Any, Final
 
 import msgspec
@@ -48,6 +48,7 @@ class Log:
     def __init__(self, format_: Format, reports: Sequence[FileReport]) -> None:
         self.format, self.reports = format_, reports
         self.lines: list[LogLine] = []
+        self.name = cache(self._name)
         self.ids: dict[str, str] = {}
         self._names: dict[str, str] = {}
         self._aliases: dict[re.Pattern[str], dict[str, dict[str, str]]] = {it: {} for it in format_.aliases}
@@ -56,30 +57,36 @@ class Log:
     def add(self, source: int, lines: Iterable[tuple[int, bytes]]) -> None:
         """Keep the lines of one file that matter, and count the others."""
         report, words, new_run = self.reports[source], self.format.words, self.format.new_run
-        run = ""
+        run, others = "", 0
         for number, raw in lines:
             report.lines += 1
-            text = raw[:_LONGEST].decode("utf-8", "replace").rstrip("\r\n")
-            if new_run and new_run.search(text):
+            text = raw[:_LONGEST].decode("utf-8", "replace")
+            if new_run and new_run.search(text.rstrip("\r\n")):
                 run = f"the run from line {number}"
-            line: LogLine | str = NOT_RAFT
             for word in words:
                 if word in text:
-                    line = self._split(source, text)
                     break
+            else:
+                others += 1
+                continue
+            line = self._split(source, text.rstrip("\r\n"))
             if isinstance(line, str):
                 report.skip(line)
             else:
                 line.source, line.line, line.group = source, number, line.group or run
                 self.lines.append(line)
+        if others:
+            report.skip(NOT_RAFT, others)
 
     def _split(self, source: int, text: str) -> LogLine | str:
         """Return the parts of a line, or the reason why it doesn't matter."""
         format_ = self.format
         if format_.json and '{"' in text:
             text = _json_as_text(text)
-        has_names = self._find_names(source, text)
-        trouble = any(pattern.search(text) for pattern in format_.trouble)
+        has_names = (format_.owner or format_.aliases) and self._find_names(source, text)
+        trouble = False
+        for pattern in format_.trouble:
+            trouble = trouble or pattern.search(text) is not None
         for pattern in format_.lines:
             if found := pattern.search(text):
                 values, start = groups_of(found), found.start() or found.start("text")
@@ -88,7 +95,8 @@ class Log:
             if not trouble:
                 return NAMES_ONLY if has_names else NOT_RAFT
             values, start = {}, 0
-        writer, stamp = read_prefix(text[: start or _LONGEST_PREFIX])
+        needs_prefix = format_.trouble or "time" not in values or "node" not in values
+        writer, stamp = read_prefix(text[: start or _LONGEST_PREFIX]) if needs_prefix else ("", "")
         if found:
             text = values.pop("text", "")
         elif stamp and not text.startswith("panic"):
@@ -114,7 +122,7 @@ class Log:
                     aliases.setdefault(found["alias"], groups_of(found))
         return found is not None
 
-    def name(self, printed: str) -> str:
+    def _name(self, printed: str) -> str:
         """Return the name to show for a node. A name for a host also counts for `host:port`."""
         name = self._names.get(printed) or self._names.get(printed.rpartition(":")[0], printed)
         return self.format.names.get(name) or (self.format.node_prefix + name if name.isdecimal() else name)
@@ -123,8 +131,8 @@ class Log:
         """Give each line its node and its time, and keep one Raft group."""
         for aliases in self._aliases.values():
             for alias, found in aliases.items():
-                earlier = self.name(alias)
-                name = earlier if earlier != alias else self.name(found["name"])
+                earlier = self._name(alias)
+                name = earlier if earlier != alias else self._name(found["name"])
                 self._names[alias] = name
                 self._names.setdefault(found["name"], name)
                 if "id" in found:
@@ -191,7 +199,8 @@ class Log:
 
 def groups_of(found: re.Match[str]) -> dict[str, str]:
     """Return the named groups that took part in a match."""
-    return {name: text for name, text in found.groupdict().items() if text is not None}
+    groups = found.groupdict()
+    return {name: text for name, text in groups.items() if text is not None} if None in groups.values() else groups
 
 
 def _time_us(text: str, how: str) -> int | None:
@@ -216,15 +225,20 @@ def _json_as_text(text: str) -> str:
     except (msgspec.MsgspecError, RecursionError):
         return text
 
-    def take(*keys: str) -> Any:
-        return next((fields.pop(key) for key in keys if key in fields), "")
-
-    time = take(*_JSON_TIMES)
+    time = _take(fields, *_JSON_TIMES)
     if not STAMP.match(str(time)) and (at_us := micros(time)):
         time = datetime.fromtimestamp(at_us / 1_000_000, UTC).isoformat()
     if "stream" in fields and "log" in fields:  # Docker wraps each line
         return f"{text[:start]}{time} {fields['log']}".rstrip()
-    level, module = str(take("@level", "level", "L")).upper(), take("@module", "logger")
-    message = take("@message", "msg", "message", "M")
+    level, module = str(_take(fields, "@level", "level", "L")).upper(), _take(fields, "@module", "logger")
+    message = _take(fields, "@message", "msg", "message", "M")
     rest = " ".join(f'{key}="{value}"' if " " in str(value) else f"{key}={value}" for key, value in fields.items())
     return f"{text[:start]}{time} [{level}] {module}: {message}" + (f": {rest}" if rest else "")
+
+
+def _take(fields: dict[str, Any], *keys: str) -> Any:
+    """Remove the first of these keys that is there, and return its value."""
+    for key in keys:
+        if key in fields:
+            return fields.pop(key)
+    return ""

@@ -23,10 +23,10 @@ from raftlab.importers.etcd.log.file_facts import FileFacts
 from raftlab.importers.etcd.log.shapes import (
     NOT_ETCDS,
     TEXT,
-    ZAP_HARMLESS,
     ZAP_MATTERS,
     ZAP_START,
     ZAP_TROUBLE,
+    ZAP_UNIMPORTANT,
     is_etcds,
     passes,
 )
@@ -75,25 +75,14 @@ class _Reader:
 
     def read(self, lines: Iterator[tuple[int, bytes]]) -> None:
         """Read all lines, and count the skipped ones in the report."""
-        may_matter = ZAP_MATTERS.search
+        is_unimportant = ZAP_UNIMPORTANT.match
         others = 0
         skipped = {NOT_RAFT: 0}
         for number, line in lines:
-            reason: str | None
-            if line.startswith(ZAP_HARMLESS):
-                if may_matter(line) is not None:
-                    reason = self._object(number, line, NAKED) if b"\x1b" not in line else self._take(number, line)
-                # No need to decode what nobody will read: an object's line begins and ends as one.
-                elif line[-2:] == b"}\n" or line.rstrip()[-1:] == b"}":
-                    others += 1
-                    continue
-                else:
-                    reason = NOT_ETCDS
-            elif passes(line):
+            if is_unimportant(line) or passes(line):
                 others += 1
                 continue
-            else:
-                reason = self._take(number, line)
+            reason = self._take(number, line)
             if reason is not None:
                 skipped[reason] = skipped.get(reason, 0) + 1
         skipped[NOT_RAFT] += others

@@ -38,13 +38,19 @@ def _zap_matters(quote: bytes) -> re.Pattern[bytes]:
 ZAP_MATTERS: Final = _zap_matters(b'"')
 """Finds the lines of zap that can be about Raft. Most lines aren't, and are never decoded."""
 
+ZAP_UNIMPORTANT: Final = re.compile(
+    rb'\{"level":"(?:debug|info)","ts":[^,]*+,"caller":[^,]*+,(?="msg":")(?!'
+    + ZAP_MATTERS.pattern
+    + rb")(?s:.*+)(?<=\}\n)"
+)
+"""Fits most of the other lines. This is faster, because it doesn't search the fields behind the message."""
+
 QUOTED_ZAP_START: Final = rb"{\"level\""
 QUOTED_ZAP_MATTERS: Final = _zap_matters(rb'\\"')
 """The same for an object that is a string within another one."""
 
 ZAP_TROUBLE: Final = (b'{"level":"w', b'{"level":"e', b'{"level":"f', b'{"level":"p')
 """How a warning, an error, a fatal error and a panic begin."""
-ZAP_HARMLESS: Final = (b'{"level":"d', b'{"level":"i')
 _TROUBLE: Final = re.compile(rb'\{\\?"level\\?":\\?"[wefp]')
 
 RAFT_MATTERS: Final = re.compile(LINE_STARTS)
