@@ -14,7 +14,7 @@ from msgspec.structs import replace
 from raftlab.core import events as e
 from raftlab.core import messages as m
 from raftlab.core.log import UNKNOWN
-from raftlab.scene.picture import LONGEST, Bar, Client, Picture, Row, snapshot_text
+from raftlab.scene.picture import LONGEST, Bar, Client, Picture, Row, shortened, snapshot_text
 from raftlab.scene.reach import config_of, enough, groups, reached, runs
 from raftlab.view.quorum import is_quorum, voters_of
 
@@ -106,7 +106,9 @@ class Director:
         older = {tuple(it.term for it in row.log if it.term != row.term or row.role != "leader") for row in rows}
         if len(older) > 1:  # different logs can decide an election
             more["faint_logs"] = False
-        return Picture(rows, columns=columns, lit=lit, cuts=self.stage.cuts(cluster), **more)
+        return Picture(
+            rows, columns=columns, lit=lit, cuts=self.stage.cuts(cluster), longest=self.stage.longest, **more
+        )
 
     def state(self, position: int) -> Cluster:
         """Return the cluster after an event."""
@@ -508,7 +510,7 @@ class Director:
         picture = self.show(position, about=(node,), client=Client(name, words, node))
         if not text:
             return Act(picture, picture)
-        return Act(picture, picture, (Flight("value", node, node, text[:8], back=to_client),))
+        return Act(picture, picture, (Flight("value", node, node, shortened(text), back=to_client),))
 
     def ask_leader(self, beat: Beat) -> Act:
         """A follower asks the leader how far it must apply the log."""
@@ -608,6 +610,7 @@ _CLIENT_WORDS: Final = {
     "read.ask": ("asks for {key}", "{key}?", False),
     "read.answer": ("has the answer", "{value}", True),
     "read.no": ("gets no value", "", False),
+    "client.ask": ("asks", "{what}", False),
     "client.again": ("asks again", "{what}", False),
     "client.told": ("has the answer", "{answer}", True),
     "client.hint": ("must ask {leader}", "{leader}", True),

@@ -12,7 +12,7 @@ from msgspec.structs import replace
 from raftlab.core import events as e
 from raftlab.core.commands import Partition
 from raftlab.core.log import UNKNOWN
-from raftlab.core.model import CANDIDATE, CRASHED, LEADER, PAUSED, UP
+from raftlab.core.model import CANDIDATE, CRASHED, LEADER, PAUSED, UP, Config
 from raftlab.scene.reach import config_of, members, runs, sides
 from raftlab.view.quorum import configuration, voters_of
 
@@ -37,13 +37,17 @@ JOINT: Final = "old+new"
 
 
 class Cell(Struct, frozen=True):
-    """One entry of a log. States: "committed", "waiting", "lost" (about to be deleted)."""
+    """One entry of a log. States: "committed", "waiting", "lost" (about to be deleted).
+
+    `text` is short. `command` is a client's whole command, for a display that has room for it.
+    """
 
     index: int
     term: int
     text: str
     state: str
     starts_term: bool = True
+    command: str = ""
 
 
 class Row(Struct, frozen=True):
@@ -99,7 +103,7 @@ class Picture(Struct, frozen=True):
 
     `columns` are the indices of the log that are shown, `lit` is the one that the beat is about. `cuts` are the rows
     above which a red line runs. `faint_logs`: the beat isn't about logs. `without_terms`: learners don't know them yet.
-    `is_asked`: the options of a question stand at the left.
+    `is_asked`: the options of a question stand at the left. `longest`: the letters that the commands of the run need.
     """
 
     rows: tuple[Row, ...] = ()
@@ -111,6 +115,7 @@ class Picture(Struct, frozen=True):
     without_terms: bool = False
     is_asked: bool = False
     client: Client | None = None
+    longest: int = 0
 
     def row(self, name: str) -> Row | None:
         """Return a node's row."""
@@ -127,7 +132,7 @@ class Picture(Struct, frozen=True):
             rows = tuple(replace(row, role="follower") for row in rows)
         if "members" in hidden:
             # Only the entries of clients are left, and they get new numbers.
-            own = {it.index for row in rows for it in row.log if it.text in (MEMBERS, JOINT, "–")}
+            own = {it.index for row in rows for it in row.log if not it.command}
             numbers = {index: place for place, index in enumerate((it for it in columns if it not in own), 1)}
             rows = tuple(
                 replace(
@@ -157,6 +162,7 @@ class Stage:
         self.commits = commits
         self.end = timeline.state(len(timeline) - 1)
         self.order = order or _row_order(timeline, self.end)
+        self.longest = _longest(self.end)
         self.width = _log_width(timeline.state(timeline.index_at(timeline.time_of(0))), self.end)
 
     def rows(self, cluster: Cluster, position: int, columns: tuple[int, ...]) -> tuple[Row, ...]:
@@ -189,7 +195,8 @@ class Stage:
             for entry in log.between(max(columns[0], log.snapshot_index + 1), columns[-1]):
                 starts = entry.index == columns[0] or log.term_at(entry.index - 1) != entry.term
                 state = "committed" if self.commits.has(entry.index, entry.term, position) else "waiting"
-                cells.append(Cell(entry.index, entry.term, cell_text(entry), state, starts))
+                text = _change(cluster, node, entry) if entry.kind == "config" else shortened(_command(entry)) or "–"
+                cells.append(Cell(entry.index, entry.term, text, state, starts, _command(entry)))
         leaders = [config_of(cluster, leader.name) for leader in cluster.leaders()] or [configuration(cluster)]
         is_shown = cells or log.last_index in (UNKNOWN, 0) or (bool(columns) and log.snapshot_index >= columns[0])
         return Row(
@@ -230,21 +237,39 @@ def _log_width(start: Cluster, end: Cluster) -> int:
     only_terms = {it.text for node in start.nodes.values() for it in node.log.between(1, COLUMNS)} == {""}
     if (3 if only_terms else COLUMNS) < _last_index(start) <= MANY:  # 3 wide entries fit on every screen
         return MANY
-    last = _last_index(end)
-    logs = (
-        node.log.between(max(1, last - COLUMNS), last) for node in end.nodes.values() if node.log.last_index == last
-    )
-    longest = max((len(cell_text(entry)) for log in logs for entry in log if entry.kind != "config"), default=0)
-    return min(COLUMNS if longest < 6 else 4 if longest == 6 else 3, max(3, last or COLUMNS))
+    longest = _longest(end)
+    return min(COLUMNS if longest < 6 else 4 if longest == 6 else 3, max(3, _last_index(end) or COLUMNS))
 
 
-def cell_text(entry: Entry) -> str:
-    """Return what a log cell says: a short command, or the kind of the entry."""
-    if entry.kind == "config":
-        return JOINT if "outgoing" in entry.text else MEMBERS
-    if entry.kind == "noop" or not entry.text:
-        return "–"
-    text = re.sub(r" bytes$", " B", entry.text)  # some logs tell only how long an entry is
+def _longest(cluster: Cluster) -> int:
+    """Return the length of the longest command among the last entries."""
+    last = _last_index(cluster)
+    logs = (node.log for node in cluster.nodes.values() if node.log.last_index == last)
+    return max((len(_command(it)) for log in logs for it in log.between(max(1, last - COLUMNS), last)), default=0)
+
+
+def _command(entry: Entry) -> str:
+    """Return a client's command, or "" for Raft's own entries. Some logs tell only how long a command is."""
+    return "" if entry.kind in ("config", "noop") else re.sub(r" bytes$", " B", entry.text)
+
+
+def _change(cluster: Cluster, node: Node, entry: Entry) -> str:
+    """Return what a membership entry does to the voters, such as "+n4"."""
+    new = Config.parse(entry.text)
+    if new.outgoing:
+        return JOINT
+    earlier = [it.first_config for it in cluster.nodes.values() if it.first_config and it.first_config.voters][:1]
+    earlier += [node.snapshot.config] if node.snapshot else []
+    earlier += [Config.parse(it.text) for it in node.log if it.kind == "config" and it.index < entry.index]
+    if not (earlier and earlier[-1] and earlier[-1].voters and new.voters):
+        return MEMBERS
+    old = earlier[-1]
+    changes = [f"{'+' if it in new.voters else '-'}{short_name(it)}" for it in {*old.voters} ^ {*new.voters}]
+    return "new" if old.outgoing else " ".join(sorted(changes)) if len(changes) in (1, 2) else MEMBERS
+
+
+def shortened(text: str) -> str:
+    """Return the beginning of a long command."""
     return text if len(text) <= LONGEST else text[: LONGEST - 1] + "…"
 
 
@@ -269,16 +294,18 @@ def _row_order(timeline: Timeline, end: Cluster) -> list[str]:
 
 
 def side_by_side(names: list[str], groups: Sequence[list[list[str]]]) -> list[str]:
-    """Return the nodes in such an order that the sides of each partition are neighbours from the start."""
+    """Return the nodes in such an order that the sides of each partition are neighbours from the start.
+
+    If no order fits all partitions, the last one decides: a learner has just made it.
+    """
     if not groups or len(names) > 7:
         return names
 
-    def borders(order: Iterable[str]) -> tuple[int, list[int]]:
-        crossed = sum(
-            any((one in side) != (other in side) for side in group)
+    def borders(order: Iterable[str]) -> tuple[int, int, list[int]]:
+        crossed = [
+            sum(any((one in side) != (other in side) for side in group) for one, other in pairwise(order))
             for group in groups
-            for one, other in pairwise(order)
-        )
-        return crossed, [names.index(name) for name in order]
+        ]
+        return crossed[-1], sum(crossed), [names.index(name) for name in order]
 
     return list(min(permutations(names), key=borders))

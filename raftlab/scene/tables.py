@@ -6,6 +6,7 @@ Each row is clear without the heading, because a small screen has no room for he
 
 from __future__ import annotations
 
+from itertools import permutations
 from typing import TYPE_CHECKING, Final
 
 from msgspec import Struct
@@ -19,7 +20,7 @@ if TYPE_CHECKING:
     from collections.abc import Callable, Iterator
 
     from raftlab.core.machine import Machine
-    from raftlab.core.model import Cluster
+    from raftlab.core.model import Cluster, Node
     from raftlab.trace import Timeline
 
 
@@ -34,6 +35,9 @@ class Table(Struct, frozen=True):
         """Return the table as it is after an event."""
         title, make = KINDS[self.kind]
         rows = [(Box(name), *row) for name, row in zip(self.names, make(self, timeline, position), strict=True)]
+        if self.kind in _IN_ONE_ROW and not heading:
+            times = "  ".join(f"{name.text.partition(' ')[0]}: {time.text}" for name, time in rows)
+            return ((Box(self.kind.replace("-", " ")), Box(times, "strong")),)
         return ((), (Box(title, "muted"),), *rows) if heading else tuple(rows)
 
 
@@ -78,6 +82,45 @@ def _hears(table: Table, timeline: Timeline, position: int) -> Iterator[tuple[Bo
     for name in table.names:
         heard = " ".join(other for other in running if other != name and not cluster.is_cut(other, name))
         yield (Box(f"can hear {heard or 'no node'}", "strong") if name in running else Box("down", "muted"),)
+
+
+def _times(
+    table: Table, cluster: Cluster, time_us: Callable[[Node], int | None], full_us: int = 1
+) -> Iterator[tuple[Box, ...]]:
+    """Yield a bar for each node. A name can say more after the node: "n1 in Paris"."""
+    nodes = [cluster.nodes.get(name.partition(" ")[0]) for name in table.names]
+    times = [time_us(node) if node and runs(cluster, node.name) else None for node in nodes]
+    full_us = max([full_us, *filter(None, times)])
+    for node, time in zip(nodes, times, strict=True):
+        if node is None or time is None:
+            yield (Box("-", "muted"),)
+        else:
+            yield (Box(f"{round(time / 1000)} ms", "bar", node.current_term, time / full_us),)
+
+
+def _timers(table: Table, timeline: Timeline, position: int) -> Iterator[tuple[Box, ...]]:
+    def left_us(node: Node) -> int | None:
+        timer = node.timers.get("election")
+        return None if timer is None else max(0, timer.due_us - cluster.now_us)
+
+    cluster = timeline.state(position)
+    return _times(table, cluster, left_us, cluster.parameters.election_timeout_max_us)
+
+
+def _disks(table: Table, timeline: Timeline, position: int) -> Iterator[tuple[Box, ...]]:
+    cluster = timeline.state(position)
+    return _times(table, cluster, lambda node: disk.fsync_us if (disk := cluster.disk_model(node)) else 0)
+
+
+def _round_trips(table: Table, timeline: Timeline, position: int) -> Iterator[tuple[Box, ...]]:
+    def trip_us(node: Node) -> int | None:
+        leader = cluster.leader()
+        if leader is None or leader is node:
+            return None
+        return sum(cluster.link(*way).model.latency_us for way in permutations((leader.name, node.name)))
+
+    cluster = timeline.state(position)
+    return _times(table, cluster, trip_us)
 
 
 def _keys(table: Table, timeline: Timeline, position: int) -> Iterator[tuple[Box, ...]]:
@@ -165,7 +208,12 @@ def _clients(table: Table, timeline: Timeline, position: int) -> Iterator[tuple[
         yield Box(f"{'read ' if last.reads else ''}{last.text}{again} → {last.node or 'no node'}"), answer
 
 
+_IN_ONE_ROW: Final = ("timers", "disks", "round-trips")
+"""On a small screen, these tables have only numbers, and no bars."""
 KINDS: Final = {
+    "timers": ("The time until each election timer runs out", _timers),
+    "disks": ("The time that each disk needs for an fsync", _disks),
+    "round-trips": ("The time from the leader to each node and back", _round_trips),
     "values": ("The value on each node", _values),
     "keys": ("The keys in the store", _keys),
     "sessions": ("The last request that each node has applied", _sessions),

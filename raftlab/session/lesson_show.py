@@ -67,6 +67,11 @@ class LessonShow:
         return self._now is not None or self.board_tells
 
     @property
+    def learners_turn(self) -> bool:
+        """Whether the result of the learner's action is told, and the task needs another one."""
+        return self._in_step and not self.telling and self.play.verdict is None
+
+    @property
     def board_tells(self) -> bool:
         """Whether the board has beats to show. They come before those of a cluster."""
         return self.board is not None and self.board.telling

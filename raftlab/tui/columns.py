@@ -83,9 +83,7 @@ class CutScreen(Columns[tuple[AnyCommand, ...]]):
     BINDINGS: ClassVar[list[BindingType]] = [shown("o", "one_way", "one way"), shown("enter", "cut", "cut")]
 
     def __init__(self, cluster: Cluster) -> None:
-        names, leader = list(present(cluster)), cluster.leader()
-        alone = leader.name if leader is not None else names[0]
-        super().__init__("cut the network", cluster, ("one side", "other side"), {it: int(it != alone) for it in names})
+        super().__init__("cut the network", cluster, ("one side", "other side"), dict.fromkeys(present(cluster), 1))
         self._one_way = False
 
     def lines(self) -> list[Line]:
@@ -93,7 +91,11 @@ class CutScreen(Columns[tuple[AnyCommand, ...]]):
         return [
             *self.rows(),
             (),
-            (Said(f"cuts {what}" if len(set(self.places.values())) > 1 else "Each side needs at least one node."),),
+            (
+                Said(
+                    f"cuts {what}" if len(set(self.places.values())) > 1 else "Move the nodes that you want to cut off."
+                ),
+            ),
             (Said("a digit or space: move a node · enter: cut · esc: close", "muted"),),
             (Said("o: cut one direction, or both", "muted"),),
         ]

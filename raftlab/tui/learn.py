@@ -141,7 +141,7 @@ class LearnScreen(Acting):
         """Show the text. If it is too long for a place beside the picture, it first has the whole screen."""
         pane, telling = self.query_one(ProsePane), self.show.telling
         step = step_lines(self.play, self._typed, self._choice, telling=telling)
-        still = STANDS_STILL if self.show.stands_still and not telling and self.play.verdict is None else ""
+        still = STANDS_STILL if self.show.learners_turn else ""
         reply = reply_lines(self.play, self._said or still, telling=telling)
         self.query_one("#lesson").set_class(self.beside, "beside")
         height, width = self.size.height - 2, TEXT_WIDTH if self.beside else self.size.width
@@ -567,4 +567,4 @@ class LearnScreen(Acting):
         self.call_later(self.run_action, "app.go_back")
 
 
-STANDS_STILL: Final = "Time stands still now. What do you do next? `space` lets time go on."
+STANDS_STILL: Final = "It is your turn. Time stands still until you act or press `space`."

@@ -369,3 +369,12 @@ def test_a_reason_that_is_too_long_loses_whole_sentences() -> None:
 
     assert low[0].strip() == "A restarted follower needs entries that are gone."
     assert " ".join(line.strip() for line in high) == long
+
+
+def test_a_crown_stays_out_of_the_leader_above() -> None:
+    picture = Picture((Row("n1", "old"), Row("n2", "leader"), Row("n3")))
+    first, second, _ = places(picture, 80, 13).ys
+
+    lines = CellDrawing(80, 13, DARK).draw(still(picture)).lines()
+
+    assert [y for y, line in enumerate(lines) if CROWN in line] == [first - 2, second - 1]

@@ -33,13 +33,7 @@ def keys_for(command: AnyCommand, play: LessonPlay) -> list[str]:
         case Propose(text, node, "you", None):
             return ["p", *["tab"] * (0 if node is None else nodes.index(node) + 1), *text, "enter"]
         case Partition((one, other)) if len(one) + len(other) == len(nodes):
-            leader = cluster.leader()
-            away = {nodes[0] if leader is None else leader.name}
-            return [
-                "slash",
-                *(f"{nodes.index(node) + 1}" for node in nodes if (node in away) != (node in one)),
-                "enter",
-            ]
+            return ["slash", *(f"{nodes.index(node) + 1}" for node in one), "enter"]
         case SetTimer(node, 0, "election"):
             return ["e", f"{nodes.index(node) + 1}"]
         case SetLink(source, target) if command in (changes := [*link_changes(cluster, source, target).values()]):

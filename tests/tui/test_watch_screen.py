@@ -60,7 +60,7 @@ async def test_the_network_is_cut_in_two_and_mended() -> None:
         leader = app.screen.cluster().leader()
         assert leader is not None
         other = next(name for name in app.screen.cluster().nodes if name != leader.name)
-        await pilot.press("slash", other[1:], "enter", "x")
+        await pilot.press("slash", leader.name[1:], other[1:], "enter", "x")
         await pilot.pause()
 
         cut, heal = given(app)
@@ -71,7 +71,7 @@ async def test_the_network_is_cut_in_two_and_mended() -> None:
 
 async def test_only_one_way_is_cut() -> None:
     async with showing(watching) as (app, pilot):
-        await pilot.press("slash", "o", "enter")
+        await pilot.press("slash", "1", "o", "enter")
         await pilot.pause()
 
         commands = given(app)

@@ -54,8 +54,16 @@ class Bars:
         self.canvas.text(MARGIN, y, f"{label} " if label else "", self.palette.ink, style=BOLD)
 
     def _bar_y(self, bar: Bar) -> int:
-        """Return the line of a bar: its node's row, or the middle of its voters if the node has two bars."""
+        """Return the line of a bar: its node's row, or the middle of its voters if the node has two bars.
+
+        In a cut network, two bars stay on their node's side as far as there is room.
+        """
         if sum(other.node == bar.node for other in self.picture.bars) > 1:
+            places, y = self.places, self.y.get(bar.node, 0)
+            if places.cuts:
+                side = [it for it in places.ys if all((it < cut) == (y < cut) for cut in places.cuts)]
+                top = min(5, side[0]) if side[0] == places.ys[0] else side[0]
+                return max(top, min(y, side[-1] - (5 if places.high else 3)))
             ys = [self.y[name] for name in bar.voters if name in self.y]
             if ys:
                 return sum(ys) // len(ys)

@@ -63,29 +63,32 @@ class Canvas:
         for line in range(y, y + height):
             self.text(x, line, " " * width, ground, ground)
 
-    def block(self, x: int, y: int, width: int, colour: str, *, high: bool = True) -> None:
-        """Fill a shape around the line `y`. It is 2 lines high, or 1."""
+    def block(self, x: int, y: int, width: int, colour: str, *, high: bool = True, lines: int = 1) -> None:
+        """Fill a shape around the line `y`. It is 2 lines high, or 1. More `lines` of text add to its foot."""
         if high:
             self.text(x, y - 1, "▄" * width, colour)
-            if 0 <= y + 1 < self.height:
+            if 0 <= y + lines < self.height:
                 # The upper half of a cell is drawn as its lower half in the ground's colour: above "▀" some fonts
                 # leave a seam.
-                row = self.rows[y + 1]
+                row = self.rows[y + lines]
                 for place in range(max(0, x), min(self.width, x + width)):
                     letter, ink, ground, _ = row[place]
                     row[place] = ("▄", ink if letter == "▄" else ground, colour, 0)
-        self.text(x, y, " " * width, colour, colour)
+        self.fill(x, y, width, lines, colour)
 
-    def frame(self, x: int, y: int, width: int, ink: str, *, high: bool = True, dashed: bool = False) -> None:
+    def frame(
+        self, x: int, y: int, width: int, ink: str, *, high: bool = True, dashed: bool = False, lines: int = 1
+    ) -> None:
         """Draw an outline that is as large as a block."""
         level, side = ("╌", "┆") if dashed else ("─", "│")
         if high:
             self.text(x, y - 1, f"┌{level * (width - 2)}┐", ink)
-            self.text(x, y + 1, f"└{level * (width - 2)}┘", ink)
+            self.text(x, y + lines, f"└{level * (width - 2)}┘", ink)
         elif not dashed:
             self.text(x, y, f"[{' ' * (width - 2)}]", ink)
             return
-        self.text(x, y, f"{side}{' ' * (width - 2)}{side}", ink)
+        for line in range(y, y + lines):
+            self.text(x, line, f"{side}{' ' * (width - 2)}{side}", ink)
 
     def lines(self) -> list[str]:
         """Return the letters alone."""

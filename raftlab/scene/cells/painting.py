@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+from textwrap import wrap
 from typing import TYPE_CHECKING, Final
 
 from msgspec.structs import replace
@@ -11,7 +12,7 @@ from raftlab.scene.cells.bars import Bars
 from raftlab.scene.cells.canvas import BOLD, CROWN, UNDERLINE
 from raftlab.scene.cells.palette import hue
 from raftlab.scene.cells.places import BAR, MARGIN
-from raftlab.scene.picture import COLUMNS, JOINT, short_name, snapshot_text
+from raftlab.scene.picture import COLUMNS, JOINT, LONGEST, MEMBERS, short_name, snapshot_text
 from raftlab.scene.story.beat import LETTERS
 
 if TYPE_CHECKING:
@@ -27,6 +28,7 @@ DIM: Final = 0.42
 FAINT: Final = 0.28
 LEAST_WAY: Final = 10
 """The columns between a client's words and its node. A request flies there."""
+SHORTER: Final = {JOINT: "joint", "joint": "both", MEMBERS: "list"}
 LAST: Final = re.compile(r"(\d+) \(term (\d+)\)")
 
 
@@ -71,7 +73,9 @@ class Painting:
             if lit:
                 self.canvas.fill(x, top, width, bottom - top + 1, palette.lit)
             ink = palette.ink if lit else palette.muted
-            self.canvas.text(x, top, str(index).center(width).rstrip(), ink, style=BOLD if lit else 0)
+            is_pressed = place == 0 and all(row.snapshot >= index for row in picture.rows if row.log or row.snapshot)
+            number = snapshot_text(index) if is_pressed and len(str(index)) + 2 <= width else str(index)
+            self.canvas.text(x, top, number.center(width).rstrip(), ink, style=BOLD if lit else 0)
 
     def _log(self, row: Row) -> None:
         places, columns, y = self.places, self.columns, self.y[row.name]
@@ -111,30 +115,31 @@ class Painting:
         """Draw an entry: filled if it is committed, dashed if it waits, crossed out if it will be deleted."""
         canvas, term, high, width = self.canvas, hue(cell.term), self.places.high, self.places.column - 1
         tag = str(cell.term)[-2:] if cell.starts_term or cell.text == "–" or cell.index == self.columns[0] else ""
-        text, start = cell.text, max(len(tag), int(cell.state != "committed"))
+        text, filled, lost = cell.command or cell.text, cell.state == "committed", cell.state == "lost"
         if len(self.picture.columns) > COLUMNS:
             tag, text = "", str(cell.term)
-        if text == JOINT and len(text) > width - start:
-            text = "joint"
-        if len(text) > (room := width - start):
-            # Nobody can read a text that has lost both ends.
-            text = text[: room - 1] + "…" if text.endswith("…") else "…" + text[1 - room :]
-        start += int(bool(tag) and start + len(text) < width)
-        text_x = x + max(start, (width - len(text) + 1) // 2)
-        if cell.state == "committed":
-            canvas.block(x, y, width, palette.fills[term], high=high)
-            if tag:
-                canvas.block(x, y, len(tag), palette.ends[term], high=high)
-                canvas.text(x, y, tag, palette.on_ends[term], style=_style(cell.term))
-            canvas.text(text_x, y, text, palette.on_fills[term])
-            return
-        lost = cell.state == "lost"
-        line = palette.muted if lost else palette.lines[term]
-        canvas.frame(x, y, width, line, high=high, dashed=True)
-        canvas.text(x, y, tag, line, style=_style(cell.term))
-        canvas.text(text_x, y, text, palette.muted if lost else palette.ink)
+        start = len(tag) + 1 if tag else int(not filled)
+        while len(text) > width - start and text in SHORTER and not cell.command:
+            text = SHORTER[text]
+        lines = _wrapped(text, width - start, self._lines_at(y))
+        rim = palette.muted if lost else palette.lines[term]
+        if filled:
+            canvas.block(x, y, width, palette.fills[term], high=high, lines=len(lines))
+            canvas.block(x, y, len(tag), palette.ends[term], high=high, lines=len(lines))
+        else:
+            canvas.frame(x, y, width, rim, high=high, dashed=True, lines=len(lines))
+        canvas.text(x, y, tag, palette.on_ends[term] if filled else rim, style=_style(cell.term))
+        ink = palette.on_fills[term] if filled else palette.muted if lost else palette.ink
+        for down, line in enumerate(lines):
+            canvas.text(x + max(start, (width - max(map(len, lines)) + 1) // 2), y + down, line, ink)
         if lost:
             canvas.text(x + width - 1 - int(high), y - int(high), "×", palette.bad, style=BOLD)
+
+    def _lines_at(self, y: int) -> int:
+        """Return how many lines of text the entries of a row have room for."""
+        places = self.places
+        ends = (*(it - 1 for it in places.ys), *places.cuts, places.bottom + 1)
+        return max(1, min([4, *(end - y - 1 for end in ends if end > y)])) if places.high else 1
 
     def _snapshot(self, row: Row, y: int, palette: Palette) -> None:
         """Draw the entries that a snapshot replaces as one block, with the edges of pressed pages at its left."""
@@ -207,7 +212,10 @@ class Painting:
             canvas.text(x + width, line, "▎", colour)
         if row.role != "candidate" and (self.places.high or -1 not in near):
             crown = palette.crown if row.role == "leader" else palette.slot
-            canvas.text(x + width // 2 - 2, y - (2 if self.places.high else 1), CROWN, crown)
+            is_tight = self.places.high and -3 in near
+            if is_tight:  # the crown takes the node's own first line, not its neighbour's last one
+                canvas.fill(x, y - 1, width + 1, 1, palette.ground)
+            canvas.text(x + width // 2 - 2, y - (2 if self.places.high and not is_tight else 1), CROWN, crown)
 
     # -- questions ------------------------------------------------------------------------------------------------
 
@@ -281,10 +289,21 @@ def client_end(client: Client, *, high: bool) -> int:
     return MARGIN + 1 + (max(name, words) if high else name + 1 + words)
 
 
+def _wrapped(text: str, width: int, most: int) -> list[str]:
+    """Return a command in a few lines. A word that is too long breaks after its "="."""
+    if most == 1 and width < len(text) <= LONGEST and " " not in text:
+        return ["…" + text[1 - width :]]  # the value tells such entries apart
+    if most > 1:
+        text = " ".join(re.sub("(=+)", r"\1 ", word) if len(word) > width else word for word in text.split())
+    lines = wrap(text, width) or [""]
+    return [*lines[: most - 1], " ".join(lines[most - 1 :])[: width - 1] + "…"] if lines[most:] else lines
+
+
 def _shown(picture: Picture, count: int) -> tuple[int, ...]:
     """Return the entries that there is room for: the last ones that exist, with the one that the beat is about."""
     columns = picture.columns
     last = max((cell.index for row in picture.rows for cell in row.log), default=0)
+    last = max([last, *(row.snapshot for row in picture.rows)])
     end = max(count, sum(index <= max(last, picture.lit) for index in columns))
     if picture.lit in columns:
         end = min(end, columns.index(picture.lit) + count)

@@ -66,6 +66,8 @@ def places(picture: Picture, width: int, height: int, *, flat: bool = False) -> 
     forward_x, forward_width, line_width = MARGIN + (0 if many else BAR + gap), 7 if narrow else 9, 6 if narrow else 7
     room = width - MARGIN - (forward_x + forward_width + 1) - (line_width + gap)
     least = 4 if many else 7 if narrow else 8
+    if picture.longest > 5 and not many:  # fewer entries, so that one can read their commands
+        least = max(least, min(picture.longest + 4, (room - LEAST_FAN) // (2 if narrow else 3)))
     columns = max(1, min(wanted, (room - LEAST_FAN) // least))
     column = max(least, min(11, (room - 20) // columns))
     line_x = forward_x + forward_width + 1 + min(MOST_FAN, room - columns * column + 1)

@@ -58,16 +58,16 @@ class _Table:
                 canvas.fill(0, y, canvas.width, 1, self.palette.lit)
                 canvas.text(0, y, "▸", self.palette.ink, style=BOLD)
             for box, width in zip(row, self.widths, strict=False):
-                self._box(box, x, y, width, high=heights[number] == 3, style=BOLD if number == cursor else 0)
+                self._box(box, x, y, width, lines=heights[number], style=BOLD if number == cursor else 0)
                 x += width + 1
             top += heights[number]
         hidden = (("↑", first), ("↓", len(heights) - first - room))
         words = "   ".join(f"{arrow} {count} more" for arrow, count in hidden if count > 0)
         canvas.text(canvas.width - MARGIN - len(words), top, words, self.palette.muted)
 
-    def _box(self, box: Box, x: int, y: int, width: int, *, high: bool, style: int) -> None:
+    def _box(self, box: Box, x: int, y: int, width: int, *, lines: int, style: int) -> None:
         canvas, palette, colour = self.canvas, self.palette, hue(box.colour)
-        room = canvas.width - 1 - x
+        room, high = canvas.width - 1 - x, lines == 3
         ink = {"muted": palette.muted, "bad": palette.bad, "filled": palette.on_fills[colour]}.get(box.look)
         if box.look == "filled":
             canvas.block(x, y, width, palette.fills[colour], high=high)
@@ -75,7 +75,10 @@ class _Table:
             canvas.frame(x, y, width, palette.lines[colour], high=high, dashed=True)
         elif box.look == "bar" and box.part > 0:
             length = max(1, round(min(1.0, box.part) * (room - self.bar_words - 2)))
-            canvas.block(x, y, length, palette.fills[colour], high=high)
+            if lines == 1:
+                canvas.text(x, y, "━" * length, palette.lines[colour])
+            else:
+                canvas.block(x, y, length, palette.fills[colour], high=high)
             x += length + 1
         if box.look in ENTRY_LOOKS:
             x += (width - len(box.text)) // 2

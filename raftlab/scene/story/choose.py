@@ -35,7 +35,16 @@ ENOUGH: Final = 6
 
 _SETUP: Final = {"elect.win": 8, "entry.send": 6, "entry.yes": 6, "entry.commit": 7}
 """Before the first deed, it is enough to tell who leads and how an entry is committed."""
-_BY_ITSELF: Final = ("elect.", "entry.send", "entry.yes", "entry.commit", "entry.more", "pre.", "disk.wait")
+_BY_ITSELF: Final = (
+    "elect.",
+    "entry.send",
+    "entry.yes",
+    "entry.commit",
+    "entry.more",
+    "pre.",
+    "disk.wait",
+    "client.ask",
+)
 """Kinds that happen without a deed."""
 _CAUSES: Final = {
     "elect.split": "elect.two", "elect.pair": "elect.two", "elect.no": "elect.start", "elect.votes": "elect.start",
@@ -279,6 +288,9 @@ def status(cluster: Cluster) -> str:
         return f"{leader.name} leads. {listed(down)} {one_or_more(down, 'does', 'do')} not run."
     if behind:
         return f"{leader.name} leads. {listed(behind)} {one_or_more(behind, 'does', 'do')} not have the same log yet."
+    # With all rules, the same last entry means the same log (5.3).
+    if cluster.off and any(leader.log.entry(it.index) not in (None, it) for log in logs.values() for it in log):
+        return f"{leader.name} leads, but the logs have different entries."
     noun = "nodes" if len(voters) == len(members(cluster)) else "voters"
     count = "both" if len(voters) == 2 else f"all {len(voters)}"
     return f"{leader.name} leads, and {count} {noun} have the same log."

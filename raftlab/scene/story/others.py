@@ -67,11 +67,12 @@ class Members:
                     )
                     walk.returned |= set(new)
                 return
-            text = f"Only {listed(config.voters)} can vote now."
+            text = f"{event.node} counts only {listed(config.voters)} now."
             if not less:
                 text = f"{listed(more)} can vote now, too." if more else ""
             elif not more:
-                text = f"{listed(less)} can't vote any more."
+                who = "itself" if less == [event.node] else listed(less)
+                text = f"{event.node} removes {who} from its list of voters."
             result = ""
             if walk.before.config is not UNKNOWN and walk.before.config.outgoing:
                 text, result = "A second entry lists only the new voters.", f"{text} ".lstrip()
@@ -189,12 +190,16 @@ class Clients:
         }
 
     def ask(self, event: e.ClientAsked) -> None:
-        """A client reads a key, or repeats a request."""
+        """A client reads a key, or repeats a request. A person such as Alice is also seen at her first request."""
         before = self._asked.get((event.client, event.sequence))
         if event.reads:
             self.walk.note("read.ask", node=event.node or "the cluster", key=event.text, client=event.client)
             newest = max((node.machine for node in self.walk.cluster.nodes.values()), key=lambda it: it.revision)
             self._newest.setdefault((event.client, event.sequence), (newest.revision, newest.value(event.text)))
+        elif before is None and event.node and event.client.istitle():
+            if not self.walk.has("client.ask", client=event.client):
+                what = f"`{event.text}`" if len(event.text) <= 30 else "a request"
+                self.walk.note("client.ask", client=event.client, node=event.node, what=what)
         elif before is not None and event.retry_us and event.at_us - before.at_us >= event.retry_us:
             what, because = f"`{event.text}`", "The client still has no result."
             if (event.client, event.sequence) not in self._refused:

@@ -127,6 +127,7 @@ TEXTS: Final[dict[str, tuple[int, str, str]]] = {
     ),
     "read.answer": (7, "{node} answers the client: {value}.", "{because}"),
     "read.no": (9, "{text}", "{because}"),
+    "client.ask": (8, "{client} sends {what} to {node}.", ""),
     "client.again": (7, "{client} sends {what} again.", "{because}"),
     "client.told": (4, "{node} answers {client}: `{answer}`.", ""),
     "client.hint": (5, "{node} isn't the leader. It says that {leader} leads.", ""),

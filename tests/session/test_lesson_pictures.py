@@ -1,0 +1,72 @@
+"""The pictures of the shipped lessons show what their texts speak of."""
+
+from __future__ import annotations
+
+import pytest
+from msgspec.structs import replace
+
+from raftlab.core.commands import Restart
+from raftlab.core.log import Log
+from raftlab.scene.cells import CellDrawing
+from raftlab.scene.colours import DARK
+from raftlab.scene.story import status
+from raftlab.session.lesson_play import LessonPlay
+from raftlab.session.lesson_show import LessonShow
+from raftlab.tutor import Progress
+from raftlab.tutor.library import open_lesson
+
+
+def at(name: str, step: int) -> LessonShow:
+    lesson, words = open_lesson(name)
+    return LessonShow(LessonPlay(lesson, words, Progress(), lesson.steps[step - 1].id))
+
+
+def pictures(name: str, step: int) -> list[str]:
+    """Return the end of each beat of a step's solution."""
+    show = at(name, step)
+    show.solve()
+    story = show.players[0].show
+    scenes = (story.scene(beat, story.result_ms(beat)) for beat in range(len(story.beats)))
+    return [" ".join(" ".join(CellDrawing(98, 38, DARK).draw(it).lines()[2:]).split()) for it in scenes]
+
+
+@pytest.mark.parametrize(
+    ("name", "step", "expected"),
+    [
+        ("why-logs", 3, "1 shop="),
+        ("uses", 4, "missing"),
+        ("snapshots", 1, "1–5 6 7 8"),
+        ("final-exam", 5, "+n4 +n5"),
+        ("single-server-changes", 8, "-n1"),
+        ("partition-recovery", 1, "Alice ┈"),
+    ],
+)
+def test_a_step_shows(name: str, step: int, expected: str) -> None:
+    assert any(expected in picture for picture in pictures(name, step))
+
+
+def test_two_bars_are_on_the_side_of_their_leader() -> None:
+    picture = next(it for it in pictures("joint-consensus", 3) if "old voters" in it)
+    side = next(it for it in picture.split("━━━ ━━━") if "▐▄█▄▌" in it)
+
+    assert "old voters" in side
+    assert "new voters" in side
+
+
+def test_the_first_candidate_has_the_shortest_timer() -> None:
+    assert at("elections", 1).tables()[0][1].text.startswith("n1: 40 ms  n2: 441 ms")
+
+
+def test_after_a_first_action_it_is_the_learners_turn() -> None:
+    show = at("partition-recovery", 4)
+    show.do(Restart("n5"))
+    assert not show.learners_turn
+    show.finish()
+    assert show.learners_turn
+
+
+def test_logs_with_the_same_end_can_differ_if_a_rule_is_off() -> None:
+    cluster = at("final-exam", 5).play.session.state().copy()
+    cluster.nodes["n2"].log = Log([replace(it, text="x=9") for it in cluster.nodes["n2"].log])
+
+    assert status(cluster) == "n1 leads, but the logs have different entries."
