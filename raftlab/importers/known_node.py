@@ -57,13 +57,15 @@ class KnownNode:
             if term == 0:
                 self.observe(vote=None)
         else:
-            self._advance(term)
+            self.advance(term, self.cause)
             if not just_now:
                 self.forget("vote", "leader")
 
-    def _advance(self, term: int) -> None:
-        self.emit(e.TermAdvanced, self.cause, term=term)
-        self.known.update(term=term, vote=None, leader=None)
+    def advance(self, term: int, cause: int | None) -> None:
+        """Hear that this term begins now, unless the node has reached it before."""
+        if self["term"] is UNKNOWN or term > self["term"]:
+            self.emit(e.TermAdvanced, cause, term=term)
+            self.known.update(term=term, vote=None, leader=None)
 
     def follow(self, term: int = UNKNOWN, leader: str | None = None, reason: str = "") -> None:
         """Hear that the node becomes a follower."""
@@ -83,7 +85,7 @@ class KnownNode:
             self.forget("term")
             self.known.pop("vote", None)
         elif self["term"] is UNKNOWN:
-            self._advance(term)
+            self.advance(term, self.cause)
         elif (self["role"], self["term"], self["vote"]) == (CANDIDATE, term, self.name):
             return
         self.hear_term(term, just_now=True)
@@ -120,10 +122,10 @@ class KnownNode:
             self.cause = self.emit(e.VoteCounted, cause, voter=voter, granted=granted, term=term, pre=pre)
             self._counted_itself |= voter == self.name
 
-    def use_config(self, config: Config, index: int = 0) -> None:
+    def use_config(self, config: Config, index: int = 0, cause: int | None = None) -> None:
         """Hear which voters and learners the node has."""
         if config != self["config"]:
-            self.emit(e.ConfigChanged, config=config, index=index)
+            self.emit(e.ConfigChanged, cause, config=config, index=index)
             self.known["config"] = config
 
     def learn_leader(self, leader: str | None, term: int = UNKNOWN) -> None:

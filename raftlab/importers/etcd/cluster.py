@@ -7,12 +7,11 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any, Final
 
-from msgspec import Struct
-
 from raftlab.core import events as e
-from raftlab.core.model import UNKNOWN, UP, Config, Role
+from raftlab.core.model import UNKNOWN, UP
 from raftlab.importers.fact import Fact
 from raftlab.importers.imported import TraceBuilder
+from raftlab.importers.known_node import KnownNode
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterable, Mapping, Sequence
@@ -28,8 +27,8 @@ SAME_STEP_US: Final = 10_000
 """Lines of one node within this time belong to one step of its (if nothing else speaks against it)."""
 
 
-class Member(Struct):
-    """One node, as the events so far show it. None means unknown.
+class Member(KnownNode):
+    """A known node, with what only the files of etcd show. In the attributes, None means unknown.
 
     `wal` and `logged` say whether its WAL and its log file are there. A WAL gives the last index (`last`) and the term
     and vote on disk (`saved`). `timed`: the times of its commits are known. `end` is the last known (term, index) of
@@ -37,33 +36,59 @@ class Member(Struct):
     then, so that its log can have grown. `trigger` is the event that causes the node's next lines.
     """
 
-    name: str
-    id: str
     up: bool = False
     introduced: bool = False
     booting: bool = False
     removed: bool = False
-    term: int | None = None
-    role: Role | None = None
-    leader: str | None = None
-    vote_known: bool = False
-    voted: str | None = None
     wal: bool = False
     logged: bool = False
     timed: bool = True
     last: int | None = None
     saved: tuple[int, str | None] | None = None
-    config: Config | None = None
     end: tuple[int, int] | None = None
     led_at: int | None = None
     tail_known: bool = False
-    commit: int = 0
     snapshot: int = 0
     handed_over: bool = False
-    progress: dict[str, tuple[int, int, str]] = {}
     trigger: int | None = None
     trigger_fact: Fact | None = None
     previous: Fact | None = None
+
+    def __init__(self, name: str, identifier: str, trace: TraceBuilder) -> None:
+        super().__init__(name, trace)
+        self.id = identifier
+        self.progress: dict[str, tuple[int, int, str]] = {}
+
+    @property
+    def term(self) -> int | None:
+        """The term, or None if it is unknown."""
+        return self.known.get("term")
+
+    @property
+    def leader(self) -> str | None:
+        """The leader, or None if no leader is known."""
+        return self.known.get("leader")
+
+    def hear_term(self, term: int, *, just_now: bool = False) -> None:
+        """Hear a term. etcd prints each new term at once. A lower term is from a file that is behind another one."""
+        self.advance(term, self.cause)
+
+    def emit(self, kind: type[e.Event], cause: int | None = None, **fields: Any) -> int:
+        """Add an event of this node, and return its position."""
+        self.introduce()
+        if self.booting and not self.up and issubclass(kind, _OF_A_RUNNING_PROCESS):
+            # A new process speaks, and the log (filtered, say) lacks the line by which it said that it starts.
+            self.trace.emit(e.NodeRestarted, self.name)
+            self.up = True
+        if kind is e.VoteGranted and not fields.get("pre"):
+            self.known["vote"] = fields["candidate"]
+        return self.trace.emit(kind, self.name, cause, **fields)
+
+    def introduce(self) -> None:
+        """Show a new node as running."""
+        if not self.introduced:
+            self.introduced = self.up = True
+            self.trace.emit(e.NodeObserved, self.name, id=self.id, status=UP)
 
     def because(self, fact: Fact) -> int | None:
         """Return the event that caused this line, if it was a moment ago."""
@@ -72,7 +97,7 @@ class Member(Struct):
             return None
         return self.trigger
 
-    def triggered(self, position: int, fact: Fact) -> None:
+    def triggered(self, position: int | None, fact: Fact) -> None:
         """Make the event at `position` the cause of the node's next lines."""
         self.trigger, self.trigger_fact = position, fact
 
@@ -117,33 +142,16 @@ class Builder:
         """Return the node with this id."""
         found = self.members.get(identifier)
         if found is None:
-            found = self.members[identifier] = Member(self.names.key(identifier), identifier)
+            found = self.members[identifier] = Member(self.names.key(identifier), identifier, self.trace)
         return found
 
     def name(self, identifier: str) -> str | None:
         """Return the key of an id. The id 0 means nobody."""
         return None if identifier in ("0", "") else self.names.key(identifier)
 
-    def emit(self, member: Member, kind: type[e.Event], cause: int | None = None, **fields: Any) -> int:
-        """Add an event of this node, and return its position."""
-        self.introduce(member)
-        if member.booting and not member.up and issubclass(kind, _OF_A_RUNNING_PROCESS):
-            # A new process speaks, and the log (filtered, say) lacks the line by which it said that it starts.
-            self.trace.emit(e.NodeRestarted, member.name)
-            member.up = True
-        if kind is e.VoteGranted and not fields.get("pre"):
-            member.voted = fields["candidate"]
-        return self.trace.emit(kind, member.name, cause, **fields)
-
-    def introduce(self, member: Member) -> None:
-        """Show a new node as running."""
-        if not member.introduced:
-            member.introduced = member.up = True
-            self.trace.emit(e.NodeObserved, member.name, id=member.id, status=UP)
-
     def send(self, member: Member, to: str, message: AnyMessage, fact: Fact, cause: int | None) -> int:
         """Emit the sending of a message, and keep its position in the fact."""
-        self.introduce(member)
+        member.introduce()
         arrives = fact.arrival is not None
         if fact.payload is not None and self.observer is not None:
             message = self.observer.message(fact.payload)  # a wire capture shows all of it
@@ -152,7 +160,7 @@ class Builder:
 
     def arrive(self, member: Member, sender: str, message: AnyMessage | None, fact: Fact) -> int:
         """Emit the arrival of a message, as the cause of the node's next lines."""
-        self.introduce(member)
+        member.introduce()
         sending = fact.sending.position if fact.sending is not None else None
         position = self.trace.arrive(member.name, self.names.key(sender), message, sending)
         member.triggered(position, fact)
@@ -160,18 +168,12 @@ class Builder:
             self.observer.receive_later(member, fact, position)
         return position
 
-    def advance(self, member: Member, term: int, cause: int | None) -> None:
-        """Raise the node's term to `term`, if it is lower."""
-        if member.term is None or term > member.term:
-            self.emit(member, e.TermAdvanced, cause, term=term)
-            member.term, member.vote_known, member.voted = term, True, None
-            member.leader = None
-
     def crash(self, member: Member) -> None:
         """Emit the end of the node's process, if it runs."""
         if member.up:
-            self.emit(member, e.NodeCrashed)
-            member.up, member.role, member.leader = False, None, None
+            member.emit(e.NodeCrashed)
+            member.up = False
+            member.known.update(role=UNKNOWN, leader=None)
             member.progress.clear()
             member.trigger = member.trigger_fact = None
 
@@ -185,15 +187,14 @@ class Builder:
             observed.update(last_index=index, last_term=term)
             member.end, member.tail_known = (term, index), True
         member.led_at = member.term if member.leader is not None else None
-        if vote is not None and not member.vote_known:
-            observed["vote"] = member.voted = self.name(vote)
-            member.vote_known = True
+        if vote is not None and member["vote"] is UNKNOWN:
+            observed["vote"] = member.known["vote"] = self.name(vote)
         if observed:
-            self.emit(member, e.NodeObserved, **observed)
+            member.emit(e.NodeObserved, **observed)
 
     def follows(self, member: Member, leader: str | None) -> None:
         """Note the node's leader. With a leader, the log grows without any line about it."""
-        member.leader = leader
+        member.known["leader"] = leader
         if leader is None:
             return
         member.booting = False
@@ -215,7 +216,7 @@ class Builder:
         observer = self.observer
         if observer is None or observer.is_polled or observer.state(member).last_applied is UNKNOWN:
             return
-        self.emit(member, e.NodeObserved, unknown=("applied",))
+        member.emit(e.NodeObserved, unknown=("applied",))
 
     def lose_tail(self, member: Member) -> None:
         """Mark the end of the log and the commit index as unknown."""
@@ -223,18 +224,18 @@ class Builder:
             member.tail_known = False
             # A WAL has the end of the log and the commit index, but not the applied index.
             of_wal = ("applied",) if member.timed else ("commit", "applied")
-            self.emit(member, e.NodeObserved, unknown=of_wal if member.wal else TAIL)
+            member.emit(e.NodeObserved, unknown=of_wal if member.wal else TAIL)
 
     def observe_end(self, member: Member, index: int, term: int) -> None:
         """Emit where the node's log ends."""
-        self.emit(member, e.NodeObserved, last_index=index, last_term=term)
+        member.emit(e.NodeObserved, last_index=index, last_term=term)
         member.end, member.tail_known = (term, index), True
 
     def believe(self, leader: Member, peer: str, match: int, following: int, state: str, cause: int | None) -> None:
         """Emit a leader's matchIndex and nextIndex for a follower."""
         leader.progress[peer] = match, following, state
-        self.emit(
-            leader, e.ProgressChanged, cause, peer=peer, match_index=match, next_index=following,
+        leader.emit(
+            e.ProgressChanged, cause, peer=peer, match_index=match, next_index=following,
             sent_index=max(0, following - 1), state=state,
         )  # fmt: skip
 

@@ -26,7 +26,7 @@ def append_rejected(builder: Builder, member: Member, fact: Fact) -> None:
     message = m.AppendEntries(term, prev_log_index=int(index), prev_log_term=int(log_term))
     cause = builder.arrive(member, leader, message, fact)
     name = builder.names.key(leader)
-    position = builder.emit(member, e.AppendRefused, cause, leader=name, prev_log_index=int(index))
+    position = member.emit(e.AppendRefused, cause, leader=name, prev_log_index=int(index))
     builder.send(member, leader, _refusal(term, int(index), fact.arrival), fact, position)
 
 
@@ -53,13 +53,13 @@ def conflict(builder: Builder, member: Member, fact: Fact) -> str | None:
     if member.wal and member.last is not None:
         if index > member.last:
             return "entries that were overwritten before they were on disk"
-        builder.emit(member, e.LogTruncated, member.because(fact), from_index=index, last_index=member.last)
+        member.emit(e.LogTruncated, member.because(fact), from_index=index, last_index=member.last)
         member.last = index - 1
         return None
     last = UNKNOWN
     if member.end is not None and member.end[1] >= index and member.led_at in (None, member.term):
         last = member.end[1]
-    builder.emit(member, e.LogTruncated, member.because(fact), from_index=index, last_index=last)
+    member.emit(e.LogTruncated, member.because(fact), from_index=index, last_index=last)
     member.end, member.tail_known = None, True
     builder.lose_tail(member)  # No line says how many new entries follow.
     return None
@@ -88,12 +88,11 @@ def config(builder: Builder, member: Member, fact: Fact) -> str | None:
     voters, outgoing = halves.get("voters", ("", ""))
     learners, _ = halves.get("learners", ("", ""))
     changed = Config(_names(builder, voters), _names(builder, outgoing), _names(builder, learners))
-    if changed == member.config:
+    if changed == member["config"]:
         return REPEATS
-    builder.emit(member, e.ConfigChanged, member.because(fact), config=changed)
-    member.config = changed
+    member.use_config(changed, cause=member.because(fact))
     for name in [each for each in member.progress if each not in changed.members()]:
-        builder.emit(member, e.PeerForgotten, peer=name)
+        member.emit(e.PeerForgotten, peer=name)
         del member.progress[name]
     return None
 
@@ -105,9 +104,9 @@ def _names(builder: Builder, numbers: str) -> tuple[str, ...]:
 def transfer(builder: Builder, member: Member, fact: Fact) -> None:
     """A leader starts a leadership transfer, or gives it up."""
     if fact.form == "transfer_aborted":
-        builder.emit(member, e.TransferStarted, target=None)
+        member.emit(e.TransferStarted, target=None)
     else:
-        member.triggered(builder.emit(member, e.TransferStarted, target=builder.names.key(fact.args[1])), fact)
+        member.triggered(member.emit(e.TransferStarted, target=builder.names.key(fact.args[1])), fact)
 
 
 def timeout_now_sent(builder: Builder, member: Member, fact: Fact) -> None:
@@ -122,7 +121,7 @@ def timeout_now_received(builder: Builder, member: Member, fact: Fact) -> None:
         member.handed_over = True
     else:
         cause = builder.arrive(member, fact.args[0], m.TimeoutNow(member.term or 0), fact)
-        builder.emit(member, e.SourceNoted, cause, text="it is asked to start an election, but can't be elected")
+        member.emit(e.SourceNoted, cause, text="it is asked to start an election, but can't be elected")
 
 
 def snapshot_sent(builder: Builder, member: Member, fact: Fact) -> None:
@@ -137,13 +136,13 @@ def snapshot_restored(builder: Builder, member: Member, fact: Fact) -> str | Non
     index, term = int(fact.args[0]), int(fact.args[1])
     if member.snapshot == index:
         return REPEATS
-    member.snapshot = member.commit = index
+    member.snapshot = member.known["commit"] = index
     member.last = index if member.wal else None
     cause = None
     if fact.sending is not None:
         message = m.InstallSnapshot(member.term or 0, index, term)
         cause = builder.arrive(member, fact.sending.node, message, fact)
-    builder.emit(member, e.SnapshotInstalled, cause, index=index, term=term)
+    member.emit(e.SnapshotInstalled, cause, index=index, term=term)
     if builder.sees_log(member):
         builder.lose_applied(member)
         return None
@@ -159,9 +158,9 @@ def snapshot_taken(builder: Builder, member: Member, fact: Fact) -> str | None:
         return REPEATS
     member.snapshot = index
     if member.wal or builder.sees_log(member):
-        builder.emit(member, e.SnapshotTaken, index=index, compacted_index=0, compacted_term=0)
+        member.emit(e.SnapshotTaken, index=index, compacted_index=0, compacted_term=0)
         return None
-    builder.emit(member, e.SnapshotTaken, index=index)
+    member.emit(e.SnapshotTaken, index=index)
     member.tail_known = True
     builder.lose_tail(member)  # the log goes on after the snapshot, no line says how far
     return None
@@ -171,7 +170,5 @@ def entry_applied(builder: Builder, member: Member, fact: Fact) -> None:
     """3.5 at debug level prints each entry that it executes: so it is committed."""
     index = int(fact.args[0])
     builder.knows_commits = True
-    if index > member.commit:
-        builder.emit(member, e.CommitAdvanced, index=index)
-        member.commit = index
-    builder.emit(member, e.EntryApplied, index=index)
+    member.commit(index)
+    member.emit(e.EntryApplied, index=index)

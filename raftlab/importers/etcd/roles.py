@@ -9,7 +9,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Any, Final
 
 from raftlab.core import events as e
-from raftlab.core.model import CANDIDATE, FOLLOWER, LEADER, PRE_CANDIDATE, UP
+from raftlab.core.model import CANDIDATE, FOLLOWER, PRE_CANDIDATE, UNKNOWN, UP
 from raftlab.importers.etcd.messages import FROM_LEADER
 
 if TYPE_CHECKING:
@@ -25,7 +25,7 @@ def process_started(builder: Builder, member: Member, fact: Fact) -> str | None:
     builder.crash(member)
     member.booting = True
     if member.introduced and len(fact.args) > 1:
-        builder.emit(member, e.SourceNoted, text=fact.args[1])
+        member.emit(e.SourceNoted, text=fact.args[1])
     return "a process starts, and says so again when raft does"
 
 
@@ -40,33 +40,29 @@ def new_raft(builder: Builder, member: Member, fact: Fact) -> None:
     _, term, commit, applied, last_index, last_term = fact.args
     builder.crash(member)
     if member.introduced:
-        builder.emit(member, e.NodeRestarted)
+        member.emit(e.NodeRestarted)
     fresh = term == "0"
     observed: dict[str, Any] = {"vote": None} if fresh else {"unknown": ("vote",)}
     if not fresh and member.saved is not None and member.saved[0] == int(term):
         observed = {"vote": member.saved[1]}
     member.introduced = member.up = True
-    builder.emit(
-        member, e.NodeObserved, id=member.id, status=UP, role=FOLLOWER, term=int(term), leader=None, commit=int(commit),
+    member.emit(
+        e.NodeObserved, id=member.id, status=UP, role=FOLLOWER, term=int(term), leader=None, commit=int(commit),
         applied=int(applied), last_index=int(last_index), last_term=int(last_term), **observed,
     )  # fmt: skip
-    member.term, member.role, member.leader = int(term), FOLLOWER, None
-    member.vote_known, member.voted = "vote" in observed, observed.get("vote")
-    member.commit = int(commit)
+    member.known = {"term": int(term), "role": FOLLOWER, "commit": int(commit), "vote": observed.get("vote", UNKNOWN)}
     member.end, member.led_at, member.tail_known = (int(last_term), int(last_index)), None, True
-    member.config, member.booting = None, True
+    member.booting = True
 
 
 def became_follower(builder: Builder, member: Member, fact: Fact) -> None:
     """A node becomes a follower. Earlier lines, or those of other nodes, show its leader and the reason."""
     term = int(fact.args[0])
-    leader, reason, cause = _why_follower(builder, member, fact, term)
+    leader, reason, member.cause = _why_follower(builder, member, fact, term)
     starts = member.booting and member.previous is not None and member.previous.form in ("new_raft", "config")
     if member.term is not None and term > member.term and starts:
         builder.lose_tail(member)  # a first start: the initial members have become the log's first entries
-    builder.advance(member, term, cause)
-    builder.emit(member, e.BecameFollower, cause, term=term, leader=leader, reason=reason)
-    member.role = FOLLOWER
+    member.follow(term, leader, reason)
     builder.follows(member, leader)
 
 
@@ -80,7 +76,7 @@ def _why_follower(builder: Builder, member: Member, fact: Fact, term: int) -> tu
         return (name if kind in FROM_LEADER else None), f"{kind} of a higher term from {name}", cause
     if previous is not None and previous.form == "quorum_not_active":
         return None, "no majority (quorum) answered it in time", cause
-    if member.role in (CANDIDATE, PRE_CANDIDATE) and term == member.term:
+    if member["role"] in (CANDIDATE, PRE_CANDIDATE) and term == member.term:
         if previous is not None and previous.form == "tally" and _is_lost(member, previous):
             return None, "it lost the election", cause
         elected = builder.leaders.get(fact.args[0])
@@ -92,29 +88,25 @@ def _why_follower(builder: Builder, member: Member, fact: Fact, term: int) -> tu
 
 
 def _is_lost(member: Member, tally: Fact) -> bool:
-    voters = len(member.config.voters) if member.config is not None else 0
+    voters = len(member["config"].voters) if "config" in member.known else 0
     return int(tally.args[1]) * 2 > voters
 
 
-def became_candidate(builder: Builder, member: Member, fact: Fact) -> None:
+def became_candidate(builder: Builder, member: Member, fact: Fact) -> str:
     """A candidate votes for itself. A pre-candidate doesn't, and its term stays as it is."""
-    term, pre = int(fact.args[0]), fact.form == "became_pre_candidate"
-    cause = member.because(fact)
-    builder.advance(member, term, cause)
-    position = builder.emit(member, e.BecamePreCandidate if pre else e.BecameCandidate, cause, term=term)
-    if not pre:
-        builder.emit(member, e.VoteGranted, position, candidate=member.name, term=term)
-    member.role, member.leader, member.booting = PRE_CANDIDATE if pre else CANDIDATE, None, False
-    member.triggered(position, fact)
+    member.cause = member.because(fact)
+    start = member.start_pre_vote if fact.form == "became_pre_candidate" else member.start_election
+    start(int(fact.args[0]))
+    member.booting = False
+    member.triggered(member.cause, fact)
+    return REPEATS
 
 
 def became_leader(builder: Builder, member: Member, fact: Fact) -> None:
     """A node becomes the leader. This event is the cause of the other nodes' lines about it."""
-    term = int(fact.args[0])
-    cause = member.because(fact)
-    builder.advance(member, term, cause)
-    fact.position = builder.emit(member, e.BecameLeader, cause, term=term)
-    member.role = LEADER
+    member.cause = member.because(fact)
+    member.lead(int(fact.args[0]))
+    fact.position = len(builder.trace.events) - 1
     builder.follows(member, member.name)
     member.progress.clear()
 
@@ -126,8 +118,8 @@ def leader_learned(builder: Builder, member: Member, fact: Fact) -> str | None:
         return REPEATS
     elected = builder.leaders.get(fact.args[1])
     cause = None if elected is None or isinstance(elected, str) else elected.position
-    builder.advance(member, term, cause)
-    builder.emit(member, e.LeaderLearned, cause, leader=leader, term=term)
+    member.advance(term, cause)
+    member.emit(e.LeaderLearned, cause, leader=leader, term=term)
     builder.follows(member, leader)
     return None
 
@@ -135,20 +127,20 @@ def leader_learned(builder: Builder, member: Member, fact: Fact) -> str | None:
 def leader_lost(builder: Builder, member: Member, fact: Fact) -> str | None:
     """A node has lost its leader. The line before has nearly always shown that."""
     if member.leader is None and member.introduced:
-        same_term = member.role is PRE_CANDIDATE or fact.args[0] == member.id
+        same_term = member["role"] is PRE_CANDIDATE or fact.args[0] == member.id
         if all(int(term) >= int(fact.args[1]) + same_term for term in builder.leaders):
             # The files begin after the election, so only this line names the leader.
-            builder.emit(member, e.SourceNoted, text=f"lost leader {builder.name(fact.args[0])}")
+            member.emit(e.SourceNoted, text=f"lost leader {builder.name(fact.args[0])}")
         return REPEATS
-    builder.emit(member, e.LeaderLearned, member.because(fact), leader=None, term=int(fact.args[1]))
-    member.leader = None
+    member.emit(e.LeaderLearned, member.because(fact), leader=None, term=int(fact.args[1]))
+    member.known["leader"] = None
     return None
 
 
 def leader_forgotten(builder: Builder, member: Member, fact: Fact) -> None:
     """Somebody asked the node to forget its leader."""
-    builder.emit(member, e.LeaderLearned, None, leader=None, term=int(fact.args[1]))
-    member.leader = None
+    member.emit(e.LeaderLearned, None, leader=None, term=int(fact.args[1]))
+    member.known["leader"] = None
 
 
 def election_due(builder: Builder, member: Member, fact: Fact) -> str | None:
@@ -157,14 +149,14 @@ def election_due(builder: Builder, member: Member, fact: Fact) -> str | None:
     if before is not None and before.form == "timeout_now_received" and member.because(fact) is not None:
         return REPEATS
     member.handed_over = False
-    member.triggered(builder.emit(member, e.TimerFired, timer="election"), fact)
+    member.triggered(member.emit(e.TimerFired, timer="election"), fact)
     return None
 
 
 def quorum_not_active(builder: Builder, member: Member, fact: Fact) -> None:
     """A leader that hears of no majority steps down: its next line says so."""
     text = "it has not heard of a majority within an election timeout, and steps down"
-    member.triggered(builder.emit(member, e.SourceNoted, text=text), fact)
+    member.triggered(member.emit(e.SourceNoted, text=text), fact)
 
 
 def removed(builder: Builder, member: Member, fact: Fact) -> str | None:
@@ -175,8 +167,8 @@ def removed(builder: Builder, member: Member, fact: Fact) -> str | None:
     if fact.form == "removed" and gone.id == member.id:
         return "a member applies its own removal, and says so again when it ends"
     gone.removed, gone.up = True, False
-    builder.emit(gone, e.NodeRemoved)
-    gone.role, gone.leader = None, None
+    gone.emit(e.NodeRemoved)
+    gone.known.update(role=UNKNOWN, leader=None)
     return None
 
 
@@ -187,9 +179,9 @@ def note(builder: Builder, member: Member, fact: Fact) -> None:
     """
     text = builder.readable(fact.args[0])
     if fact.form == "fatal":
-        builder.emit(member, e.SourceNoted, text=f"fatal: {text}")
+        member.emit(e.SourceNoted, text=f"fatal: {text}")
         builder.crash(member)
     elif member.booting:  # the node counts as running only when Raft starts
         builder.trace.emit(e.SourceNoted, member.name, text=text)
     else:
-        builder.emit(member, e.SourceNoted, text=text)
+        member.emit(e.SourceNoted, text=text)

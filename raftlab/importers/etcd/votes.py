@@ -60,8 +60,7 @@ def vote_cast(builder: Builder, member: Member, fact: Fact) -> None:
     cause = _asked(builder, member, fact)
     builder.show_end(member, int(log_term), int(index))
     name = builder.names.key(candidate)
-    position = builder.emit(member, VoteGranted, cause, candidate=name, term=int(term), pre=pre)
-    member.vote_known = member.vote_known or not pre
+    position = member.emit(VoteGranted, cause, candidate=name, term=int(term), pre=pre)
     _answer(builder, member, fact, position, granted=True)
 
 
@@ -76,7 +75,7 @@ def vote_refused(builder: Builder, member: Member, fact: Fact) -> None:
     asked: dict[str, Any] = {"term": int(term)}
     if fact.form == "vote_ignored_lease" and not pre:
         asked = {"term": int(fact.sending.args[4])} if fact.sending is not None else {}
-    position = builder.emit(member, VoteRefused, cause, candidate=name, reason=reason, pre=pre, **asked)
+    position = member.emit(VoteRefused, cause, candidate=name, reason=reason, pre=pre, **asked)
     if answered:
         _answer(builder, member, fact, position, granted=False)
 
@@ -103,7 +102,7 @@ def vote_received(builder: Builder, member: Member, fact: Fact) -> None:
         reply = m.PreVoteReply if pre else m.RequestVoteReply
         cause = builder.arrive(member, voter, reply(int(term), granted), fact)
     name = builder.names.key(voter)
-    position = builder.emit(member, VoteCounted, cause, voter=name, granted=granted, term=int(term), pre=pre)
+    position = member.emit(VoteCounted, cause, voter=name, granted=granted, term=int(term), pre=pre)
     if voter != member.id:
         member.triggered(position, fact)
 
@@ -122,7 +121,7 @@ def lower_term(builder: Builder, member: Member, fact: Fact) -> None:
     cause = builder.arrive(member, sender, message, fact)
     if kind in ("MsgVote", "MsgPreVote"):
         name, pre = builder.names.key(sender), kind == "MsgPreVote"
-        builder.emit(member, VoteRefused, cause, candidate=name, reason="term", term=int(term), pre=pre)
+        member.emit(VoteRefused, cause, candidate=name, reason="term", term=int(term), pre=pre)
 
 
 _MESSAGES: Final[dict[str, Callable[[int], m.AnyMessage]]] = {

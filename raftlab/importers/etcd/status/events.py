@@ -42,7 +42,7 @@ def poll(builder: Builder, member: Member, fact: Fact) -> str | None:
         builder.trace.emit(e.SourceNoted, member.name, text="it answers polls again")
     if logged and not member.up:
         return LATE
-    builder.introduce(member)
+    member.introduce()
     status = answer.raft
     if status is None:
         _endpoint(observer, member, answer, logged)
@@ -92,11 +92,11 @@ def _show_role(observer: Observer, member: Member, status: RaftStatus) -> None:
         news.pop("role", None)
         news.pop("leader", None)
     if news:
-        builder.emit(member, e.NodeObserved, **news)
+        member.emit(e.NodeObserved, **news)
     if elects:
         observer.led.add((member.id, status.term))
-        builder.emit(member, e.BecameLeader, term=status.term)
-    member.term = status.term
+        member.emit(e.BecameLeader, term=status.term)
+    member.known["term"] = status.term
     if observer.is_wired:
         observer.trust(member)
 
@@ -105,35 +105,35 @@ def _vote(observer: Observer, member: Member, status: RaftStatus) -> None:
     """Emit a vote that the log file doesn't have, such as one from before a restart."""
     if observer.state(member).voted_for is UNKNOWN:
         vote = observer.builder.name(status.vote)
-        observer.builder.emit(member, e.NodeObserved, vote=vote)
-        member.vote_known = True
+        member.emit(e.NodeObserved, vote=vote)
+        member.known["vote"] = vote
 
 
 def _indices(observer: Observer, member: Member, status: RaftStatus) -> None:
     """Emit the commit index and the applied index. They can fall only if polls are the only source."""
-    emit, state = observer.builder.emit, observer.state(member)
+    state = observer.state(member)
     alone = member.id not in observer.logged and not observer.is_wired
     commit, applied = state.commit_index, state.last_applied
     news: dict[str, Any] = {}
     if commit is UNKNOWN or (alone and status.commit < commit):
         news["commit"] = status.commit
     elif status.commit > commit:
-        emit(member, e.CommitAdvanced, index=status.commit)
+        member.emit(e.CommitAdvanced, index=status.commit)
     if applied is UNKNOWN or status.applied > applied or (alone and status.applied < applied):
         news["applied"] = status.applied
     if news:
-        emit(member, e.NodeObserved, **news)
-    member.commit = max(member.commit, status.commit)
+        member.emit(e.NodeObserved, **news)
+    member.known["commit"] = max(member.known.get("commit", 0), status.commit)
 
 
 def _leader_view(observer: Observer, member: Member, status: RaftStatus) -> None:
     """Emit a leader's progress for each node. Its own progress is the end of its log."""
-    emit, state = observer.builder.emit, observer.state(member)
+    state = observer.state(member)
     if status.role.removeprefix("State") != "Leader":
         if member.id in observer.ends_polled:
             observer.ends_polled.discard(member.id)
             if not observer.is_wired and member.id not in observer.logged:
-                emit(member, e.NodeObserved, unknown=("last_index", "last_term"))
+                member.emit(e.NodeObserved, unknown=("last_index", "last_term"))
         return
     if state.role is not LEADER or state.current_term != status.term:
         return
@@ -151,7 +151,7 @@ def _leader_view(observer: Observer, member: Member, status: RaftStatus) -> None
             continue
         observer.builder.believe(member, name, peer.match, peer.next, peer.word, None)
     for name in [each for each in state.progress if each not in {observer.builder.names.key(it) for it in progress}]:
-        emit(member, e.PeerForgotten, peer=name)
+        member.emit(e.PeerForgotten, peer=name)
         member.progress.pop(name, None)
 
 
@@ -178,4 +178,4 @@ def _endpoint(observer: Observer, member: Member, answer: Poll, logged: bool) ->
         if said is not None and (known is UNKNOWN or said > known):
             news[field] = said
     if news:
-        observer.builder.emit(member, e.NodeObserved, **news)
+        member.emit(e.NodeObserved, **news)

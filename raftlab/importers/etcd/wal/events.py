@@ -11,7 +11,7 @@ def record(builder: Builder, member: Member, fact: Fact) -> str:
     """Emit what is new in a record. The node's log file has often shown its term and vote before."""
     payload: Payload = fact.payload
     for text in payload.notes:
-        builder.emit(member, e.SourceNoted, text=text)
+        member.emit(e.SourceNoted, text=text)
     if payload.state is not None and payload.state.term >= (member.term or 0):
         _reach(builder, member, payload.state)
     match payload:
@@ -33,48 +33,45 @@ def _open(builder: Builder, member: Member) -> None:
     if member.term is not None:
         return
     member.introduced = member.up = True
-    builder.emit(
-        member, e.NodeObserved, id=member.id, status=UP, term=0, vote=None, commit=0, last_index=0, last_term=0
-    )
-    member.term, member.vote_known, member.voted, member.saved, member.tail_known = 0, True, None, (0, None), True
+    member.observe(id=member.id, status=UP, term=0, vote=None, commit=0, last_index=0, last_term=0)
+    member.saved, member.tail_known = (0, None), True
 
 
 def _reach(builder: Builder, member: Member, state: State) -> None:
     vote = UNKNOWN if state.vote is None else builder.name(state.vote)
     if member.term is None:
-        builder.emit(member, e.NodeObserved, term=state.term, vote=vote)
-        member.term, member.vote_known, member.voted = state.term, vote is not UNKNOWN, vote
+        member.observe(term=state.term, vote=vote)
     elif state.term > member.term:
-        builder.advance(member, state.term, None)
+        member.advance(state.term, None)
         if not member.logged:
-            builder.emit(member, e.NodeObserved, unknown=("role", "leader"))
+            member.emit(e.NodeObserved, unknown=("role", "leader"))
         if vote is UNKNOWN:
-            builder.emit(member, e.NodeObserved, unknown=("vote",))
-            member.vote_known = False
+            member.forget("vote")
     if vote is UNKNOWN:
         return
     member.saved = (state.term, vote)
-    if not member.vote_known:
-        builder.emit(member, e.NodeObserved, vote=vote)
-        member.vote_known, member.voted = True, vote
-    elif vote not in (None, member.voted):
-        builder.emit(member, e.VoteGranted, candidate=vote, term=state.term)
+    if member["vote"] is UNKNOWN:
+        member.observe(vote=vote)
+    elif vote not in (None, member["vote"]):
+        member.emit(e.VoteGranted, candidate=vote, term=state.term)
 
 
 def _commit(builder: Builder, member: Member, hard: HardState) -> None:
     builder.knows_commits = builder.knows_commits or member.timed
-    if (hard.commit > member.commit or (not member.timed and not member.tail_known)) and not builder.sees_log(member):
-        member.commit, member.tail_known = hard.commit, True
-        builder.emit(member, e.CommitAdvanced, index=hard.commit)
+    if (
+        hard.commit > member.known.get("commit", 0) or (not member.timed and not member.tail_known)
+    ) and not builder.sees_log(member):
+        member.known["commit"], member.tail_known = hard.commit, True
+        member.emit(e.CommitAdvanced, index=hard.commit)
     if not member.logged:  # A log file is better: it has the time of each configuration.
         for index, config in hard.configs:
-            builder.emit(member, e.ConfigChanged, config=builder.names.named(config), index=index)
+            member.emit(e.ConfigChanged, config=builder.names.named(config), index=index)
 
 
 def _store(builder: Builder, member: Member, entry: Entry) -> None:
     if member.last is not None and entry.index <= member.last:
-        builder.emit(member, e.LogTruncated, from_index=entry.index, last_index=member.last)
-    builder.emit(member, e.EntryAppended, entry=entry)
+        member.emit(e.LogTruncated, from_index=entry.index, last_index=member.last)
+    member.emit(e.EntryAppended, entry=entry)
     member.last, member.end = entry.index, (entry.term, entry.index)
     if not member.timed and not builder.sees_log(member):
         builder.lose_tail(member)  # No file says when this entry is committed.
@@ -87,8 +84,8 @@ def _snapshot(builder: Builder, member: Member, mark: SnapshotMark) -> None:
         return
     member.snapshot = mark.index
     if mark.installed:
-        member.commit = max(mark.index, member.commit)
+        member.known["commit"] = max(mark.index, member.known.get("commit", 0))
         config = UNKNOWN if mark.config is None or member.logged else builder.names.named(mark.config)
-        builder.emit(member, e.SnapshotInstalled, index=mark.index, term=mark.term, config=config)
+        member.emit(e.SnapshotInstalled, index=mark.index, term=mark.term, config=config)
     else:  # The older entries stay in the WAL, so they stay in the log.
-        builder.emit(member, e.SnapshotTaken, index=mark.index, term=mark.term, compacted_index=0, compacted_term=0)
+        member.emit(e.SnapshotTaken, index=mark.index, term=mark.term, compacted_index=0, compacted_term=0)

@@ -99,7 +99,7 @@ class Observer:
         if id(fact) in self._last_words:
             state = self.state(leader)
             if state.role is LEADER and state.log.last_index is not UNKNOWN:
-                self.builder.emit(leader, NodeObserved, unknown=_TAIL)
+                leader.emit(NodeObserved, unknown=_TAIL)
                 leader.end, leader.tail_known = None, False
 
     def state(self, member: Member) -> Node:
@@ -126,7 +126,7 @@ class Observer:
         elif seen.type == "MsgAppResp":
             self.replicas.answers(sender, to, seen)
             if seen.reject:
-                return self.builder.emit(sender, AppendRefused, leader=to.name, prev_log_index=seen.index)
+                return sender.emit(AppendRefused, leader=to.name, prev_log_index=seen.index)
         return cause
 
     def show_receipt(self, member: Member, sender: Member, seen: Wire, receipt: int) -> None:
@@ -190,7 +190,7 @@ class Observer:
         if member.id in self.logged:
             return
         self.builder.trace.turn_to(at_us, None)
-        self.builder.emit(member, NodeObserved, unknown=_STATE)
+        member.emit(NodeObserved, unknown=_STATE)
 
 
 IN_LOG_FILES = "a message that the log files have, too"
@@ -209,10 +209,10 @@ def wire(builder: Builder, member: Member, fact: Fact) -> str | None:
     position = fact.sending.position if fact.sending is not None else None
     if position is None:
         cause = observer.show_sending(member, to, seen)
-        builder.introduce(member)
+        member.introduce()
         fact.position = position = builder.trace.send(member.name, to.name, observer.message(seen), cause, arrives=True)
     if fact.arrival is None:
-        builder.introduce(to)
+        to.introduce()
         receipt = builder.trace.arrive(to.name, member.name, observer.message(seen), position)
         observer.show_receipt(to, member, seen, receipt)
     observer.fall_silent(member, fact)

@@ -149,9 +149,9 @@ class Replicas:
         assert held is not None
         log = self.observer.state(member).log
         if held.index > log.snapshot_index:
-            self.builder.emit(member, e.SnapshotInstalled, index=held.index, term=held.term)
+            member.emit(e.SnapshotInstalled, index=held.index, term=held.term)
             self.builder.lose_applied(member)
-            member.commit = member.snapshot = held.index
+            member.known["commit"] = member.snapshot = held.index
 
     def _store(self, member: Member, wire: Wire, cause: int | None) -> None:
         """Store the entries of an accepted message, and remove those that conflict."""
@@ -173,7 +173,7 @@ class Replicas:
             if unsure and new[-1].index < last:
                 self.builder.observe_end(member, last, last_term)
             elif last is UNKNOWN and new[-1].term < wire.term:
-                self.builder.emit(member, e.NodeObserved, cause, unknown=("last_index", "last_term"))
+                member.emit(e.NodeObserved, cause, unknown=("last_index", "last_term"))
                 member.end, member.tail_known = None, False
         commit = min(wire.commit, wire.last)
         held_there = self.observer.state(member).log.entry(commit)
@@ -218,26 +218,26 @@ class Replicas:
             self.builder.observe_end(member, index, term)
 
     def _truncate(self, member: Member, index: int, last: Any, cause: int | None) -> None:
-        self.builder.emit(member, e.LogTruncated, cause, from_index=index, last_index=last)
+        member.emit(e.LogTruncated, cause, from_index=index, last_index=last)
         member.end, member.last = None, index - 1
 
     def _append(self, member: Member, entries: tuple[Entry, ...], cause: int | None) -> None:
         if len(entries) == 1:
-            self.builder.emit(member, e.EntryAppended, cause, entry=entries[0])
+            member.emit(e.EntryAppended, cause, entry=entries[0])
         else:
-            self.builder.emit(member, e.EntriesAppended, cause, entries=entries)
+            member.emit(e.EntriesAppended, cause, entries=entries)
         member.end, member.tail_known = (entries[-1].term, entries[-1].index), True
         member.last = entries[-1].index
 
     def _commit(self, member: Member, index: int, cause: int | None) -> None:
         known = self.observer.state(member).commit_index
         if known is UNKNOWN:
-            self.builder.emit(member, e.NodeObserved, cause, commit=index)
+            member.emit(e.NodeObserved, cause, commit=index)
         elif index > known:
-            self.builder.emit(member, e.CommitAdvanced, cause, index=index)
+            member.emit(e.CommitAdvanced, cause, index=index)
         else:
             return
-        member.commit = max(member.commit, index)
+        member.known["commit"] = max(member.known.get("commit", 0), index)
 
     def hear_match(self, leader: Member, peer: Member, wire: Wire, receipt: int) -> None:
         """An answer tells the leader up to where the peer's log equals its own."""

@@ -49,33 +49,33 @@ def show_sender(observer: Observer, sender: Member, to: Member, wire: Wire) -> i
 
 def at_term(observer: Observer, member: Member, term: int, cause: int | None) -> bool:
     """Move the node to this term, as a follower if the term is new. Return False if its term is higher."""
-    emit, state = observer.builder.emit, observer.state(member)
+    state = observer.state(member)
     now = state.current_term
     if now is UNKNOWN:
         vote: Any = observer.votes.get((member.id, term), UNKNOWN)
-        emit(member, e.NodeObserved, cause, term=term, vote=vote)
+        member.emit(e.NodeObserved, cause, term=term, vote=vote)
     elif now > term:
         return False
     elif now < term:
-        emit(member, e.TermAdvanced, cause, term=term)
+        member.emit(e.TermAdvanced, cause, term=term)
         if state.role is not UNKNOWN:
-            emit(member, e.BecameFollower, cause, term=term, reason="a higher term")
-    member.term = term
+            member.emit(e.BecameFollower, cause, term=term, reason="a higher term")
+    member.known["term"] = term
     observer.trust(member)
     return True
 
 
 def _starts_election(observer: Observer, member: Member, term: int) -> int | None:
-    state, emit = observer.state(member), observer.builder.emit
+    state = observer.state(member)
     now = state.current_term
     if now is not UNKNOWN and (now > term or (now == term and state.role is not UNKNOWN)):
         return None
     if now != term:
-        emit(member, e.TermAdvanced, term=term)
-    position = emit(member, e.BecameCandidate, term=term)
-    emit(member, e.VoteGranted, position, candidate=member.name, term=term)
+        member.emit(e.TermAdvanced, term=term)
+    position = member.emit(e.BecameCandidate, term=term)
+    member.emit(e.VoteGranted, position, candidate=member.name, term=term)
     observer.votes[member.id, term] = member.name
-    member.term = term
+    member.known["term"] = term
     observer.trust(member)
     return position
 
@@ -88,23 +88,22 @@ def _starts_pre_vote(observer: Observer, member: Member, term: int) -> int | Non
     if now is UNKNOWN:
         at_term(observer, member, term, None)
     elif now < term:
-        observer.builder.emit(member, e.TermAdvanced, term=term)
+        member.emit(e.TermAdvanced, term=term)
     observer.trust(member)
-    return observer.builder.emit(member, e.BecamePreCandidate, term=term)
+    return member.emit(e.BecamePreCandidate, term=term)
 
 
 def _voted(observer: Observer, member: Member, to: Member, term: int) -> int | None:
-    emit = observer.builder.emit
     if not at_term(observer, member, term, None):
         return None
     state = observer.state(member)
     if state.role is UNKNOWN:
         # Only a follower without a leader votes for another node.
-        emit(member, e.NodeObserved, role=FOLLOWER, leader=None)
+        member.emit(e.NodeObserved, role=FOLLOWER, leader=None)
     if state.voted_for == to.name:
         return None
     observer.votes[member.id, term] = to.name
-    return emit(member, e.VoteGranted, candidate=to.name, term=term)
+    return member.emit(e.VoteGranted, candidate=to.name, term=term)
 
 
 def _refused(observer: Observer, member: Member, to: Member, term: int, pre: bool) -> int | None:
@@ -112,29 +111,29 @@ def _refused(observer: Observer, member: Member, to: Member, term: int, pre: boo
         return None
     vote = observer.state(member).voted_for
     reason = "voted" if not pre and vote not in (UNKNOWN, None, to.name) else "unknown"
-    return observer.builder.emit(member, e.VoteRefused, candidate=to.name, reason=reason, term=term, pre=pre)
+    return member.emit(e.VoteRefused, candidate=to.name, reason=reason, term=term, pre=pre)
 
 
 def lead(observer: Observer, member: Member, term: int) -> int | None:
     """The node leads this term."""
-    state, emit = observer.state(member), observer.builder.emit
+    state = observer.state(member)
     now, role = state.current_term, state.role
     if now is not UNKNOWN and now > term:
         return None
     news = None
     if now != term:
         # A leader was a candidate, and voted for itself.
-        emit(member, e.NodeObserved, term=term, vote=member.name)
+        member.emit(e.NodeObserved, term=term, vote=member.name)
         observer.votes[member.id, term] = member.name
     if (member.id, term) not in observer.led:
         observer.led.add((member.id, term))
         observer.heard.pop(member.id, None)
-        news = emit(member, e.BecameLeader, term=term)
+        news = member.emit(e.BecameLeader, term=term)
     elif role is UNKNOWN or now != term:
-        emit(member, e.NodeObserved, role=LEADER, leader=member.name)
+        member.emit(e.NodeObserved, role=LEADER, leader=member.name)
     elif role is not LEADER:
         return None  # it has stepped down since; this was overtaken
-    member.term = term
+    member.known["term"] = term
     observer.trust(member, 1.5)
     return news
 
@@ -145,11 +144,10 @@ def _show_unlogged_leader(observer: Observer, member: Member, term: int) -> int 
     if key in observer.elected or key in observer.led or (member.term or 0) > term:
         return None
     observer.led.add(key)
-    builder = observer.builder
-    builder.advance(member, term, None)
-    position = builder.emit(member, e.BecameLeader, term=term)
-    member.role, member.leader, member.booting = LEADER, member.name, False
-    return position
+    member.cause = None
+    member.lead(term)
+    member.booting = False
+    return len(member.trace.events) - 1
 
 
 # --- what a message does to its receiver -----------------------------------------------------------------------------
@@ -171,7 +169,7 @@ def move_receiver(observer: Observer, member: Member, sender: Member, wire: Wire
 
 def follow(observer: Observer, member: Member, leader: Member, term: int, cause: int | None) -> int | None:
     """The node follows a leader in this term."""
-    state, emit = observer.state(member), observer.builder.emit
+    state = observer.state(member)
     now, role = state.current_term, state.role
     if role is FOLLOWER and now == term and state.leader == leader.name:
         observer.trust(member)
@@ -179,16 +177,16 @@ def follow(observer: Observer, member: Member, leader: Member, term: int, cause:
     if now is UNKNOWN or role is UNKNOWN:
         if not at_term(observer, member, term, cause):
             return None
-        return emit(member, e.NodeObserved, cause, role=FOLLOWER, leader=leader.name)
+        return member.emit(e.NodeObserved, cause, role=FOLLOWER, leader=leader.name)
     if now > term:
         return None
     if now < term:
-        emit(member, e.TermAdvanced, cause, term=term)
-    member.term = term
+        member.emit(e.TermAdvanced, cause, term=term)
+    member.known["term"] = term
     observer.trust(member)
     if now < term or role is not FOLLOWER:
-        return emit(member, e.BecameFollower, cause, term=term, leader=leader.name)
-    return emit(member, e.LeaderLearned, cause, leader=leader.name, term=term)
+        return member.emit(e.BecameFollower, cause, term=term, leader=leader.name)
+    return member.emit(e.LeaderLearned, cause, leader=leader.name, term=term)
 
 
 def _count(observer: Observer, member: Member, voter: Member, wire: Wire, receipt: int) -> None:
@@ -198,12 +196,10 @@ def _count(observer: Observer, member: Member, voter: Member, wire: Wire, receip
     if wire.term > asked and not (pre and not wire.reject):
         at_term(observer, member, wire.term, receipt)  # somebody is in a higher term
     elif wire.term == asked and state.role is (PRE_CANDIDATE if pre else CANDIDATE):
-        position = observer.builder.emit(
-            member, e.VoteCounted, receipt, voter=voter.name, granted=not wire.reject, term=state.current_term, pre=pre
+        position = member.emit(
+            e.VoteCounted, receipt, voter=voter.name, granted=not wire.reject, term=state.current_term, pre=pre
         )
         refusals = sum(not granted for granted in observer.state(member).votes.values())
         if refusals > len(observer.peers) // 2:
-            observer.builder.emit(
-                member, e.BecameFollower, position, term=state.current_term, reason="it lost the election"
-            )
+            member.emit(e.BecameFollower, position, term=state.current_term, reason="it lost the election")
             observer.trust(member)
