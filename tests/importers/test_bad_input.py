@@ -9,6 +9,7 @@ import pytest
 
 from raftlab.core.errors import TraceError
 from raftlab.importers import detect, read
+from raftlab.importers.source import LINE_BYTES, Source
 from tests.importers.lines import A, write, zap34
 from tests.importers.recordings import COPY, logs
 
@@ -245,3 +246,10 @@ def test_two_clusters_are_not_mixed(mixed: tuple[str, str]) -> None:
 
     with pytest.raises(TraceError, match=r"2 clusters\. Name files of only one: cluster [0-9a-f]+: .*; cluster"):
         read([log for folder in folders for log in sorted(folder.glob("n?.log*"))])
+
+
+def test_lines_stay_whole_across_blocks_and_only_very_long_ones_are_cut(tmp_path: Path) -> None:
+    lines = [b"a" * size + b"\n" for size in (65_535, 0, 70_000, 2 * LINE_BYTES, 3)] + [b"end"]
+    (tmp_path / "a.log").write_bytes(b"".join(lines))
+
+    assert list(Source(tmp_path / "a.log").lines()) == list(enumerate((line[:LINE_BYTES] for line in lines), 1))

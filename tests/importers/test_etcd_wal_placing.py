@@ -12,8 +12,9 @@ from raftlab.importers import Imported, read
 from raftlab.importers.etcd.wal.records import changed
 from tests.importers.lines import write, zap34
 from tests.importers.looking import of
-from tests.importers.recordings import NO_SHARED, SHARED, logs
+from tests.importers.recordings import COPY, NO_SHARED, SHARED, logs
 from tests.importers.wals import Writer, number
+from tests.importers.wires import contradictions, end_of
 
 if TYPE_CHECKING:
     from pathlib import Path
@@ -154,3 +155,12 @@ def test_changes_of_members_by_kind() -> None:
     assert changed(two, 1, change(3, 0xC)) == Config(("a", "b"), (), ("c",))
     assert changed(Config(("a",), (), ("c",)), 1, change(0, 0xC)) == Config(("a", "c"))
     assert changed(two, 1, change(2, 0xA)) == two
+
+
+def test_without_its_log_file_a_node_has_no_wrong_term_vote_or_commit_index() -> None:
+    imported = read([COPY / "n1.log", COPY.with_name("part_leader3-wal")])
+
+    compared, wrong = contradictions(imported, COPY, end_of(COPY))
+
+    assert compared["term"] > 0
+    assert wrong == []

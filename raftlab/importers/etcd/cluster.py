@@ -34,6 +34,7 @@ class Member(KnownNode):
     and vote on disk (`saved`). `timed`: the times of its commits are known. `end` is the last known (term, index) of
     its log. `tail_known`: the trace shows that end now. `led_at` is the term in which the node has had a leader since
     then, so that its log can have grown. `trigger` is the event that causes the node's next lines.
+    `unplaced`: the trace has a clock, but no file shows when this node wrote its WAL.
     """
 
     up: bool = False
@@ -43,6 +44,7 @@ class Member(KnownNode):
     wal: bool = False
     logged: bool = False
     timed: bool = True
+    unplaced: bool = False
     last: int | None = None
     saved: tuple[int, str | None] | None = None
     end: tuple[int, int] | None = None

@@ -90,11 +90,12 @@ def build_trace(streams: Sequence[Stream], names: Names, reports: list[FileRepor
     joining.join(ordered)
     builder = Builder(names, leaders, reports)
     add_observer(builder, ordered)
+    has_clock = any(stream.clock is not None and stream.facts for stream in streams)
     for wal in wals:
         member = builder.member(wal[0].node)
         member.wal, member.logged, member.timed = True, member.id in logged, member.id in timed
+        member.unplaced = has_clock and not (member.logged or member.timed or builder.sees_log(member))
     builder.speaking = {fact.node for facts in ordered for fact in facts if fact.form not in OF_OBSERVERS}
-    has_clock = any(stream.clock is not None and stream.facts for stream in streams)
     builder.add(weave(ordered) if has_clock else builder.trace.steps(weave(ordered)), HANDLERS)
     imported = builder.trace.imported(
         reports,

@@ -10,6 +10,7 @@ from raftlab.importers.fact import Fact
 def record(builder: Builder, member: Member, fact: Fact) -> str:
     """Emit what is new in a record. The node's log file has often shown its term and vote before."""
     payload: Payload = fact.payload
+    before = len(builder.trace.events)
     for text in payload.notes:
         member.emit(e.SourceNoted, text=text)
     if payload.state is not None and payload.state.term >= (member.term or 0):
@@ -25,6 +26,9 @@ def record(builder: Builder, member: Member, fact: Fact) -> str:
             _snapshot(builder, member, payload)
         case _:
             _open(builder, member)
+    if member.unplaced and not all(isinstance(it, e.EntryAppended) for it in builder.trace.events[before:]):
+        # The events are true, but their times are only the earliest possible ones.
+        member.emit(e.NodeObserved, unknown=("term", "vote", "commit"))
     return REPEATS
 
 
