@@ -27,6 +27,8 @@ if TYPE_CHECKING:
 MOST_STEPS: Final = 4
 _LONGEST_VALUE: Final = 160
 _VALUE: Final = re.compile(r"\{(\??)([a-z_.]+)\}")
+_NO_PERIOD: Final = re.compile(r"\b([Ff])rom (\d\d:\d\d:\d\d) to \2")
+_TIME_ZONE: Final = re.compile(r"[+-](?!00:?00)\d\d:?\d\d$")
 _CHOICE: Final = re.compile(r"\[([\w' ]+)\|([\w' ]+)\]|<(\w+):([\w' ]+)\|([\w' ]+)>")
 
 
@@ -89,7 +91,7 @@ def diagnose(timeline: Timeline, name: str = "trace", broken: Sequence[Broken] =
         repeated.setdefault((case.kind, *case.nodes, case.values.get(kinds()[case.kind].each)), []).append(case)
     findings = tuple(writer.finding(cases) for cases in repeated.values())
     if findings:
-        return Diagnosis(False, findings[0].headline, findings, writer.remarks())
+        return Diagnosis(False, findings[0].headline, findings, f"{writer.remarks()} {writer.zone(findings)}".strip())
     return writer.without_findings()
 
 
@@ -104,6 +106,7 @@ def fill(sentences: Sentences, values: dict[str, Any]) -> str:
     for sentence in (sentences,) if isinstance(sentences, str) else sentences:
         if all(values.get(key) for _, key in _VALUE.findall(sentence)):
             text = _VALUE.sub(lambda it: "" if it[1] else _words(values[it[2]]), _CHOICE.sub(choose, sentence))
+            text = _NO_PERIOD.sub(lambda it: f"{'At' if it[1] == 'F' else 'at'} {it[2]}", text)
             return re.sub(r"(^|\. )the node in", r"\1The node in", text)
     return ""
 
@@ -166,6 +169,8 @@ class _Writer:
         healthy = None
         if not leader or any("back" not in it.marks and not history.first("removed", it.node) for it in searches):
             said = ["These files can't tell if the cluster is healthy: they show no leader at the end."]
+            if error := history.last("error"):
+                said.append(fill("{node} logs `{text}`.", {"node": error.node, **error.values}))
             if not history.simulated:
                 said.append("Collect the log files of all nodes, from before the last election until now.")
         elif error := history.last("error", start_us=leader.at_us):
@@ -190,9 +195,16 @@ class _Writer:
     def remarks(self) -> str:
         """Return the sentences about missing files and corrected clocks."""
         missing = fill("raftlab found no lines of {nodes}.", {"nodes": self.missing})
-        if any(node.startswith(UNNAMED) for node in self.history.files):
+        # A node without a name, or with only an address, can be one of the missing voters.
+        if any(it.startswith(UNNAMED) or (":" in it and it not in self.history.voters()) for it in self.history.files):
             missing = ""
         return " ".join([missing, *(f"{it}." for it in clock_sentences(self.timeline.header.clocks))]).strip()
+
+    def zone(self, findings: Sequence[Finding]) -> str:
+        """Return a sentence about the time zone, if the lines of the steps don't use UTC."""
+        origins = (self.timeline.origin(step.event) for it in findings for step in it.steps)
+        zone = next((found[0] for it in origins if it and (found := _TIME_ZONE.search(it.stamp))), "")
+        return fill("These times are in UTC. The log file uses {zone}.", {"zone": zone})
 
     def _values(self, case: Case) -> dict[str, Any]:
         history = self.history

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from itertools import pairwise
 from typing import TYPE_CHECKING, Final
 
@@ -418,6 +419,7 @@ def should_answer(case: Case) -> bool:
     case.marks["first"] = next((it for it in signs[:4] if it.values.get("error")), signs[0])
     case.values["error"] = case.marks["first"].values.get("error", "")
     case.values["refused"] = "refused" in case.values["error"]
+    case.values["tls"] = bool(re.search("tls: |x509: ", case.values["error"]))
     broke = history.all("connection-broke", "", case.start_us - 10 * SECOND, case.start_us)
     if broken := next((it for it in broke if it.peer == case.node), None):
         case.marks["broke"], case.start_us = broken, broken.at_us
@@ -434,6 +436,16 @@ def _is_near_a_start(case: Case, sign: Sign) -> bool:
         return start is history.first("line", case.node) and not start.values.get("term")  # a new node
     just_started = start and (start.values.get("term") or at_us < start.at_us + 4 * SECOND)
     return bool(just_started or history.first("started", sign.node, at_us - 2 * SECOND, at_us))
+
+
+def lookup_fails(case: Case) -> bool:
+    """Connections fail because DNS gives no address. This explains only the trouble with those nodes."""
+    hosts = {it: found[1] for it in case.signs if (found := re.search(r"lookup ([\w.-]+)", it.values.get("error", "")))}
+    if signs := list(hosts):
+        case.nodes = sorted({it.peer for it in signs})
+        case.values |= {"hosts": sorted(set(hosts.values())), "host": hosts[signs[0]]}
+        case.marks["lookup"], case.start_us, case.end_us = signs[0], signs[0].at_us, signs[-1].at_us
+    return bool(signs)
 
 
 def peer_runs(case: Case) -> bool:

@@ -58,7 +58,7 @@ def read_prefix(prefix: str) -> tuple[str, str]:
         found = _CONTAINER.match(prefix) or _FIRST_WORD.fullmatch(prefix.partition("[")[0].rstrip())
         return found[1] if found else "", ""
     start, end = first.span()
-    found = _SYSLOG_HOST.match(prefix, end) or (start > 0 and _FIRST_WORD.match(prefix, 0, start))
+    found = _SYSLOG_HOST.match(prefix, end) or (_FIRST_WORD.match(prefix, 0, start) if start else None)
     later = STAMP.findall(prefix, end) if _CLOCK.search(prefix, end) else ()
     return found[1] if found else "", later[-1] if later else first[0]
 

@@ -120,7 +120,7 @@ advice:
   old-data: *lost-data
   wiped: *lost-data
   damaged-files:
-    - &copy {text: "Copy {node}'s data directory to a safe place.", command: "cp -a {directory} BACKUP_DIR"}
+    - &copy {text: "Copy the data directory of {node} to a safe place.", command: "cp -a {directory} BACKUP_DIR"}
     - *majority
     - *replace
     - text: If the other nodes are not a majority, restore a snapshot instead. Also check the disk with `journalctl -k`.

@@ -1,7 +1,11 @@
 # For all systems. The file of a system can replace each sign, and the advice for each kind.
 signs:
-  fatal: ['^(fatal|fatal error|panic): {error…}']
-  many-groups: ['^in another group \((?P<group>.+?)\): (?!.*term:? 1\b).*(vote|leader)']
+  disk-error: ['no space left on device']
+  fatal:
+    - '^(fatal|fatal error|panic):? {error…}'
+    - '^\[FATAL\] \S+ \["(?P<error>.+?)("\]|$)'
+    - '(Encountered fatal fault:|thread \S+ panicked) {error…}'
+  many-groups: ['^in another group \((?P<group>.+?)\): (?!.*term:? 1\b)(?P<news>.*(vote|leader).*)']
   error: ['(?P<start>error|fail|DATA RACE)']
 
 advice:
@@ -13,6 +17,19 @@ advice:
   two-leaders: *bug
   fatal: [{text: "Read the lines before this error. Copy {node}'s data before you change it."}]
   disk-error: [{text: "Check {node}'s disk.", command: df -h; dmesg | tail, reason: Don't delete files in the data directory.}]
+  damaged-files:
+    - text: "Copy the data directory of {node} to a safe place, and check the disk."
+      command: df -h; dmesg | tail
+    - text: "If the other nodes have a leader, remove {node}. Then add it again with an empty directory."
+      reason: "Without a leader, delete nothing: this node can have the only copy of some entries."
+  dns: &dns
+    - text: "Look up the name on {node}, in the same container."
+      command: "getent hosts {host}"
+      reason: In Kubernetes, a pod that isn't ready often has no name in DNS. Check the pod and its headless Service.
+  lookup-fails: *dns
+  local-address:
+    - text: If this voter still has this address, give it one that the other nodes can reach.
+      reason: "The cluster has stored the old address. So remove the voter, and add it again. Risk: the other voters must be a majority."
   all-ended: [{text: "Look for a cause that the machines share: power, a host, or a script.", command: last -x reboot; journalctl -k}]
   majority-lost:
     - text: "{?back}Find out why {nodes} stopped."
@@ -38,7 +55,10 @@ advice:
   no-majority:
     - {text: Check that the other nodes run. Start stopped nodes with their old data., reason: "If the others are a majority without {node}, they can still have a leader."}
     - *network
-  unreachable: &unreachable [{text: "Check that {node} runs, and read the end of its log file."}, *network]
+  unreachable: &unreachable
+    - text: "{?tls}Compare the certificates and the TLS settings of both nodes."
+    - text: "Check that {node} runs, and read the end of its log file."
+    - *network
   connection-broke: *unreachable
   log-behind:
     - {text: "If there is no leader, start the nodes that are down.", reason: "Don't delete the data of {others}: it can be the only copy of some entries."}

@@ -14,6 +14,9 @@ signs:
     - 'failed to contact(: server-id=| ){peer}'
   not-a-member: ['node is not in configuration: from={peer}']
   never-joined: ['no known peers|not part of stable configuration']
+  local-address:
+    - '^(?=.*Address:(?!127\.|localhost:|0\.0\.0\.0|\[::)(?P<remote>[^\s}]+)).*:Voter \S+ Address:(?P<address>(127\.|localhost:)[^\s}]+)'
+  damaged-files: ['^panic: log not found|failed to load any existing snapshots']
   disk-error: ['failed to (commit logs|persist vote|append to logs)|no space left']
   note: ['failed to get (previous )?log|pre-vote campaign failed']
 
@@ -21,18 +24,18 @@ advice:
   returning-node: &is-it-listed
     - text: "Check that {node} belongs to the cluster. If it doesn't, stop its process."
       command: &list consul operator raft list-peers -stale=true
-      reason: Nomad and Vault have `operator raft list-peers`, too.
+      reason: &others Nomad and Vault have `operator raft list-peers`, too.
     - text: "If it does, test the connection from the leader to {node}, and read its log file."
   one-way-network: *is-it-listed
   no-majority:
-    - {text: Check which nodes run. Start stopped nodes with their old data., command: *list}
+    - {text: Check which nodes run. Start stopped nodes with their old data., command: *list, reason: *others}
     - text: "If all nodes run, check {node}'s network, CPU and disk at {time}."
     - text: Only if a majority is lost for ever, stop all nodes and write the same `raft/peers.json` on each.
       reason: "Risk: committed entries can be lost. Copy the data directories first."
   never-joined:
     - text: "Let {node} join the cluster."
       command: consul join ADDRESS
-      reason: "Risk: with `bootstrap_expect`, a node that should join can start a second cluster."
+      reason: "Nomad has `server join`, and Vault has `operator raft join`. Risk: with `bootstrap_expect`, a node that should join can start a second cluster."
   snapshot-fails:
     - text: Read the log file of the node that should get the snapshot.
       reason: If the leader logs `no such file`, its snapshot is gone. Then let another node lead.

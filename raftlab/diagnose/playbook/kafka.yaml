@@ -2,6 +2,8 @@
 signs:
   lost-majority: ['Did not receive fetch request from the majority']
   unreachable: ['Connection to node {peer} …(?P<error>could not be established)']
+  dns: ['UnknownHostException: (?P<host>[\w.-]+)']
+  refuses-votes: ['^Vote request …(candidate|replica)Id={peer}… is rejected']
   stranger: ['INCONSISTENT_CLUSTER_ID|Invalid cluster\.id']
   never-joined: ['No .meta.properties. found']
   voter-lost-data: ['high watermark…is smaller than the current value|smaller than last written epoch']
@@ -11,6 +13,7 @@ advice:
     - text: Compare the logs of the controllers.
       command: kafka-metadata-quorum.sh --bootstrap-controller HOST:9093 describe --replication
       reason: Don't format a controller before a majority of the others has all entries.
+  refuses-votes: *describe
   voter-lost-data: *describe
   no-majority: [{text: "Check that the other controllers run, and that all have the same `controller.quorum.voters`."}]
   stranger: &format [{text: Compare `meta.properties` on all nodes., reason: Don't format a controller that has data.}]

@@ -416,6 +416,17 @@ one-way-network:
     first_try: "{node} hears no leader and asks for votes."
     last: "{last} ignores one more request."
     back: &follows "{node} has a leader again: {back.peer}."
+local-address:
+  about: cluster
+  each: address
+  headline: "A voter had the address {address}, which other machines can't reach."
+  steps: {first: "{first} lists {address} as a voter, together with {remote}."}
+lookup-fails:
+  sign: unreachable
+  when: [lookup_fails]
+  headline: "{node} could not find {hosts} in DNS."
+  effect: "From {time} to {end}, {node} can't connect to <hosts:this node|these nodes>."
+  steps: {lookup: "{node} gets the error `{lookup.error}`."}
 cut-off:
   sign: search
   each: sign
@@ -473,6 +484,13 @@ votes-refused:
   headline: "{node} can't become the leader: {others} <others:refuses|refuse> to vote for it."
   effect: *no-leader
   steps: {refusal: "{refusal.peer} answers no. So the network between them works.", <<: *search-steps}
+refuses-votes:
+  least: 2
+  when: [no_leader_follows]
+  unless: [any]
+  headline: "{node} refused to vote for {others}, and the files show no leader after that."
+  effect: "This begins at {time}. The requests arrive, but raftlab can't tell why {node} refuses."
+  steps: {first: "{node} refuses to vote for {peer}.", last: "{node} refuses to vote for {last.peer}."}
 snapshot-fails:
   about: peer
   unless: [node]
@@ -497,6 +515,7 @@ unreachable:
   unless: [node]
   headline: ["{others} could not reach leader {node}, and {new_leader} replaced it.", "{others} could not reach {node}."]
   effect:
+    - "{?tls}This begins at {time}. The error comes from TLS."
     - "{?refused}This begins at {time}. {node}'s address refuses connections: often the process doesn't run."
     - "This begins at {time}. These lines don't show if the reason is {node} or the network."
   steps: {first: *no-connection, broke: "{broke} loses its connection to {node}.", new_leader: *leads, back: "{back} is connected to {node} again.", last: "{last} fails again."}
@@ -567,9 +586,9 @@ leader-lost:
   steps: {first: ["{first} leads term {term}.", "{first} leads."], election: "{election} starts an election.", step_down: "{node} sees the higher term and steps down."}
 many-groups:
   when: [in_many_groups]
-  headline: "{node} saw elections in at least {groups} Raft groups."
-  effect: "They happen from {time} to {end}. A common cause is likely, such as one node or its network."
-  steps: {first: "There is an election in {group}.", last: "There is an election in {last.group}."}
+  headline: "{node} saw elections or found a leader in at least {groups} Raft groups."
+  effect: "This happens from {time} to {end}. A common cause is likely, such as one node or its network."
+  steps: {first: "In {group}, {node} logs `{news}`.", last: "In {last.group}, {node} logs `{last.news}`."}
 leader-missing:
   unless: [any]
   when: [no_leader_follows]

@@ -8,5 +8,5 @@ signs:
 advice:
   other: [{text: Look at the nodes of the queue., command: rabbitmq-queues quorum_status QUEUE}]
   many-groups:
-    - {text: Check the previous leader of these queues., command: rabbitmq-diagnostics cluster_status}
+    - {text: Check if a node was down or cut off., command: rabbitmq-diagnostics cluster_status}
     - {text: Spread the leaders over the nodes again., command: rabbitmq-queues rebalance quorum, reason: "Risk: short pauses."}

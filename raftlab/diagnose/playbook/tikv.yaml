@@ -1,6 +1,9 @@
 # raft-rs, in TiKV. The top of etcd.yaml explains the signs.
 signs:
-  entries-missing: ['to_commit {had} is out of range \[last_index {has}\]', 'hs.commit {had} is out of range']
+  entries-missing:
+    - 'to_commit {had} is out of range \[last_index {has}\]'
+    - 'hs.commit {had} is out of range'
+    - 'last_index {has} < applied_index {had}'
   stranger: ['cluster ID mismatch']
   lost-majority: ['^(?!in another)…quorum is not active']
   leader-missing: ['^(?!in another)…(leader missing longer|no leader at term)']

@@ -5,6 +5,7 @@ detect:
   - 'raft: (?:[Rr]ejecting (?:pre-)?vote|[Ff]ailed to (?:contact|make|heartbeat|[Aa]ppendEntries)|no known peers)'
   - '\[(?:WARN|ERR|ERROR)\] +(?:[\w.-]+\.)?raft: '
   - '"@module": ?"(?:[\w.-]+\.)?raft"'
+  - '==> (?:Starting (?:Consul|Nomad) agent|Vault server)|github\.com/hashicorp/raft\.NewRaft\('
 words: [raft, WARN, ERR, '"warn', '"error', panic, EventMemberJoin, Adding LAN]
 json: true
 line: 'raft: (?<text>(?:.*?Node at (?<node>\S+) \[)?.*)'
@@ -12,6 +13,7 @@ trouble:
   - '\[(?:WARN|ERR|ERROR)\](?!.*timeout.* reached, (?:re)?starting election)'
   - 'panic: '
   - 'raft: (?:[Ff]ailed|[Rr]ejecting|no known peers|not part of|installing snapshot|new leader elected)'
+  - 'configuration(?=.*Address:(?:127\.|localhost:)).*Address:(?!127\.|localhost:)'
 owner: 'voting for self.* id=(?<node>\S+)'
 aliases:
   - 'Adding LAN server:? (?:server=")?(?<name>\S+) \(Addr: tcp/(?<alias>[^\s)]+)'

@@ -2,9 +2,9 @@
 # A node prints "Completed transition to STATE", from v3.5 on with " from STATE" behind it.
 # The high watermark is the first offset that is not committed. Offsets count from 0, so this is the commit index.
 detect: ['\[RaftManager (?:nodeId|id)=\d+\] ', 'No `meta\.properties` found in', 'Invalid cluster\.id in']
-words: [RaftManager, WARN, ERROR, FATAL, meta.properties, cluster.id]
+words: [RaftManager, WARN, ERROR, FATAL, meta.properties, cluster.id, UnknownHost]
 line: '\[RaftManager (?:nodeId|id)=(?<node>\d+)\] (?<text>.*(?= \([\w.$]+\)(?: \[[^\]]*\])?\s*$)|.*)'
-trouble: [' (?:WARN|ERROR|FATAL) ', 'No `meta\.properties`', 'Invalid cluster\.id']
+trouble: [' (?:WARN|ERROR|FATAL) ', 'No `meta\.properties`', 'Invalid cluster\.id', 'UnknownHostException: ']
 knows: [roles, terms, votes, leaders, config]
 parts:
   TO: '^Completed transition to '

@@ -1,0 +1,83 @@
+"""A few lines of Consul, Vault, TiKV, Kafka, RabbitMQ or dragonboat, as people paste them."""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+import pytest
+
+from raftlab.diagnose import Diagnosis, as_text
+from tests.diagnose.test_outages import diagnosed
+
+VAULT = "2026-03-09T02:14:SSZ [ERROR] storage.raft: "
+TIKV = "[2026/03/09 02:14:SS.000 +08:00] [FATAL] [lib.rs:1] "
+KAFKA = "[2026-03-09 02:14:SS,000] WARN [RaftManager id=1] "
+BOAT = "2026-03-09 02:14:SS.000000 W | raft: [f:1,l:9,t:2,c:9,a:9] [00001:00001] t2 "
+RABBIT = "2026-03-09 02:14:00.0000SS+00:00 [info] <0.1.0> queue 'qSS' in vhost '/': "
+NO_VOTE = KAFKA + "Vote request VoteRequestData(candidateId=2, lastOffset=7) with epoch 4 is rejected"
+
+
+def of_lines(folder: Path, lines: list[str]) -> Diagnosis:
+    path = folder / "n1.log"
+    path.write_text("".join(line.replace("SS", f"{at:02}") + "\n" for at, line in enumerate(lines)), "utf-8")
+    return diagnosed(path)
+
+
+def fails(node: str, error: str) -> str:
+    return f'{VAULT}failed to heartbeat to: peer={node}:1 error="{error}"'
+
+
+def voters(*hosts: str) -> str:
+    nodes = " ".join(f"{{Suffrage:Voter ID:{number:036} Address:{host}:1}}" for number, host in enumerate(hosts))
+    return f'2026-03-09T02:14:SSZ [INFO] raft: initial configuration: servers="[{nodes}]"'
+
+
+@pytest.mark.parametrize(
+    ("lines", "kinds"),
+    [
+        ([fails(it, f"lookup {it}: no such host") for it in "ab"], "lookup-fails"),
+        ([fails("a", "lookup a: no such host"), fails("b", "i/o timeout")], "lookup-fails unreachable"),
+        ([voters("127.0.0.1", "b")], "local-address"),
+        ([voters("127.0.0.1", "localhost")], ""),
+        ([voters("a", "b")], ""),
+        (["panic: log not found", "github.com/hashicorp/raft.NewRaft(0x1)"], "damaged-files"),
+        (["==> Starting Consul agent...", "panic: something new"], "fatal"),
+        ([TIKV + '["[region 7] 8 unexpected raft log index: last_index 5 < applied_index 9"]'], "old-data"),
+        ([TIKV + '["something new"]'], "fatal"),
+        ([TIKV + '["No space left on device"]'], "disk-error"),
+        ([NO_VOTE], ""),
+        ([NO_VOTE] * 2, "refuses-votes"),
+        ([NO_VOTE, NO_VOTE, KAFKA + "Completed transition to Leader(localId=1, epoch=5)"], ""),
+        ([KAFKA + "Error connecting to node b:1", "java.net.UnknownHostException: b"], "dns"),
+        ([NO_VOTE, "[2026-03-09 02:14:SS,000] ERROR Encountered fatal fault: something new"], "fatal"),
+        ([KAFKA + "Did not receive fetch request from the majority of the voters"], "no-majority"),
+        ([KAFKA + "Connection to node 2 (b:1) could not be established."], "unreachable"),
+        ([KAFKA + "Unexpected error INCONSISTENT_CLUSTER_ID in VOTE response"], "stranger"),
+        (["No `meta.properties` found in /d"], "never-joined"),
+        ([KAFKA + "The latest computed high watermark 5 is smaller than the current value 9"], "voter-lost-data"),
+        (["panic: invalid commitTo index 9, lastIndex() 0"], "empty-disk"),
+        ([BOAT + "has lost quorum"], "no-majority"),
+        ([BOAT + "received HeartbeatResp with higher term (5) from n00002"], "returning-node"),
+        ([BOAT + "snapshot failed, n00002 is now in wait state"], "snapshot-fails"),
+        ([BOAT + "dropped proposal, no leader"], "leader-missing"),
+    ],
+)
+def test_a_few_lines_show_the_kind_of_trouble(lines: list[str], kinds: str, tmp_path: Path) -> None:
+    assert [it.kind for it in of_lines(tmp_path, lines).findings] == kinds.split()
+
+
+@pytest.mark.parametrize(
+    ("lines", "true", "false"),
+    [
+        ([RABBIT + "detected a new leader {q,rabbit@b} in term 4"] * 3, "This happens at 02:14:00.", "is an election"),
+        ([TIKV + '["something new"] [backtrace="x"]'], "in UTC", "backtrace"),
+        ([VAULT + "failed to do something new"], "something new", "UTC"),
+        ([fails("b", "remote error: tls: bad certificate")], "certificates", "or the network"),
+        ([voters("a"), VAULT + 'entering leader state: leader="Node at 10.0.0.1:1 [Leader]"'], "leads", "no lines"),
+    ],
+)
+def test_the_answer_says_only_what_the_lines_show(lines: list[str], true: str, false: str, tmp_path: Path) -> None:
+    said = as_text(of_lines(tmp_path, lines), 1000)
+
+    assert true in said
+    assert false not in said
