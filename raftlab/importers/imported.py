@@ -16,6 +16,7 @@ from raftlab.core.errors import TraceError
 from raftlab.core.events import ClusterCreated, Event, MessageDropped, MessageReceived, MessageSent
 from raftlab.core.origin import Origin
 from raftlab.importers.printable import printable
+from raftlab.importers.stamps import LAST_S
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterable, Iterator
@@ -106,7 +107,7 @@ class TraceBuilder:
 
     def turn_to(self, at_us: int, origin: Origin | None) -> None:
         """Begin a new line. The time never goes back."""
-        at_us = max(at_us, self.now_us)
+        at_us = min(max(at_us, self.now_us), LAST_S * 1_000_000)  # A corrected clock can pass the year 9999.
         self.origin = None
         while self._unseen and self._unseen[0][0] <= at_us:
             self.now_us, sender, to, position = self._unseen.popleft()

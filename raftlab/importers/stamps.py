@@ -22,7 +22,7 @@ STAMP: Final = re.compile(
 
 
 _FIRST_S: Final = -62_135_596_800
-_LAST_S: Final = 253_402_300_799
+LAST_S: Final = 253_402_300_799
 """The years 1 to 9999."""
 
 
@@ -38,7 +38,7 @@ def micros(stamp: object) -> int | None:
         minute, seconds, fraction, zone = found.groups("")
         minute_us = _minute_us(minute, zone)
         return None if minute_us is None else minute_us + int(seconds + fraction.ljust(6, "0"))
-    if isinstance(stamp, (int, float)) and not isinstance(stamp, bool) and _FIRST_S <= stamp <= _LAST_S:
+    if isinstance(stamp, (int, float)) and not isinstance(stamp, bool) and _FIRST_S <= stamp <= LAST_S:
         return round(stamp * 1_000_000)
     return None
 

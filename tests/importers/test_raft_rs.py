@@ -6,6 +6,7 @@ from typing import TYPE_CHECKING
 
 import pytest
 
+from raftlab.cli.output import iso
 from raftlab.core.events import BecameLeader, MessageReceived, MessageSent, VoteGranted, VoteRefused
 from raftlab.core.invariants import Checker
 from raftlab.core.model import FOLLOWER, LEADER, UNKNOWN, Cluster
@@ -243,3 +244,24 @@ def test_a_message_is_the_cause_of_the_new_role(texts: tuple[str, ...], tmp_path
 
     cause = events[events[-1].cause]
     assert isinstance(cause if cause.cause is None else events[cause.cause], MessageReceived)
+
+
+def test_whole_seconds_are_no_sign_of_a_wrong_clock(tmp_path: Path) -> None:
+    assert import_of(tmp_path, ONE, TWO.replace("54.622", "54.000").replace("54.623", "54.000")).clocks == {}
+
+
+def test_repeated_messages_are_paired_in_order_if_clocks_differ_a_little(tmp_path: Path) -> None:
+    sent = "".join(tikv(second, "sends MsgTimeoutNow to 2", "", 1) for second in (1.005, 2.005))
+    received = "".join(tikv(second, "received MsgTimeoutNow from 1", "", 2) for second in (1.001, 2.001))
+
+    imported = import_of(tmp_path, sent, received)
+
+    assert [imported.origins[event.cause].line for event in of(imported, MessageReceived)] == [1, 2]
+
+
+def test_a_corrected_time_is_still_a_date(tmp_path: Path) -> None:
+    late = tikv(55, "became follower at term 9", "", 32835).replace("2022/", "2030/")
+
+    imported = import_of(tmp_path, ONE + late, TWO.replace("2022/", "9999/"))
+
+    assert iso(imported.events[-1].at_us).startswith("9999")
