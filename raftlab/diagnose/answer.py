@@ -228,8 +228,8 @@ class _Writer:
         for key in [key for key in values if key.endswith("_us")]:
             values[key.removesuffix("_us")] = self._span(values[key])
         for mark, sign in case.marks.items():
-            values |= {mark: sign.node or True, f"{mark}.time": self._time(sign.at_us)}
             values |= {f"{mark}.{key}": value for key, value in sign.values.items()}
+            values |= {mark: sign.node or True, f"{mark}.time": self._time(sign.at_us)}
         return values
 
     def _step(self, text: str, sign: Sign, at_us: int) -> Step:

@@ -172,7 +172,7 @@ def until_resumed(case: Case) -> bool:
     else:
         ends = {(it.values["source"], it.peer): it for it in reversed(history.all("healed", "", case.end_us + 1))}
         links = {(it.values["source"], it.peer) for it in case.signs}
-        back = max((ends[link] for link in links), key=lambda it: it.at_us) if links <= ends.keys() else None
+        back = max((ends[link] for link in links), key=lambda it: it.position) if links <= ends.keys() else None
         case.values["links"] = _links_in_words(links)
     case.mark("back", back)
     case.end_us = back.at_us if back else history.end_us
@@ -311,6 +311,8 @@ def few_answer(case: Case) -> bool:
     if case.history.is_etcd:  # other systems don't log each answer
         case.values["silent"] = [name for name in case.voters if name not in {case.node, *answered}]
     elif "gave_up" not in case.marks and not failed:
+        return False
+    if answered and not case.voters and "gave_up" not in case.marks:  # these answers can be a majority
         return False
     return not case.is_majority(len(answered) + 1)
 

@@ -27,6 +27,7 @@ class KnownNode:
         self.reason = ""
         self.next_leader: str | None = None
         self._counted_itself = False
+        self._last_yes: int | None = None  # the cause of a win, even if a refusal is counted after it
 
     def __getitem__(self, field: str) -> Any:
         return self.known.get(field, UNKNOWN)
@@ -81,6 +82,8 @@ class KnownNode:
 
     def start_election(self, term: int = UNKNOWN) -> None:
         """Hear that the node becomes a candidate. A candidate has a new term, and votes for itself (5.2)."""
+        if self["role"] == PRE_CANDIDATE:
+            self.cause = self._last_yes or self.cause
         if term is UNKNOWN:
             self.forget("term")
             self.known.pop("vote", None)
@@ -97,13 +100,13 @@ class KnownNode:
         self.hear_term(term)
         if self["vote"] is UNKNOWN:
             self.observe(vote=self.name)
-        self.emit(e.BecameLeader, self.cause, term=term)
+        self.emit(e.BecameLeader, self._last_yes or self.cause, term=term)
         self._has_role(LEADER, self.name, None)
 
     def _has_role(self, role: Role, leader: str | None, cause: int | None) -> None:
         self.known.update(role=role, leader=leader)
         self.cause, self.reason, self.next_leader = cause, "", None
-        self._counted_itself = False
+        self._counted_itself, self._last_yes = False, None
 
     def vote(self, candidate: str, term: int = UNKNOWN, pre: bool = False) -> None:
         """Hear that the node votes. A pre-vote changes nothing."""
@@ -121,6 +124,8 @@ class KnownNode:
         if voter != self.name or not self._counted_itself:
             self.cause = self.emit(e.VoteCounted, cause, voter=voter, granted=granted, term=term, pre=pre)
             self._counted_itself |= voter == self.name
+            if granted:
+                self._last_yes = self.cause
 
     def use_config(self, config: Config, index: int = 0, cause: int | None = None) -> None:
         """Hear which voters and learners the node has."""

@@ -9,9 +9,11 @@ from pathlib import Path
 
 import pytest
 import yaml
+from msgspec.structs import replace
 
 from raftlab.diagnose import Diagnosis, as_text, diagnose
 from raftlab.session import open_traces
+from tests.expected import check_expected
 from tests.importers.recordings import SHARED
 
 OUTAGES = Path(__file__).parents[1] / "data" / "outages"
@@ -24,6 +26,13 @@ def diagnosed(*paths: Path) -> Diagnosis:
     return diagnose(opened.timeline, "trace", opened.broken)
 
 
+def facts(found: Diagnosis) -> str:
+    """Return the whole answer, but of the advice only the commands: its sentences are the same in many answers."""
+    text = as_text(replace(found, findings=tuple(replace(it, do_first=()) for it in found.findings)), 500)
+    commands = [f"$ {action.command}" for it in found.findings for action in it.do_first if action.command]
+    return "\n".join(filter(None, text.splitlines() + commands))
+
+
 @pytest.mark.parametrize("name", ANSWERS)
 def test_the_headlines_say_what_was_done(name: str) -> None:
     found = diagnosed(OUTAGES / name)
@@ -31,6 +40,7 @@ def test_the_headlines_say_what_was_done(name: str) -> None:
     assert ([it.headline for it in found.findings] or [found.headline]) == ANSWERS[name]
     assert all(1 <= len(it.steps) <= 4 and it.do_first for it in found.findings)
     assert "clock" not in found.remarks, "all nodes ran on one machine"
+    check_expected(f"outages/{name}", facts(found))
 
 
 @pytest.mark.parametrize(
@@ -66,6 +76,7 @@ def test_one_file_proves_nothing_about_the_whole_cluster(name: str) -> None:
 
         assert found.healthy is not True
         assert not re.search("(?i)nobody c|were down", as_text(found, 500))
+        check_expected(f"outages/{name}-{path.name.partition('.')[0]}", facts(found))
 
 
 @pytest.mark.parametrize(

@@ -7,11 +7,12 @@ from pathlib import Path
 
 import pytest
 
-from raftlab.diagnose import Diagnosis, as_markdown, conditions, diagnose
+from raftlab.diagnose import Diagnosis, as_markdown, as_text, conditions, diagnose
 from raftlab.diagnose.playbook import kinds, pattern_of, system_of
 from raftlab.session import open_scenario
 from raftlab.trace import Timeline
-from tests.diagnose.test_outages import diagnosed
+from tests.diagnose.test_outages import OUTAGES, diagnosed, facts
+from tests.expected import check_expected
 from tests.runs import record
 
 A, B = "a" * 16, "b" * 16
@@ -20,7 +21,8 @@ A, B = "a" * 16, "b" * 16
 def of_lines(folder: Path, *lines: str) -> Diagnosis:
     """Diagnose lines of etcd 3.3, one in each second."""
     path = folder / "etcd.log"
-    path.write_text("".join(f"2026-03-09 02:14:{at:02}.000000 {line}\n" for at, line in enumerate(lines)), "utf-8")
+    timed = (f"2026-03-09 02:{14 + at // 60}:{at % 60:02}.000000 {line}\n" for at, line in enumerate(lines))
+    path.write_text("".join(timed), "utf-8")
     return diagnosed(path)
 
 
@@ -125,7 +127,11 @@ def test_a_simulated_run_gets_a_true_answer(scenario: str, headline: str) -> Non
     for event in record(open_scenario(scenario))[0]:
         timeline.append(event)
 
-    assert diagnose(timeline).headline == headline
+    found = diagnose(timeline)
+
+    assert found.headline == headline
+    if found.findings:
+        check_expected(f"answers/{scenario}", facts(found))
 
 
 SLOW = "W | wal: sync duration of 1.1s, expected less than 1s"
@@ -158,3 +164,56 @@ def test_a_pre_vote_and_its_election_count_once(tmp_path: Path) -> None:
     lines = [f"I | raft: {A} became {role} at term {term + more}" for term in (2, 3, 4) for role, more in roles]
 
     assert "asks for votes 3 times" in as_markdown(of_lines(tmp_path, *lines))
+
+
+def election(term: int, *refusing: str) -> list[str]:
+    """Return the lines of an election in a cluster of 3 nodes."""
+    asks = [f"[logterm: 2, index: 5] sent MsgVote request to {node} at term {term}" for node in (B, "c" * 16)]
+    answers = [f"received MsgVoteResp rejection from {node} at term {term}" for node in refusing]
+    return [f"I | raft: {A} {text}" for text in (f"became candidate at term {term}", *asks, *answers)]
+
+
+VOTERS = f"I | raft: {A} switched to configuration voters=({' '.join(str(int(it * 16, 16)) for it in 'abc')})"
+SHORT_LOGS = {
+    "slow-for-two-minutes": [LEADS, *[SLOW, *QUIET * 6] * 4],
+    "slow-twice": [LEADS, SLOW, *QUIET * 12, SLOW, SLOW],
+    "nobody-answers": [VOTERS, *election(3), *election(4), *election(5)],
+    "one-node-refuses": [VOTERS, *election(3, B), *election(4, B), *election(5, B)],
+    "one-of-unknown-voters-refuses": [*election(3, B), *election(4, B), *election(5, B)],
+    "one-error": [LEADS, "W | etcdserver: something new"],
+}
+
+
+@pytest.mark.parametrize("name", SHORT_LOGS)
+def test_a_few_lines_get_the_expected_answer(name: str, tmp_path: Path) -> None:
+    check_expected(f"answers/{name}", facts(of_lines(tmp_path, *SHORT_LOGS[name])))
+
+
+def test_an_answer_with_its_advice_as_text_and_as_markdown() -> None:
+    found = diagnosed(OUTAGES / "wipenew-35")
+
+    check_expected("answers/as-text", as_text(found, 80))
+    check_expected("answers/as-markdown", as_markdown(found))
+
+
+@pytest.mark.parametrize(("call", "kind"), [("read", "paused-follower"), ("dial", "unreachable")])
+def test_a_node_that_takes_no_connection_is_not_called_paused(call: str, kind: str, tmp_path: Path) -> None:
+    (tmp_path / "b.log").write_text(
+        f"2026-03-09 02:14:00.100000 I | raft: raft.node: {B} elected leader {A} at term 2\n"
+        f"2026-03-09 02:14:12.000000 I | rafthttp: peer {A} became active\n"
+    )
+    fails = f"W | rafthttp: health check for peer {B} could not connect: {call} tcp b:1: i/o timeout"
+    of_lines(tmp_path, LEADS, *QUIET, fails, fails, fails)
+
+    assert [it.kind for it in diagnosed(tmp_path).findings] == [kind]
+
+
+def test_a_shutdown_of_all_nodes_begins_with_the_first_signal(tmp_path: Path) -> None:
+    stop = "N | pkg/osutil: received terminated signal, shutting down..."
+    (tmp_path / "b.log").write_text(
+        f"2026-03-09 02:14:00.100000 I | raft: raft.node: {B} elected leader {A} at term 2\n"
+        f"2026-03-09 02:14:08.000000 {stop}\n"
+    )
+    of_lines(tmp_path, LEADS, *QUIET, stop)
+
+    assert diagnosed(tmp_path).headline.endswith("A shutdown begins at 02:14:07.")

@@ -423,3 +423,12 @@ def test_after_a_gap_a_snapshot_of_entries_that_are_missing_was_not_sent_by_a_le
 
     assert of(imported, SnapshotInstalled) == []
     assert [event.index for event in of(imported, SnapshotTaken)] == [13]  # type: ignore[attr-defined]
+
+
+def test_segments_can_be_named_in_any_order(tmp_path: Path) -> None:
+    wal = _a_member()
+    wal.cut(13, 2, A, 12)
+    wal.put(13, 2, b"k")
+    paths = wal.write(tmp_path)
+
+    assert read(paths[::-1]).events == read(paths).events

@@ -158,3 +158,41 @@ def test_the_id_and_the_address_of_a_node_get_the_same_name(tmp_path: Path) -> N
     imported = opened(tmp_path, "serf: EventMemberJoin: alice 10.0.0.1", *lines)
 
     assert state_of(imported).nodes["alice"].config.voters == ("alice", "s2", "s3")
+
+
+def test_an_arrival_is_not_paired_with_a_later_sending(tmp_path: Path) -> None:
+    ask, hear = "[a] ask b for a vote #7 term=2 last=3/1", "[b] a asks for a vote #7"
+    lines = [f"2024-05-01T10:00:0{n}Z {text}" for n, text in enumerate((ask, hear, ask))]
+
+    imported = opened(tmp_path, *lines, kind=str(PATTERNS))
+
+    assert [imported.origins[event.cause].line for event in of(imported, e.MessageReceived)] == [1]
+
+
+def test_a_pre_vote_does_not_wait_for_the_real_election(tmp_path: Path) -> None:
+    head = "2024-05-01 10:00:0{0} I | raft: [f:1,l:7,t:2,c:6,a:6] [00040:0000{0}] ".format
+
+    imported = opened(tmp_path, head(1) + "t2 cast preVote from n00002 index 7 term 3", head(2) + "t3 became candidate")
+
+    assert of(imported, e.BecameCandidate)[0].at_us - of(imported, e.VoteGranted)[0].at_us == 1_000_000
+
+
+@pytest.mark.parametrize(
+    ("time", "stamp"),
+    [
+        ("iso", "2024-05-01T15:30:00.25+05:30"),
+        ("iso", "2024/05/01 06:30:00,250000999 -0330"),
+        ("iso", "1714557600.25"),
+        ("milliseconds", "1714557600250"),
+        ("%d.%m.%Y %H:%M:%S.%f", "01.05.2024 10:00:00.25"),
+        ("%d.%m.%Y %H:%M:%S.%f%z", "01.05.2024 12:00:00.25+0200"),
+    ],
+)
+def test_all_forms_of_a_time_give_the_same_moment(time: str, stamp: str, tmp_path: Path) -> None:
+    own = tmp_path / "own.yaml"
+    own.write_text(f"time: '{time}'\nline: '(?<time>.*);(?<text>.*)'\nevents: [{{match: won, event: BecameLeader}}]")
+
+    imported = opened(tmp_path, f"{stamp};won", "2024-13-01T10:00:00Z;won", kind=str(own))
+
+    assert [event.at_us for event in of(imported, e.BecameLeader)] == [1_714_557_600_250_000]
+    assert sum(imported.files[0].skipped.values()) == 1, "there is no month 13"

@@ -1,0 +1,20 @@
+"""Compare a whole output with its file in tests/data/expected."""
+
+from __future__ import annotations
+
+import os
+from difflib import unified_diff
+from pathlib import Path
+
+EXPECTED = Path(__file__).parent / "data" / "expected"
+
+
+def check_expected(name: str, text: str) -> None:
+    """Fail if the text differs from the file. With UPDATE_EXPECTED=1, write the file."""
+    path = EXPECTED / f"{name}.txt"
+    if os.environ.get("UPDATE_EXPECTED"):
+        path.parent.mkdir(exist_ok=True)
+        path.write_text(text + "\n", "utf-8")
+    old = path.read_text("utf-8") if path.exists() else ""
+    changes = "\n".join(unified_diff(old.splitlines(), text.splitlines(), path.name, "now", lineterm=""))
+    assert not changes, f"If this change is right, run the test again with UPDATE_EXPECTED=1.\n{changes}"
