@@ -237,8 +237,9 @@ class Chooser(Modal[str]):
         self._typed = text
         words = text.casefold().split()
         self._options = [option for option in self._all if all(word in _words_of(option) for word in words)]
-        # Fewer words keep the cursor where it was. More words go to the first option that is left.
-        self._current = self._options.index(here) if here in self._options and not words else 0
+        # Fewer words keep the cursor where it was. More words go to the option with this label, or to the first one.
+        exact = (place for place, it in enumerate(self._options) if it.label.casefold().split() == words)
+        self._current = self._options.index(here) if here in self._options and not words else next(exact, 0)
         self.refresh_lines()
 
     def on_key(self, event: events.Key) -> None:

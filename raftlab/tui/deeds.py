@@ -207,6 +207,8 @@ class More:
                 options.append(Option(name, deed.label, reason or deed.note, not reason))
         if len(options) == 1 and options[0].possible:
             self.ask(options[0].value)
+        elif len(options) == 1:
+            self._screen.refused(f"You can't do this now: {options[0].note}.")
         else:
             Chooser("What do you want to do?", options).ask(self._screen, self.ask)
 

@@ -121,7 +121,7 @@ class LearnScreen(Acting):
 
     def update_views(self) -> None:
         """Show the lesson as it is now."""
-        if not self.is_mounted:
+        if not self.is_mounted or not self.children:  # not there yet, or closed
             return
         self._show_text()
         self._show_clusters()
@@ -405,7 +405,8 @@ class LearnScreen(Acting):
         self._choice = place
 
     def action_scroll(self, rows: int) -> None:
-        self.query_one(ProsePane).scroll_lines(rows)
+        if self.children:
+            self.query_one(ProsePane).scroll_lines(rows)
 
     def _answer(self, text: str) -> None:
         if self.play.verdict is not None:
@@ -447,7 +448,11 @@ class LearnScreen(Acting):
             self._make(key.move)
             return
         options = [Option(*option) for option in key.options]
-        window = Chooser(key.question, options) if options else Prompt(key.question, value=key.text, select=False)
+        window = (
+            Chooser(key.question, options)
+            if options
+            else Prompt(key.question, value=key.text, select=key.text.isdigit())
+        )
         window.ask(self, lambda answer: self._make(f"{key.move} {answer}"))
 
     def _make(self, move: str) -> None:

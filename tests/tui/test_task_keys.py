@@ -5,7 +5,7 @@ from __future__ import annotations
 from raftlab.session.lesson_play import LessonPlay
 from raftlab.tui.learn import LearnScreen
 from raftlab.tutor import Progress, open_lesson
-from tests.tui.screens import given, showing, words_in
+from tests.tui.screens import given, showing, watching, words_in
 
 
 def screen_at(name: str, number: int) -> LearnScreen:
@@ -41,3 +41,28 @@ async def test_a_shown_solution_is_not_praised() -> None:
         await pilot.press("s")
 
         assert "This is the solution." in words_in(app, "#text")
+
+
+async def test_a_key_can_reach_a_screen_that_has_closed() -> None:
+    async with showing(watching) as (app, _):
+        for screen in (screen_at("figure-8", 1), watching()):
+            await app.push_screen(screen)
+            await app.pop_screen()
+
+            screen.update_views()
+
+
+async def test_a_typed_command_is_chosen_before_a_longer_one() -> None:
+    async with showing(lambda: screen_at("exactly-once", 6)) as (app, pilot):
+        await pilot.press("p", *"x=2", "enter")
+
+        assert "'x=2'" in repr(given(app)[-1])
+
+
+async def test_m_says_why_its_only_command_is_impossible() -> None:
+    screen = screen_at("etcd-from-zero", 7)
+    async with showing(lambda: screen) as (app, pilot):
+        await pilot.press("m")
+
+        assert app.screen is screen
+        assert "You can't do this now" in words_in(app, "#text")
