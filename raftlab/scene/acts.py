@@ -457,14 +457,15 @@ class Director:
 
     def learn(self, beat: Beat) -> Act:
         """New nodes get the log."""
-        node, who = beat.facts["node"], beat.facts["nodes"]
+        node, who, reached = beat.facts["node"], beat.facts["nodes"], beat.facts["reached"]
         position = self.after(beat.position)
         picture = self.show(position, about=(node, *who))
         term = self.state(position).nodes[node].current_term
         end, leader = picture, picture.row(node)
         if leader is not None and not leader.snapshot:  # else the new nodes first need the snapshot
-            end = _given(picture, node, who)
-        return Act(picture, end, tuple(Flight("entry", node, name, "log", term) for name in who))
+            end = _given(picture, node, reached)
+        flights = tuple(Flight("entry", node, name, "log", term, is_late=name not in reached) for name in who)
+        return Act(picture, end, flights)
 
     def joint(self, beat: Beat) -> Act:
         """Two groups are asked, and each needs a majority of its own."""

@@ -33,9 +33,10 @@ def test_the_story_follows_the_list_of_each_node(actions: str, expected: str) ->
     ("name", "true", "false"),
     [
         ("stories/lost-change", "n1 tries to change the voters", "n5 can't vote"),
+        ("stories/late-change", "n1 tries to change the voters", "n1 removes"),
         ("stories/crashed-node-asked", "n3 doesn't run", "knows no leader"),
         ("stories/only-voter-reads", "n1 answers", "asks the others if"),
-        ("stories/catch-up-given-up", "n1 gives up", "n4 can vote"),
+        ("stories/catch-up-given-up", "n1 gives up", "n4 is a voter"),
         ("engine/transfer-back", "n1 sends", "within an election timeout"),
     ],
 )
@@ -44,3 +45,11 @@ def test_the_story_says_only_what_happens(name: str, true: str, false: str) -> N
 
     assert true in told
     assert false not in told
+
+
+def test_a_new_node_that_crashes_first_gets_no_log() -> None:
+    show = story("tests/data/stories/catch-up-given-up.yaml")
+    row = show.act([beat.kind for beat in show.beats].index("conf.learn")).end.row("n4")
+
+    assert row is not None
+    assert not row.log

@@ -69,7 +69,7 @@ class Members:
                 return
             text = f"{event.node} counts only {listed(config.voters)} now."
             if not less:
-                text = f"{listed(more)} can vote now, too." if more else ""
+                text = f"{listed(more)} {'are voters' if more[1:] else 'is a voter'} now, too." if more else ""
             elif not more:
                 who = "itself" if less == [event.node] else listed(less)
                 text = f"{event.node} removes {who} from its list of voters."
@@ -84,13 +84,24 @@ class Members:
         walk.situation += 1
 
     def finish(self) -> None:
-        """Tell an uncommitted change as a try: other nodes can still count the old voters."""
-        if self.walk.timeline.header.source != "raftlab":
+        """Look ahead: a beat must not show a result that comes much later, or never."""
+        walk, timeline = self.walk, self.walk.timeline
+        if timeline.header.source != "raftlab":
             return  # log files don't show every commit
-        for facts in (beat.facts for beat in self.walk.noted("conf.new")):
-            if not self.walk.commits.has(facts["index"], facts["entry_term"]):
+        for beat in walk.noted("conf.learn"):
+            facts, nodes = beat.facts, timeline.state(self._end_of(beat)).nodes
+            facts["reached"] = [name for name in facts["nodes"] if nodes[name].log.last_index >= facts["up_to"]]
+        for beat in walk.noted("conf.new"):
+            facts = beat.facts
+            soon = timeline.index_at(beat.at_us + walk.cluster.parameters.election_timeout_max_us)
+            if not walk.commits.has(facts["index"], facts["entry_term"], min(soon, self._end_of(beat))):
                 facts["text"] = f"{facts['node']} tries to change the voters to {listed(facts['voters'], 5)}."
-                facts["because"] = "This change isn't committed. Nodes without this entry use an older list."
+                facts["because"] = "This change isn't committed yet. Nodes without this entry use an older list."
+
+    def _end_of(self, beat: Beat) -> int:
+        """Return the position of the next fault, leader or membership change."""
+        news = (it.position for kind in ("fault", "elect.win", "conf.new", "conf.end") for it in self.walk.noted(kind))
+        return min((it for it in news if it > beat.position), default=self.walk.stop - 1)
 
     def progress(self, event: e.ProgressChanged) -> None:
         """A node confirms the joint configuration. It is news when only one of the two groups has a majority."""
@@ -162,7 +173,7 @@ class Members:
         for beat in self.walk.noted("conf.learner")[-1:]:
             if beat.at_us == event.at_us:  # the leader has made them learners by itself
                 self.walk.forget("conf.learner", beat)
-        self.walk.note("conf.learn", node=event.node, **subject(new))
+        self.walk.note("conf.learn", node=event.node, up_to=event.up_to, reached=new, **subject(new))
 
     def give_up(self, event: e.CatchUpEnded) -> None:
         """A new node doesn't catch up, so it gets no vote."""
