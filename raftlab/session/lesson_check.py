@@ -10,6 +10,7 @@ from collections.abc import Iterator
 from typing import TYPE_CHECKING
 
 from raftlab.session.lesson_play import LessonPlay
+from raftlab.session.lesson_show import LessonShow
 from raftlab.tutor.lesson import LATE, NOT_YET
 from raftlab.tutor.library import lesson_names
 from raftlab.tutor.progress import Progress
@@ -54,6 +55,12 @@ def _step_problems(play: LessonPlay) -> Iterator[str]:
         led_to = _try(play, path.actions, wait=path.leads_to != NOT_YET)
         if led_to != path.leads_to:
             yield f"wrong path {number} leads to {led_to or 'the goal'!r}, not to {path.leads_to!r}"
+    if step.beats and step.show:
+        play.reset()
+        show = LessonShow(play)
+        show.solve()
+        if len(show.missed) == len(step.show):
+            yield f"its beats can't be shown: {show.missed[0]}"
     if step.solution or step.goal:
         led_to = _try(play, step.solution)
         if led_to in (LATE, NOT_YET):

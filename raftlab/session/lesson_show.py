@@ -43,6 +43,7 @@ class _Turn(NamedTuple):
 class LessonShow:
     """The picture beside a lesson's text: one player for each cluster of the step, and its board.
 
+    `missed` says for each cluster why the step's own beats didn't fit its run.
     `stands_still`: the story has stopped, because the learner must act now.
     """
 
@@ -50,6 +51,7 @@ class LessonShow:
         self.play = play
         self.players: list[Player] = []
         self.board: BoardShow | None = None
+        self.missed: list[str] = []
         self.paused = False
         self.stands_still = False
         self._queue: list[_Turn] = []
@@ -220,7 +222,8 @@ class LessonShow:
         ]
         try:
             return Show(lane.timeline, lines=lines, start=start, stop=stop)
-        except ScenarioError:
+        except ScenarioError as error:
+            self.missed.append(str(error))
             # Not every cluster has these moments: the other one of two, or one that the learner has changed before.
             return Show(lane.timeline, start=start, stop=stop)
 

@@ -51,6 +51,7 @@ def test_the_small_lesson_is_right() -> None:
 
 
 WRONG = [
+    ("until: leader is not None", "until: leader is not None\n    beats: [snap.take]", "its beats can't be shown"),
     ("until: leader is not None", "until: leader is None", "leader: its goal is met before anything happens"),
     (
         "goal: max(n.last_index for n in up) > commit\n    holds-for: 1s",
