@@ -95,7 +95,7 @@ def refuse_input(output: Path | str | None, inputs: Iterable[Path | str | None])
         RaftlabError: the output is one of the inputs, or is in a directory that is one.
     """
     if output == "":
-        raise RaftlabError("the output needs the name of a file, but the name is empty")
+        raise RaftlabError("the name of the output file is empty. Name a file to write to")
     if output is None or str(output) in STANDARD_OUTPUT:
         return
     target = Path(os.path.realpath(output))

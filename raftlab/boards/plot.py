@@ -112,13 +112,13 @@ class Plot(Board, frozen=True):
 def _measured(label: str, reader: Reader, what: str) -> Bar:
     scenario = read_fields(reader, label)
     if scenario.end_us is None or not scenario.workloads:
-        reader.wrong("a bar that is measured needs the keys 'workload' and 'until'")
+        reader.wrong("with 'measure', a bar needs the keys 'workload' and 'until'")
     return Bar(label, cache(partial(measure, what, scenario)), MEASURES[what][0])
 
 
 def _given(label: str, reader: Reader) -> Bar:
     parts = reader.items()
     if len(parts) != 2 or not 0 <= (value := parts[0].number()) < inf:
-        reader.wrong("a bar from a source needs a number from 0 up, and its unit: [583, a second]")
+        reader.wrong("with 'source', a bar needs a number (0 or more) and a unit, such as [583, a second]")
         return Bar(label, float, "")
     return Bar(label, lambda: value, parts[1].text())

@@ -59,7 +59,7 @@ class Files(Struct, frozen=True, dict=True):
         for place, line in enumerate(self.lines):
             if line.name == name:
                 return place
-        raise CommandError(f"this recording shows no line {name!r}. Write a line as in {self.lines[-1].name}")
+        raise CommandError(f"this recording shows no line {name!r}. Name a line such as {self.lines[-1].name}")
 
     def picture(self, place: int) -> Picture:
         """Return the cluster after a line."""

@@ -43,7 +43,7 @@ FORMS: Final = {
     "output",
     required=True,
     metavar="FILE",
-    help="Write to this file. See the endings above.",
+    help="Write to this file, such as story.html.",
 )
 @from_option
 @to_option

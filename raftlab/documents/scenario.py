@@ -131,7 +131,7 @@ def _learners(reader: Reader, nodes: tuple[str, ...]) -> tuple[str, ...]:
     for item in reader.items():
         known_node(item, nodes)
     if len(set(names)) != len(names):
-        reader.wrong("a learner is here twice: keep one")
+        reader.wrong("a learner is here twice: name it only once")
     if set(nodes) <= set(names):
         reader.wrong("all nodes are learners, so nobody can vote: remove at least one from this list")
     return names
@@ -159,7 +159,7 @@ def _off(reader: Reader) -> tuple[str, ...]:
         if wrong:
             item.wrong(wrong)
     if len(set(names)) != len(names):
-        reader.wrong("a variant is here twice: keep one")
+        reader.wrong("a variant is here twice: name it only once")
     return names
 
 

@@ -43,7 +43,7 @@ def _line(item: Reader) -> StoryLine:
     at_us = fields["at"].duration() if "at" in fields else None
     message = fields["message"].texts() if "message" in fields else ()
     if message and len(message) != 2:
-        fields["message"].wrong("write the sender and the receiver of the message, such as [n1, n2]")
+        fields["message"].wrong("name the sender and the receiver of the message, such as [n1, n2]")
     return StoryLine(**words, at_us=at_us, message=message, options=options, right=right)
 
 

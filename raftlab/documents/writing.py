@@ -37,8 +37,8 @@ def write_scenario(scenario: Scenario) -> str:
     try:
         back = read_scenario(text, scenario.name, scenario.name)
     except ScenarioError as problem:
-        raise AssertionError(f"what was written can't be read: {problem}\n{text}") from problem
-    assert back == scenario, f"documents have no words for all of {scenario}; they read back as {back}"
+        raise AssertionError(f"raftlab can't read the scenario that it wrote: {problem}\n{text}") from problem
+    assert back == scenario, f"a scenario file can't contain all of {scenario}; they read back as {back}"
     return text
 
 
@@ -116,7 +116,7 @@ def _write(setting: Setting, values: Sequence[Any]) -> str:
     try:
         return setting.write(values)
     except AssertionError as problem:
-        raise AssertionError(f"documents have no words for {setting.fields[0]}={values[0]!r}: {problem}") from problem
+        raise AssertionError(f"a scenario file can't contain {setting.fields[0]}={values[0]!r}: {problem}") from problem
 
 
 def _parameters(value: Parameters) -> dict[str, str]:
@@ -199,5 +199,5 @@ def _set(command: SetParameters) -> str:
     values = command.values
     words = {word: it for word, it in PARAMETERS.items() if all(field in values for field in it.fields)}
     if sum(len(it.fields) for it in words.values()) != len(values):
-        raise AssertionError(f"documents have no words for {command!r}")
+        raise AssertionError(f"a scenario file can't contain {command!r}")
     return write_mapping({word: _write(it, [values[field] for field in it.fields]) for word, it in words.items()})

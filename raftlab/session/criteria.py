@@ -209,7 +209,7 @@ def _meant(word: str, value: str, known: list[str]) -> str:
     """The value as it is spelt."""
     if word == "term":
         if not value.isdecimal():
-            raise QueryError(f"a term is a number, not {value!r}")
+            raise QueryError(f"a term must be a number, not {value!r}")
         return value
     if word == "kind":
         return _chosen("kind of event", value, KINDS)

@@ -178,7 +178,7 @@ def open_scenario(name: str) -> Scenario:
     except FileNotFoundError:
         raise ScenarioError("there is no such file", file=name) from None
     except IsADirectoryError:
-        raise ScenarioError("this is a folder. A scenario is a YAML file", file=name) from None
+        raise ScenarioError("this is a folder. Name the YAML file of a scenario", file=name) from None
     return read_scenario(text, path.stem, name)
 
 

@@ -139,13 +139,13 @@ def check(cluster: Cluster, command: AnyCommand) -> None:
     if isinstance(command, KeepAlive):
         _check_lease(cluster, command.lease)
     if type(command) not in _HANDLERS:
-        raise CommandError(f"raftlab can't carry out {type(command).__name__}")
+        raise CommandError(f"raftlab can't simulate the command {type(command).__name__}")
 
 
 def _check_lease(cluster: Cluster, lease: str) -> None:
     leader = cluster.leader()
     if leader is not None and lease not in running_leases(leader):
-        raise CommandError(f"at leader {leader.name}, lease {lease} has ended or has not begun. Use another lease")
+        raise CommandError(f"leader {leader.name} has no lease {lease} now. Create it first, or use another lease")
 
 
 def _check_timer(cluster: Cluster, command: SetTimer) -> None:

@@ -165,16 +165,16 @@ def _check(tree: ast.AST, text: str) -> None:
     """Allow nothing but what is listed."""
     for found in ast.walk(tree):
         if not isinstance(found, _ALLOWED):
-            raise QueryError(f"{text!r} is not a valid search: {type(found).__name__} isn't part of the language")
+            raise QueryError(f"{text!r} is not a valid search: you can't use Python's {type(found).__name__} here")
         # A loop that replaces a function could call anything, and a generator's gi_frame leads to all of Python.
         if isinstance(found, ast.comprehension) and (
             not isinstance(found.target, ast.Name) or found.target.id in FUNCTIONS
         ):
             raise QueryError(f"{text!r} is not a valid search: write one new name after `for`, as in `for n in nodes`")
         if isinstance(found, ast.Attribute) and found.attr.startswith(("_", "gi_", "ag_")):
-            raise QueryError(f"{text!r} is not a valid search: {found.attr!r} isn't part of the language")
+            raise QueryError(f"{text!r} is not a valid search: you can't use {found.attr!r} here")
         if isinstance(found, ast.Name) and found.id.startswith("_"):
-            raise QueryError(f"{text!r} is not a valid search: {found.id!r} isn't part of the language")
+            raise QueryError(f"{text!r} is not a valid search: you can't use {found.id!r} here")
         if isinstance(found, ast.Call):
             function = found.func
             known = (isinstance(function, ast.Name) and function.id in FUNCTIONS) or (

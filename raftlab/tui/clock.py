@@ -43,7 +43,7 @@ def parse_place(text: str, timeline: Timeline) -> int:
         return max(-1, min(int(text), len(timeline) - 1))
     unit = timeline.header.unit
     if unit == "step":
-        raise RaftlabError("This source has no clock. Type the number of an event.")
+        raise RaftlabError("These logs have no times. Type the number of an event.")
     clock = unit == "clock"
     with suppress(ValueError):
         return timeline.index_at(parse_duration(text) + (timeline.time_of(0) if clock else 0))

@@ -113,7 +113,9 @@ def _steps(reader: Reader, clusters: dict[str, Scenario], boards: dict[str, Boar
     for item in reader.items():
         kinds = [kind for kind in item.pairs() if kind in KINDS] if item.is_mapping else []
         if len(kinds) != 1:
-            item.wrong(f"a step begins with its kind and its id, one of {', '.join(KINDS)} (- read: welcome)")
+            item.wrong(
+                f"begin a step with its kind and its id, as in `read: welcome`. The kinds are {', '.join(KINDS)}"
+            )
             continue
         kind = KINDS[kinds[0]]
         found = item.fields((kind.kind, *kind.required), (*kind.optional, *_COMMON))
@@ -221,7 +223,7 @@ class StepFields:
             actions = self._actions(fields["path"]) if "path" in fields else ()
             found.append(WrongPath(actions, fields["leads-to"].choice(ends) if "leads-to" in fields else NOT_YET))
         if not found and self._fields[name].is_list:
-            self._fields[name].wrong("a step needs at least one wrong path: what people try, and where it leads")
+            self._fields[name].wrong("a step needs at least one wrong path. Add a mistake that a student can make")
         return tuple(found)
 
     def _goal(self, reader: Reader, fields: dict[str, Reader]) -> Goal:

@@ -212,7 +212,7 @@ class Progress:
         """
         try:
             if msgspec.json.decode(document, type=_Version).raftlab_progress > _VERSION:
-                raise OSError(None, "it was written by a newer raftlab")
+                raise OSError(None, "a newer raftlab wrote it")
             kept = msgspec.json.decode(document, type=_Kept)
         except JSON_ERRORS as error:
             aside = set_aside(path)

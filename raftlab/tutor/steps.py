@@ -178,7 +178,7 @@ class AskStep(Step, frozen=True, kw_only=True):
             if len(options) < 2:
                 fields["options"].wrong("a choice needs at least two options")
             if "wrong" in fields:
-                fields["wrong"].wrong("with options, every other option is a wrong answer. Leave 'wrong' out")
+                fields["wrong"].wrong("a question with 'options' has its wrong answers already. Leave 'wrong' out")
             answer = fields["answer"].choice(options) if options else ""
             wrong = tuple(option for option in options if option != answer)
         else:
@@ -187,7 +187,7 @@ class AskStep(Step, frozen=True, kw_only=True):
             if "wrong" not in fields:
                 fields["answer"].wrong("this question also needs 'wrong': a list of wrong numbers, such as [2, 5]")
             elif answer in wrong or not wrong:
-                fields["wrong"].wrong(f"'wrong' lists at least one number, and not the right one ({answer})")
+                fields["wrong"].wrong(f"'wrong' must list at least one number, but not the right one ({answer})")
         return {"options": options, **_question(fields, answer, {text: text for text in wrong})}
 
     @property
@@ -239,7 +239,7 @@ class OrderStep(AskStep, frozen=True, kw_only=True):
         if not 2 <= len(parts) <= 9:
             fields["options"].wrong("name 2 to 9 sentences to put in order")
         elif sorted(parts) != sorted(order) or parts == order:
-            fields["answer"].wrong("the answer must name each option once, in another order than 'options'")
+            fields["answer"].wrong("the answer must name each option once, but not in the order of 'options'")
         digits = {name: str(parts.index(name) + 1) for name in order if name in parts}
         answer = "".join(digits.values())
         wrong = {name: digit + answer.replace(digit, "") for name, digit in list(digits.items())[1:]}

@@ -88,7 +88,7 @@ def _set_link(command: c.SetLink) -> str:
     if command.distribution is not UNKNOWN:
         changes.append(f"varies at random ({command.distribution})")
     if command.bandwidth is not UNKNOWN:
-        changes.append(f"carries {command.bandwidth:,} bytes per second" if command.bandwidth else "carries any amount")
+        changes.append(f"carries {command.bandwidth:,} bytes per second" if command.bandwidth else "has no speed limit")
     return f"{link} {' and '.join(changes) or 'stays as it is'}"
 
 
@@ -141,7 +141,7 @@ _WORDS: dict[type[c.Command], Callable[[Any], str]] = {
     c.Restart: lambda command: f"restart {command.node}",
     c.Pause: lambda command: f"pause {command.node}",
     c.Resume: lambda command: f"let {command.node} run again",
-    c.Partition: lambda command: f"cut the network into {groups_text(command.groups)}",
+    c.Partition: lambda command: f"cut the network into groups: {groups_text(command.groups)}",
     c.Heal: lambda command: "repair all links",
     c.SetLink: _set_link,
     c.DropMessage: lambda command: f"drop the message of event {command.flight}",

@@ -43,7 +43,7 @@ def message_label(message: m.Message | None) -> str:
 
 
 def message_parts(message: m.Message | None) -> tuple[str, str]:
-    """Return what a message is and what it says: ("AppendEntries", "entry 7, after entry 6 of term 2").
+    """Return what a message is and what it says: ("AppendEntries", "entry 7, to store after entry 6 of term 2").
 
     The second part can be "". An answer is ("an answer", "ok up to entry 5").
     """
@@ -76,7 +76,7 @@ def config_text(config: Config) -> str:
     joint = "new " if config.outgoing else ""
     groups = (
         (f"{joint}voter", config.voters), ("old voter", config.outgoing), ("learner", config.learners),
-        ("later learner", config.learners_next),
+        ("future learner", config.learners_next),
     )  # fmt: skip
     return "; ".join(f"{name}{'s' * (len(who) > 1)} {', '.join(who)}" for name, who in groups if who) or "no voters"
 
@@ -124,7 +124,8 @@ def _append_reply_label(message: m.AppendEntriesReply) -> str:
 def _append_parts(message: m.AppendEntries) -> tuple[str, str]:
     if not message.entries:
         return "a heartbeat", ""
-    before = "" if message.prev_log_index == 0 else f", after {_place(message.prev_log_index, message.prev_log_term)}"
+    previous = _place(message.prev_log_index, message.prev_log_term)
+    before = "" if message.prev_log_index == 0 else f", to store after {previous}"
     return "AppendEntries", f"{indices(message.entries[0].index, message.entries[-1].index)}{before}"
 
 

@@ -53,7 +53,7 @@ def test_given_values_name_their_source_and_a_hidden_one_gives_nothing_away() ->
     ("text", "message"),
     [
         ("bars: {}", "either"),
-        ("{source: me, bars: {a: [nan, ms]}}", "a number from 0"),
+        ("{source: me, bars: {a: [nan, ms]}}", "0 or more"),
         ("{measure: rate, bars: {a: {nodes: 3}}}", "'workload' and 'until'"),
     ],
 )

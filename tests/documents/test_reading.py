@@ -204,7 +204,7 @@ WRONG = [
     ("wan: {a-b: {latency: 1ms}}", "1:1: `wan` needs regions: list the nodes of each region under `regions`"),
     ("learners: [n9]", "1:12: there is no node 'n9'"),
     ("nodes: 2\nlearners: [n1, n2]", "2:11: all nodes are learners, so nobody can vote: remove at least one from"),
-    ("learners: [n1, n1]", "1:11: a learner is here twice: keep one"),
+    ("learners: [n1, n1]", "1:11: a learner is here twice: name it only once"),
     ("script: [{at: 1s, members: []}]", "1:28: a cluster needs voters: name at least one"),
     ("script: [{at: 1s, members: {voters: [], learners: [n1]}}]", "1:37: a cluster needs voters: name at least one"),
     ("script: [{at: 1s, members: {voters: [n1], learners: [n1]}}]", "'n1' is here twice. Name each node once"),

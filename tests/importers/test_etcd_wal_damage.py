@@ -98,7 +98,7 @@ def test_every_cut_is_a_torn_tail_and_leaves_what_was_whole(tmp_path: Path) -> N
         torn = cut != len(data) and cut not in wal.offsets
         assert imported.files[0].lines == len(whole), cut
         assert imported.files[0].skipped.get("torn last record", 0) == torn, cut
-        assert ("breaks off" in _said(imported)) == torn, cut
+        assert ("is incomplete" in _said(imported)) == torn, cut
         _accounted(imported)
 
 
@@ -215,10 +215,10 @@ def test_entries_that_are_left_out_are_said(tmp_path: Path) -> None:
     ("record", "says"),
     [
         ((7, b""), "no record of type 7"),
-        ((3, number(1, 1) + number(2, 0) + number(3, 0)), "the term or the commit index falls"),
-        ((1, number(1, 0xB)), "it is b's"),
+        ((3, number(1, 1) + number(2, 0) + number(3, 0)), "the term or the commit index goes down"),
+        ((1, number(1, 0xB)), "it belongs to b"),
         ((2, number(1, 0) + number(2, 3) + number(3, 5)), "overwrites entry 5, which is committed"),
-        ((2, b"\xff"), "breaks off"),
+        ((2, b"\xff"), "is incomplete"),
     ],
 )
 def test_what_no_member_can_have_written_ends_what_is_used(

@@ -231,9 +231,9 @@ def test_a_query_about_an_event_alone_knows_its_time() -> None:
     [
         ("n1 )", "unmatched ')' at column 4"),
         ("n1 +", "invalid syntax at column 5"),
-        ("2 * 3", "Mult isn't part of the language"),
-        ("n1._node", "'_node' isn't part of the language"),
-        ("_x", "'_x' isn't part of the language"),
+        ("2 * 3", "you can't use Python's Mult here"),
+        ("n1._node", "you can't use '_node' here"),
+        ("_x", "you can't use '_x' here"),
         ("sorted(nodes, key=1)", "the functions are abs, all, any, count, len, max, min, sorted, sum"),
     ],
 )

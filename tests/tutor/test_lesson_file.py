@@ -72,7 +72,7 @@ MISTAKES = [
     ("{nodes: 3, seed: 4}", "{nodes: 3, sed: 4}", "3:21", "unknown key 'sed'. Did you mean 'seed'?"),
     ("{nodes: 3, seed: 4}", "split-voet", "3:10", "'clusters.three' can't be 'split-voet'. Did you mean 'split-vote'?"),
     ("  three:", "  Three:", "3:3", "a cluster's name must be lower-case words with hyphens, not 'Three'"),
-    ("- read: hello", "- reed: hello", "5:5", "a step begins with its kind and its id"),
+    ("- read: hello", "- reed: hello", "5:5", "begin a step with its kind and its id"),
     ("- read: hello", "- read: Hello you", "5:11", "a step's id must be lower-case words with hyphens"),
     ("- read: hello", "- read: leader", "6:12", "two steps have the id 'leader': change one"),
     ("until: leader is", "untill: leader is", "7:5", "unknown key 'untill'. Did you mean 'until'?"),
@@ -81,7 +81,7 @@ MISTAKES = [
     ("until: leader is not None", "until: n4.up", "7:12", "a query can't use n4. The nodes of 'three' are n1"),
     ("until: leader is not None", "until: {four: n1.up}", "7:13", "this step shows three, not 'four'"),
     ("within: 2s\n  - ask", "within: fast\n  - ask", "8:13", "must be a time such as 250ms, 1.5s or 40us"),
-    ("wrong: [1, 3]\n", "wrong: [1, 2]\n", "11:12", "'wrong' lists at least one number, and not the right one (2)"),
+    ("wrong: [1, 3]\n", "wrong: [1, 2]\n", "11:12", "'wrong' must list at least one number, but not the right one (2)"),
     ("    wrong: [1, 3]\n", "", "10:13", "this question also needs 'wrong'"),
     ("answer: 2", "answer: two", "10:13", "must be a whole number, not 'two'"),
     ("options: [stops, goes-on]", "options: [stops]", "14:14", "a choice needs at least two options"),
@@ -100,7 +100,7 @@ MISTAKES = [
     ("  - read: hello\n", "  - read: hello\n    show: []\n", "6:11", "a step can show one or two clusters"),
     ("  - read: hello\n", "  - read: hello\n    show: [three, three]\n", "6:11", "a step can show one or two clusters"),
     ("options: [stops, goes-on]", "options: [Stops, goes-on]", "14:15", "an option's name must be lower-case words"),
-    ("answer: 2\n", "answer: a\n    options: [a, b]\n", "12:12", "every other option is a wrong answer"),
+    ("answer: 2\n", "answer: a\n    options: [a, b]\n", "12:12", "has its wrong answers already"),
     (STRUCTURE[STRUCTURE.index("    wrong:\n") :], "    wrong: []\n", "27:12", "a step needs at least one wrong path"),
 ]  # fmt: skip
 
@@ -143,8 +143,8 @@ def test_all_mistakes_are_told_at_once_in_order() -> None:
         ("minutes: 1\nclusters: {}\nsteps: []", "a lesson needs at least one cluster"),
         ("minutes: 1\nclusters: {a: {nodes: 3}}\nsteps: []", "a lesson needs at least one step"),
         ("minutes: 1\nminutes: 2\n", "the key 'minutes' is here twice"),
-        ("minutes: 1\nclusters: {a: {nodes: 3}}\nsteps: [1]", "a step begins with its kind and its id"),
-        ("minutes: 1\nclusters: {a: {nodes: 3}}\nsteps: [{read: a, ask: b}]", "a step begins with its kind"),
+        ("minutes: 1\nclusters: {a: {nodes: 3}}\nsteps: [1]", "begin a step with its kind and its id"),
+        ("minutes: 1\nclusters: {a: {nodes: 3}}\nsteps: [{read: a, ask: b}]", "begin a step with its kind"),
     ],
 )
 def test_a_file_that_is_no_lesson(structure: str, message: str) -> None:

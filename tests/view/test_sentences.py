@@ -24,7 +24,8 @@ def test_a_batch_of_entries_is_told_with_its_terms_and_what_the_first_ones_carry
     entries = tuple(Entry(index, 2 + (index > 6), "normal", f"x={index}") for index in range(5, 11))
     assert at(e.EntriesAppended, entries[:2]) == "n1 stores entries 5 to 6 of term 2: `x=5`, `x=6`."
     assert (
-        at(e.EntriesAppended, entries) == "n1 stores entries 5 to 10 of terms 2 and 3: `x=5`, `x=6`, `x=7`, `x=8`, …."
+        at(e.EntriesAppended, entries)
+        == "n1 stores entries 5 to 10 of terms 2 and 3: `x=5`, `x=6`, `x=7`, `x=8`, and more."
     )
 
 
@@ -33,7 +34,7 @@ def test_a_command_that_a_source_cannot_read_is_no_code() -> None:
 
 
 def test_a_source_shows_what_it_knows() -> None:
-    assert at(e.NodeObserved, term=2, vote=None, leader="n2") == "The source shows n1: term 2, no vote, leader n2."
+    assert at(e.NodeObserved, term=2, vote=None, leader="n2") == "Recorded state of n1: term 2, no vote, leader n2."
 
 
 def test_a_configuration_is_told_whole_in_a_sentence_and_in_a_word_in_a_slot() -> None:
@@ -237,7 +238,7 @@ def test_a_leader_that_steps_down_is_not_yet_a_follower(rule: str, why: str) -> 
     [
         ("advance_commit", "n1 commits its log up to entry 4."),
         ("follow_commit", "n1 hears that entry 4 is committed."),
-        (None, "n1 has the commit index 4 now."),
+        (None, "n1 now has commit index 4."),
     ],
 )
 def test_only_a_leader_commits(rule: str | None, said: str) -> None:

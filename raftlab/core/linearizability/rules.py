@@ -148,7 +148,7 @@ def _transaction(operation: Operation, places: Mapping[str, int]) -> Rule:
     known = [it for it in asked.comparisons if it.subject != "revision"]
     succeeded, output = operation.succeeded, operation.output
     if succeeded is None and len(known) < len(asked.comparisons):
-        raise ValueError(f"{operation.text!r} compares revisions, and nothing tells how it went")
+        raise ValueError(f"{operation.text!r} compares revisions, but the result is unknown")
     may_fail = len(known) < len(asked.comparisons)
     alone = len(places) == 1
 

@@ -235,7 +235,7 @@ ELECTIONS: tuple[Rule, ...] = (
         "check_quorum",
         "dissertation 6.2",
         "With CheckQuorum, a leader steps down if no majority has answered it for an election timeout. A new voter "
-        "doesn't have to answer before its first check.",
+        "has had no time to answer. So at the next check, the leader counts it even without an answer.",
         "Liveness",
         (
             Variant(

@@ -97,7 +97,7 @@ def _value(name: str, kind: Any, text: str, name_of: Callable[[str], str]) -> An
         if text.lower() not in _NOBODY:
             return name_of(text)
         if kind is str:
-            raise ValueError(f"{name} must be a node")
+            raise ValueError(f"the field `{name}` must name a node, not {text!r}")
         return None
     if name == "pre" and text.lower().startswith("pre"):
         return True

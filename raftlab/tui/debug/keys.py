@@ -71,7 +71,7 @@ DEBUG_KEYS: list[BindingType] = [
         hidden("R,shift+f5", "do('breaks.run', -1)", "run back to the previous breakpoint", display="R"),
         hidden("b,f9", "do('breaks.ask')", "set a breakpoint for events or a condition", display="b"),
         hidden("B", "do('breaks.all')", "list the breakpoints"),
-        hidden("escape", "stop", "stop. Press again to list all events", display="esc"),
+        hidden("escape", "stop", "stop playing or searching, or clear the filter", display="esc"),
     ),
     *group(
         "watch and compare",

@@ -82,7 +82,7 @@ def _notified(event: e.WatchNotified) -> str:
 
 def _lease(event: e.LeaseRenewed) -> str:
     if event.due_us is None:
-        return f"{event.node} no longer counts the time of lease {event.lease}"
+        return f"{event.node} stops the timer of lease {event.lease}"
     return f"{event.node} keeps lease {event.lease} until its own clock shows {format_us(event.due_us)}"
 
 

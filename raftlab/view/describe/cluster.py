@@ -66,7 +66,8 @@ _REFUSALS: Final = {
 def _change_refused(event: e.ConfigRefused) -> str:
     why = _REFUSALS.get(event.reason, event.reason)
     if event.rule == "leave_joint":
-        why = {"same": "there is no such configuration", "pending": "it is not committed yet"}.get(event.reason, why)
+        reasons = {"same": "there is no such configuration", "pending": "this configuration is not committed yet"}
+        why = reasons.get(event.reason, why)
         what = "to leave the joint configuration"
     else:
         what = f"a membership change ({config_text(event.config)})"

@@ -45,9 +45,9 @@ def _of_terms(entries: Sequence[Entry]) -> str:
 
 
 def _some(words: list[str], between: str = ", ") -> str:
-    """Return a colon, the first few of these words, and "…" if there are more. Return "" if all are empty."""
+    """Return a colon, the first few of these words, and "and more" if there are more. Return "" if all are empty."""
     told = [text for text in words if text]
-    few = [*told[:_MOST], "…"] if len(told) > _MOST else told
+    few = [*told[:_MOST], "and more"] if len(told) > _MOST else told
     return f": {between.join(few)}" if few else ""
 
 
@@ -71,7 +71,7 @@ def _commit(event: e.CommitAdvanced) -> str:
         return f"{event.node} commits its log up to entry {event.index}"
     if event.rule:
         return f"{event.node} hears that entry {event.index} is committed"
-    return f"{event.node} has the commit index {event.index} now"
+    return f"{event.node} now has commit index {event.index}"
 
 
 def _applied(event: e.EntryApplied) -> str:

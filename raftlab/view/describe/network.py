@@ -58,9 +58,9 @@ def link_text(model: LinkModel) -> str:
     least, spread = format_span(model.latency_us), format_span(model.jitter_us)
     takes = {
         "uniform": f"{least} to {format_span(model.latency_us + model.jitter_us)}",
-        "exponential": f"{least} and on average {spread} more",
-        "normal": f"about {least}, usually at most {spread} more or less",
-        "pareto": f"{least} and {spread} more, sometimes much more",
+        "exponential": f"{least} plus a random delay ({spread} on average)",
+        "normal": f"about {least} (usually ± {spread})",
+        "pareto": f"{least} plus a random delay (sometimes much more than {spread})",
     }
     parts = [f"delivers a message in {takes[model.distribution] if model.jitter_us else least}"]
     for part_ppm, word in ((model.loss_ppm, "loses"), (model.duplicate_ppm, "repeats")):

@@ -18,9 +18,9 @@ def _observed(event: e.NodeObserved) -> str:
         (event.term, "term {}"),
         (event.vote, "vote for {}"),
         (event.leader, "leader {}"),
-        (event.commit, "commit {}"),
-        (event.applied, "applied {}"),
-        (event.last_index, "log up to {}"),
+        (event.commit, "commit index {}"),
+        (event.applied, "applied up to entry {}"),
+        (event.last_index, "last index {}"),
     ):
         if value is not UNKNOWN:
             said.append(words.format(value) if value is not None else f"no {words.split()[0]}")
@@ -28,7 +28,7 @@ def _observed(event: e.NodeObserved) -> str:
         said.append(config_text(event.config))
     if event.unknown:
         said.append(f"unknown from now on: {', '.join(event.unknown).replace('_', ' ')}")
-    return f"The source shows {event.node}{': ' if said else ''}{', '.join(said)}"
+    return f"Recorded state of {event.node}{': ' if said else ''}{', '.join(said)}"
 
 
 def _noted(event: e.SourceNoted) -> str:

@@ -40,7 +40,7 @@ def integer(found: Fields, number: int) -> int:
     """Return the last value of an unsigned integer, or 0."""
     value = found[number][-1] if number in found else 0
     if not isinstance(value, int):
-        raise ValueError(f"field {number} is no integer")
+        raise ValueError(f"field {number} is not an integer")
     return value
 
 
@@ -82,4 +82,4 @@ def _varint(data: bytes, at: int) -> tuple[int, int]:
         if byte < 128:
             return value, at
         shift += 7
-    raise ValueError("an integer breaks off")
+    raise ValueError("an integer is incomplete")

@@ -126,7 +126,7 @@ class Reading:
         node = f"{integer(found, 1):x}"
         self._names.belongs(self._report.file, f"{integer(found, 2):x}")
         if self.node and node != self.node:
-            raise ValueError(f"it is {node}'s, but the records before it are {self.node}'s")
+            raise ValueError(f"it belongs to {node}, but the records before it belong to {self.node}")
         self.node = node
         self._report.skip(FRAMEWORK)
 
@@ -161,7 +161,7 @@ class Reading:
         found = message(record.data)
         state, commit = State(integer(found, 1), f"{integer(found, 2):x}"), integer(found, 3)
         if state.term < self._state.term or (commit < self._commit and self._state_known):
-            raise ValueError("the term or the commit index falls")
+            raise ValueError("the term or the commit index goes down")
         if self._ahead is not None:
             if state.term < self._ahead.entry.term:
                 raise ValueError(
