@@ -187,7 +187,7 @@ def test_no_command_waits_for_a_pipe(arguments: list[str], tmp_path: Path) -> No
         ("import caf* -o new.trace", 2, "Rename"),
         ("events - <&-", 2, "raftlab: "),
         ("events deep", 2, "isn't a header"),
-        ("run figure-8 -o ''", 2, "needs the name of a file"),
+        ("run figure-8 -o ''", 2, "output file is empty"),
         ("run figure-8 --until 1ms -o >(cat)", 0, "raftlab_trace"),
         ("import cut -o new.trace 2>/dev/null; raftlab state new.trace --event 1", 0, "cut short"),
         ("export cut -o new.html 2>/dev/null; grep -o 'cut short' new.html", 0, "cut short"),

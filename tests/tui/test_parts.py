@@ -111,7 +111,7 @@ def test_a_place_is_an_events_number_or_a_time() -> None:
 
 
 def test_a_source_without_a_clock_takes_only_numbers() -> None:
-    with pytest.raises(RaftlabError, match="no clock"):
+    with pytest.raises(RaftlabError, match="no times"):
         parse_place("2s", Timeline(TraceHeader(VERSION, unit="step")))
 
 

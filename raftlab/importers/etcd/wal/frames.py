@@ -87,7 +87,7 @@ class Frames:
         """Return the trouble with the current record. A crash can tear a record only in the last segment."""
         record = f"{self._name}: record {self._number}, at offset {self._offset},"
         if looks_torn and not self.unread:
-            return Trouble("torn last record", f"{record} breaks off: etcd didn't finish it (normal after a crash)")
+            return Trouble("torn last record", f"{record} is incomplete: etcd didn't finish it (normal after a crash)")
         return Trouble("damaged from here on", f"{record} is damaged ({why}): nothing from there on is used")
 
     def _segment(self, file: BinaryIO) -> Iterator[Record | Trouble]:
@@ -97,7 +97,7 @@ class Frames:
                 raise self.damage(f"it claims a length of {length:,} bytes")
             frame = b"".join(_chunks(file, length + padding))
             if len(frame) < length + padding:
-                raise self.damage("it breaks off", looks_torn=True)
+                raise self.damage("it is incomplete", looks_torn=True)
             yield self._checked(frame[:length], file)
             self._number += 1
             self._offset += 8 + len(frame)
