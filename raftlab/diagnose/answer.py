@@ -158,7 +158,7 @@ class _Writer:
         in_order = tuple(sorted(steps.values(), key=lambda it: (it.at_us, it.event)))
         return Finding(
             case.kind, fill(kind.headline, values), effect, tuple(case.nodes), case.start_us, case.end_us, in_order,
-            next(iter(steps), case.first.position), actions,
+            next((it.event for it in steps.values()), case.first.position), actions,
         )  # fmt: skip
 
     def without_findings(self) -> Diagnosis:
@@ -222,6 +222,7 @@ class _Writer:
             "how_many": len(case.nodes), "count": len(case.signs), "times": _times(len(case.signs)),
             "tries": _times(case.values.get("tries", 0)), "length_us": case.end_us - case.start_us,
             "time": self._time(case.start_us), "end": self._time(case.end_us),
+            "not_back": "back" not in case.marks,
             "too_few": bool(case.voters) and not case.is_majority(len(running)),
             "no_reserve": len(case.voters) in (3, 4) and down & {*case.voters} == {case.node} and not self.missing,
         }  # fmt: skip
@@ -233,9 +234,10 @@ class _Writer:
         return values
 
     def _step(self, text: str, sign: Sign, at_us: int) -> Step:
-        origin = self.timeline.origin(sign.position)
+        proof = sign.values.get("proof", sign.position)
+        origin = self.timeline.origin(proof)
         file, line = (origin.file, origin.line) if origin else (self.name, sign.position + 2)
-        return Step(text, sign.position, at_us, self._time(at_us), file, line)
+        return Step(text, proof if origin else sign.position, at_us, self._time(at_us), file, line)
 
     def _span(self, time_us: int) -> str:
         if time_us <= 0 or self.timeline.header.unit == "step":

@@ -34,7 +34,34 @@ def find_cases(history: History) -> list[Case]:
             case = Case(name, node, group, history)
             if all(getattr(conditions, condition)(case) for condition in kind.when):
                 found.append(case)
-    return found
+    return _with_rolling_restarts(found)
+
+
+def _with_rolling_restarts(cases: list[Case]) -> list[Case]:
+    """Join restarts that follow each other. This comes last, so that trouble between two restarts isn't hidden."""
+    rows: list[list[Case]] = []
+    for case in cases:
+        if rows and _is_next_restart(rows[-1], case):
+            rows[-1].append(case)
+        else:
+            rows.append([case])
+    return [_rolling_restart(row) if len(row) > 1 else row[0] for row in rows]
+
+
+def _is_next_restart(row: list[Case], case: Case) -> bool:
+    return (
+        all(it.kind == "stopped" and "back" in it.marks for it in (row[-1], case))
+        and all(it.node != case.node for it in row)
+        and 0 <= case.start_us - row[-1].end_us <= 10 * _MINUTE
+    )
+
+
+def _rolling_restart(row: list[Case]) -> Case:
+    case = Case("rolling-restart", "", [it.first for it in row], row[0].history)
+    case.nodes = sorted(it.node for it in row)
+    case.marks |= {"second": row[1].first, "back": row[-1].marks["back"]}
+    case.values["longest_us"] = max(it.end_us - it.start_us for it in row)
+    return case
 
 
 def _unexplained(kind: Kind, signs: Iterable[tuple[str, Sign]], causes: list[Case]) -> Iterator[tuple[str, Sign]]:

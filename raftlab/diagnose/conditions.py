@@ -92,6 +92,28 @@ def starts_after_removal(case: Case) -> bool:
     return start is not None and not case.history.first("follows", case.node, start.at_us, case.end_us)
 
 
+def nobody_saw_a_removal(case: Case) -> bool:
+    """A majority hears that it was removed, but still has all these voters. A real removal needs one of them."""
+    history = case.history
+    case.nodes = sorted({it.node for it in case.signs})
+    return (
+        case.is_majority(len(case.nodes))
+        and all(set(case.nodes) <= set(history.voters(it.node, it.at_us)) for it in case.signs)
+        and not history.first("forced-new-cluster", end_us=case.end_us)
+    )
+
+
+def has_another_address(case: Case) -> bool:
+    """The node's flags name one IP address and port, and the failed connection names another."""
+    flags = case.history.last("flags", case.node, end_us=case.marks["first"].at_us)
+    own = flags and re.fullmatch(r"https?://([1-9][\d.]+:\d+)", flags.values["url"])
+    tried = re.search(r"dial tcp ([\d.]+:\d+)", case.values["error"])
+    if not (own and tried):
+        return False
+    case.values |= {"url": own[0], "address": own[1], "tried": tried[1]}
+    return own[1] != tried[1] and case.mark("flags", flags)
+
+
 def alarm_stays(case: Case) -> bool:
     """Always true. An alarm lasts until somebody removes it."""
     if not case.mark("back", case.history.first("alarm-removed", start_us=case.end_us)):

@@ -271,7 +271,8 @@ def _renamed(timeline: Timeline, signs: list[Sign]) -> list[Sign]:
 
 def _shutdown(signs: list[Sign]) -> Sign | None:
     """Return the first of the signals that stop all running nodes at the end, one right after the other."""
-    last = {it.node: it for it in signs if it.name in ("signal", *_STARTS)}
+    # A start can fail before Raft runs. Then only its flags or its error show that the signal was not the end.
+    last = {it.node: it for it in signs if it.name in ("signal", "flags", *_STARTS) or it.values.get("fatal")}
     signals = sorted((it for it in last.values() if it.name == "signal"), key=attrgetter("position"), reverse=True)
     last_us = {it.node: it.at_us for it in signs if it.node and it.name != "poll"}
     together = signals[:1]

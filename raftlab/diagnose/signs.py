@@ -31,7 +31,7 @@ class Sign(Struct, eq=False):
     """An event that matters, or a period that begins with one.
 
     A line about a slow write comes when the write ends, so `start_us` can be before `at_us`.
-    `marks` has other moments of a period, such as "back".
+    `marks` has other moments of a period, such as "back". The value "proof" is an earlier event whose line says more.
     """
 
     name: str
@@ -113,7 +113,7 @@ def read_signs(timeline: Timeline, system: System, broken: Sequence[Broken]) -> 
         sent = None if cause.cause is None else timeline.event(cause.cause)
         message = cause.message or getattr(sent, "message", None)
         is_answer = isinstance(message, m.AppendEntriesReply | m.HeartbeatReply)
-        return "higher-term", {"peer": cause.sender, "term": event.term, "answer": is_answer}
+        return "higher-term", {"peer": cause.sender, "term": event.term, "answer": is_answer, "proof": event.cause}
 
     meanings = {**_MEANINGS, "SourceNoted": lambda it: note(it.text), "TermAdvanced": higher_term}
     signs = []

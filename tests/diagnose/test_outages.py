@@ -56,6 +56,8 @@ def test_the_headlines_say_what_was_done(name: str) -> None:
         ("torn-35", "Then: Get a majority back"),
         ("clone-35/n3.log.gz", "Don't remove n2"),
         ("forcenew-35", "n1 and n2 stopped"),
+        ("forcerest-35", "n2 and n3 stopped: another node told them"),
+        ("../etcd/part_leader3-zap", "so n3 steps down.  (n3.log:183)"),
         ("latency-35", "Do this first: Measure the network"),
         ("nofile-34", "n1 stops at 01:11:41"),
         ("majority-35/n1.log.gz", "raftlab found no lines of n2 and n3."),
@@ -67,6 +69,11 @@ def test_the_headlines_say_what_was_done(name: str) -> None:
 )
 def test_an_answer_has_the_true_details(path: str, words: str) -> None:
     assert words in as_text(diagnosed(OUTAGES / path), 500)
+
+
+def test_only_a_node_that_is_not_back_needs_a_start() -> None:
+    assert "still down" in as_text(diagnosed(OUTAGES / "dead-35"), 500)
+    assert "still down" not in as_text(diagnosed(OUTAGES / "rolling-34" / "n1.log.gz"), 500)
 
 
 @pytest.mark.parametrize("name", ["away-35", "frozen-35", "majority-35", "nodial-35", "toolarge-35", "term2-34"])

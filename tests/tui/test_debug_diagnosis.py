@@ -22,7 +22,7 @@ async def test_the_first_screen_says_what_went_wrong_and_what_to_do() -> None:
         assert words.split("\n")[0].strip().startswith("n1 ")
         assert "Do this first" in words
         assert "n1.log:146" in words
-        assert "n3.log:184" in words_in(app, "#scene"), "the picture shows the most important step"
+        assert "n3.log:183" in words_in(app, "#scene"), "the picture shows the most important step"
 
 
 async def test_a_digit_goes_to_a_step_of_the_diagnosis() -> None:
@@ -31,7 +31,7 @@ async def test_a_digit_goes_to_a_step_of_the_diagnosis() -> None:
         for key in "1234":
             await pilot.press(key)
             place = words_in(app, "#scene").split("\n")[1].split()[0]
-            assert place == ["n1.log:126", "n1.log:146", "n3.log:184", "n2.log:187"][int(key) - 1]
+            assert place == ["n1.log:126", "n1.log:146", "n3.log:183", "n2.log:187"][int(key) - 1]
             places.append(app.screen.session.position)  # type: ignore[attr-defined]
 
         assert places == sorted(set(places)), "the steps stand in the order in which they happened"

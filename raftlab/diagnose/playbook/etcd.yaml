@@ -182,6 +182,13 @@ advice:
     - text: "If the removal was on purpose, turn off the service on {node}."
     - text: "To get {node} back, add it again. Start it with an empty directory and `--initial-cluster-state=existing`."
       command: "etcdctl member add {name} --peer-urls={url}"
+  majority-removed:
+    - text: "Keep the data of {nodes}, although etcd tells you to remove it."
+    - text: Look for `--force-new-cluster` on the other nodes, and add their log files.
+  other-address:
+    - text: "If {address} is right, tell the cluster. Otherwise start {node} at {tried}."
+      command: "etcdctl member update {id} --peer-urls={url}"
+      reason: This command needs a majority. Don't delete any data.
   discovery: [{text: Check that the discovery service answers., command: curl -s DISCOVERY_URL, reason: A token works for only one new cluster.}]
   dns: [{text: "Look up the name on {node}, in the same container.", command: "getent hosts {host}"}]
   wrong-flags: [*is-back, {text: "Correct what the error names, and start {node}.", reason: Also look at the variables `ETCD_…`. Don't delete any data.}]

@@ -16,7 +16,9 @@ advice:
       reason: A node must save its vote before it answers. A late answer from an older term must not count.
   two-leaders: *bug
   fatal: [{text: "Read the lines before this error. Copy {node}'s data before you change it."}]
-  disk-error: [{text: "Check {node}'s disk.", command: df -h; dmesg | tail, reason: Don't delete files in the data directory.}]
+  disk-error:
+    - {text: "Check {node}'s disk.", command: df -h; dmesg | tail, reason: Don't delete files in the data directory.}
+    - text: "{?ends}{?not_back}When the disk works and has free space, start {node} with its old data."
   damaged-files:
     - text: "Copy the data directory of {node} to a safe place, and check the disk."
       command: df -h; dmesg | tail
@@ -38,8 +40,11 @@ advice:
       reason: With a majority, the cluster works again by itself. Restore a backup only if the disks are lost for ever.
   killed:
     - {text: "Find out on {node}'s machine what ended the process.", command: *killed, reason: "In Kubernetes, also read `kubectl describe pod`."}
-    - &start {text: "If {node} is still down, start it with its old data. Don't restart the other nodes."}
+    - &start {text: "{?not_back}If {node} is still down, start it with its old data. Don't restart the other nodes."}
   stopped: [{text: "If this wasn't planned, find out who stopped {node}: a person, systemd, or a liveness probe."}, *start]
+  rolling-restart:
+    - text: If you planned these restarts, they need no repair.
+      reason: "Otherwise find out who sent the signals: a person, an automatic update, or a liveness probe."
   paused: &paused
     - text: "Find out what paused {node}'s process or machine at {time}."
       command: journalctl -k

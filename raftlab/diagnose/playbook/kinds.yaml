@@ -176,6 +176,25 @@ removed-still-running:
     start: "{node} restarts with its old data."
     first: "{node} learns that it was removed."
     stop: *stops
+majority-removed:
+  sign: removed-still-running
+  about: cluster
+  when: [nobody_saw_a_removal]
+  unless: [removed-still-running]
+  headline: "{nodes} stopped: another node told them that they were removed."
+  effect: "This begins at {time}. They were a majority, so the other node was probably started with `--force-new-cluster`."
+  steps: {first: "{first} hears that it was removed, and stops.", last: "{last} hears the same, and stops."}
+other-address:
+  sign: unreachable
+  about: peer
+  when: [should_answer, has_another_address]
+  unless: [node]
+  headline: "{node} started with the address {address}, but {first} looked for it at {tried}."
+  effect: "A connection fails at {first.time}. A flag alone doesn't change the address that the cluster has stored."
+  steps:
+    first: "{first} can't connect to {node}: `{error}`."
+    flags: "{node} starts with the address {address}."
+    stop: *stops
 not-a-member:
   about: peer
   headline: "{node} asks for votes, but it doesn't belong to the cluster."
@@ -199,7 +218,7 @@ peer-url-mismatch:
   steps: *fatal-steps
 already-running:
   headline: ["A start of {node} failed: another process uses {address}.", "{node} waits for its database file. Perhaps another process has locked it."]
-  steps: *line-steps
+  steps: {<<: *line-steps, stop: *stops}
 version-skew:
   headline: "{node}'s version of etcd doesn't fit the cluster."
   steps: {<<: *line-steps, stop: *stops}
@@ -358,7 +377,7 @@ killed:
     - "{?no_reserve}{node} is down from {time} on. If one more node fails, nobody can write."
     - "The files show no start of {node} after {time}."
   steps:
-    first: [*seen-to-end, "{node}'s process is gone, but its log file shows no shutdown."]
+    first: [*seen-to-end, "{node}'s log file shows no shutdown before this line."]
     new_leader: *leads
     election: "{election} hears no leader and starts an election."
     back: *restarts
@@ -370,6 +389,14 @@ stopped:
   headline: "{node} was stopped with a signal."
   effect: *down
   steps: {first: "{node} gets a signal and shuts down.", new_leader: *leads, back: *restarts}
+rolling-restart:  # chains.py makes it from several cases of `stopped`
+  headline: "{nodes} were restarted, one after the other."
+  effect: "This lasted from {time} to {end}. The longest of these restarts took {longest}."
+  steps:
+    first: "{first} gets a signal and shuts down."
+    second: "{first} runs again. {second} gets a signal and shuts down."
+    last: "{last} gets a signal and shuts down."
+    back: "{back} restarts."
 
 # -- the network and elections -----------------------------------------------------------------------------------
 paused-follower:
@@ -518,7 +545,7 @@ unreachable:
     - "{?tls}This begins at {time}. The error comes from TLS."
     - "{?refused}This begins at {time}. {node}'s address refuses connections: often the process doesn't run."
     - "This begins at {time}. These lines don't show if the reason is {node} or the network."
-  steps: {first: *no-connection, broke: "{broke} loses its connection to {node}.", new_leader: *leads, back: "{back} is connected to {node} again.", last: "{last} fails again."}
+  steps: {first: *no-connection, broke: "{broke} loses its connection to {node}.", new_leader: *leads, back: "{back} is connected to {node} again.", last: "{last} reports another failed connection to {node}."}
 member-change-refused:
   about: cluster
   headline: "etcd refused a membership change, to protect its majority."
@@ -539,6 +566,7 @@ overloaded:
 heartbeat-late:
   unless: [any]
   headline: "{node} was too busy to send a heartbeat on time."
+  effect: "{node} first reports this at {first.time}."
   steps: *late-steps
 send-buffer-full:
   unless: [any]

@@ -73,6 +73,9 @@ longfreeze-35:
 - 'n2 was probably paused: it didn''t answer, and it started no election.'
 majority-35:
 - n2 and n3 were down, so the cluster of 3 nodes lost its majority.
+newip-34:
+- n2 started with the address 127.83.10.77:2380, but n1 looked for it at 127.83.10.2:2380.
+- n1 was overloaded. The log file can't tell if the CPU or the disk was slow.
 nodial-35:
 - n3 runs, but its address refuses connections.
 - n1 ended suddenly. Its log file doesn't say why.
@@ -94,6 +97,8 @@ pausef-34:
 - 'n1 was probably paused: it didn''t answer, and it started no election.'
 perm-34:
 - n2 can't use its data directory.
+port-34:
+- 'A start of n3 failed: another process uses 127.83.6.3:2379.'
 removed-35:
 - n1 was removed from the cluster, but somebody started it again.
 - n2 was removed from the cluster, but somebody started it again.
@@ -103,9 +108,7 @@ restore-35:
 - n1, n2 and n3 started from a restored snapshot.
 - All 3 nodes ended suddenly. Their log files don't say why.
 rolling-34:
-- n1 was stopped with a signal.
-- n2 was stopped with a signal.
-- n3 was stopped with a signal.
+- n1, n2 and n3 were restarted, one after the other.
 snapdefrag-35:
 - n1 ended suddenly. Its log file doesn't say why.
 starved-35:
