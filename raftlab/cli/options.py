@@ -24,7 +24,8 @@ class Number(click.IntRange):
             return super().convert(value, param, ctx)
         except click.BadParameter:
             name = param.opts[0] if param else "the number"
-            raise click.UsageError(f"{name} must be {self._describe_range()}, not {value}", ctx) from None
+            shown = value if str(value).isprintable() else repr(value)
+            raise click.UsageError(f"{name} must be {self._describe_range()}, not {shown}", ctx) from None
 
 
 format_option = click.option(

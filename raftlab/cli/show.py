@@ -134,6 +134,6 @@ def find_parts(what: str | None, kind: str | None, first: str | None, last: str 
 
 def _size(text: str) -> tuple[int, int]:
     width, _, height = text.partition("x")
-    if not (width.isdecimal() and height.isdecimal() and 320 <= int(width) <= 7680 and 180 <= int(height) <= 4320):
+    if not (width.isdecimal() and height.isdecimal() and 320 <= float(width) <= 7680 and 180 <= float(height) <= 4320):
         raise click.UsageError(f"--size must be WIDTHxHEIGHT, from 320x180 to 7680x4320, not {text!r}")
     return int(width), int(height)

@@ -176,6 +176,8 @@ class _Writer:
         elif error := history.last("error", start_us=leader.at_us):
             values = {"node": error.node, **error.values}
             said = [fill("These files can't tell if the cluster is healthy. {node} logs `{text}`.", values)]
+        elif self.timeline.cut_short:
+            said = ["These files can't tell if the cluster is healthy: a part of them is missing."]
         else:
             healthy = None if self.missing or (len(history.files) == 1 and not history.voters()) else True
             where = "" if history.simulated else " in these files"

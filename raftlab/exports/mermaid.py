@@ -71,7 +71,7 @@ class _Diagram:
         elif isinstance(event, e.MessageReceived):
             self._arrow(event.sender, event.node, event.message or self._carried(event), event.cause, "")
         elif isinstance(event, e.MessageDropped):
-            self._arrow(event.sender, event.node, self._carried(event), event.cause, _FATES[event.reason])
+            self._arrow(event.sender, event.node, self._carried(event), event.cause, _FATES.get(event.reason, "lost"))
         elif event.importance() >= TURN or isinstance(event, _NOTED):
             self._note(event.node, describe(event).removesuffix("."))
 

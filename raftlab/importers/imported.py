@@ -64,7 +64,7 @@ class Imported(Struct):
     None for what no single line says. `nodes` are the keys in order of appearance. `unit` is "clock" (at_us counts
     microseconds since the Unix epoch) or "step" (the source has no clock; at_us counts events). `clocks` says by how
     many microseconds the clocks of some nodes were ahead (behind: below 0) before they were put right; `origins` keep
-    the stamps as they were.
+    the stamps as they were. `cut_short` names a file that is incomplete.
     """
 
     events: list[Event]
@@ -74,6 +74,7 @@ class Imported(Struct):
     unit: str
     files: list[FileReport]
     clocks: dict[str, int] = {}
+    cut_short: str = ""
 
 
 UNSEEN_AFTER_US: Final = 1_000_000

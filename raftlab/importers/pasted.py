@@ -1,12 +1,12 @@
 """Clean a log that somebody has copied from an editor, a terminal or a web page. Each line keeps its number.
 
-The beginning of a file decides if it needs cleaning. So a log that is as its program wrote it costs no time here.
+The beginning of a file decides if it needs cleaning. So a log that is as its program wrote it costs little time here.
 """
 
 from __future__ import annotations
 
 import re
-from itertools import pairwise
+from itertools import chain, groupby, islice, pairwise
 from typing import TYPE_CHECKING, Final
 
 from raftlab.importers.stamps import MONTHS, STAMP, micros_without_date
@@ -14,6 +14,7 @@ from raftlab.importers.stamps import MONTHS, STAMP, micros_without_date
 if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator
 
+    from raftlab.importers.imported import FileReport
     from raftlab.importers.source import Progress, Source
 
 _COLOUR: Final = re.compile(rb"\x1b\[[\d;]*[mK]")
@@ -26,7 +27,10 @@ _MARGIN: Final = re.compile(
         )+""",
     re.VERBOSE,
 )
+_NO_BREAK_SPACE: Final = b"\xc2\xa0"
 _LINES_TO_LOOK_AT: Final = 300
+_LINES_TO_COMPARE: Final = 50_000
+_EXACT_TIME: Final = re.compile(rb"\d\d:\d\d:\d\d[.,]\d{3,}")
 _NOT_A_NAME: Final = r"(?!(?i:info|warn|warning|error|err|debug|level|time|ts|stdout|stderr|raft|[iwef]\d{4})\b)"
 _FIRST_WORD: Final = re.compile(rf"\W*{_NOT_A_NAME}(?!(?:{'|'.join(MONTHS)}|\d+),?\s)(\w[\w.@/-]*)")
 _SYSLOG_HOST: Final = re.compile(rf" {_NOT_A_NAME}(\w[\w.-]*) [\w./-]+(?:\[\d+\])?: ")
@@ -41,14 +45,28 @@ def clean_head(head: bytes) -> bytes:
     return b"".join(_clean(line) for line in head.splitlines(keepends=True))
 
 
-def clean_lines(source: Source, progress: Progress | None = None) -> Iterator[tuple[int, bytes]]:
+def clean_lines(source: Source, report: FileReport, progress: Progress | None = None) -> Iterator[tuple[int, bytes]]:
     """Return all lines of a file with their numbers, cleaned, and the oldest first."""
     lines = source.lines(progress)
     if _needs_cleaning(source.head):
         lines = _clean_all(source, lines)
     if _newest_first(clean_head(source.head).splitlines()[:_LINES_TO_LOOK_AT]):
-        return reversed(list(lines))
-    return lines
+        lines = reversed(list(lines))
+    return chain(_without_copies(islice(lines, _LINES_TO_COMPARE), report), lines)
+
+
+def _without_copies(lines: Iterable[tuple[int, bytes]], report: FileReport) -> Iterator[tuple[int, bytes]]:
+    """Skip each piece that the file has twice. A second copy of a node's first start would look like lost data."""
+    first: dict[int, int] = {}
+    for is_new, group in groupby(lines, lambda it: first.setdefault(hash(it[1].rstrip()), it[0]) == it[0]):
+        piece = group if is_new else list(group)  # noqa: B031 (only one branch runs)
+        # A program can write equal lines, but not again with 3 different times that it has used before.
+        if is_new or len({found[0] for _, line in piece if (found := _EXACT_TIME.search(line))}) < 3:
+            yield from piece
+            continue
+        for _ in piece:
+            report.lines += 1
+            report.skip("a copy of an earlier line")
 
 
 def read_prefix(prefix: str) -> tuple[str, str]:
@@ -64,7 +82,8 @@ def read_prefix(prefix: str) -> tuple[str, str]:
 
 
 def _needs_cleaning(head: bytes) -> bool:
-    return b"\x1b[" in head or any(map(_MARGIN.match, head.splitlines()))
+    has_odd_bytes = head.startswith(b"\0") or b"\x1b[" in head or _NO_BREAK_SPACE in head
+    return has_odd_bytes or any(map(_MARGIN.match, head.splitlines()))
 
 
 def _clean_all(source: Source, lines: Iterator[tuple[int, bytes]]) -> Iterator[tuple[int, bytes]]:
@@ -78,6 +97,7 @@ def _clean_all(source: Source, lines: Iterator[tuple[int, bytes]]) -> Iterator[t
 
 def _clean(line: bytes) -> bytes:
     line = _COLOUR.sub(b"", line.replace(b"\0", b""))  # without its zeros, English text in UTF-16 is ASCII
+    line = line.replace(_NO_BREAK_SPACE, b" ")
     margin = _MARGIN.match(line)
     if margin is None:
         return line

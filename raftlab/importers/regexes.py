@@ -63,7 +63,7 @@ def compiled(text: str, file: str, line: int, column: int | None = None) -> re.P
     """Return a pattern in which ^ and $ match at each line. Raise TraceError if the text is no pattern."""
     try:
         return re.compile(python_spelling(text.strip()), re.MULTILINE)
-    except (re.error, RecursionError, OverflowError) as error:
+    except (re.error, RecursionError, OverflowError, ValueError) as error:
         raise TraceError(
             f"{text.strip()!r} isn't a regular expression: {error}", file=file, line=line, column=column
         ) from None

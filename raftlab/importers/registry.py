@@ -28,6 +28,7 @@ from raftlab.importers.pasted import clean_head
 from raftlab.importers.patterns.events import check_samples, read_with
 from raftlab.importers.patterns.format_file import read_detect, read_format
 from raftlab.importers.source import Source, Unread, gather_sources, head_of
+from raftlab.importers.text_log import INCOMPLETE
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Sequence
@@ -166,6 +167,9 @@ def _accounted(imported: Imported, sources: Sequence[Source], unread: list[Unrea
             assert source.name == report.file, f"{source.name} is reported as {report.file}"
             report.lines += 1
             report.skip(source.cut_short)
+            imported.cut_short = f"{source.name} is damaged after line {source.line_count}. Copy the file again"
+        elif (count := report.skipped.get(INCOMPLETE, 0)) > 1:  # a running node can be in the middle of one line
+            imported.cut_short = f"{count} lines of {source.name} are incomplete, so events can be missing"
     imported.files.extend(FileReport(it.file, "unknown", 1, skipped={it.reason: 1}) for it in unread)
     return imported
 

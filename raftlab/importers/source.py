@@ -206,7 +206,8 @@ def _beginning(file: BinaryIO) -> bytes:
     head = b""
     try:
         while len(head) < HEAD_BYTES and (piece := file.read1(HEAD_BYTES - len(head))):  # type: ignore[attr-defined]
-            head += piece
+            # After logrotate's `copytruncate`, a log file can begin with megabytes of zeros.
+            head = re.sub(rb"\A(\0{4096})\0+", rb"\1", head + piece)
     except _DAMAGES:
         if b"\n" not in head:
             raise

@@ -17,6 +17,7 @@ if TYPE_CHECKING:
     from raftlab.importers.source import Progress, Source
 
 NOT_RAFT: Final = "not about raft"
+INCOMPLETE: Final = "the end of the line is missing"
 NO_TIME: Final = "no time that can be read in it"
 NAMES_ONLY: Final = "only names a node"
 NOTHING_NEW: Final = "repeats what other lines say"

@@ -211,7 +211,7 @@ class Director:
         position = self.after(beat.position)
         cluster, facts = self.state(position), beat.facts
         node = facts["node"]
-        term = cluster.nodes[node].current_term
+        term = cluster.nodes[node].current_term or 0
         voters = voters_of(config_of(cluster, node))
         others = [name for name in voters if name != node and not cluster.is_cut(node, name)]
         start = self.show(position, bars=_bars(cluster, node, (node,), term, "votes"), faint_logs=True)

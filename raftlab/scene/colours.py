@@ -47,18 +47,18 @@ THEMES: Final = {theme.name: theme for theme in (DARK, LIGHT)}
 
 
 def term_colour(term: int) -> str:
-    """Return the colour of a term from 1. Term 0 is grey: nobody ever leads it."""
-    return TERMS[(term - 1) % len(TERMS)] if term > 0 else "#6B7280"
+    """Return the colour of a term from 1. Term 0 and an unknown term are grey."""
+    return TERMS[(term - 1) % len(TERMS)] if (term or 0) > 0 else "#6B7280"
 
 
 def text_on_term(term: int) -> str:
     """Return the colour of text on a term's colour."""
-    return TEXT_ON_TERMS[(term - 1) % len(TERMS)] if term > 0 else "#FFFFFF"
+    return TEXT_ON_TERMS[(term - 1) % len(TERMS)] if (term or 0) > 0 else "#FFFFFF"
 
 
 def term_line(term: int, theme: Theme) -> str:
     """Return the colour of a term's outlines and words."""
-    return theme.lines[(term - 1) % len(theme.lines)] if term > 0 else theme.muted
+    return theme.lines[(term - 1) % len(theme.lines)] if (term or 0) > 0 else theme.muted
 
 
 @lru_cache(maxsize=65536)

@@ -99,6 +99,7 @@ def open_traces(
         clocks=imported.clocks,
     )
     timeline = Timeline(header)
+    timeline.cut_short = imported.cut_short
     checker = Checker()
     for position, (event, origin) in enumerate(zip(imported.events, imported.origins, strict=True)):
         timeline.append(event, origin)

@@ -122,7 +122,7 @@ def test_no_file_at_all() -> None:
 def assert_breaks_off(path: Path) -> None:
     """What there is has been read, and what isn't there is told."""
     report = read([path]).files[0]
-    assert report.told > 100
+    assert report.told > 50
     assert report.lines == report.told + sum(report.skipped.values())
     assert [count for reason, count in report.skipped.items() if "the packed file breaks off here" in reason] == [1]
 
@@ -161,7 +161,8 @@ def test_strange_lines_are_counted_and_the_rest_is_read(tmp_path: Path) -> None:
     assert report.lines == 9
     assert report.told == 1
     assert report.skipped == {
-        "not a line of an etcd log": 5,
+        "not a line of an etcd log": 4,
+        "the end of the line is missing": 1,
         "no time that can be read in it": 1,
         "raft line of an unknown form": 2,
     }

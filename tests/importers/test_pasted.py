@@ -2,12 +2,15 @@
 
 from __future__ import annotations
 
+import gzip
 from collections.abc import Callable
 from pathlib import Path
 
 import pytest
 
+from raftlab.diagnose import diagnose
 from raftlab.importers import read
+from raftlab.session import open_traces
 
 ROLES = ("Follower", "Candidate", "Leader")
 ETCD = [f"8e9e05c52164694d became {role.lower()} at term {min(n, 2)}" for n, role in enumerate(ROLES, 1)]
@@ -28,6 +31,8 @@ WAYS: dict[str, Callable[[list[str]], list[str]]] = {
     "indented": lambda lines: [f"    {line}" for line in lines],
     "colours": lambda lines: [f"\x1b[32m{line}\x1b[0m" for line in lines],
     "unknown prefix": lambda lines: [f"(eu/7) #{n} => {line}" for n, line in enumerate(lines)],
+    "no-break spaces": lambda lines: [line.replace(" ", "\xa0") for line in lines],
+    "zeros first": lambda lines: ["\0" * 200_000 + lines[0], *lines[1:]],
     "newest first": lambda lines: lines[::-1],
 }
 
@@ -68,3 +73,20 @@ def test_a_time_that_falls_now_and_then_turns_nothing_around(order: tuple[int, .
     (tmp_path / "a.txt").write_text("\n".join(LOGS["consul"][n] for n in order))
 
     assert [role for role, _, _ in roles_in(tmp_path / "a.txt")] == [ROLES[n] for n in order]
+
+
+@pytest.mark.parametrize("log", ["zap", "capnslog"])
+def test_a_piece_that_was_pasted_twice_counts_once(log: str, tmp_path: Path) -> None:
+    (tmp_path / "a.txt").write_text("\n".join(LOGS[log] * 2))
+
+    assert [line for _, _, line in roles_in(tmp_path / "a.txt")] == [1, 2, 3]
+
+
+@pytest.mark.parametrize("damage", [lambda it: gzip.compress(it)[:-4], lambda it: it + b'{"level":"warn","t>\n' * 2])
+def test_an_incomplete_file_cannot_prove_health(damage: Callable[[bytes], bytes], tmp_path: Path) -> None:
+    (tmp_path / "a.txt").write_bytes(damage("\n".join([*LOGS["zap"], ""]).encode()))
+
+    timeline = open_traces([str(tmp_path / "a.txt")], None).timeline
+
+    assert "a.txt" in timeline.cut_short
+    assert "a part of them is missing" in diagnose(timeline).headline

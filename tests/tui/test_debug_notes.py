@@ -256,3 +256,11 @@ def test_every_key_of_the_debugger_does_one_thing() -> None:
         assert hasattr(RaftlabApp if owner == "app" else DebugScreen, f"action_{method}"), name
         if name == "do":
             assert callable(attrgetter(rest.split("'")[1])(debugger())), rest
+
+
+async def test_a_note_says_when_it_belongs_to_another_event(noted: Callable[[], DebugScreen], tmp_path: Path) -> None:
+    Notes(tmp_path / "run.trace").put(40, recorded().time_of(40), "why?", "BecameLeader n9")
+
+    async with showing(noted) as (app, pilot):
+        await pilot.press("full_stop")
+        assert "(written for BecameLeader n9)" in words_in(app, "#scene")

@@ -61,7 +61,7 @@ def read_with(format_: Format, sources: Sequence[Source], progress: Progress | N
     log = Log(format_, reports)
     for number, (source, report) in enumerate(zip(sources, reports, strict=True)):
         with patience(lambda report=report: report.lines, report.file):  # type: ignore[misc]
-            log.add(number, clean_lines(source, progress))
+            log.add(number, clean_lines(source, report, progress))
     maker = _EventMaker(log)
     trace = maker.run()
     lacks = f"these patterns find no event (skipped: {reports[0].reasons()})"

@@ -24,6 +24,7 @@ OWN: Final = {f"own_{field}": field for field in ("term", "last_index", "last_te
 LOG_ENDS: Final = ("candidate_last_term", "candidate_last_index", "own_last_term", "own_last_index")
 """With these groups, the reader finds out if a vote was refused because of the log."""
 
+_NOT_FROM_GROUPS: Final = ("at_us", "node", "cause", "rule", "message", "machine")
 _ENTRY: Final = ("entry_index", "entry_term", "entry_kind", "entry_text")
 _CONFIG: Final = ("voters", "outgoing", "learners")
 _GROUPS: Final = {"entry": _ENTRY, "entries": _ENTRY, "config": _CONFIG}
@@ -71,9 +72,7 @@ def own_state(values: dict[str, str]) -> dict[str, Any]:
 
 @cache
 def _fields_of(struct: Any) -> tuple[msgspec.structs.FieldInfo, ...]:
-    return tuple(
-        it for it in msgspec.structs.fields(struct) if it.name not in ("at_us", "node", "cause", "rule", "message")
-    )
+    return tuple(it for it in msgspec.structs.fields(struct) if it.name not in _NOT_FROM_GROUPS)
 
 
 def _build(struct: Any, values: dict[str, str], name_of: Callable[[str], str]) -> dict[str, Any]:

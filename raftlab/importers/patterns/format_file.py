@@ -28,7 +28,11 @@ _PLACES: Final = frozenset({"time", "node", "group"})
 _GENERAL: Final = frozenset({*_PLACES, "text", "clock", "id", "next_leader", *OWN, *LOG_ENDS})
 """Groups that any pattern can have."""
 
-_NOT_FROM_LINES: Final = {"ClusterCreated", "CommandGiven", "CommandLeftOut", "InvariantBroken", "MessageDuplicated"}
+_NOT_FROM_LINES: Final = {
+    "CatchUpRound", "ClusterCreated", "CommandGiven", "CommandLeftOut", "InvariantBroken", "MessageDuplicated",
+    "ParameterSet", "RetryDue", "RetryScheduled", "TurnSkipped",
+}  # fmt: skip
+"""These events need a state that only the simulator has."""
 _EVENTS: Final = {kind.__name__: kind for kind in KINDS if kind.__name__ not in _NOT_FROM_LINES}
 _MESSAGES: Final[dict[str, type[Message]]] = {kind.__name__: kind for kind in AnyMessage.__args__}
 _SEARCH_KEYS: Final = ("other_groups", "new_run", "knows_if")
@@ -167,7 +171,7 @@ def _regex(reader: Reader, parts: dict[str, str], *needed: str) -> re.Pattern[st
         text = text.replace(f"%{{{name}}}", parts.get(name, ""))
     try:
         pattern = re.compile(python_spelling(text))
-    except (re.error, RecursionError, OverflowError) as error:
+    except (re.error, RecursionError, OverflowError, ValueError) as error:
         reader.wrong(f"{text!r} isn't a regular expression: {error}")
         return re.compile("")
     for group in needed:

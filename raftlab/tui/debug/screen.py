@@ -16,6 +16,7 @@ from raftlab.diagnose import Diagnosis, diagnose
 from raftlab.scene.moment import Moments
 from raftlab.session.criteria import parse_criteria
 from raftlab.session.event_list import Listing
+from raftlab.session.notes import what_of
 from raftlab.session.stepping import back_over, into, out, over
 from raftlab.session.workbench import Workbench
 from raftlab.tui.bars import TabLine, TitleLine
@@ -272,6 +273,7 @@ class DebugScreen(Screen[None]):
         said = (
             f"{place}   {short_time(view.event.at_us, unit)}",
             "" if note is None else f"✎ {note.text or 'bookmark'}",
+            f"(written for {note.what})" if note and note.what not in ("", what_of(view.event)) else "",
             "⚑ the mark" if self.bench.mark == view.position else "",
             self.bench.breakpoints.hit_words(view.position),
         )

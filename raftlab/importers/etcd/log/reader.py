@@ -31,7 +31,7 @@ from raftlab.importers.etcd.log.shapes import (
     passes,
 )
 from raftlab.importers.pasted import clean_lines
-from raftlab.importers.text_log import NOT_RAFT
+from raftlab.importers.text_log import INCOMPLETE, NOT_RAFT
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
@@ -60,7 +60,7 @@ def gather(
     """
     modified_us = source.path.stat().st_mtime_ns // 1000
     reader = _Reader(FileFacts(number, report, names, modified_us))
-    reader.read(clean_lines(source, progress))
+    reader.read(clean_lines(source, report, progress))
     report.lines = source.line_count
     return reader.facts.finish()
 
@@ -115,8 +115,10 @@ class _Reader:
     def _wrapped_or_object(self, number: int, line: bytes, wrapping: Wrapping) -> tuple[bytes, Wrapping] | str | None:
         """Return the line inside a JSON envelope. Read any other object like `_take`."""
         if line.startswith(ZAP_START):
+            if not line.rstrip().endswith(b"}"):
+                return INCOMPLETE
             if ZAP_MATTERS.search(line) is None and not line.startswith(ZAP_TROUBLE):
-                return NOT_RAFT if line.rstrip()[-1:] == b"}" else NOT_ETCDS
+                return NOT_RAFT
             return self._object(number, line, wrapping)
         if self._in_docker or line.startswith(b'{"log"'):
             found = unwrap_docker(line, wrapping)
