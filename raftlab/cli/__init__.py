@@ -18,7 +18,7 @@ from raftlab.cli.options import lessons_option
 
 COMMANDS: Final[dict[str, str]] = {
     "learn": "Learn Raft on a live cluster, in short lessons.",
-    "lessons": "List the lessons, check them, or begin a new one.",
+    "lessons": "List the lessons, check them, or create a new one.",
     "progress": "Export, import or reset your progress in the course.",
     "show": "Show a cluster in a large window for a classroom.",
     "debug": "Step through a trace, or through the logs of a real cluster.",

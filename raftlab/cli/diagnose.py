@@ -26,10 +26,10 @@ if TYPE_CHECKING:
 def command(traces: tuple[str, ...], kind: str | None, form: str) -> None:
     """Read the logs of a cluster, and say what went wrong.
 
-    The answer has a headline, a few steps with the lines that prove them, and what to do first. If nothing went wrong,
-    or if the files can't tell, raftlab prints one line.
+    raftlab names the problem and shows how it happened, with log lines as proof. Then it says what to do first.
+    If nothing went wrong, or if the files don't show the cause, raftlab says so.
 
-    For a trace of raftlab, the answers name lines of its file: event 0 is on line 2.
+    If you give a trace of raftlab, the line numbers refer to the trace file: event 0 is on line 2.
 
     Exit code 1 means that a rule of Raft is broken. If raftlab finds only other problems of the cluster, the exit code
     is 0.

@@ -26,10 +26,10 @@ def command() -> None:
 def explain_config(files: tuple[str, ...], with_comments: bool, form: str) -> None:
     """Explain each line of etcd.conf, and find mistakes.
 
-    A file has lines such as ETCD_NAME=n1, or etcd's YAML form. Several files are the nodes of one cluster.
+    FILE has lines such as ETCD_NAME=n1, or it is a YAML file for etcd. To check a cluster, give one file for each node.
 
-    An error means that etcd 3.4 doesn't start with an empty data folder. After an error or a warning, the exit code
-    is 1.
+    An error means that a new node of etcd 3.4 can't start with these settings. If raftlab reports an error or a
+    warning, the exit code is 1.
     """
     configs = [open_config(file) for file in dict.fromkeys(files)]
     findings = check(configs)

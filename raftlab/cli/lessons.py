@@ -15,8 +15,8 @@ from raftlab.core.errors import LessonError
     epilog="\b\nExamples:\n  raftlab lessons\n  raftlab lessons --check quorum-math\n"
     "  raftlab lessons --lessons my-course --new one-crash"
 )
-@click.option("--check", is_flag=True, help="Check that each solution works, and that wrong answers are noticed.")
-@click.option("--new", metavar="NAME", help="Write a small lesson that you can change into your own.")
+@click.option("--check", is_flag=True, help="Check that each solution works, and that wrong answers fail.")
+@click.option("--new", metavar="NAME", help="Create a small example lesson that you can edit.")
 @lessons_option
 @click.argument("names", nargs=-1, metavar="[LESSON...]")
 @format_option

@@ -75,7 +75,7 @@ to_option = click.option("--to", "last", metavar="AT", help="End at this event n
 
 def trace_option(*, required: bool = False) -> Callable[[Any], Any]:
     """Return the option for the trace that a command writes."""
-    words = "Write the trace to this file. A name with .gz makes a packed file."
+    words = "Write the trace to this file. If the name ends in .gz, raftlab compresses the file."
     return click.option("-o", "--output", "trace", required=required, metavar="TRACE", help=words)
 
 

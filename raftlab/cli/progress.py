@@ -27,7 +27,7 @@ def command() -> None:
 @click.argument("file", type=click.Path(path_type=Path))
 @lessons_option
 def export(file: Path) -> None:
-    """Write your progress to FILE. If FILE has progress already, that stays, too."""
+    """Write your progress to FILE. Any progress that is already in FILE stays there."""
     _checked(Progress.open()).export(file)
     if str(file) not in STANDARD_OUTPUT:
         say(f"Your progress is in {file} now.")
@@ -61,7 +61,7 @@ def report(file: Path, name: str) -> None:
 @click.argument("lessons", nargs=-1, metavar="[LESSON...]")
 @lessons_option
 def reset(lessons: tuple[str, ...]) -> None:
-    """Begin some lessons again, or the whole course.
+    """Reset your progress in some lessons, or in all.
 
     raftlab keeps a copy of your progress.
     """

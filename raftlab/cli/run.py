@@ -32,7 +32,7 @@ _DEFAULT_END_US = 10_000_000
 @click.option(
     "--dialect",
     type=click.Choice(["etcd"]),
-    help="Run SCENARIO as a test script of etcd's Raft library, and compare the states with etcd's.",
+    help="Run SCENARIO as a test script of etcd's Raft library. Check that raftlab gets the same states.",
 )
 @format_option
 def command(
@@ -47,7 +47,7 @@ def command(
 ) -> None:
     """Run a scenario. SCENARIO is a name from `raftlab scenarios`, or a YAML file.
 
-    raftlab checks the rules of Raft during the run, and then the answers that clients got.
+    raftlab checks the rules of Raft during the run. At the end, it checks the answers that clients got.
     """
     if dialect is not None:
         from raftlab.cli.run_dialect import run_scripts

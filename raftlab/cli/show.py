@@ -28,7 +28,7 @@ if TYPE_CHECKING:
     type=Number(1, 60),
     default=30,
     show_default=True,
-    help="The pictures per second of a film. A GIF has at most 20.",
+    help="How many pictures a film has per second. A GIF has at most 20.",
 )
 @from_option
 @to_option
@@ -52,8 +52,8 @@ def command(
 ) -> None:
     """Show a scenario, a trace, real logs, a lesson or a lecture in a large window for a classroom.
 
-    PageDown plays the next step, and PageUp goes back. ? shows the other keys. Without a name, the window shows a list
-    to choose from.
+    PageDown plays the next step, and PageUp goes back. Press `?` to see the other keys. If you give no name, the
+    window shows a list to choose from.
     """
     from raftlab.session import parts
     from raftlab.session.presenter import Presenter

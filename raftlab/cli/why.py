@@ -19,7 +19,7 @@ from raftlab.core.errors import RaftlabError
 def command(traces: tuple[str, ...], position: int, kind: str | None, form: str) -> None:
     """Show the chain of causes that led to an event, oldest first.
 
-    For a refused vote, for example, the chain also shows how the node learned the reason.
+    For example, a node refuses to vote because it has already voted. Then the chain also shows the earlier vote.
     """
     from raftlab.cli.events import document, line
     from raftlab.session.time_of_day import known_events
