@@ -17,12 +17,21 @@ if TYPE_CHECKING:
     from raftlab.diagnose.history import History
 
 _MINUTE: Final = 60 * SECOND
-_AFTER_EFFECTS: Final = {"unreachable": OLD_NEWS, "down": 0, "slow-requests": 8 * SECOND, "error": 8 * SECOND}
+_AFTER_EFFECTS: Final = {
+    "unreachable": OLD_NEWS,
+    "down": 0,
+    "slow-requests": 8 * SECOND,
+    "error": 8 * SECOND,
+    "stranger": _MINUTE,
+}
 """So long after its cause a sign can still come. For other signs it is 3 s."""
+
+_TOGETHER: Final = {"stopped": "rolling-restart", "killed": "leaders-killed", "other-address": "other-addresses"}
+_RESTARTS: Final = ("stopped", "killed", "rolling-restart")
 
 
 def find_cases(history: History) -> list[Case]:
-    """Return the cases in the order of kinds.yaml."""
+    """Return the cases in the order of kinds.yaml. Only a finished restart can come later."""
     found: list[Case] = []
     for name, kind in kinds().items():
         signs = history.all(kind.sign or name)
@@ -34,32 +43,46 @@ def find_cases(history: History) -> list[Case]:
             case = Case(name, node, group, history)
             if all(getattr(conditions, condition)(case) for condition in kind.when):
                 found.append(case)
-    return _with_rolling_restarts(found)
+    return _urgent_first(_joined(found))
 
 
-def _with_rolling_restarts(cases: list[Case]) -> list[Case]:
-    """Join restarts that follow each other. This comes last, so that trouble between two restarts isn't hidden."""
+def _urgent_first(cases: list[Case]) -> list[Case]:
+    """Put finished restarts behind the nodes that stay down or find no leader."""
+    lasting = (at for at, it in enumerate(cases, 1) if it.first.name in ("down", "search") and "back" not in it.marks)
+    end = max(lasting, default=0)
+    return sorted(cases[:end], key=lambda it: it.kind in _RESTARTS and "back" in it.marks) + cases[end:]
+
+
+def _joined(cases: list[Case]) -> list[Case]:
+    """Join the same trouble of several nodes. This comes last, so that other trouble in this time isn't hidden."""
     rows: list[list[Case]] = []
     for case in cases:
-        if rows and _is_next_restart(rows[-1], case):
+        if rows and _continues(rows[-1], case):
             rows[-1].append(case)
         else:
             rows.append([case])
-    return [_rolling_restart(row) if len(row) > 1 else row[0] for row in rows]
+    return [_as_one(row) if len(row) > 1 else row[0] for row in rows]
 
 
-def _is_next_restart(row: list[Case], case: Case) -> bool:
-    return (
-        all(it.kind == "stopped" and "back" in it.marks for it in (row[-1], case))
-        and all(it.node != case.node for it in row)
-        and 0 <= case.start_us - row[-1].end_us <= 10 * _MINUTE
-    )
+def _continues(row: list[Case], case: Case) -> bool:
+    before = row[-1]
+    gap_us = case.start_us - before.end_us
+    if case.kind != before.kind or case.kind not in _TOGETHER or gap_us > 10 * _MINUTE:
+        return False
+    are_back = "back" in before.marks and "back" in case.marks
+    if case.kind == "killed":
+        leader = before.marks.get("new_leader")
+        return bool(are_back and leader and leader.node == case.node and "new_leader" in case.marks)
+    fits = are_back and gap_us >= 0 if case.kind == "stopped" else gap_us < OLD_NEWS
+    return fits and all(it.node != case.node for it in row)
 
 
-def _rolling_restart(row: list[Case]) -> Case:
-    case = Case("rolling-restart", "", [it.first for it in row], row[0].history)
-    case.nodes = sorted(it.node for it in row)
-    case.marks |= {"second": row[1].first, "back": row[-1].marks["back"]}
+def _as_one(row: list[Case]) -> Case:
+    case = Case(_TOGETHER[row[0].kind], "", [it.marks["first"] for it in row], row[0].history)
+    case.nodes = sorted({it.node for it in row})
+    case.mark("second", case.signs[1])
+    case.mark("flags", row[0].marks.get("flags"))
+    case.mark("back", row[-1].marks.get("back"))
     case.values["longest_us"] = max(it.end_us - it.start_us for it in row)
     return case
 

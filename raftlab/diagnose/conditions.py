@@ -70,6 +70,13 @@ def was_restored(case: Case) -> bool:
     return bool(start and start.values.get("restored")) and case.mark("start", start)
 
 
+def count_both_sides(case: Case) -> bool:
+    """Only a majority proves which node is wrong. Of two nodes that complain about each other, the first one counts."""
+    case.values["unsure"] = 2 * len(case.others) <= max(3, len(case.voters))
+    own = case.history.all(case.first.name, case.node, case.start_us - OLD_NEWS, case.start_us - 1)
+    return not any(case.others == [it.peer] for it in own)
+
+
 def some_were_restored(case: Case) -> bool:
     """Some of these starts were from a restored snapshot."""
     restored = [it for it in case.signs if it.values.get("restored")]
@@ -145,6 +152,13 @@ def logs_nothing_while_late(case: Case) -> bool:
     lines = case.history.first("line", case.node, case.start_us + MOMENT, case.end_us - SECOND)
     case.values["unsure"] = not case.history.first("line", case.node, end_us=case.start_us + MOMENT)
     return case.end_us - case.start_us > SECOND and not lines
+
+
+def delay_matters(case: Case) -> bool:
+    """A heartbeat is at least 100 ms late, or this goes on for a while, or the node loses its role."""
+    goes_on = len(case.signs) >= 3 and case.last.at_us - case.first.at_us > MOMENT
+    is_small = "took" in case.values and case.values["took_us"] < SECOND // 10
+    return goes_on or not is_small or "new_leader" in case.marks
 
 
 def old_leader_sleeps(case: Case) -> bool:

@@ -217,3 +217,24 @@ def test_a_shutdown_of_all_nodes_begins_with_the_first_signal(tmp_path: Path) ->
     of_lines(tmp_path, LEADS, *QUIET, stop)
 
     assert diagnosed(tmp_path).headline.endswith("A shutdown begins at 02:14:07.")
+
+
+@pytest.mark.parametrize(("took", "count", "findings"), [("3.5ms", 1, 0), ("3.5ms", 3, 1), ("350ms", 1, 1)])
+def test_one_heartbeat_that_is_a_little_late_is_no_trouble(
+    took: str, count: int, findings: int, tmp_path: Path
+) -> None:
+    late = f"W | etcdserver: failed to send out heartbeat on time (exceeded the 100ms timeout for {took}, to {B})"
+
+    assert len(of_lines(tmp_path, LEADS, *[late] * count).findings) == findings
+
+
+@pytest.mark.parametrize(
+    ("line", "kind"),
+    [
+        ("flag provided but not defined: -debug", "wrong-flags"),
+        ('invalid value "8G" for flag -quota-backend-bytes: parse error', "wrong-flags"),
+        ("fatal error: runtime: out of memory", "no-memory"),
+    ],
+)
+def test_a_fatal_error_can_come_without_a_time(line: str, kind: str, tmp_path: Path) -> None:
+    assert [it.kind for it in of_lines(tmp_path, f"{LEADS}\n{line}").findings] == [kind]

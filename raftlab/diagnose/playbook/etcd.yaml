@@ -37,6 +37,7 @@ signs:
     - 'alarm…CORRUPT|hashes must match|compaction hash (check|mismatch)|data inconsistency with peers|corrupt cluster'
     - '''s hash \d+ != '
   wrong-flags:
+    - '^fatal: (?P<error>(flag provided but not defined|flag needs an argument|invalid (boolean )?value ").*)'
     - '^fatal: (failed to verify flags \(error:|error verifying flags,) (?P<error>.+?)(\. See .etcd.*)?$'
     - '^fatal: …(?P<error>couldn.t find local name.*|conflicting environment variable…command-line flag)'
     - '^fatal: …(?P<error>(open|listen|mkdir) \S+( \S+)?: (permission denied|bind: cannot assign).*)'
@@ -93,6 +94,7 @@ advice:
       reason: Correct a wrong address with `etcdctl member update`.
     - text: "If {node} has a copy of {owner}'s data, stop {node}. Remove it, and add it again with an empty directory."
       reason: A data directory contains the ID of its node, so no other node can use it.
+    - text: "{?panic}If {owner} is down, start it with its old data."
   empty-majority:
     - text: "Stop {rest} at once, and copy the data directory."
       reason: Each new request mixes more new keys into the old data.
@@ -101,7 +103,7 @@ advice:
         etcdutl snapshot restore FILE --name NAME --data-dir NEW_DIR \
           --initial-cluster ALL --initial-cluster-token NEW \
           --initial-advertise-peer-urls PEER_URL
-      reason: "For a copy of `member/snap/db`, add `--skip-hash-check`. Before 3.5, use `etcdctl`. Risk: newer changes are lost."
+      reason: &from-copy "For a copy of `member/snap/db`, add `--skip-hash-check`. Before 3.5, use `etcdctl`. Risk: newer changes are lost."
     - text: Set `--initial-cluster-state=existing` on all nodes, so that this can't happen again.
   empty-disk: &lost-data
     - &is-back {text: "{?back}Check if {node} is healthy now. If it is, skip the repair.", command: etcdctl endpoint health --cluster}
@@ -115,7 +117,7 @@ advice:
         etcdctl member add {name} --peer-urls={url}
       reason: >-
         First check that all other nodes are healthy, and save a snapshot. Move `{directory}` away, and start {node} with
-        `--initial-cluster-state=existing`. Risk: if one more of 3 nodes fails before then, nobody can write.
+        `--initial-cluster-state=existing`. Risk: until then, fewer failures are enough to stop the cluster.
     - text: "Find out why the data was gone: a new machine, a wrong volume, or an old backup."
   old-data: *lost-data
   wiped: *lost-data
@@ -189,6 +191,13 @@ advice:
     - text: "If {address} is right, tell the cluster. Otherwise start {node} at {tried}."
       command: "etcdctl member update {id} --peer-urls={url}"
       reason: This command needs a majority. Don't delete any data.
+  other-addresses:
+    - text: "If the cluster has no leader, start {nodes} at their old addresses. Don't delete any data."
+    - text: When there is a leader, change the address of one node after the other.
+      command: etcdctl member update ID --peer-urls=PEER_URL
+    - text: If you can't get a leader, stop all nodes. Restore each one from the same copy, with the new addresses.
+      command: *restore
+      reason: *from-copy
   discovery: [{text: Check that the discovery service answers., command: curl -s DISCOVERY_URL, reason: A token works for only one new cluster.}]
   dns: [{text: "Look up the name on {node}, in the same container.", command: "getent hosts {host}"}]
   wrong-flags: [*is-back, {text: "Correct what the error names, and start {node}.", reason: Also look at the variables `ETCD_…`. Don't delete any data.}]

@@ -38,6 +38,10 @@ advice:
       command: &killed journalctl -k | grep -i -E 'oom|killed process'
     - text: Start each node that is still down with its old data.
       reason: With a majority, the cluster works again by itself. Restore a backup only if the disks are lost for ever.
+  leaders-killed:
+    - text: "Find out on the machines of {nodes} what ended the processes."
+      command: journalctl -k | grep -i -E 'oom|killed process'
+      reason: A leader can need more memory than a follower. In Kubernetes, also read `kubectl describe pod`.
   killed:
     - {text: "Find out on {node}'s machine what ended the process.", command: *killed, reason: "In Kubernetes, also read `kubectl describe pod`."}
     - &start {text: "{?not_back}If {node} is still down, start it with its old data. Don't restart the other nodes."}

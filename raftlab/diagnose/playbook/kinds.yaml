@@ -110,8 +110,11 @@ restore-mistake:
 cluster-id-mismatch:
   sign: other-cluster
   about: odd-one
+  when: [count_both_sides]
   unless: [restore-mistake]
-  headline: "{node} has a different cluster ID from the nodes that it talks to."
+  headline:
+    - "{?unsure}{first} and {peer} have different cluster IDs. raftlab can't tell which one is wrong."
+    - "{node} has a different cluster ID from the nodes that it talks to."
   effect: *mismatch
   steps: {<<: *mismatch-steps, start: *restarts}
 stranger:
@@ -195,6 +198,14 @@ other-address:
     first: "{first} can't connect to {node}: `{error}`."
     flags: "{node} starts with the address {address}."
     stop: *stops
+other-addresses:  # chains.py makes it from several cases of `other-address`
+  headline: "{nodes} started with addresses that the cluster doesn't know."
+  effect: "A connection fails at {first.time}. A flag alone doesn't change the address that the cluster has stored."
+  steps:
+    first: "{first} can't connect to {peer}: `{error}`."
+    flags: "{flags} starts with the address {flags.url}."
+    second: "{second} can't connect to {second.peer}: `{second.error}`."
+    last: "{last} can't connect to {last.peer}: `{last.error}`."
 not-a-member:
   about: peer
   headline: "{node} asks for votes, but it doesn't belong to the cluster."
@@ -381,6 +392,10 @@ killed:
     new_leader: *leads
     election: "{election} hears no leader and starts an election."
     back: *restarts
+leaders-killed:  # chains.py makes it from several cases of `killed`
+  headline: "{count} times in a row, the leader ended suddenly."
+  effect: "This happened to {nodes}, from {time} to {end}. A common cause is likely."
+  steps: {first: "Leader {first} ends.", second: "The next leader, {second}, ends.", last: "Leader {last} ends.", back: "{back} restarts."}
 stopped:
   sign: down
   each: sign
@@ -559,11 +574,13 @@ never-joined:
 overloaded:
   sign: heartbeat-late
   least: 5
+  when: [delay_matters]
   unless: [node, slow-disk]
   headline: "{node} was overloaded. The log file can't tell if the CPU or the disk was slow."
   effect: "From {time} to {end}, {node} sent {count} heartbeats late."
   steps: &late-steps {worst: ["{node} sends a heartbeat {took} late.", *logs], first: "{node} sends the first late heartbeat.", new_leader: *leads}
 heartbeat-late:
+  when: [delay_matters]
   unless: [any]
   headline: "{node} was too busy to send a heartbeat on time."
   effect: "{node} first reports this at {first.time}."

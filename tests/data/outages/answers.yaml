@@ -1,5 +1,8 @@
 # Outages that were caused on purpose on real etcd clusters (3.5 with zap, 3.4 with capnslog), and their headlines.
 # Each headline was compared with what was done to the cluster.
+addrestart-35:
+- Somebody added 32d4bed68e6298d2, but it didn't answer. So leader n1 lost its majority.
+- n1 ended suddenly. Its log file doesn't say why.
 addtypo-35:
 - Somebody added e0dc0bde8ac6a8f4, but it didn't answer. So leader n1 lost its majority.
 away-35:
@@ -16,8 +19,8 @@ corrupt-35:
 db-34:
 - 'n3 can''t start: one of its data files is damaged or missing.'
 dead-35:
-- n1 ended suddenly. Its log file doesn't say why.
 - n3 was stopped with a signal.
+- n1 ended suddenly. Its log file doesn't say why.
 disc-35:
 - n1 can't use the discovery service.
 - n1 can't find `_etcd-server-ssl._tcp.example.invalid` in DNS.
@@ -60,6 +63,8 @@ full-35:
 - The database is full (NOSPACE).
 killall-34:
 - All 3 nodes ended suddenly. Their log files don't say why.
+killeach-34:
+- 4 times in a row, the leader ended suddenly.
 killl-34:
 - Leader n1 ended suddenly, and n2 replaced it.
 latency-34:
@@ -76,6 +81,9 @@ majority-35:
 newip-34:
 - n2 started with the address 127.83.10.77:2380, but n1 looked for it at 127.83.10.2:2380.
 - n1 was overloaded. The log file can't tell if the CPU or the disk was slow.
+newips-35:
+- n1, n2 and n3 started with addresses that the cluster doesn't know.
+- All 3 nodes ended suddenly. Their log files don't say why.
 nodial-35:
 - n3 runs, but its address refuses connections.
 - n1 ended suddenly. Its log file doesn't say why.
@@ -130,6 +138,9 @@ torn-35:
 - 'n1 can''t start: its data is lost or in another place.'
 - n1 and n2 were down, so the cluster of 3 nodes lost its majority.
 - n1 ended suddenly. Its log file doesn't say why.
+upgrade-34:
+- 'n3 can''t start because of a setting: `flag provided but not defined: -log-package-levels`.'
+- n1 and n2 were restarted, one after the other.
 wipe-34:
 - n3 lost its data and can't start.
 wipenew-35:

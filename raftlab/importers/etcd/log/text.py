@@ -18,6 +18,10 @@ _FABRICS_END: Final = re.compile(r"(.*) channel=(\S+) node=(\d+)", re.DOTALL)
 _ZONES_OF_0: Final = frozenset({"UTC", "GMT", "Z"})
 _LEVELS: Final = {b"W": "warning", b"E": "error"}
 _DEADLY: Final = frozenset({"PANI", "FATA", "PANIC", "FATAL"})
+_GO_STOPS: Final = re.compile(
+    rb'panic: |fatal error: |flag (?:provided but not defined|needs an argument): |invalid (?:boolean )?value ".*" for '
+)
+"""Go itself prints these lines, and then ends the process."""
 
 
 def take(facts: FileFacts, number: int, line: bytes, head: re.Match[bytes], wrapping: Wrapping) -> str | None:
@@ -37,7 +41,7 @@ def take(facts: FileFacts, number: int, line: bytes, head: re.Match[bytes], wrap
 
 def take_bare(facts: FileFacts, number: int, line: bytes, wrapping: Wrapping) -> str | None:
     """Do the same for a line without a head. Its time comes from the envelope."""
-    if line.startswith(b"panic: "):
+    if _GO_STOPS.match(line):
         return facts.add(
             number, wrapping, _own_time(facts, wrapping), "fatal", (line.decode("utf-8", "replace").strip(),)
         )
