@@ -107,10 +107,12 @@ def refuse_input(output: Path | str | None, inputs: Iterable[Path | str | None])
             if not target.is_file():
                 return
             if source.samefile(target):
-                raise RaftlabError(f"{output}: raftlab reads this file, so it can't write there. Choose another name")
+                raise RaftlabError(
+                    f"{output}: this is an input file, so raftlab doesn't replace it. Choose another name"
+                )
             if source.is_dir() and source.resolve() in target.resolve().parents:
                 raise RaftlabError(
-                    f"{output}: raftlab reads all files in {name}, so it can't write over one of them. "
+                    f"{output}: all files in {name} are input files, so raftlab doesn't replace them. "
                     "Choose another name"
                 )
 

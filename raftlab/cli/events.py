@@ -101,7 +101,7 @@ def asked_range(timeline: Timeline, first: str | None, last: str | None) -> rang
     stop = len(timeline) if last is None else parse_position(last, timeline) + 1
     asked = range(max(0, start), min(stop, len(timeline)))
     if not asked:
-        raise RaftlabError(f"there is no event in this part. {known_events(timeline)}")
+        raise RaftlabError(f"there is no event in this range. {known_events(timeline)}")
     return asked
 
 

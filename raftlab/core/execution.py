@@ -129,7 +129,9 @@ def _revoke(machine: Machine, revoke: Revoke) -> Result:
 
 def _compact(machine: Machine, compact: Compact) -> Result:
     if compact.revision > machine.revision:
-        return Result("error", f"revision {compact.revision} is not yet; the store is at {machine.revision}")
+        return Result(
+            "error", f"revision {compact.revision} doesn't exist yet. The latest revision is {machine.revision}"
+        )
     if compact.revision <= machine.compacted_revision:
         return Result("error", f"compacted up to {machine.compacted_revision} already")
     return Result("ok", None, compacted=compact.revision)

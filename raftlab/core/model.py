@@ -226,7 +226,7 @@ class Nodes(dict[str, Node]):
 class Cluster:
     """The whole: what the fold of a trace's events up to some position is.
 
-    `position` is that of the NEXT event (so: how many have been folded). `flights` are the messages under way, by the
+    `position` is that of the NEXT event (so: how many have been folded). `flights` are the messages in flight, by the
     position of the event that sent (or doubled) them. `links[a][b]` is the direction from a to b; the table is
     replaced, never changed, when a link changes; `link_model` is how a link behaves that nobody described.
     `script[script_done:]` are the commands still to be given.

@@ -229,7 +229,7 @@ def _read_lease(text: str, words: list[str]) -> AnyOperation:
         except ValueError as error:
             return Malformed(str(error))
         if not 0 < ttl_us < _LONGEST_US:
-            return Malformed(f"{parts[3]!r} is no time for a lease: write 10s")
+            return Malformed(f"{parts[3]!r} isn't a valid time for a lease: write a time such as 10s")
         return Grant(parts[2], ttl_us)
     return Malformed(f"{text!r}: write `lease grant L1 10s` or `lease revoke L1`")
 
@@ -242,7 +242,7 @@ def _read_transaction(text: str, words: list[str]) -> AnyOperation:
     for part in _and.split(head):
         comparison = _comparison(part.strip())
         if comparison is None:
-            return Malformed(f"{part!r} is no comparison: write x==3, rev(x)==7, x exists or x missing")
+            return Malformed(f"{part!r} isn't a comparison: write x==3, rev(x)==7, x exists or x missing")
         comparisons.append(comparison)
     then, *others = _else.split(branches[0], 1)
     first, second = _operations(then), _operations(others[0]) if others else ()
@@ -275,7 +275,7 @@ def _operations(text: str) -> tuple[Simple, ...] | Malformed:
                 return Malformed(f"one transaction writes {operation.key} twice: keep one")
             written.add(operation.key)
         found.append(operation)
-    return tuple(found) if found else Malformed("a branch is empty: write at least one operation")
+    return tuple(found) if found else Malformed("nothing follows `then` or `else`: write at least one operation")
 
 
 _READERS: Final[dict[str, Callable[[str, list[str]], AnyOperation]]] = {

@@ -110,7 +110,8 @@ class Scenario(Struct, frozen=True):
         missing = sorted(name for name in names_in(self) - set(nodes) if not is_alias(name))
         if missing:
             raise ScenarioError(
-                f"scenario {self.name!r} needs {', '.join(missing)}, but {count} nodes are only {', '.join(nodes)}"
+                f"scenario {self.name!r} needs {', '.join(missing)}, "
+                f"but a cluster of {count} has only {', '.join(nodes)}"
             )
         return replace(self, nodes=nodes)
 

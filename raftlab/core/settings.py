@@ -106,7 +106,7 @@ def wrong_together(it: Parameters, values: Mapping[str, object]) -> str:
             return f"there is no parameter {name!r}; the parameters are {', '.join(it.__struct_fields__)}"
         known = getattr(it, name)
         if type(value) is not type(known):
-            return f"{name} must be like {known!r}, not {value!r}"
+            return f"{name} must be a value such as {known!r}, not {value!r}"
         choices = CHOICES.get(name)
         if choices is not None and value not in choices:
             return f"{name} must be one of {', '.join(choices)}, not {value!r}"

@@ -192,7 +192,7 @@ def choice(*values: str) -> Kind:
     words = {value.replace("_", "-"): value for value in values}
 
     def write(value: str) -> str:
-        assert value in values, f"{value!r} is none of {', '.join(values)}"
+        assert value in values, f"{value!r} isn't one of {', '.join(values)}"
         return value.replace("_", "-")
 
     return Kind(lambda reader: words[reader.choice(words)], write)

@@ -198,7 +198,7 @@ def _no_kind(source: Source) -> TraceError:
 def _nothing_in(unread: list[Unread]) -> str:
     seen = "; ".join(f"{it.file}: {it.reason}" for it in unread[:5])
     more = f" and {len(unread) - 5} more" if len(unread) > 5 else ""
-    return f"there is no log that raftlab can read in this folder ({seen}{more})" if unread else "this folder is empty"
+    return f"this folder has no log that raftlab can read ({seen}{more})" if unread else "this folder is empty"
 
 
 def _read_cluster(parts: Sequence[tuple[Source, Part]], progress: Progress | None = None) -> Imported:
@@ -228,4 +228,6 @@ def _check_one_cluster(names: Names) -> None:
     if len(clusters) < 2 or len(set(files)) < len(files):
         return
     told = "; ".join(f"cluster {cluster}: {', '.join(found)}" for cluster, found in clusters.items())
-    raise TraceError(f"these files are from {len(clusters)} clusters. Name files of only one: {told}", file=files[0])
+    raise TraceError(
+        f"these files are from {len(clusters)} clusters. Name the files of one cluster only: {told}", file=files[0]
+    )

@@ -44,7 +44,7 @@ _DEFAULTS: Final = (
 )
 """GoVector's order, and ShiViz's own when a file's first line is empty, and the one-line form."""
 
-_OUTSIDE: Final = "not part of any record that the regular expression finds"
+_OUTSIDE: Final = "text that the regular expression doesn't match"
 _clock: Final = msgspec.json.Decoder(dict[str, int]).decode
 
 
@@ -85,12 +85,12 @@ def _records(source: Source, number: int, report: FileReport, progress: Progress
     starts = [0, *(found.end() for found in re.finditer("\n", text))]
     pattern, cut, begin = _how(text, source.name)
     if begin:
-        report.skip("tells how the log is to be read", bisect_right(starts, begin) - 1)
+        report.skip("describes the format of the log", bisect_right(starts, begin) - 1)
     end = len(text)
     delimiter = cut.search(text, begin) if cut is not None else None
     if delimiter is not None and text[begin : delimiter.start()].strip():
         end = delimiter.start()
-        report.skip("of another execution than the file's first", report.lines - (bisect_right(starts, end) - 1))
+        report.skip("not from the first run in this file", report.lines - (bisect_right(starts, end) - 1))
     reached = bisect_right(starts, begin) - 1
     for found in pattern.finditer(text, begin, end):
         first, last = bisect_right(starts, found.start()) - 1, bisect_right(starts, max(found.end() - 1, 0)) - 1
@@ -148,10 +148,10 @@ def _record(found: re.Match[str], source: int, line: int) -> Line | str:
     try:
         clock = _clock((found["clock"] or "").encode())
     except msgspec.MsgspecError:
-        return "a vector clock that isn't JSON of hosts and counts"
+        return "a vector clock that isn't JSON with a number for each host"
     own = clock.get(host)
     if not host or own is None:
-        return "a vector clock that doesn't count the record's own host"
+        return "a vector clock without a count for its own host"
     return Line(str(own), line, host, text, source=source, line=line, clock=clock)
 
 

@@ -165,7 +165,7 @@ class _Zstd(io.RawIOBase):
             packed = self._frame.unused_data or self._raw.read(_PIECE)
             if not packed:
                 if self._started and not self._frame.eof:
-                    raise EOFError("its last frame has no end")
+                    raise EOFError("its last frame is incomplete")
                 return 0
             if self._frame.eof:
                 self._frame = self._new()
@@ -217,9 +217,9 @@ def _beginning(file: BinaryIO) -> bytes:
 _SEGMENT: Final = re.compile(r"[0-9a-f]{16}-[0-9a-f]{16}\.wal(\.gz|\.zst)?")
 _NO_LOG: Final = {
     ".db": "etcd's database: it holds keys and values, not Raft's log",
-    ".tmp": "a file that etcd has set aside for later",
-    ".broken": "a file that etcd has given up",
-    ".snap": "a snapshot's file: the WAL beside it has its index and term",
+    ".tmp": "a temporary file of etcd",
+    ".broken": "a file that etcd has marked as broken",
+    ".snap": "a snapshot file: its index and term are also in the WAL",
     ".notes.yaml": "raftlab's own notes on a trace",
 }
 

@@ -18,7 +18,7 @@ if TYPE_CHECKING:
 
 NOT_RAFT: Final = "not about raft"
 INCOMPLETE: Final = "the end of the line is missing"
-NO_TIME: Final = "no time that can be read in it"
+NO_TIME: Final = "a line without a readable time"
 NAMES_ONLY: Final = "only names a node"
 NOTHING_NEW: Final = "repeats what other lines say"
 

@@ -97,7 +97,7 @@ def _range(timeline: Timeline, first: str | None, last: str | None) -> tuple[int
     start = 0 if first is None else parse_position(first, timeline)
     stop = len(timeline) if last is None else parse_position(last, timeline) + 1
     if start >= min(stop, len(timeline)):
-        raise RaftlabError(f"there is no event in this part. {known_events(timeline)}")
+        raise RaftlabError(f"there is no event in this range. {known_events(timeline)}")
     return max(0, start), stop
 
 

@@ -34,7 +34,7 @@ MOST_EVENTS = 500_000
 """Ten times more events than the longest run with the true rules."""
 
 NO_LEADER = "no leader among"
-NO_COMMIT = "committed nothing in the calm"
+NO_COMMIT = "committed nothing after the faults"
 RAN_AWAY = "ran away"
 LINEARIZABILITY = "Linearizability"
 """The kinds of problem that are no broken invariant."""
@@ -128,5 +128,5 @@ def dead(cluster: Cluster, calm: Calm, commit_before: int) -> list[str]:
     if not leaders:
         return [f"{NO_LEADER} {', '.join(calm.majority)} after {CALM_TIMEOUTS} calm timeouts at {cluster.now_us} us"]
     if all(cluster.nodes[name].commit_index <= commit_before for name in leaders):
-        return [f"{', '.join(leaders)} {NO_COMMIT} up to {cluster.now_us} us"]
+        return [f"{', '.join(leaders)} {NO_COMMIT} (checked up to {cluster.now_us} us)"]
     return []

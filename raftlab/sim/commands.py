@@ -83,7 +83,7 @@ _NEEDS_STATUS = {
     Restart: ((CRASHED,), "is crashed"),
     Pause: ((UP,), "runs"),
     Resume: ((PAUSED,), "is paused"),
-    Remove: ((UP, PAUSED, CRASHED), "has not left yet"),
+    Remove: ((UP, PAUSED, CRASHED), "is still in the cluster"),
     TakeSnapshot: ((UP,), "runs"),
 }
 
@@ -123,7 +123,7 @@ def check(cluster: Cluster, command: AnyCommand) -> None:
     if needs is not None:
         node = cluster.nodes[command.node]  # type: ignore[union-attr]
         if node.status not in needs[0]:
-            raise CommandError(f"this needs a node that {needs[1]}, but {node.name} is {node.status.value}")
+            raise CommandError(f"this command needs a node that {needs[1]}, but {node.name} is {node.status.value}")
     if isinstance(command, DropMessage | DuplicateMessage) and command.flight not in cluster.flights:
         raise CommandError(f"event {command.flight} is not a message on its way. Choose one that hasn't arrived yet")
     if isinstance(command, SetParameters):
@@ -156,7 +156,7 @@ def _check_timer(cluster: Cluster, command: SetTimer) -> None:
         left_us = promised_us(cluster, node, cluster.now_us)
         if command.after_us < left_us:
             raise CommandError(
-                f"{command.node} can't start an election for {format_us(left_us)}, because of a read lease. "
+                f"{command.node} must wait {format_us(left_us)} before it starts an election, because of a read lease. "
                 "Choose a longer time, or another read-mode"
             )
 

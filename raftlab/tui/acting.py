@@ -34,7 +34,7 @@ class Acting(Screen[None]):
         shown("e", "deed('timer')", "election", "start an election on a node"),
         shown("l", "deed('link')", "one link", "cut or repair one link, or one direction of it"),
         shown("o", "deed('set')", "parameters", "change the timeouts or another parameter"),
-        shown("m", "more", "more", "do more, such as read a key or slow a disk"),
+        shown("m", "more", "more", "more actions, such as reading a key"),
         shown("z", "freeze", "pause node", "pause a node, or let a paused node run again"),
     ]
 

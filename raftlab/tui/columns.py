@@ -78,7 +78,7 @@ class Columns(Modal[Result]):
 
 
 class CutScreen(Columns[tuple[AnyCommand, ...]]):
-    """Splits the nodes in two sides. `o` cuts only the way from the one side to the other."""
+    """Splits the nodes in two sides. `o` cuts only the way from the left side to the right."""
 
     BINDINGS: ClassVar[list[BindingType]] = [shown("o", "one_way", "one way"), shown("enter", "cut", "cut")]
 
@@ -87,7 +87,9 @@ class CutScreen(Columns[tuple[AnyCommand, ...]]):
         self._one_way = False
 
     def lines(self) -> list[Line]:
-        what = "only messages from the one side to the other" if self._one_way else "all messages between the two sides"
+        what = (
+            "only messages from the left side to the right" if self._one_way else "all messages between the two sides"
+        )
         return [
             *self.rows(),
             (),

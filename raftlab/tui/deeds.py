@@ -124,11 +124,11 @@ DEEDS: Final = {
         ("run at", "110%", "how fast the clock of {} runs: 100% is right, 110% is 10% too fast, 50% is half as fast"),
     ),
     "keep-alive": Deed(
-        "keep a lease alive", "the time of the lease starts again", "keep-alive",
+        "keep a lease alive", "the lease's timer starts again", "keep-alive",
         lambda _, lease: KeepAlive(lease), field=("keep alive", "", "the name of a lease"),
     ),
     "remove": Deed(
-        "switch off for good", "the node never starts again", "remove",
+        "switch off for ever", "the node never starts again", "remove",
         lambda node, _: Remove(node), "Which node should never start again?",
     ),
     "histories": Deed("check the answers", "are the clients' answers linearizable?", "histories"),

@@ -36,7 +36,7 @@ def inspect(timeline: Timeline, verdicts: list[Verdict]) -> Iterator[str]:
     """
     history, at = History(), 0
     while at < len(timeline) or not timeline.complete:
-        yield f"looking at what clients asked {at / max(1, len(timeline)):.0%}"
+        yield f"reading the clients' requests {at / max(1, len(timeline)):.0%}"
         news = timeline.events(at, at + _EACH)
         for position, event in enumerate(news, at):
             history.observe(position, event)

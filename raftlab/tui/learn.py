@@ -66,7 +66,7 @@ class LearnScreen(Acting):
         shown("up,down", "choice(1)", "choose", "choose an answer, or scroll the text", display="↑↓"),
         hidden("up", "choice(-1)"),
         *Acting.BINDINGS,
-        shown("space", "space", "play", "stop the picture, or let time go on"),
+        shown("space", "space", "play", "pause, or let time run"),
         shown("h", "hint", "hint", "get a hint"),
         shown("e", "report", "report", "after an exam: write a report for your teacher"),
         shown("tab", "tab", "other picture", "show the other cluster, or switch between text and picture"),
@@ -78,7 +78,7 @@ class LearnScreen(Acting):
         hidden("pagedown", "scroll(5)", "scroll the text down"),
         hidden("1", "digit(1)", "choose an answer, or type a number", display="0-9"),
         *(hidden(f"{number}", f"digit({number})") for number in (0, *range(2, 10))),
-        hidden("backspace", "erase", "take back a digit"),
+        hidden("backspace", "erase", "delete the last digit"),
         shown("q", "quit", "quit", "go back, or leave. raftlab keeps your progress"),
     ]
 

@@ -104,12 +104,12 @@ def _add_peers(found: Facts, node: Node) -> None:
         found[f"peer {peer}"] = _progress_text(progress)
     if node.role is LEADER:
         for peer, sent_us in (node.acked or {}).items():
-            found[f"{peer} followed at"] = f"{format_us(sent_us)} of its own clock"
+            found[f"{peer} followed at"] = f"{format_us(sent_us)} on this node's clock"
 
 
 def _progress_text(progress: Progress) -> str:
     if progress.state == "snapshot":
-        return f"match {progress.match_index}, is sent the snapshot up to {progress.pending_snapshot}"
+        return f"match {progress.match_index}, gets the snapshot up to {progress.pending_snapshot}"
     flying = f", {len(progress.inflight)} unanswered" if progress.inflight else ""
     return f"match {progress.match_index}, next {progress.next_index}, {progress.state}{flying}"
 
@@ -126,7 +126,7 @@ def _add_clients(found: Facts, node: Node, now_us: int | None) -> None:
         found["watches"] = ", ".join(f"{watch.client} on {watch.key}" for watch in node.watches.values())
     for lease, due_us in node.leases.items():
         left = None if now_us is None else format_span(max(0, due_us - node.clock(now_us)))
-        found[f"lease {lease}"] = f"until {format_us(due_us)} of its own clock" if left is None else f"{left} left"
+        found[f"lease {lease}"] = f"until {format_us(due_us)} on this node's clock" if left is None else f"{left} left"
 
 
 def _add_timers(found: Facts, node: Node, now_us: int | None) -> None:

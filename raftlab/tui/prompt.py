@@ -35,7 +35,7 @@ class Prompt(Window[str]):
         select: whether the value is selected, so that typing replaces it.
     """
 
-    BINDINGS: ClassVar[list[BindingType]] = [hidden("tab", "complete", "take the first word that is offered")]
+    BINDINGS: ClassVar[list[BindingType]] = [hidden("tab", "complete", "use the first suggested word")]
 
     def __init__(
         self, label: str, *, value: str = "", hint: str = "enter: done · esc: close",

@@ -44,8 +44,8 @@ RELATION_SIGNS: Final = {
     Relation.CONCURRENT: "∥",
 }  # fmt: skip
 LEGEND: Final = (
-    "▸ here", "▲ cause", "▼ consequence", "∥ concurrent", "△▽ before, after", "✕ lost", "┃ leads", "╎ stands", "· down",
-    "? other end unknown",
+    "▸ here", "▲ cause", "▼ consequence", "∥ concurrent", "△▽ before, after", "✕ lost", "┃ leads", "╎ candidate",
+    "· down", "? other end unknown",
 )  # fmt: skip
 """What the signs mean, the most needed first."""
 

@@ -128,20 +128,20 @@ def _field_line(head: str, old: str, new: str) -> Line:
 
 
 def cluster_lines(old: Cluster, new: Cluster) -> list[Line]:
-    """What differs of all nodes, the links and the messages under way."""
+    """What differs of all nodes, the links and the messages in flight."""
     found: list[Line] = []
     for name, node in new.nodes.items():
         found += node_lines(old.nodes.get(name), node)
     was, now = _cuts(old), _cuts(new)
     links = [(f"{one} → {other}", "cut") for one, other in sorted(now - was)]
-    links += [(f"{one} → {other}", "whole again") for one, other in sorted(was - now)]
+    links += [(f"{one} → {other}", "repaired") for one, other in sorted(was - now)]
     if links:
         found.append((Said("links", "gold_text", BOLD),))
         found += [(Said(f"  {link}  ", "muted"), Said(state, "ink", BOLD)) for link, state in links]
     gone, come = old.flights.keys() - new.flights.keys(), new.flights.keys() - old.flights.keys()
     if gone or come:
         found.append((Said("network", "gold_text", BOLD),))
-        found.append(_field_line("  messages under way  ", str(len(old.flights)), str(len(new.flights))))
+        found.append(_field_line("  messages in flight  ", str(len(old.flights)), str(len(new.flights))))
     return found
 
 

@@ -32,7 +32,7 @@ class WatchScreen(Acting):
         shown("left,pageup", "back", "back", "go to the previous step", display="←"),
         shown("space", "play", "play", "play the story, or stop it"),
         *Acting.BINDINGS,
-        shown("u", "undo", "undo", "take back your last action"),
+        shown("u", "undo", "undo", "undo your last action"),
         hidden("home", "end(0)", "go to the beginning"),
         hidden("end", "end(-1)", "go to the end"),
         shown("d", "debug", "debugger", "open the debugger, to see every event"),
@@ -81,7 +81,7 @@ class WatchScreen(Acting):
             if self.player.can_act:
                 self.player.act(None)
             else:
-                self.notify("This was the last beat.", timeout=3)
+                self.notify("This was the last step.", timeout=3)
         self.update_views()
 
     def action_back(self) -> None:

@@ -61,7 +61,7 @@ def _names_by_group() -> dict[str, list[str]]:
                     left.remove(item.text())
                     groups.setdefault(title, []).append(item.text())
                 else:
-                    item.wrong(f"name each of these lessons at most once, and no other: {', '.join(lesson_names())}")
+                    item.wrong(f"use only these lessons, and name no lesson twice: {', '.join(lesson_names())}")
         document.finish()
     if left:
         groups.setdefault("More lessons" if groups else "Lessons", []).extend(left)

@@ -138,4 +138,4 @@ def _text(path: Path) -> str:
     try:
         return read_text_file(path, LessonError)
     except OSError as error:
-        raise LessonError(f"this can't be read: {error.strerror}", file=_shown(path)) from None
+        raise LessonError(f"raftlab can't read this file: {error.strerror}", file=_shown(path)) from None

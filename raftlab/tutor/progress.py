@@ -114,7 +114,9 @@ class Progress:
                 pass
             except OSError as error:
                 self.path = None
-                self.notice = f"progress can't be read from {path}: {error.strerror}; this session isn't kept"
+                self.notice = (
+                    f"progress can't be read from {path}: {error.strerror}. raftlab won't save what you do now"
+                )
 
     @classmethod
     def open(cls) -> Progress:

@@ -178,7 +178,7 @@ class AskStep(Step, frozen=True, kw_only=True):
             if len(options) < 2:
                 fields["options"].wrong("a choice needs at least two options")
             if "wrong" in fields:
-                fields["wrong"].wrong("a question with 'options' has its wrong answers already. Leave 'wrong' out")
+                fields["wrong"].wrong("remove 'wrong': the wrong answers are already in 'options'")
             answer = fields["answer"].choice(options) if options else ""
             wrong = tuple(option for option in options if option != answer)
         else:
@@ -239,7 +239,9 @@ class OrderStep(AskStep, frozen=True, kw_only=True):
         if not 2 <= len(parts) <= 9:
             fields["options"].wrong("name 2 to 9 sentences to put in order")
         elif sorted(parts) != sorted(order) or parts == order:
-            fields["answer"].wrong("the answer must name each option once, but not in the order of 'options'")
+            fields["answer"].wrong(
+                "the answer must name each option once. Its order must differ from the order in 'options'"
+            )
         digits = {name: str(parts.index(name) + 1) for name in order if name in parts}
         answer = "".join(digits.values())
         wrong = {name: digit + answer.replace(digit, "") for name, digit in list(digits.items())[1:]}

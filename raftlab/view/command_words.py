@@ -119,7 +119,7 @@ def _read(command: c.Read) -> str:
 
 
 def _propose(command: c.Propose) -> str:
-    again = "" if command.retry_us is None else f", and again if no answer comes in {format_span(command.retry_us)}"
+    again = "" if command.retry_us is None else f", with a retry if no answer comes in {format_span(command.retry_us)}"
     return f"{_client(command, 'send')} {code(command.text)} to {_asked(command)}{again}"
 
 

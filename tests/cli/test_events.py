@@ -30,7 +30,7 @@ def test_nothing_that_matches_is_told_beside_the_output(more: list[str]) -> None
 @pytest.mark.parametrize("bounds", [("50", "40"), ("999999", "9999999"), ("10", "-1")])
 def test_a_range_that_holds_nothing_is_a_mistake(bounds: tuple[str, str]) -> None:
     result = raftlab("events", *LOGS, "--from", bounds[0], "--to", bounds[1], code=2)
-    assert "there is no event in this part" in result.stderr
+    assert "there is no event in this range" in result.stderr
     assert "The events are 0 to" in result.stderr
 
 
@@ -68,7 +68,7 @@ def test_the_last_event_has_the_highest_number() -> None:
     assert document("state", *LOGS, "--event", "-1")["event"] == -1
     for number in (-2, last + 1):
         assert "there is no event" in raftlab("state", *LOGS, "--event", str(number), code=2).stderr
-    assert "there is no event in this part" in raftlab("events", *LOGS, "--from", str(last + 1), code=2).stderr
+    assert "there is no event in this range" in raftlab("events", *LOGS, "--from", str(last + 1), code=2).stderr
 
 
 def test_a_range_from_the_first_time_on_has_the_first_event(tmp_path: Path) -> None:

@@ -88,10 +88,10 @@ def test_json_names_what_broke_in_the_range(tmp_path: Path) -> None:
             ["-o", "story"],
             "story: raftlab chooses the format by the file's ending, and it has none. The endings are .mmd",
         ),
-        (["-o", "story.json", "--from", "99999"], "there is no event in this part"),
+        (["-o", "story.json", "--from", "99999"], "there is no event in this range"),
         (
             ["-o", "story.json", "--from", "20", "--to", "10"],
-            "there is no event in this part. The events are",
+            "there is no event in this range. The events are",
         ),
         (["-o", "nowhere/story.json"], "there is no folder"),
     ],
@@ -112,5 +112,5 @@ def test_what_is_read_is_never_written_over(trace: str, tmp_path: Path) -> None:
     other.symlink_to(own)
 
     for output in (own, other):
-        assert "raftlab reads this file" in raftlab("export", str(own), "-o", str(output), code=2).stderr
+        assert "this is an input file" in raftlab("export", str(own), "-o", str(output), code=2).stderr
     assert own.read_bytes() == Path(trace).read_bytes()

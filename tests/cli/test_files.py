@@ -182,7 +182,7 @@ def test_no_command_waits_for_a_pipe(arguments: list[str], tmp_path: Path) -> No
     [
         ("import n1.json -o n1.gz", 2, "doesn't replace it"),
         ("export n1.gz -o n1.json", 2, "doesn't replace it"),
-        ("export - -o n1.svg < n1.svg", 2, "raftlab reads this file"),
+        ("export - -o n1.svg < n1.svg", 2, "this is an input file"),
         ("export n1.gz -o new.json; raftlab export n1.gz -o new.json", 0, "written"),
         ("import caf* -o new.trace", 2, "Rename"),
         ("events - <&-", 2, "raftlab: "),

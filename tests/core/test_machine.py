@@ -88,7 +88,7 @@ def test_a_key_carries_the_numbers_of_etcd() -> None:
         (["lease grant L 2s"], "lease grant L 3s", Result("error", "there is a lease L already", (), 1)),
         ([], "lease revoke L", Result("error", "there is no lease L", (), 1)),
         (["x=1"], "compact 2", Result("ok", None, (), 2, None, 0, None, 2)),
-        (["x=1"], "compact 3", Result("error", "revision 3 is not yet; the store is at 2", (), 2)),
+        (["x=1"], "compact 3", Result("error", "revision 3 doesn't exist yet. The latest revision is 2", (), 2)),
         (["x=1", "compact 2"], "compact 2", Result("error", "compacted up to 2 already", (), 2)),
     ],
 )

@@ -82,7 +82,7 @@ class Model:
 
     def compact(self, revision: int) -> tuple[str, str | None]:
         if revision > self.revision:
-            return "error", f"revision {revision} is not yet; the store is at {self.revision}"
+            return "error", f"revision {revision} doesn't exist yet. The latest revision is {self.revision}"
         if revision <= self.compacted:
             return "error", f"compacted up to {self.compacted} already"
         self.compacted = revision

@@ -163,7 +163,7 @@ def test_strange_lines_are_counted_and_the_rest_is_read(tmp_path: Path) -> None:
     assert report.skipped == {
         "not a line of an etcd log": 4,
         "the end of the line is missing": 1,
-        "no time that can be read in it": 1,
+        "a line without a readable time": 1,
         "raft line of an unknown form": 2,
     }
 
@@ -245,7 +245,9 @@ def test_prose_and_settings_are_no_logs(text: str, tmp_path: Path) -> None:
 def test_two_clusters_are_not_mixed(mixed: tuple[str, str]) -> None:
     folders = [COPY.parent / name for name in mixed]
 
-    with pytest.raises(TraceError, match=r"2 clusters\. Name files of only one: cluster [0-9a-f]+: .*; cluster"):
+    with pytest.raises(
+        TraceError, match=r"2 clusters\. Name the files of one cluster only: cluster [0-9a-f]+: .*; cluster"
+    ):
         read([log for folder in folders for log in sorted(folder.glob("n?.log*"))])
 
 

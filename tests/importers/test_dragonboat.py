@@ -276,7 +276,7 @@ def test_of_several_shards_the_one_told_most_of(tmp_path: Path) -> None:
 
     assert at_the_end(imported).nodes["n00001"].role is LEADER
     report = imported.files[0]
-    assert report.skipped["from another group than 00040, which has the most lines"] == 1
+    assert report.skipped["not from 00040, the group with the most lines"] == 1
     assert report.lines == report.told + sum(report.skipped.values())
 
 

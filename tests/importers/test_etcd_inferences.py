@@ -133,7 +133,7 @@ def test_only_the_very_last_record_can_be_torn(follows: str, tmp_path: Path) -> 
 
     (report,) = read([tmp_path]).files
 
-    assert ("torn last record" if follows == "nothing" else "damaged from here on") in report.skipped
+    assert ("incomplete last record" if follows == "nothing" else "damaged from here on") in report.skipped
 
 
 def test_a_follower_commits_only_as_far_as_the_message_reaches(tmp_path: Path) -> None:

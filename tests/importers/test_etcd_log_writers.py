@@ -53,7 +53,7 @@ def test_naked_lines_of_several_nodes_are_told_as_far_as_they_name_theirs(tmp_pa
     assert [event.node for event in of(imported, NodeCrashed)] == ["two"]
     assert of(imported, SourceNoted) == []
     report = imported.files[0]
-    assert report.skipped["a line about a member whose id the log doesn't tell, among lines of several"] == 2
+    assert report.skipped["a line about a node with an unknown id, in a file with several nodes"] == 2
     assert report.lines == report.told + sum(report.skipped.values())
 
 
@@ -227,7 +227,7 @@ def test_an_orderers_log(form: str, tmp_path: Path) -> None:
     assert report.told == 4
     assert report.skipped == {
         "not about raft": 1,
-        "of the channel syschannel: a Raft group of its own (told is mychannel)": 1,
+        "from channel syschannel, which is another Raft group (raftlab shows mychannel)": 1,
     }
 
 

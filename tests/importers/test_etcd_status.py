@@ -111,7 +111,7 @@ def test_silence_is_noted_when_it_begins_changes_and_ends(tmp_path: Path) -> Non
         ("n2", "it answers polls again"),
         ("n2", "it does not answer a poll: ConnectError"),
     ]
-    assert imported.files[0].skipped == {"a poll without an answer, like the one before": 1}
+    assert imported.files[0].skipped == {"another poll without an answer": 1}
     assert state_of(imported).nodes["n2"].status is UP  # that nobody answers is no proof of a crash
 
 
@@ -151,14 +151,14 @@ def test_a_gateway_prints_integers_as_texts_and_leaves_out_zeros(tmp_path: Path)
 
 BAD = {
     "not JSON": ['{"t": 1, "n": "n1", "raft"\n', "\n"],
-    "JSON, but no poll: it needs a time, a member, and numbers where numbers belong": [
+    "JSON that isn't a poll: a poll needs a time, a member and valid numbers": [
         "[]\n", '{"n": "n1", "error": "x"}\n', poll(0, "n1", "Follower", 2, commit="many"),
         poll(0, "n1", "Follower", 2, progress=[1]),
     ],
-    "no time that can be read in it": ['{"t": "noon", "n": "n1", "error": "x"}\n'],
-    "it doesn't say which member was asked": ['{"t": 1, "error": "x"}\n'],
+    "a line without a readable time": ['{"t": "noon", "n": "n1", "error": "x"}\n'],
+    "a poll that doesn't name its node": ['{"t": 1, "error": "x"}\n'],
     "neither an answer nor an error": ['{"t": 1, "n": "n1"}\n'],
-    "a state that no member has": [
+    "a poll with an impossible state": [
         poll(0, "n1", "Emperor", 2), poll(0, "n1", "Follower", -2), poll(0, "n1", "Follower", 1 << 80),
     ],
 }  # fmt: skip
@@ -195,7 +195,7 @@ def test_beside_a_log_a_poll_tells_what_the_log_cannot(tmp_path: Path) -> None:
     imported = read([log, asked])
 
     assert imported.files[1].skipped == {
-        "a poll of an older state than is known by then": 1,  # the last: term 2 is past
+        "a poll whose answer is already out of date": 1,  # the last: term 2 is past
         "a poll that says nothing new": 1,
     }
     n1 = state_of(imported).nodes["n1"]
@@ -219,7 +219,7 @@ def test_between_messages_a_poll_is_believed_unless_it_is_late(tmp_path: Path) -
 
     imported = read([wire, asked])
 
-    assert imported.files[1].skipped == {"a poll of an older state than is known by then": 1}
+    assert imported.files[1].skipped == {"a poll whose answer is already out of date": 1}
     n1, n2 = (state_of(imported).nodes[name] for name in ("n1", "n2"))
     assert n1.role is FOLLOWER  # it has stepped down, which no message shows
     assert (n2.leader, n2.commit_index) == ("n1", 3)

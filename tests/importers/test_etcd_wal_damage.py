@@ -97,7 +97,7 @@ def test_every_cut_is_a_torn_tail_and_leaves_what_was_whole(tmp_path: Path) -> N
         whole = [offset for offset in wal.offsets if offset < cut]
         torn = cut != len(data) and cut not in wal.offsets
         assert imported.files[0].lines == len(whole), cut
-        assert imported.files[0].skipped.get("torn last record", 0) == torn, cut
+        assert imported.files[0].skipped.get("incomplete last record", 0) == torn, cut
         assert ("is incomplete" in _said(imported)) == torn, cut
         _accounted(imported)
 
@@ -113,7 +113,7 @@ def test_a_record_whose_sector_never_reached_the_disk_is_torn_not_damaged(tmp_pa
 
     imported = read([path])
 
-    assert imported.files[0].skipped["torn last record"] == 1
+    assert imported.files[0].skipped["incomplete last record"] == 1
     assert "damaged from here on" not in imported.files[0].skipped
     assert _entries(imported)[-1] == 12
 
@@ -162,7 +162,7 @@ def test_purged_segments_leave_a_beginning_that_is_not_known(tmp_path: Path) -> 
 
     imported = read([tmp_path])
 
-    assert "first segment was purged" in _said(imported)
+    assert "first segment was deleted" in _said(imported)
     assert _entries(imported) == list(range(13, 21))
     (seen, *_) = [event for event in of(imported, NodeObserved) if event.term == 2]  # type: ignore[attr-defined]
     assert seen.vote == "a"  # type: ignore[attr-defined]
@@ -303,7 +303,7 @@ def test_in_a_directory_a_wal_that_cannot_be_read_is_counted_and_the_others_are_
     imported = read([tmp_path])
 
     assert _entries(imported) == list(range(1, 13))
-    assert any("nothing of this WAL can be read" in reason for reason in imported.files[1].skipped)
+    assert any("raftlab can't read any part of this WAL" in reason for reason in imported.files[1].skipped)
     _accounted(imported)
 
 

@@ -272,19 +272,19 @@ def test_a_kind_that_nobody_knows_is_told_as_it_is(tmp_path: Path) -> None:
 
 BAD = {
     "not JSON": ['{"t": 1, "type": "MsgApp", "src"\n', "\n", "\0\xff\n"],
-    "JSON, but no message: it needs a time, a type, and numbers where numbers belong": [
+    "JSON that isn't a message: a message needs a time, a type and valid numbers": [
         "[]\n", "7\n",
         '{"t": 1, "src": "n1", "dst": "n2"}\n',
         '{"t": null, "type": "MsgApp", "src": "a", "dst": "b"}\n',
         message(0, "n1 n2", "MsgApp", 2, entries=[[0, 2]]), message(0, "n1 n2", "MsgApp", 2, commit="two"),
     ],
-    "no time that can be read in it": [
+    "a line without a readable time": [
         '{"t": "noon", "type": "MsgApp", "src": "a", "dst": "b"}\n',
         '{"t": 1e300, "type": "X", "src": "a", "dst": "b"}\n',
         '{"t": -5, "type": "X", "src": "a", "dst": "b"}\n',
     ],
-    "it doesn't say who sent it to whom": ['{"t": 1, "type": "MsgApp", "src": "a"}\n'],
-    "numbers that no message has": [
+    "a message without its sender or receiver": ['{"t": 1, "type": "MsgApp", "src": "a"}\n'],
+    "a message with impossible numbers": [
         message(0, "n1 n2", "MsgApp", 1 << 70), message(0, "n1 n2", "MsgApp", 2, index=-4),
         message(0, "n1 n2", "MsgApp", 2, index=3, entries=[[0, 2, 9, 1]]),
     ],
@@ -305,7 +305,7 @@ def test_what_is_no_message_is_counted_with_its_reason(tmp_path: Path, reason: s
 def test_a_file_without_any_message_says_so(tmp_path: Path) -> None:
     path = write(tmp_path / "msgs.jsonl", '{"t": 1, "type": "MsgApp", "src": "a", "dst": ""}\n')
 
-    with pytest.raises(TraceError, match="who sent it to whom"):
+    with pytest.raises(TraceError, match="without its sender or receiver"):
         read([path])
 
 

@@ -120,7 +120,7 @@ def test_every_line_is_accounted_for_and_other_regions_are_told(tmp_path: Path) 
     for report in import_of(tmp_path, ONE, TWO).files:
         assert report.lines == report.told + sum(report.skipped.values())
     first = import_of(tmp_path, ONE, TWO).files[0]
-    assert first.skipped["from another group than 32832, which has the most lines"] == 1
+    assert first.skipped["not from 32832, the group with the most lines"] == 1
 
 
 def test_real_imports_are_clean_and_a_second_leader_is_caught(tmp_path: Path) -> None:

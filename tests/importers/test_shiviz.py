@@ -97,9 +97,9 @@ def test_a_file_made_for_shiviz_says_how_to_read_it(tmp_path: Path) -> None:
     assert notes(imported) == [("n1", "asks"), ("n2", "hears")]
     assert causes(imported) == {"hears": "asks"}
     assert imported.files[0].skipped == {
-        "tells how the log is to be read": 2,
-        "not part of any record that the regular expression finds": 1,
-        "of another execution than the file's first": 2,
+        "describes the format of the log": 2,
+        "text that the regular expression doesn't match": 1,
+        "not from the first run in this file": 2,
     }
     assert accounted(imported)
 
@@ -119,8 +119,8 @@ def test_broken_clocks_are_counted(tmp_path: Path) -> None:
     imported = read([path])
 
     assert imported.files[0].skipped == {
-        "a vector clock that doesn't count the record's own host": 2,
-        "a vector clock that isn't JSON of hosts and counts": 2,
+        "a vector clock without a count for its own host": 2,
+        "a vector clock that isn't JSON with a number for each host": 2,
     }
     assert accounted(imported)
 

@@ -91,7 +91,7 @@ def test_a_command_that_can_not_be_changes_nothing() -> None:
     length = len(session.timeline)
     with pytest.raises(CommandError, match="n9"):
         session.do(Crash("n9"))
-    with pytest.raises(CommandError, match="this needs a node that is crashed"):
+    with pytest.raises(CommandError, match="this command needs a node that is crashed"):
         session.do(Restart("n1"))
     assert len(session.timeline) == length
     assert not session.can(Restart("n1"))

@@ -112,11 +112,11 @@ async def test_running_stops_at_breakpoints_in_both_directions() -> None:
         assert "breakpoint 1: kind BecameLeader" in words_in(app, "#scene")
         await pilot.press("r")
         assert session.position == second
-        assert "No breakpoint stops later" in words_in(app, "#keys")
+        assert "No later event matches a breakpoint" in words_in(app, "#keys")
         await pilot.press("R")
         assert session.position == first
         await pilot.press("R")
-        assert "No breakpoint stops earlier" in words_in(app, "#keys")
+        assert "No earlier event matches a breakpoint" in words_in(app, "#keys")
 
 
 async def test_a_predicate_stops_where_it_comes_to_hold() -> None:

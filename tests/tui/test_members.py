@@ -85,7 +85,7 @@ def test_a_nodes_words_say_all_of_it() -> None:
     facts = node_facts(cluster.nodes["n1"], cluster.now_us)
 
     assert facts["hands over to"] == "n4"
-    assert facts["peer n4"] == "match 0, is sent the snapshot up to 4"
+    assert facts["peer n4"] == "match 0, gets the snapshot up to 4"
     assert facts["state machine"] == "revision 6: x=5"
     assert node_facts(state("compacts").nodes["n2"])["snapshot up to"] == "4"
     assert node_facts(state("writes").nodes["n3"])["on disk"] == "log up to 6, term 0"

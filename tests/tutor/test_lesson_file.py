@@ -100,7 +100,7 @@ MISTAKES = [
     ("  - read: hello\n", "  - read: hello\n    show: []\n", "6:11", "a step can show one or two clusters"),
     ("  - read: hello\n", "  - read: hello\n    show: [three, three]\n", "6:11", "a step can show one or two clusters"),
     ("options: [stops, goes-on]", "options: [Stops, goes-on]", "14:15", "an option's name must be lower-case words"),
-    ("answer: 2\n", "answer: a\n    options: [a, b]\n", "12:12", "has its wrong answers already"),
+    ("answer: 2\n", "answer: a\n    options: [a, b]\n", "12:12", "wrong answers are already in"),
     (STRUCTURE[STRUCTURE.index("    wrong:\n") :], "    wrong: []\n", "27:12", "a step needs at least one wrong path"),
 ]  # fmt: skip
 

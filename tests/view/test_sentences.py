@@ -171,7 +171,10 @@ def test_a_lease_counts_on_its_leaders_clock() -> None:
         (c.Crash("n2"), "crash n2"),
         (c.Crash("n2", 3), "crash n2, and delete its last 3 entries"),
         (c.Propose("x=1"), "send `x=1` to the leader"),
-        (c.Propose("x=1", "n2", "alice", 500_000), "alice sends `x=1` to n2, and again if no answer comes in 500 ms"),
+        (
+            c.Propose("x=1", "n2", "alice", 500_000),
+            "alice sends `x=1` to n2, with a retry if no answer comes in 500 ms",
+        ),
         (c.Watch("job/*", "n2", "bob"), "bob watches all keys that start with `job/` at n2"),
         (c.SetParameters({"pre_vote": True}), "turn on PreVote"),
         (c.SetParameters({"election_timeout_min_us": 150_000}), "set the shortest election timeout to 150 ms"),

@@ -138,8 +138,8 @@ ELECTIONS: tuple[Rule, ...] = (
             ),
             Variant(
                 "vote-by-commit-index",
-                "A voter compares the candidate's log only with its own commit index. But more entries can be "
-                "committed than the voter knows.",
+                "A voter compares the candidate's log only with its own commit index. But the voter doesn't always "
+                "know about the latest commits.",
                 "outdated-candidate",
                 ("Leader Completeness", "State Machine Safety"),
                 "paper 5.4.1",
@@ -218,7 +218,7 @@ ELECTIONS: tuple[Rule, ...] = (
         "dissertation 4.2.3",
         "A node does not vote for a candidate while the node still hears a leader. A leadership transfer is an "
         "exception. Turn this rule on with `vote-heeds-leader`, CheckQuorum or lease reads. "
-        "`pre-vote-heeds-leader` turns it on only for PreVote.",
+        "With `pre-vote-heeds-leader`, the rule applies only to PreVote requests.",
         "Liveness",
         (
             Variant(
@@ -234,8 +234,8 @@ ELECTIONS: tuple[Rule, ...] = (
     Rule(
         "check_quorum",
         "dissertation 6.2",
-        "With CheckQuorum, a leader steps down if no majority has answered it for an election timeout. A new voter "
-        "has had no time to answer. So at the next check, the leader counts it even without an answer.",
+        "With CheckQuorum, a leader steps down if no majority has answered it for an election timeout. At the first "
+        "check after a voter joins, the leader counts this voter even without an answer.",
         "Liveness",
         (
             Variant(

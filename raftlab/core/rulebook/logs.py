@@ -30,13 +30,15 @@ LOGS: tuple[Rule, ...] = (
         "replicate",
         "5.3",
         "A leader sends each follower the next entries, starting at `nextIndex`. The message also names the index and "
-        "term of the entry before them. With pipelining, the leader sends no entry twice before the answer comes.",
+        "term of the entry before them. With pipelining, the leader does not repeat an entry while it waits for the "
+        "answer.",
         "Log Matching",
     ),
     Rule(
         "check_consistency",
         "5.3",
-        "A follower accepts new entries only if both nodes have the same entry before them.",
+        "A follower checks the entry just before the new entries. It accepts them only if this entry matches the "
+        "leader's.",
         "Log Matching",
         (
             Variant(
@@ -86,7 +88,7 @@ LOGS: tuple[Rule, ...] = (
             ),
             Variant(
                 "commit-on-rejection",
-                "A follower refuses the leader's entries, but takes over the leader's commit index.",
+                "A follower refuses the leader's entries, but still copies the leader's commit index.",
                 "conflicting-entry",
                 ("State Machine Safety",),
                 "paper 5.3",
@@ -118,7 +120,8 @@ LOGS: tuple[Rule, ...] = (
         (
             Variant(
                 "match-on-rejection",
-                "A leader goes back to an earlier entry after a refusal. It wrongly counts all entries before this "
+                "When a follower refuses entries, the leader tries again from an earlier entry. It wrongly counts all "
+                "entries before this "
                 "one as confirmed.",
                 "refusal-with-a-hint",
                 ("Quorum Commit", "Leader Completeness", "State Machine Safety"),

@@ -96,7 +96,8 @@ MEMBERS: tuple[Rule, ...] = (
     Rule(
         "catch_up",
         "dissertation 4.2.1",
-        "A new node copies the log in rounds. When a round is shorter than an election timeout, it becomes a voter. "
+        "A new node copies the log in rounds. When a round takes less than an election timeout, the leader makes the "
+        "node a voter. "
         "If the node is too slow or doesn't answer, the leader gives up. In etcd, a new voter can vote immediately.",
         "Liveness",
     ),
@@ -110,8 +111,10 @@ MEMBERS: tuple[Rule, ...] = (
     Rule(
         "leave_cluster",
         "6",
-        "When a leader has committed its own removal from the voters, it steps down. In etcd, this node then starts no "
-        "elections. With `config-on: apply`, raftlab lets it start one if its longer log blocks a candidate.",
+        "A leader steps down after committing a configuration in which it is not a voter. In etcd, this node then "
+        "starts no "
+        "elections. With `config-on: apply`, raftlab makes one exception. If the node refuses a candidate because the "
+        "candidate's log is behind, the node can start an election.",
         "Liveness",
     ),
 )

@@ -8,8 +8,8 @@ READING: tuple[Rule, ...] = (
     Rule(
         "read_index",
         "dissertation 6.4",
-        "When a read arrives, the leader notes its commit index. Then a majority must confirm that it is still the "
-        "leader. It applies its log up to the noted index, and answers.",
+        "When a read arrives, the leader notes its commit index. Then a majority must confirm that this node still "
+        "leads. The leader applies its log up to the noted index, and answers.",
         "Linearizable Read",
         (
             Variant(
@@ -48,7 +48,8 @@ READING: tuple[Rule, ...] = (
     Rule(
         "lease_us",
         "dissertation 6.4.1",
-        "A read lease lasts for the shortest election timeout, minus a reserve for different clock speeds.",
+        "A read lease lasts for the shortest election timeout, minus a safety margin. The margin is needed because "
+        "clocks run at different speeds.",
         "Linearizable Read",
         (
             Variant(
@@ -84,7 +85,7 @@ READING: tuple[Rule, ...] = (
     Rule(
         "expire_leases",
         "etcd",
-        "Only the leader counts the time of a lease. When the time is over, the leader adds an entry to delete the "
+        "Only the leader runs the timer of a lease. When this timer runs out, the leader adds an entry to delete the "
         "lease and its keys.",
         "Liveness",
     ),

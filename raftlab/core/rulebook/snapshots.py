@@ -15,14 +15,15 @@ SNAPSHOTS: tuple[Rule, ...] = (
     Rule(
         "send_snapshot",
         "7",
-        "A leader sends its snapshot if a follower needs deleted entries. A large snapshot can arrive in pieces.",
+        "A leader sends its snapshot if a follower needs entries that the leader has deleted. A large snapshot can "
+        "arrive in pieces.",
         "Liveness",
     ),
     Rule(
         "install_snapshot",
         "7",
-        "A follower installs a snapshot if the snapshot ends after the follower's commit index. Later entries stay if "
-        "the follower's log contains the snapshot's last entry.",
+        "A follower installs a snapshot if the snapshot ends after the follower's commit index. If its log contains "
+        "the snapshot's last entry, the follower keeps the entries after it.",
         "Log Matching",
     ),
 )

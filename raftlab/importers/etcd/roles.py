@@ -16,8 +16,8 @@ if TYPE_CHECKING:
     from raftlab.importers.etcd.cluster import Builder, Member
     from raftlab.importers.fact import Fact
 
-REPEATS: Final = "raft line that repeats what earlier ones said"
-NO_STATE: Final = "raft line with no state in it"
+REPEATS: Final = "raft line that repeats earlier lines"
+NO_STATE: Final = "raft line that says nothing about the state"
 
 
 def process_started(builder: Builder, member: Member, fact: Fact) -> str | None:
@@ -26,7 +26,7 @@ def process_started(builder: Builder, member: Member, fact: Fact) -> str | None:
     member.booting = True
     if member.introduced and len(fact.args) > 1:
         member.emit(e.SourceNoted, text=fact.args[1])
-    return "a process starts, and says so again when raft does"
+    return "a process starts (Raft reports its start in another line)"
 
 
 def process_ended(builder: Builder, member: Member, fact: Fact) -> str | None:
@@ -82,7 +82,7 @@ def _why_follower(builder: Builder, member: Member, fact: Fact, term: int) -> tu
         elected = builder.leaders.get(fact.args[0])
         if elected is not None:
             node, cause = (elected, None) if isinstance(elected, str) else (elected.node, elected.position)
-            return builder.name(node), "another one leads this term", cause
+            return builder.name(node), "another node leads this term", cause
         return None, "", cause
     return None, ("it starts" if member.booting else ""), None
 
@@ -155,7 +155,7 @@ def election_due(builder: Builder, member: Member, fact: Fact) -> str | None:
 
 def quorum_not_active(builder: Builder, member: Member, fact: Fact) -> None:
     """A leader that hears of no majority steps down: its next line says so."""
-    text = "it has not heard of a majority within an election timeout, and steps down"
+    text = "it steps down, because no majority has answered it for an election timeout"
     member.triggered(member.emit(e.SourceNoted, text=text), fact)
 
 
@@ -165,7 +165,7 @@ def removed(builder: Builder, member: Member, fact: Fact) -> str | None:
     if gone.removed or (gone.id in builder.speaking and gone.id != member.id):
         return REPEATS
     if fact.form == "removed" and gone.id == member.id:
-        return "a member applies its own removal, and says so again when it ends"
+        return "a node applies its own removal (it reports this again when it stops)"
     gone.removed, gone.up = True, False
     gone.emit(e.NodeRemoved)
     gone.known.update(role=UNKNOWN, leader=None)

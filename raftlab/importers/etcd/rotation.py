@@ -19,7 +19,7 @@ if TYPE_CHECKING:
 _SLACK_US: Final = 10_000
 """Several threads write a log: where it is cut, a stamp may be a little before the last one of the file before."""
 
-NO_OWNER: Final = "a line about a member whose id the log doesn't tell"
+NO_OWNER: Final = "a line about a node with an unknown id"
 
 _CUT: Final = re.compile(r"(?<=\.log)[.-]\d+(?=\.|$)|[.-]\d{4}-?\d\d-?\d\d(?:[T_-][\d.:-]*\d)?|\.(?:gz|zst)$")
 """What a rotated file has beside its log's name: a number after the ending, or a day, perhaps with a time."""

@@ -154,7 +154,7 @@ class Log:
                 line.node, line.values, line.trouble, line.about_raft = "", {}, True, False
                 kept.append(line)
             else:
-                self.reports[line.source].skip(f"from another group than {chosen}, which has the most lines")
+                self.reports[line.source].skip(f"not from {chosen}, the group with the most lines")
         self.lines = kept
 
     def _find_nodes(self) -> None:

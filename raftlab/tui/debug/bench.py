@@ -61,7 +61,7 @@ class Breaks:
             self.screen.say(f"There is no breakpoint to run to.{off} Press b to set one.")
             return
         search = breakpoints.search(self.screen.session.position, way)
-        nothing = f"No breakpoint stops {'later' if way > 0 else 'earlier'}."
+        nothing = f"No {'later' if way > 0 else 'earlier'} event matches a breakpoint."
         self.screen.searches.begin(search, nothing, breakpoints.hit_words)
 
     def ask(self, old: Breakpoint | None = None) -> None:
@@ -109,7 +109,7 @@ class Breaks:
             it = at(value)
             words = f"breakpoint {it.number}: {it.words}"
             search = Search(self.screen.bench.tracks, [it.track], self.screen.session.position, way, f"to {words}")
-            nothing = f"{words}: it doesn't stop {'later' if way > 0 else 'earlier'}."
+            nothing = f"{words}: no {'later' if way > 0 else 'earlier'} event matches."
             self.screen.searches.begin(search, nothing, lambda _: words)
 
         deeds = (
@@ -242,7 +242,7 @@ class Notes:
         """Ask for a note at an event, or for other words there."""
         position = self.screen.session.position if position is None else position
         if position < 0:
-            self.screen.say("There is nothing to note yet: go to an event first.")
+            self.screen.say("A note belongs to an event. Go to an event first.")
             return
         old, at = self.screen.bench.notes.at(position), position
         hint = f"A note at event {position:,}. A note without words is a bookmark."
@@ -324,7 +324,8 @@ def note_lines(view: View) -> list[Line]:
     notes = view.bench.notes
     lines = detail(
         note_options(view),
-        "a writes a note here, k sets a bookmark. The keys . and , go to the next and the previous one.",
+        "Press a to write a note here, or k to set a bookmark. Press '.' for the next one, or ',' for the previous "
+        "one.",
     )
     if notes.problem:
         lines.append((Said(f"{notes.problem} (the file stays as it is)", "bad_text"),))

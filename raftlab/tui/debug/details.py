@@ -167,10 +167,10 @@ def line_of(path: str, number: int) -> str:
 DETAILS: Final[dict[str, Callable[[View], list[Line]]]] = {
     "diagnosis": diagnosis, "why": why, "node": node, "diff": diff, "line": line,
     "breaks": lambda view: detail(
-        break_options(view), "r and R run to the next and the previous one. b adds one, B changes them."
+        break_options(view), "r: next breakpoint · R: previous · b: add one · B: edit the list"
     ),
     "watches": lambda view: detail(
-        watch_options(view), "x and X go to the next and the previous change. v adds a value, V changes them."
+        watch_options(view), "x: next change · X: previous · v: add a value · V: edit the list"
     ),
     "notes": note_lines,
 }  # fmt: skip

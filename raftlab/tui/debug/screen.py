@@ -254,7 +254,7 @@ class DebugScreen(Screen[None]):
             if self._opened is not None and 0 < len(timeline) <= LONGEST:
                 self._diagnose_soon(self._opened)
             if moved := bench.notes.settle(timeline):
-                self._said = f"{moved} note{'s' * (moved != 1)} moved: the trace is read differently now."
+                self._said = f"{moved} note{'s' * (moved != 1)} moved, because raftlab reads the trace differently now."
         if self._is_behind and self._working is None:
             self._working = self.set_interval(EVERY_S, self._work)
 
@@ -548,7 +548,7 @@ class DebugScreen(Screen[None]):
 
         Prompt(
             "list only", value=old.words if old is not None else "", empty=True,
-            hint='such as  node n1 kind VoteGranted term 3 text "lease"   Without words, all events are listed.',
+            hint='such as  node n1 kind VoteGranted term 3 text "lease"   Leave it empty to list all events.',
             check=lambda text: parse_criteria(text, self.named), following=words_after(self),
         ).ask(self, take)  # fmt: skip
 
@@ -557,7 +557,9 @@ class DebugScreen(Screen[None]):
         position = self.session.position
         self.bench.mark = None if self.bench.mark == position else position
         self.update_views()
-        self.say("The mark is gone." if self.bench.mark is None else "diff shows what changes from this event on.")
+        self.say(
+            "The mark is gone." if self.bench.mark is None else "The view `diff` shows what changes after this event."
+        )
 
     def action_to_mark(self) -> None:
         if self.bench.mark is None:

@@ -81,7 +81,7 @@ class Searches:
 
     def text(self) -> None:
         """Ask for a text to find."""
-        hint = "a text in the sentences. After that, enter finds the next one, and backspace the previous one."
+        hint = "the text to find. Then enter goes to the next match, and backspace to the previous one."
         value = "" if self._last[1] else self._last[0]
 
         def find(text: str) -> None:

@@ -87,7 +87,7 @@ def _lease(event: e.LeaseRenewed) -> str:
 
 
 def _lease_expired(event: e.LeaseExpired) -> str:
-    return f"{event.node} sees that the time of lease {event.lease} is over"
+    return f"{event.node} sees that lease {event.lease} has run out"
 
 
 def _read_started(event: e.ReadStarted) -> str:

@@ -42,7 +42,7 @@ _LOSSES: Final = {"cut": ": the link is cut", "down": ": {} does not run", "comm
 def _dropped(event: e.MessageDropped) -> str:
     message = f"message from {event.sender} to {event.node}"
     if event.reason == "unseen":
-        return f"No log line says if a {message} has arrived"
+        return f"The log files don't show whether a {message} has arrived"
     return f"A {message} is lost{_LOSSES.get(event.reason, '').format(event.node)}"
 
 
@@ -80,7 +80,7 @@ def _timer_set(event: e.TimerSet) -> str:
 
 
 def _timer_name(timer: str) -> str:
-    return "timer for the majority check" if timer == "quorum" else f"{timer} timer"
+    return "CheckQuorum timer" if timer == "quorum" else f"{timer} timer"
 
 
 def _written(event: e.FsyncStarted | e.FsyncDone) -> str:

@@ -88,7 +88,7 @@ class FileFacts:
         if by_node and "" in by_node and len(by_node) > 1:
             several = len(by_node) > 2
             unowned = len(by_node.pop(""))
-            self.report.skip(f"{NO_OWNER}, among lines of several" if several else NO_OWNER, unowned)
+            self.report.skip(f"{NO_OWNER}, in a file with several nodes" if several else NO_OWNER, unowned)
         # Writers that say nothing of raft's keep the time too, as long as they must be the same node.
         silent = set(self.fine) - {each.key for each in said} if len(by_node) == 1 else set()
         return [self._stream(node, lines, silent) for node, lines in by_node.items()]
@@ -106,7 +106,7 @@ class FileFacts:
         told = self.names.group
         for channel, count in counts.items():
             if channel != told:
-                self.report.skip(f"of the channel {channel}: a Raft group of its own (told is {told})", count)
+                self.report.skip(f"from channel {channel}, which is another Raft group (raftlab shows {told})", count)
         return [each for each in self.said if each.channel in ("", told)]
 
     def _date(self, said: list[FactLine]) -> None:

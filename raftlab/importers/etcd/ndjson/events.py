@@ -21,9 +21,9 @@ if TYPE_CHECKING:
 
 _COUNTED_BY: Final = {"MsgVoteResp": CANDIDATE, "MsgPreVoteResp": PRE_CANDIDATE}
 _SAYS_NOTHING: Final = {
-    "Ready": "Ready: raft hands its work over, nothing changes",
-    "Commit": "Commit: the index rises, the node's next line says how far",
-    "ApplyConfChange": "ApplyConfChange: a configuration that was in force before",
+    "Ready": "Ready: this event changes no state",
+    "Commit": "Commit: the new commit index is in the node's next line",
+    "ApplyConfChange": "ApplyConfChange: a configuration that the node has used before",
 }
 
 

@@ -70,7 +70,7 @@ def read(sources: Sequence[Source], progress: Progress | None = None) -> Importe
 
     def emit(line: Line) -> str:
         if line.role not in ROLES:
-            return f"a role that raft doesn't have: {line.role}"
+            return f"an unknown role: {line.role}"
         if line.name == "InitState" and line.node in nodes:
             del nodes[line.node]
             trace.emit(NodeCrashed, line.node)
@@ -101,7 +101,7 @@ def _lines(source: Source, number: int, report: FileReport, progress: Progress |
             report.skip("an event without node, state or role")
             continue
         if line.msg is not None and not 0 <= line.msg.entries <= _MOST_ENTRIES:
-            report.skip(f"a message with {line.msg.entries} entries, which none can hold")
+            report.skip(f"a message with {line.msg.entries} entries, which is impossible")
         else:
             found.append(line)
     return found

@@ -14,8 +14,8 @@ if TYPE_CHECKING:
     from raftlab.importers.fact import Fact
 
 SAYS_NOTHING_NEW = "a poll that says nothing new"
-STILL_SILENT = "a poll without an answer, like the one before"
-LATE = "a poll of an older state than is known by then"
+STILL_SILENT = "another poll without an answer"
+LATE = "a poll whose answer is already out of date"
 
 
 def poll_error(builder: Builder, member: Member, fact: Fact) -> str | None:

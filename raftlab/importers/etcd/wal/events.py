@@ -18,7 +18,7 @@ def record(builder: Builder, member: Member, fact: Fact) -> str:
     match payload:
         case Stored(entry):
             if builder.observer is not None and builder.observer.state(member).log.entry(entry.index) == entry:
-                return "an entry that the wire shows, when it was sent"
+                return "an entry that a recorded message already shows"
             _store(builder, member, entry)
         case HardState():
             _commit(builder, member, payload)

@@ -87,8 +87,10 @@ class Frames:
         """Return the trouble with the current record. A crash can tear a record only in the last segment."""
         record = f"{self._name}: record {self._number}, at offset {self._offset},"
         if looks_torn and not self.unread:
-            return Trouble("torn last record", f"{record} is incomplete: etcd didn't finish it (normal after a crash)")
-        return Trouble("damaged from here on", f"{record} is damaged ({why}): nothing from there on is used")
+            return Trouble(
+                "incomplete last record", f"{record} is incomplete: etcd didn't finish it (normal after a crash)"
+            )
+        return Trouble("damaged from here on", f"{record} is damaged ({why}). raftlab ignores it and all later records")
 
     def _segment(self, file: BinaryIO) -> Iterator[Record | Trouble]:
         while any(word := file.read(8)):

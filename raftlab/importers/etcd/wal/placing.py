@@ -36,7 +36,7 @@ def wals_of(streams: Sequence[Stream], reports: Sequence[FileReport]) -> list[li
             first = found.setdefault(stream.node, stream.facts)
             if first is not stream.facts:
                 raise TraceError(
-                    f"this is the WAL of {stream.node}, and so is {reports[first[0].source].file}. Name only one. "
+                    f"this file and {reports[first[0].source].file} are both WALs of {stream.node}. Name only one. "
                     "The files of one WAL belong in one folder",
                     file=reports[stream.facts[0].source].file,
                 )

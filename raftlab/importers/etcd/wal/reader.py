@@ -41,9 +41,9 @@ def gather(
     reading = Reading(number, report, names)
     if purged := sequence_of(source.segments[0]):
         were = f"{purged} segments were" if purged > 1 else "segment was"
-        reading.notes.append(f"the WAL's first {were} purged: the records before aren't known")
+        reading.notes.append(f"the WAL's first {were} deleted, so the oldest records are unknown")
     frames = Frames(source.segments)
-    why = "no record says whose it is"
+    why = "no record names its node"
     try:
         for record in frames.records(progress):
             reading.take(record)
@@ -55,7 +55,7 @@ def gather(
             reading.take(Trouble("segments after damage", f"{frames.unread} later segments of the WAL aren't used"))
     if reading.node:
         return [Stream(reading.finish(), clock=None, node=reading.node)]
-    nothing = f"nothing of this WAL can be read: {why}"
+    nothing = f"raftlab can't read any part of this WAL: {why}"
     if not source.found_in_directory:
         raise TraceError(nothing, file=source.name)
     report.lines = report.lines or 1

@@ -21,8 +21,8 @@ if TYPE_CHECKING:
     from raftlab.importers.etcd.names import Names
     from raftlab.importers.imported import FileReport
 
-FRAMEWORK: Final = "a WAL's own record (checksum, who writes)"
-REPEATS: Final = "a WAL's record that repeats what earlier ones said"
+FRAMEWORK: Final = "a record about the WAL itself (checksum or owner)"
+REPEATS: Final = "a WAL record that repeats earlier records"
 
 
 class State(Struct):

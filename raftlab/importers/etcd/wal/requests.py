@@ -89,9 +89,7 @@ def _request(data: bytes) -> Described:
     if 1301 in found:
         return _member_attributes(message(octets(found, 1301)))
     rest = ", ".join(str(number) for number in found if number not in (1, 100))
-    return Described(
-        "normal", f"request of a kind not known here (field {rest}): {len(data)} B, sha256 {_digest(data)}"
-    )
+    return Described("normal", f"unknown kind of request (field {rest}): {len(data)} B, sha256 {_digest(data)}")
 
 
 def _v2(found: Fields) -> Described:

@@ -155,15 +155,15 @@ def gather(
     """Return one stream of messages for each connection: only there, the order is certain."""
     links: dict[tuple[str, str, str], list[Fact]] = {}
     ids: dict[str, str] = {}
-    lacks = "JSON, but no message: it needs a time, a type, and numbers where numbers belong"
+    lacks = "JSON that isn't a message: a message needs a time, a type and valid numbers"
     for line, wire in read_objects(source, report, _decode, lacks, progress):
         at_us = time_of(wire.t)
         if at_us is None:
             report.skip(NO_TIME)
         elif not ((wire.sender or wire.src) and (wire.to or wire.dst)):
-            report.skip("it doesn't say who sent it to whom")
+            report.skip("a message without its sender or receiver")
         elif not wire.is_possible():
-            report.skip("numbers that no message has")
+            report.skip("a message with impossible numbers")
         else:
             sender, to = member_id(wire.src, wire.sender, ids, names), member_id(wire.dst, wire.to, ids, names)
             fact = Fact(number, line, at_us, str(wire.t), sender, "wire", (to,), payload=wire)
