@@ -155,7 +155,7 @@ def election_due(builder: Builder, member: Member, fact: Fact) -> str | None:
 
 def quorum_not_active(builder: Builder, member: Member, fact: Fact) -> None:
     """A leader that hears of no majority steps down: its next line says so."""
-    text = "it has not heard of a majority within an election timeout, and steps down"
+    text = "no majority has answered it for an election timeout, so it steps down"
     member.triggered(member.emit(e.SourceNoted, text=text), fact)
 
 
