@@ -250,7 +250,7 @@ def too_few_run(case: Case) -> bool:
     downs = [it for name in case.voters if (it := history.period("down", name, case.start_us))]
     if len(case.voters) < 2 or case.node not in case.voters or case.is_majority(len(case.voters) - len(downs)):
         return False
-    downs.sort(key=lambda it: it.end_us)
+    downs.sort(key=lambda it: (it.end_us, "back" not in it.marks))
     needed = downs[len(downs) - (len(case.voters) + 1) // 2]  # when this node is back, a majority runs
     case.marks = {"first": case.first}
     case.mark("back", needed.marks.get("back"))

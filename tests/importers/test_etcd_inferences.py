@@ -143,3 +143,26 @@ def test_a_follower_commits_only_as_far_as_the_message_reaches(tmp_path: Path) -
     )
 
     assert state_of(read([write(tmp_path / "msgs.jsonl", *lines)])).nodes["n2"].commit_index == 1
+
+
+@pytest.mark.parametrize(("beside", "index"), [((), 3), (("a.log",), 5), (("msgs.jsonl",), 5)])
+def test_a_poll_lowers_an_index_only_without_other_files(beside: tuple[str, ...], index: int, tmp_path: Path) -> None:
+    polls = [poll(at, "n1", "Follower", 2, commit=said, applied=said) for at, said in ((100, 5), (200, 3))]
+    write(tmp_path / "polls.jsonl", *polls)
+    write(tmp_path / "a.log", zap34(30_000, f"{A} became follower at term 2"))
+    write(tmp_path / "msgs.jsonl", message(0, "n1 n2", "MsgHeartbeatResp", 2))
+
+    node = state_of(read([tmp_path / name for name in ("polls.jsonl", *beside)])).nodes["n1"]
+
+    assert (node.commit_index, node.last_applied) == (index, index)
+
+
+@pytest.mark.parametrize(("writers", "owners"), [((A, A), [A]), ((A, B), [])])
+def test_a_rotated_file_needs_one_clear_owner(writers: tuple[str, str], owners: list[str], tmp_path: Path) -> None:
+    folder = tmp_path / ".hidden"  # only hidden folders inside the named one are skipped
+    folder.mkdir()
+    for number, node in enumerate(writers, 1):
+        write(folder / f"etcd.log.{number}", zap34(number, f"{node} became follower at term 2"))
+    write(folder / "etcd.log", zap34(9, "slow fdatasync", level="warn", took="2s"))
+
+    assert [it.node for it in of(read([folder]), e.SourceNoted)] == owners

@@ -86,7 +86,7 @@ def _show_role(observer: Observer, member: Member, status: RaftStatus) -> None:
         "role": (role, state.role),
         "leader": (builder.name(status.lead), state.leader),
     }
-    news: dict[str, Any] = {name: now for name, (now, known) in said.items() if known is UNKNOWN or now != known}
+    news: dict[str, Any] = {name: now for name, (now, known) in said.items() if now != known}
     elects = role is LEADER and (member.id, status.term) not in observer.led
     if elects:
         news.pop("role", None)
@@ -169,7 +169,7 @@ def _endpoint(observer: Observer, member: Member, answer: Poll, logged: bool) ->
     state = observer.state(member)
     news: dict[str, Any] = {}
     leader = None if answer.leader is None else observer.builder.name(answer.leader)
-    if not logged and answer.leader is not None and (state.leader is UNKNOWN or state.leader != leader):
+    if not logged and answer.leader is not None and state.leader != leader:
         news["leader"] = leader
     for field, said, known in (
         ("commit", answer.index, state.commit_index),
