@@ -37,7 +37,9 @@ def crash(cluster: Cluster, node: Node, now_us: int, cause: int, chance: Chance,
     if held is not None:
         # A node writes a snapshot before it deletes the entries, so the disk has everything up to there, and the term.
         sure = held.index if node.snapshot is None else max(held.index, node.snapshot.index)
-        if last > sure:
+        if lose:
+            last = min(last, sure)  # `lose` counts only durable entries
+        elif last > sure:
             last = chance.between(sure, last, "torn tail", node.name, node.crashes)
             while last > sure and (log.term_at(last) or 0) > held.term:
                 last -= 1  # a term is written before its entries

@@ -110,7 +110,8 @@ def _crash(command: c.Crash) -> str:
         return f"don't start {command.node} yet"
     if not command.lose:
         return f"crash {command.node}"
-    return f"crash {command.node}, and delete its last {'entry' if command.lose == 1 else f'{command.lose} entries'}"
+    entries = "saved entry" if command.lose == 1 else f"{command.lose} saved entries"
+    return f"crash {command.node}, and delete its last {entries}"
 
 
 def _read(command: c.Read) -> str:

@@ -11,7 +11,7 @@ import pytest
 
 from raftlab.content import data_path
 from raftlab.core import events as e
-from raftlab.core.messages import AppendEntries, InstallSnapshot, PreVote, ReadIndex, TimeoutNow
+from raftlab.core.messages import AppendEntries, AppendEntriesReply, InstallSnapshot, PreVote, ReadIndex, TimeoutNow
 from raftlab.core.rulebook import RULES
 from raftlab.core.scenario import TOPICS
 from raftlab.documents.writing import write_scenario
@@ -587,6 +587,7 @@ def test_torn_tail() -> None:
     assert run.cluster.nodes["n2"].log.last_index > before
     (second,) = run.all(e.NodeCrashed, node="n3")
     assert second.torn
+    assert second.last_index == max(it.match_index for it in run.sent(AppendEntriesReply, node="n3")) - 3
     assert run.all(e.DiskFoundTorn, node="n3")
     assert run.cluster.nodes["n3"].status.value == "crashed"
 

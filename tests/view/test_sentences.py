@@ -169,7 +169,7 @@ def test_a_lease_counts_on_its_leaders_clock() -> None:
     ("command", "said"),
     [
         (c.Crash("n2"), "crash n2"),
-        (c.Crash("n2", 3), "crash n2, and delete its last 3 entries"),
+        (c.Crash("n2", 3), "crash n2, and delete its last 3 saved entries"),
         (c.Propose("x=1"), "send `x=1` to the leader"),
         (
             c.Propose("x=1", "n2", "alice", 500_000),
