@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import os
+import re
 from pathlib import Path
 from typing import TYPE_CHECKING
 
@@ -76,7 +78,7 @@ def command(
         return
     from raftlab.window.film import ENDINGS, STORYBOARDS, check_export, export, storyboard
 
-    if target and board and Path(target).absolute() == Path(board).absolute():
+    if target and board and os.path.realpath(target) == os.path.realpath(board):
         raise click.UsageError("--export and --storyboard need two different files")
     for path, endings in ((target, ENDINGS), (board, STORYBOARDS)):
         if path is not None:
@@ -134,6 +136,6 @@ def find_parts(what: str | None, kind: str | None, first: str | None, last: str 
 
 def _size(text: str) -> tuple[int, int]:
     width, _, height = text.partition("x")
-    if not (width.isdecimal() and height.isdecimal() and 320 <= float(width) <= 7680 and 180 <= float(height) <= 4320):
+    if not (re.fullmatch(r"\d{3,4}x\d{3,4}", text) and 320 <= int(width) <= 7680 and 180 <= int(height) <= 4320):
         raise click.UsageError(f"--size must be WIDTHxHEIGHT, from 320x180 to 7680x4320, not {text!r}")
     return int(width), int(height)

@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 import signal
 import threading
+import warnings
 from contextlib import contextmanager
 from typing import TYPE_CHECKING, Final
 
@@ -13,6 +14,8 @@ from raftlab.core.errors import TraceError
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator
 
+_POSIX_CLASS: Final = r"(?<!\\)\[:\^?[a-z]{4,6}:\]"
+"""grep knows classes such as [:digit:]. Python would read them as single letters."""
 _PATIENCE_S: Final = 10.0
 """How long one line may take. Ordinary expressions need microseconds."""
 
@@ -54,16 +57,20 @@ def patience(lines: Callable[[], int], file: str) -> Iterator[None]:
         signal.signal(signal.SIGALRM, before)
 
 
-def python_spelling(text: str) -> str:
-    """Return a pattern with each `(?<name>...)` written as Python needs it."""
-    return re.sub(r"\(\?<(?=[A-Za-z_])", "(?P<", text)
+def user_pattern(text: str, flags: int = 0) -> re.Pattern[str]:
+    """Compile a pattern that can have groups such as `(?<name>...)`. Raise ValueError if the text is no pattern."""
+    try:
+        if found := re.search(_POSIX_CLASS, text):
+            raise ValueError(rf"raftlab doesn't know {found[0]}. Use \d, \s, \w or a range such as [a-z]")
+        with warnings.catch_warnings(action="ignore"):  # Python warns of correct patterns such as [[(]
+            return re.compile(re.sub(r"\(\?<(?=[A-Za-z_])", "(?P<", text), flags)
+    except (re.error, RecursionError, OverflowError, ValueError) as error:
+        raise ValueError(f"{text!r} isn't a regular expression: {error}") from None
 
 
 def compiled(text: str, file: str, line: int, column: int | None = None) -> re.Pattern[str]:
     """Return a pattern in which ^ and $ match at each line. Raise TraceError if the text is no pattern."""
     try:
-        return re.compile(python_spelling(text.strip()), re.MULTILINE)
-    except (re.error, RecursionError, OverflowError, ValueError) as error:
-        raise TraceError(
-            f"{text.strip()!r} isn't a regular expression: {error}", file=file, line=line, column=column
-        ) from None
+        return user_pattern(text.strip(), re.MULTILINE)
+    except ValueError as error:
+        raise TraceError(str(error), file=file, line=line, column=column) from None

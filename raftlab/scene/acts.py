@@ -301,7 +301,8 @@ class Director:
         if sender is None or start.row(sender) is None:
             return Act(start, end)
         # In the same step, the node can delete entries. That is the next beat.
-        rows = tuple(replace(new, log=old.log, last=old.last) for old, new in zip(start.rows, end.rows, strict=True))
+        pairs = ((start.row(new.name) or new, new) for new in end.rows)
+        rows = tuple(replace(new, log=old.log, last=old.last) for old, new in pairs)
         end = replace(end, rows=rows, columns=start.columns)
         term = beat.facts["term"]
         return Act(start, end, (Flight("term", sender, node, str(term), term, back=_is_forward(start, node)),))

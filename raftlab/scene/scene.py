@@ -118,7 +118,7 @@ class Show:
         if self.beats[number].kind == "elect.start" and number + 1 < len(self.beats):
             # A person can act before the next beat. A node that hears the request later must keep its term.
             nodes = self.timeline.state(self.beats[number + 1].position).nodes
-            pairs = zip(act.start.rows, act.end.rows, strict=True)
+            pairs = ((act.start.row(new.name) or new, new) for new in act.end.rows)
             rows = (
                 old if old.name in nodes and nodes[old.name].current_term == old.term else new for old, new in pairs
             )

@@ -30,6 +30,8 @@ if TYPE_CHECKING:
     from raftlab.trace import Timeline
 
 ENDING: Final = ".notes.yaml"
+_JOINERS: Final = "\u200c\u200d"
+"""These are invisible, but languages such as Persian need them for correct spelling."""
 _NEAR: Final = 256
 """A note looks for its event among so many events before and after its time."""
 
@@ -67,10 +69,11 @@ class Notes:
         if trace is None:
             return
         beside, self._apart = beside_of(trace), apart_of(trace)
-        self.where = self._apart if not beside.exists() and self._apart.exists() else beside
+        # Path.exists raises an error if the name is too long.
+        self.where = self._apart if not os.path.exists(beside) and os.path.exists(self._apart) else beside
         self._files = (self._apart, beside)
         for file in self._files:
-            if file.exists():
+            if os.path.exists(file):
                 try:
                     self._all.update(_read(file))
                 except TraceError as error:
@@ -96,8 +99,8 @@ class Notes:
 
     def settle(self, timeline: Timeline) -> int:
         """Move the notes whose events have a new position, and return how many have moved."""
-        moved = 0
-        for note in list(self._all.values()):
+        moves: dict[int, Note] = {}  # by the new position
+        for note in self._all.values():
             length = len(timeline)
             if note.position < length and timeline.time_of(note.position) == note.at_us:
                 if note.what in ("", what_of(timeline.event(note.position))):
@@ -105,11 +108,16 @@ class Notes:
             elif not timeline.complete and note.position >= length:
                 continue  # it may still come
             place = _place_of(note, timeline)
-            if place >= 0 and place != note.position and place not in self._all:
-                self._take_away(note)
-                self._all[place] = self._new[place] = replace(note, position=place)
-                moved += 1
-        return moved
+            if place >= 0 and place != note.position:
+                moves.setdefault(place, note)
+        # A note can take the place of another one only if that one moves too.
+        while taken := (moves.keys() & self._all.keys()) - {note.position for note in moves.values()}:
+            moves = {place: note for place, note in moves.items() if place not in taken}
+        for note in moves.values():
+            self._take_away(note)
+        for place, note in moves.items():
+            self._all[place] = self._new[place] = replace(note, position=place)
+        return len(moves)
 
     # -- writing ---------------------------------------------------------------------------------------------
 
@@ -148,7 +156,7 @@ class Notes:
             told = self._write_apart(self.where, error)
         try:
             for file in self._files:
-                if file != self.where and file.exists():
+                if file != self.where and os.path.exists(file):
                     self._write(file)  # a note that was deleted must not come back from the other file
         except OSError:
             return told  # the next save tries again
@@ -225,7 +233,8 @@ def apart_of(trace: Path) -> Path:
     directory = Path(chosen) if chosen else Path(user_data_dir("raftlab", appauthor=False))
     whole = trace.resolve()
     digest = hashlib.sha256(os.fsencode(whole)).hexdigest()[:10]
-    return directory / "notes" / f"{whole.name}-{digest}{ENDING}"
+    name = os.fsencode(whole.name)[:230].decode(errors="ignore")  # the name of a file has at most 255 bytes
+    return directory / "notes" / f"{name}-{digest}{ENDING}"
 
 
 def _read(file: Path) -> dict[int, Note]:
@@ -276,4 +285,4 @@ def _written(notes: list[Note]) -> bytes:
 
 def _plain(text: str) -> str:
     """One line of what can be read: no ends of lines, nothing that a terminal or YAML would stumble over."""
-    return "".join(letter for letter in " ".join(text.split()) if letter.isprintable()).strip()
+    return "".join(letter for letter in " ".join(text.split()) if letter.isprintable() or letter in _JOINERS).strip()

@@ -113,16 +113,26 @@ def _standard_input() -> Iterator[str]:
     import sys
     import tempfile
 
-    with tempfile.NamedTemporaryFile(prefix="stdin-", suffix=".log") as file:
-        while file.tell() <= MOST_INPUT_BYTES and (data := sys.stdin.buffer.read(1 << 20)):
-            file.write(data)
-        if file.tell() > MOST_INPUT_BYTES:
+    with tempfile.TemporaryDirectory() as folder:
+        copy = Path(folder, "stdin")
+        try:
+            with copy.open("wb") as file:
+                while file.tell() <= MOST_INPUT_BYTES and (data := sys.stdin.buffer.read(1 << 20)):
+                    file.write(data)
+        except OSError as error:
+            raise TraceError(
+                f"raftlab can't copy standard input to {tempfile.gettempdir()}: {error.strerror}. "
+                "Save the input in a file, and open this file"
+            ) from None
+        if copy.stat().st_size > MOST_INPUT_BYTES:
             raise TraceError(
                 f"standard input has more than {MOST_INPUT_BYTES >> 30} GB. Save the part that matters in a file, "
                 "and open this file"
             )
-        file.flush()
-        yield file.name
+        try:
+            yield str(copy)
+        except TraceError as error:
+            raise TraceError(str(error).replace(str(copy), copy.name)) from None
 
 
 def refuse_scenario(name: str) -> None:

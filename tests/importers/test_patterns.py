@@ -171,6 +171,9 @@ events:
     ("text", "message"),
     [
         ("events: []\n", r"shop.yaml:1:9: this list is empty"),
+        ("knows: [rols]\nevents: {match: a, skip: b}", "Did you mean 'roles'"),
+        ("events: {match: '[[:digit:]]', skip: b}", r"1:17: .*doesn't know \[:digit:\]"),
+        ("events: {match: '[^[:space:]]', skip: b}", r"doesn't know \[:space:\]"),
         ("line: x\n", r"needs the key 'events'"),
         ("events:\n  - match: '('\n    event: BecameLeader\n", r"shop.yaml:2:12: '\(' isn't a regular expression"),
         ("events:\n  - match: 'a'\n    event: BecameLeder\n", r"shop.yaml:3:12: .*Did you mean 'BecameLeader'"),

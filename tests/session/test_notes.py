@@ -12,6 +12,7 @@ from hypothesis import strategies as st
 from raftlab.core.errors import TraceError
 from raftlab.session.notes import Note, Notes, apart_of, beside_of, what_of
 from raftlab.trace import Timeline
+from tests import stories
 from tests.tui.screens import recorded
 
 
@@ -285,3 +286,34 @@ def test_notes_that_were_merged_by_hand_stay_and_can_be_read_again(tmp_path: Pat
     Notes(trace).put(5, 0, "")
 
     assert '"alice / bob"' in beside_of(trace).read_text()
+
+
+@pytest.mark.parametrize(
+    ("events", "places"), [((20, 21), [20, 21]), ((20, 19), [20, 19]), ((20, 20), [19, 20]), ((21, 21), [21, 20])]
+)
+def test_neighbours_move_together_and_no_note_replaces_another(
+    trace: Path, events: tuple[int, int], places: list[int]
+) -> None:
+    timeline = stories.timeline()
+    for old, new, text in zip((19, 20), events, "ab", strict=True):
+        Notes(trace).put(old, timeline.time_of(new), text, what_of(timeline.event(new)))
+    notes = Notes(trace)
+
+    notes.settle(timeline)
+    notes.put(0, 0, "c")
+
+    assert {note.text: note.position for note in Notes(trace)} == {"a": places[0], "b": places[1], "c": 0}
+
+
+def test_a_trace_with_a_very_long_name_can_have_notes(trace: Path) -> None:
+    long = trace.with_name("x" * 250)
+
+    Notes(long).put(1, 0, "kept")
+
+    assert [note.text for note in Notes(long)] == ["kept"]
+
+
+def test_a_note_keeps_the_joiners_that_some_languages_need(trace: Path) -> None:
+    Notes(trace).put(1, 0, "a\u200cb\u200dc")
+
+    assert [note.text for note in Notes(trace)] == ["a\u200cb\u200dc"]

@@ -15,7 +15,8 @@ from raftlab.core.messages import AnyMessage, Message
 from raftlab.documents.yaml_reader import Document
 from raftlab.files import read_text_file
 from raftlab.importers.patterns.fields import LOG_ENDS, OWN, Fields
-from raftlab.importers.regexes import python_spelling
+from raftlab.importers.regexes import user_pattern
+from raftlab.trace.codec import EVERYTHING
 
 if TYPE_CHECKING:
     from collections.abc import Iterable
@@ -135,7 +136,7 @@ def read_format(path: Path | str) -> Format:
         node_prefix=keys["node_prefix"].text() if "node_prefix" in keys else "",
         owner=_regex(keys["owner"], parts, "node") if "owner" in keys else None,
         aliases=tuple(_regex(item, parts, "name", "alias") for item in _items(keys.get("aliases"))),
-        knows=keys["knows"].texts() if "knows" in keys else None,
+        knows=tuple(item.choice(EVERYTHING) for item in _items(keys["knows"])) if "knows" in keys else None,
         trouble=tuple(_regex(item, parts) for item in _items(keys.get("trouble"))),
         samples=tuple(map(_sample, _items(keys.get("samples")))),
         **{key: _regex(keys[key], parts) for key in _SEARCH_KEYS if key in keys},
@@ -170,9 +171,9 @@ def _regex(reader: Reader, parts: dict[str, str], *needed: str) -> re.Pattern[st
             reader.wrong(f"there is no part {name}. Add it to 'parts'")
         text = text.replace(f"%{{{name}}}", parts.get(name, ""))
     try:
-        pattern = re.compile(python_spelling(text))
-    except (re.error, RecursionError, OverflowError, ValueError) as error:
-        reader.wrong(f"{text!r} isn't a regular expression: {error}")
+        pattern = user_pattern(text)
+    except ValueError as error:
+        reader.wrong(str(error))
         return re.compile("")
     for group in needed:
         if group not in pattern.groupindex:
