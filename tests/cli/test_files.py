@@ -197,7 +197,7 @@ def test_no_command_waits_for_a_pipe(arguments: list[str], tmp_path: Path) -> No
         ("show cut --size $(printf %05000d 640)x360", 2, "--size must be"),
         ("diagnose - < /dev/null", 2, "raftlab: stdin: this file is empty"),
         ("--version; ulimit -f 1; yes | raftlab diagnose -", 2, "can't copy standard input"),
-        ('run figure-8 -o - | sed \'210s/"node":"s/"node":"x/\' | raftlab export - -o new.html', 0, "written"),
+        ('run figure-8 -o - | sed \'210s/"node":"s/"node":"x/;220q\' | raftlab export - -o new.html', 0, "written"),
         ("show zero.yaml --storyboard new.png", 0, "written"),
     ],
 )
