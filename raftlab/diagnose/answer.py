@@ -91,7 +91,8 @@ def diagnose(timeline: Timeline, name: str = "trace", broken: Sequence[Broken] =
         repeated.setdefault((case.kind, *case.nodes, case.values.get(kinds()[case.kind].each)), []).append(case)
     findings = tuple(writer.finding(cases) for cases in repeated.values())
     if findings:
-        return Diagnosis(False, findings[0].headline, findings, f"{writer.remarks()} {writer.zone(findings)}".strip())
+        remarks = writer.no_leader(findings), writer.remarks(), writer.zone(findings)
+        return Diagnosis(False, findings[0].headline, findings, " ".join(filter(None, remarks)))
     return writer.without_findings()
 
 
@@ -193,6 +194,15 @@ class _Writer:
         if history.shutdown:
             said.append(f"A shutdown begins at {self._time(history.shutdown.at_us)}.")
         return Diagnosis(healthy, " ".join(filter(None, [*said, self.remarks()])))
+
+    def no_leader(self, findings: Sequence[Finding]) -> str:
+        """Name the nodes that still start elections at the end, unless the first finding is about that."""
+        history = self.history
+        if history.simulated or kinds()[findings[0].kind].sign in ("search", "down"):
+            return ""
+        searches = (history.period("search", name, history.end_us, 3 * SECOND) for name in history.files)
+        nodes = [it.node for it in searches if it and "back" not in it.marks and it.values["tries"] > 2]
+        return fill("At the end of these files, {nodes} <nodes:has|have> no leader.", {"nodes": nodes})
 
     def remarks(self) -> str:
         """Return the sentences about missing files and corrected clocks."""

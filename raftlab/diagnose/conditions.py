@@ -34,6 +34,16 @@ def empty_nodes_elect(case: Case) -> bool:
     return case.mark("new_leader", new)
 
 
+def ids_are_swapped(case: Case) -> bool:
+    """Each of these nodes answers at the address of another one of them."""
+    owners = {it.peer: it.values["owner"] for it in case.signs if it.peer != it.values["owner"]}
+    case.nodes = sorted(owners)
+    panics = case.history.all("entries-missing", "", case.start_us - SECOND, case.end_us + OLD_NEWS)
+    case.mark("panic", next((it for it in panics if it.node in owners), None))
+    other = next((it for it in case.signs if it.peer != case.first.peer), None)
+    return bool(owners) and set(owners) == set(owners.values()) and case.mark("other", other)
+
+
 def has_another_id(case: Case) -> bool:
     """A process has the id of another node. Its lines seem to come from that node, so they prove nothing about it."""
     history, writer = case.history, case.first.node
@@ -68,6 +78,24 @@ def was_restored(case: Case) -> bool:
     """The node's last start was from a restored snapshot."""
     start = case.history.last("started", case.node, end_us=case.first.at_us + SECOND)
     return bool(start and start.values.get("restored")) and case.mark("start", start)
+
+
+def starts_empty_after_add(case: Case) -> bool:
+    """A leader adds a voter. Then this node starts without data, and that leader ignores it."""
+    history = case.history
+    start = history.last("started", case.node, case.start_us - OLD_NEWS, case.start_us + SECOND)
+    if not start or start.values.get("term") != 0:
+        return False
+    for name in case.others:
+        leads = history.last("leads", name, end_us=start.at_us)
+        added = leads and history.last("voters", name, leads.at_us + 1, start.at_us)
+        new = set(added.values["voters"]).difference(history.voters(name, added.at_us - 1)) if added else set()
+        if added and new and not any(it.peer in new for it in history.all("connected", name, added.at_us, start.at_us)):
+            case.marks |= {"start": start, "added": added}
+            if case.mark("gave_up", history.first("lost-majority", name, added.at_us, case.end_us)):
+                case.nodes += [name]
+            return True
+    return False
 
 
 def count_both_sides(case: Case) -> bool:
@@ -474,6 +502,18 @@ def _is_near_a_start(case: Case, sign: Sign) -> bool:
         return start is history.first("line", case.node) and not start.values.get("term")  # a new node
     just_started = start and (start.values.get("term") or at_us < start.at_us + 4 * SECOND)
     return bool(just_started or history.first("started", sign.node, at_us - 2 * SECOND, at_us))
+
+
+def gets_plain_http(case: Case) -> bool:
+    """The node closes these connections, and at the same time it refuses many connections without TLS."""
+    history, at_us = case.history, case.marks["first"].at_us
+    flags = history.last("flags", case.node, end_us=at_us)
+    rejected = history.all("connection-rejected", case.node, flags.at_us if flags else -EVER, case.end_us + OLD_NEWS)
+    plain = [it for it in rejected if "not look like a TLS" in it.values["error"]]
+    if sum(abs(it.at_us - at_us) < SECOND for it in plain) < 3 or (flags and flags.values["url"].startswith("http:")):
+        return False
+    case.marks["plain"], case.start_us, case.end_us = plain[0], plain[0].at_us, plain[-1].at_us
+    return bool(re.search("EOF|reset by peer", case.values["error"]))
 
 
 def lookup_fails(case: Case) -> bool:

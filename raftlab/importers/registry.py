@@ -229,5 +229,8 @@ def _check_one_cluster(names: Names) -> None:
         return
     told = "; ".join(f"cluster {cluster}: {', '.join(found)}" for cluster, found in clusters.items())
     raise TraceError(
-        f"these files are from {len(clusters)} clusters. Name the files of one cluster only: {told}", file=files[0]
+        f"these files are from {len(clusters)} clusters. Name the files of one cluster only: {told}. "
+        "If these nodes should be one cluster, their data can differ: stop the clients, and keep all data. "
+        "Then compare `--initial-cluster` and `--initial-cluster-token` on all nodes",
+        file=files[0],
     )

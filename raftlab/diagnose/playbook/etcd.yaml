@@ -30,6 +30,7 @@ signs:
   disk-error: ['no space left on device|read-only file system|input/output error|disk quota exceeded|file too large']
   file-limit: ['file descriptors are used|file descriptor limit|too many open files']
   no-memory: ['cannot allocate memory|out of memory']
+  memory-fault: ['^fatal: fatal error: fault']
   no-access: ['^fatal: …(error listing data dir|failed to list data dir|cannot access \w+ directory|/member…permission denied)']
   alarm-removed: ['alarm disarmed']
   no-space: ['exceeded backend quota(…quota-size: (?P<limit>[\d.]+ \w+))?', 'alarm…NOSPACE', 'database space exceeded|etcdserver: no space']
@@ -88,6 +89,9 @@ advice:
       command: etcdctl endpoint status --cluster -w table
       reason: This changes nothing. It shows the leader, the terms and the alarms.
     - text: Give raftlab the log files of all nodes for the same 5 minutes.
+  swapped:
+    - text: "Stop {nodes}. Start each one with its own data directory and its own address."
+      reason: Check the mounts and `--data-dir`. Don't remove a node, and don't delete any data.
   wrong-id:
     - text: "Compare the addresses in this list with your machines. Don't remove {owner}."
       command: etcdctl member list -w table
@@ -126,6 +130,13 @@ advice:
     - *majority
     - *replace
     - text: If the other nodes are not a majority, restore a snapshot instead. Also check the disk with `journalctl -k`.
+  memory-fault:
+    - text: Look for `bolt` in the lines after the error. If it isn't there, check the machine's memory and skip the repair.
+      reason: etcd reads its database file as memory, so a file that is too short causes this error.
+    - *is-back
+    - *copy
+    - *majority
+    - *replace
   unknown-peer-removal: [*copy, *majority, *replace]
   already-bootstrapped:
     - text: "Look for {node}'s data. If it is there, correct `--data-dir` or the mount, and you are done."
@@ -154,6 +165,9 @@ advice:
     - text: If the whole cluster is lost, stop all nodes. Restore the same file on each one.
       command: *restore
       reason: "Risk: all changes after the snapshot are lost. Keep the old directories."
+  new-instead-of-join:
+    - text: "Stop {node}, and move `{directory}` away. Start {node} with `--initial-cluster-state=existing`."
+      reason: "Use the settings that `etcdctl member add` printed. Don't change {added}'s data."
   cluster-id-mismatch: &two-clusters
     - text: Compare the data of both sides before you delete any.
       command: etcdctl --endpoints=EACH_NODE endpoint status -w json
@@ -179,6 +193,11 @@ advice:
   key-usage: *certificates
   own-certificate: *certificates
   connection-rejected: [{text: "Find the client or node at {address}. Check its certificate, its CA file, and that it uses `https`."}]
+  expects-tls:
+    - text: "Check that {node}'s peer address in this list begins with `https`."
+      command: etcdctl member list -w table
+    - text: "If it doesn't, start {node} with `http` again. Or give all nodes certificates, and then change the address."
+      command: "etcdctl member update {id} --peer-urls={url}"
   plain-http: [{text: "Start {node} with `--peer-cert-file`, `--peer-key-file` and `https` addresses."}]
   removed-still-running:
     - text: "If the removal was on purpose, turn off the service on {node}."

@@ -12,9 +12,21 @@
 # {mark} is the node of a mark. [is|was] depends on the mark `back`. <nodes:is|are> depends on the number of `nodes`.
 
 # -- lost data ---------------------------------------------------------------------------------------------------
+swapped:
+  sign: wrong-id
+  about: cluster
+  when: [ids_are_swapped]
+  headline: "{nodes} have each other's data directory or address."
+  effect: "From {time} on, messages reach the wrong node."
+  steps:
+    first: "The process at {peer}'s address has the ID of {owner}."
+    other: "The process at {other.peer}'s address has the ID of {other.owner}."
+    panic: "The process with {panic}'s ID stops."
+    stop: "{?stop.seen}{stop} stops."
 wrong-id:
   about: peer
   when: [has_another_id]
+  unless: [swapped]
   headline: "The process at {node}'s address has the ID of {owner}."
   effect: "This begins at {first.time}. The process uses {owner}'s data or a copy of it, or the address is wrong."
   steps:
@@ -35,7 +47,7 @@ empty-majority:
 empty-disk:
   sign: entries-missing
   when: [log_is_empty]
-  unless: [wrong-id]
+  unless: [swapped, wrong-id]
   headline: "{node} lost its data and [can't|could not] start."
   effect: &start-fails
     - "{node} fails at {first.time}. It starts again at {back.time}."
@@ -107,18 +119,29 @@ restore-mistake:
     start: "{node} starts from a restored snapshot."
     stop: *stops
     last: "The nodes have logged this {times}."
+new-instead-of-join:
+  sign: other-cluster
+  when: [starts_empty_after_add]
+  unless: [restore-mistake]
+  headline: "{node} started a new cluster, instead of joining the cluster of {added}."
+  effect: *mismatch
+  steps:
+    start: "{node} starts without data, and gets a different cluster ID."
+    added: "Leader {added} adds a voter."
+    gave_up: "{gave_up} hears no majority, and steps down."
+    first: "{peer} ignores {node}."
 cluster-id-mismatch:
   sign: other-cluster
   about: odd-one
   when: [count_both_sides]
-  unless: [restore-mistake]
+  unless: [restore-mistake, new-instead-of-join]
   headline:
     - "{?unsure}{first} and {peer} have different cluster IDs. raftlab can't tell which one is wrong."
     - "{node} has a different cluster ID from the nodes that it talks to."
   effect: *mismatch
   steps: {<<: *mismatch-steps, start: *restarts}
 stranger:
-  unless: [restore-mistake, cluster-id-mismatch]
+  unless: [restore-mistake, new-instead-of-join, cluster-id-mismatch]
   headline: "{node} and another node have different cluster IDs."
   effect: *mismatch
   steps: &line-steps {first: *logs, last: *again}
@@ -170,6 +193,16 @@ plain-http:
   about: peer
   headline: "{node} speaks plain HTTP, but {others} <others:expects|expect> TLS."
   steps: {first: "{first} connects to {node} with TLS, and gets an answer without TLS.", start: *restarts, stop: *stops}
+expects-tls:
+  sign: unreachable
+  about: peer
+  when: [should_answer, gets_plain_http]
+  unless: [node]
+  headline: "{node} expects TLS, but gets connections without TLS. {others} could not connect to it."
+  steps:
+    plain: "{node} refuses a connection without TLS."
+    first: "{first} can't connect to {node}: `{error}`."
+    stop: *stops
 removed-still-running:
   when: [starts_after_removal]
   headline: "{node} was removed from the cluster, but somebody started it again."
@@ -245,6 +278,10 @@ no-memory:
   headline: "{node} could not get enough memory."
   effect: *can-be-fatal
   steps: *line-steps
+memory-fault:
+  headline: "{node} crashed with a memory fault. A damaged database file can cause this."
+  effect: *start-fails
+  steps: *fatal-steps
 no-access:
   headline: "{node} [can't|could not] use its data directory."
   effect: *start-fails
@@ -603,7 +640,7 @@ snapshot-slow:
   steps: *line-steps
 connection-rejected:
   least: 3
-  unless: [certificate-expired, certificate-early, trusts-nobody, tls-rejected, key-usage, plain-http]
+  unless: [certificate-expired, certificate-early, trusts-nobody, tls-rejected, key-usage, plain-http, expects-tls]
   headline: "TLS connections from {address} to {node} failed: `{error}`."
   steps: *error-steps
 connection-broke:

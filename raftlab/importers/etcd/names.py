@@ -21,9 +21,9 @@ class Names:
             self.clusters[cluster].append(file)
 
     def say(self, identifier: str, name: str) -> None:
-        """Note the name of an id."""
-        if identifier and name:
-            self._said.setdefault(identifier, name)
+        """Note the name of an id. The first name stays, unless two ids have it, as after a swap of their disks."""
+        if identifier and name and not self.bearer(self._said.get(identifier, "")):
+            self._said[identifier] = name
 
     def bearer(self, name: str) -> str:
         """Return the id with this name, or "" unless there is exactly one."""
@@ -43,11 +43,12 @@ class Names:
                 self._name_at_url.setdefault(url, name)
 
     def key(self, identifier: str) -> str:
-        """Return the node's key. If two ids have the same name, the first one gets it."""
+        """Return the node's key. If two ids have the same name, the first one that uses it itself gets it."""
         key = self._keys.get(identifier)
         if key is None:
             name = self._said.get(identifier) or self._name_by_url(identifier)
-            key = identifier if name is None or name in self._taken else name
+            is_anothers = identifier not in self._said and name in self._said.values()
+            key = identifier if name is None or is_anothers or name in self._taken else name
             self._taken.add(key)
             self._keys[identifier] = key
         return key

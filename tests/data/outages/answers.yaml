@@ -1,4 +1,4 @@
-# Outages that were caused on purpose on real etcd clusters (3.5 with zap, 3.4 with capnslog), and their headlines.
+# Outages caused on purpose on real etcd clusters (3.5 with zap, 3.4 mostly with capnslog), and their headlines.
 # Each headline was compared with what was done to the cluster.
 addrestart-35:
 - Somebody added 32d4bed68e6298d2, but it didn't answer. So leader n1 lost its majority.
@@ -145,3 +145,12 @@ wipe-34:
 - n3 lost its data and can't start.
 wipenew-35:
 - n2 lost its data and could not start.
+addnew-34:
+- n2 started a new cluster, instead of joining the cluster of n1.
+halftls-35:
+- n3 expects TLS, but gets connections without TLS. n2 could not connect to it.
+shortdb-35:
+- n4 crashed with a memory fault. A damaged database file can cause this.
+swap-34:
+- n2 and n3 have each other's data directory or address.
+- n2 and n3 were down, so the cluster of 3 nodes lost its majority.
