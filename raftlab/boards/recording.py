@@ -116,7 +116,7 @@ class Recording(Board, frozen=True):
         rows = [*map(_row, played), *_whole(line)][-PLAYED:]
         return Sheet(
             self.files.beats.get(line.name, ""),
-            f"{line.time}  {line.text if line.node else 'This is our note, not a line of a log file.'}",
+            f"{line.time}  {line.text if line.node else 'This note is not from a log file.'}",
             (*rows, *[()] * (PLAYED - len(rows))),
             act=Act(self.files.picture(self.at - 1), end, line.flights),
         )
@@ -166,7 +166,7 @@ class Recording(Board, frozen=True):
         if word == "open":
             return [type(self)(self.files, at, is_open=True)]
         if not self.files.lines[at].node:
-            raise CommandError("This is our note. Pick a line of a log file.")
+            raise CommandError("This is only a note. Pick a line of a log file.")
         return [replace(self, at=at, picked=self.files.lines[at], only="" if rest else self.only)]
 
     def _next_place(self, way: str) -> int:

@@ -92,7 +92,7 @@ def _carry_out(world: World, block: Block) -> list[str]:
                 action(world, command)
             except (AssertionError, ValueError) as error:
                 # First logs can contradict each other, and a follower can forward an impossible membership change.
-                raise Unsupported(f"unsupported: our engine can't go on from this state: {error}") from None
+                raise Unsupported(f"unsupported: raftlab can't continue from this state: {error}") from None
     return handlers
 
 

@@ -126,7 +126,8 @@ def dead(cluster: Cluster, calm: Calm, commit_before: int) -> list[str]:
     majority = [cluster.nodes[name] for name in calm.majority if name in cluster.nodes]
     leaders = [node.name for node in majority if node.role is LEADER and node.status is UP]
     if not leaders:
-        return [f"{NO_LEADER} {', '.join(calm.majority)} after {CALM_TIMEOUTS} calm timeouts at {cluster.now_us} us"]
+        waited = f"{CALM_TIMEOUTS} election timeouts without a new fault"
+        return [f"{NO_LEADER} {', '.join(calm.majority)} after {waited} (checked up to {cluster.now_us} us)"]
     if all(cluster.nodes[name].commit_index <= commit_before for name in leaders):
         return [f"{', '.join(leaders)} {NO_COMMIT} (checked up to {cluster.now_us} us)"]
     return []

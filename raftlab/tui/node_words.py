@@ -104,7 +104,7 @@ def _add_peers(found: Facts, node: Node) -> None:
         found[f"peer {peer}"] = _progress_text(progress)
     if node.role is LEADER:
         for peer, sent_us in (node.acked or {}).items():
-            found[f"{peer} followed at"] = f"{format_us(sent_us)} on this node's clock"
+            found[f"{peer} last answered"] = f"a message sent at {format_us(sent_us)} ({node.name}'s clock)"
 
 
 def _progress_text(progress: Progress) -> str:

@@ -22,7 +22,7 @@ if TYPE_CHECKING:
 _FEW: Final = 4
 """So many entries that follow one another and fared alike are shown each by itself."""
 
-_LEAST_INTERESTING: Final = ("timer", "followed at", "lease")
+_LEAST_INTERESTING: Final = ("timer", "last answered", "lease")
 
 
 class EntryChange(Struct, frozen=True):

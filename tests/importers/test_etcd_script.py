@@ -81,7 +81,7 @@ def test_first_logs_that_contradict_each_other_end_the_trace(tmp_path: Path) -> 
 
     imported = read([write(tmp_path / "script.txt", "log-level none\n", commands, run)])
 
-    assert "our engine can't go on" in str(imported.events[-1])
+    assert "raftlab can't continue" in str(imported.events[-1])
 
 
 @pytest.mark.parametrize("change", ["rtrue", "r1 r2"])
@@ -91,4 +91,4 @@ def test_an_impossible_change_that_a_follower_forwards_ends_the_trace(change: st
 
     imported = read([write(tmp_path / "script.txt", *(f"{command}\n----\nok\n\n" for command in commands))])
 
-    assert "our engine can't go on" in str(imported.events[-1])
+    assert "raftlab can't continue" in str(imported.events[-1])

@@ -154,7 +154,7 @@ def test_what_a_crash_takes_along() -> None:
 def test_disks_and_clocks() -> None:
     held = e.MessageHeld(40, "n1", None, None, "n2", m.AppendEntriesReply(3, True, 5))
     assert describe(held) == "n1 can't answer n2 yet: it waits for its disk."
-    assert at(e.FsyncDone, 4, 3, "n1") == "n1 now has term 3, its vote for itself and its log up to entry 4 on disk."
+    assert at(e.FsyncDone, 4, 3, "n1") == "n1 has saved to disk: term 3, its vote for itself and its log up to entry 4."
     assert at(e.DiskChanged, None, 3_000_040) == "The disk of n1 hangs for 3.0 s."
     assert at(e.DiskChanged, DiskModel(10, 1_000)).endswith("needs 10 us to write an entry and 1 ms for an fsync.")
     assert at(e.ClockChanged, 980_000) == "The clock of n1 now runs 2% too slow."

@@ -37,8 +37,8 @@ LOGS: tuple[Rule, ...] = (
     Rule(
         "check_consistency",
         "5.3",
-        "A follower checks the entry just before the new entries. It accepts them only if this entry matches the "
-        "leader's.",
+        "A follower checks the entry just before the new entries. If that entry is missing or differs from the "
+        "leader's entry, the follower refuses the new entries.",
         "Log Matching",
         (
             Variant(
@@ -205,8 +205,8 @@ LOGS: tuple[Rule, ...] = (
     Rule(
         "refuse_torn_disk",
         "dissertation 3.8",
-        "A node does not start if its disk has lost saved data. Perhaps the node has confirmed entries that it "
-        "doesn't have any more.",
+        "A node does not start if its disk has lost saved data. The lost data can include entries that the node "
+        "has already confirmed.",
         "Leader Completeness",
         (
             Variant(

@@ -31,7 +31,7 @@ def add_lines(found: list[Beat], lines: Sequence[StoryLine], timeline: Timeline)
             gone = [beat for beat in found if beat.is_about(line.skip) and beat.at_us >= after]
             gone = gone if line.at_us is None else gone[:1]
             if not gone:
-                raise ScenarioError(f"the story has no beat {line.skip!r} to skip")
+                raise ScenarioError(f"the story has no beat {line.skip!r} to skip. Correct or remove this `skip`")
             found = [beat for beat in found if beat not in gone]
     written = follow(found, lines, timeline)
     for beat in written:
@@ -58,7 +58,10 @@ def follow(found: Sequence[Beat], lines: Sequence[StoryLine], timeline: Timeline
                 (it for it in found if it.kind == line.see and it.position > position and it.at_us >= after), None
             )
             if beat is None:
-                raise ScenarioError(f"the story has no beat {line.see!r} after {_seconds(timeline, position)}")
+                raise ScenarioError(
+                    f"the story has no beat {line.see!r} after {_seconds(timeline, position)}. "
+                    "Check the name in `see`, the time in `at`, and the order of your `beats`"
+                )
         elif line.message:
             place = _next_message(timeline, line.message, max(position + 1, timeline.index_at(after - 1) + 1))
             beat = Beat("message", place, timeline.time_of(place), {})

@@ -24,7 +24,7 @@ if TYPE_CHECKING:
     from raftlab.scene.cells import Canvas
     from raftlab.tui.debug.view import View
 
-FILTERS: Final = ("all events", "without noise", "only steps", "only important events")
+FILTERS: Final = ("all events", "no routine events", "only the main steps", "only important events")
 """What the list shows at each level."""
 TOP: Final = 1
 """The first line says what is left out."""

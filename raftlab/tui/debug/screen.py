@@ -420,7 +420,7 @@ class DebugScreen(Screen[None]):
         back = self.bench.trail.back(position)
         effect = out(self.session.timeline, position) if back is None else back
         if effect is None:
-            self.say("raftlab knows no effect of this event.")
+            self.say("As far as raftlab knows, this event caused nothing.")
             return
         self.seek(effect)
         if back is None:

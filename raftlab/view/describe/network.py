@@ -117,7 +117,7 @@ WORDS |= (
     short(e.MessageSent, lambda event: f"{event.node} {sends(event.to, event.message)}{_FATES.get(event.fate, '')}"),
     short(e.TimerFired, lambda event: f"{event.node}'s {_timer_name(event.timer)} runs out"),
     short(e.TimerCancelled, lambda event: f"{event.node} stops its {_timer_name(event.timer)}"),
-    short(e.FsyncDone, lambda event: f"{event.node} now has {_written(event)} on disk"),
+    short(e.FsyncDone, lambda event: f"{event.node} has saved to disk: {_written(event)}"),
     short(e.DiskFoundTorn, lambda event: f"{event.node} does not start, because its disk has lost saved data"),
     short(e.HeldReleased, lambda event: f"{event.node} can now send the messages that waited for its disk"),
 )
