@@ -32,7 +32,7 @@ ELECTIONS: tuple[Rule, ...] = (
     Rule(
         "adopt_term",
         "5.1",
-        "A node adopts a higher term when it receives a message with this term. Then the node is a follower. But "
+        "When a node receives a message with a higher term, it adopts this term. Then the node is a follower. But "
         "if the node ignores a vote request (rule `keep_to_leader`), it keeps its term.",
         "Election Safety",
         (
@@ -138,7 +138,7 @@ ELECTIONS: tuple[Rule, ...] = (
             ),
             Variant(
                 "vote-by-commit-index",
-                "A voter compares the candidate's log only with its own commit index. But the voter doesn't always "
+                "A voter compares the candidate's log only with the voter's commit index. But the voter doesn't always "
                 "know about the latest commits.",
                 "outdated-candidate",
                 ("Leader Completeness", "State Machine Safety"),
@@ -234,8 +234,8 @@ ELECTIONS: tuple[Rule, ...] = (
     Rule(
         "check_quorum",
         "dissertation 6.2",
-        "With CheckQuorum, a leader steps down if no majority has answered it for an election timeout. At the first "
-        "check after a voter joins, the leader counts this voter even without an answer.",
+        "With CheckQuorum, a leader steps down if no majority has answered it for an election timeout. A new voter "
+        "doesn't have to answer before the next check: the leader counts it anyway.",
         "Liveness",
         (
             Variant(
@@ -272,7 +272,7 @@ ELECTIONS: tuple[Rule, ...] = (
         "give_up_transfer",
         "dissertation 3.10",
         "A leader gives up an unfinished transfer after an election timeout. Then it accepts new commands again. "
-        "It gives up at once if the next leader is no longer a voter.",
+        "If the chosen node is no longer a voter, the leader gives up at once.",
         "Liveness",
     ),
 )

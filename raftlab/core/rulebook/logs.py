@@ -50,7 +50,7 @@ LOGS: tuple[Rule, ...] = (
             ),
             Variant(
                 "append-compacted-again",
-                "A follower stores an entry a second time although its snapshot already contains this entry.",
+                "A follower's snapshot already contains an entry. The follower stores this entry again.",
                 "append-after-snapshot",
                 ("Log Matching", "State Machine Safety"),
                 "willemt/raft #118",
@@ -98,7 +98,7 @@ LOGS: tuple[Rule, ...] = (
     Rule(
         "acknowledge",
         "5.3",
-        "A follower confirms its log only up to the last entry named in the leader's message. The follower's later "
+        "A follower confirms entries only up to the last index in the leader's message. The follower's later "
         "entries can differ from the leader's.",
         "Quorum Commit",
         (
@@ -120,9 +120,8 @@ LOGS: tuple[Rule, ...] = (
         (
             Variant(
                 "match-on-rejection",
-                "When a follower refuses entries, the leader tries again from an earlier entry. It wrongly counts all "
-                "entries before this "
-                "one as confirmed.",
+                "When a follower refuses entries, the leader tries again from an earlier entry. The leader wrongly "
+                "assumes that the follower has all entries before that one.",
                 "refusal-with-a-hint",
                 ("Quorum Commit", "Leader Completeness", "State Machine Safety"),
                 "CCF (NSDI 2025), microsoft/CCF #5326",
@@ -144,8 +143,8 @@ LOGS: tuple[Rule, ...] = (
     Rule(
         "commit_own_term",
         "5.4.2",
-        "A leader counts copies only for entries of its own term. When it commits such an entry, it also commits all "
-        "entries before it.",
+        "A leader counts how many nodes have an entry only if the entry is from its own term. When it commits such an "
+        "entry, it also commits all entries before it.",
         "Own Term",
         (
             Variant(

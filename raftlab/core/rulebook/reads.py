@@ -41,8 +41,8 @@ READING: tuple[Rule, ...] = (
     Rule(
         "confirm_lead",
         "dissertation 6.4",
-        "A leader sends a message to all other nodes. If a majority answers, this node was still the leader at the "
-        "time of the message.",
+        "A leader sends a message to all other nodes. If a majority answers, this node was still the leader when it "
+        "sent the message.",
         "Linearizable Read",
     ),
     Rule(

@@ -22,8 +22,8 @@ SNAPSHOTS: tuple[Rule, ...] = (
     Rule(
         "install_snapshot",
         "7",
-        "A follower installs a snapshot if the snapshot ends after the follower's commit index. If its log contains "
-        "the snapshot's last entry, the follower keeps the entries after it.",
+        "A follower installs a snapshot if the snapshot ends after the follower's commit index. If the follower "
+        "already has the snapshot's last entry, it keeps all later entries.",
         "Log Matching",
     ),
 )
