@@ -155,7 +155,7 @@ class Recording(Board, frozen=True):
         if word == "only":
             places = replace(self, only=rest)._places()
             if not places:
-                raise CommandError(f"this recording has no lines of {rest!r}")
+                raise CommandError(f"this recording has no lines from {rest!r}")
             return [replace(self, only=rest, at=next((it for it in places if it >= self.at), places[-1]))]
         if word in self.looks:
             return [replace(self, at=self._next_place(word))]

@@ -62,7 +62,7 @@ def command(traces: tuple[str, ...], output: str, first: str | None, last: str |
     ending = path.suffix.lower()
     if ending not in FORMS:
         there = ", ".join(f"{it} ({words})" for it, words in FORMS.items())
-        what = f"{ending} is unknown" if ending else "it has none"
+        what = f"{ending} is unknown" if ending else "this file has none"
         raise RaftlabError(
             f"{output}: raftlab chooses the format by the file's ending, and {what}. The endings are {there}"
         )

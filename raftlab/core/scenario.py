@@ -111,7 +111,7 @@ class Scenario(Struct, frozen=True):
         if missing:
             raise ScenarioError(
                 f"scenario {self.name!r} needs {', '.join(missing)}, "
-                f"but a cluster of {count} has only {', '.join(nodes)}"
+                f"but a cluster of size {count} has only {', '.join(nodes)}"
             )
         return replace(self, nodes=nodes)
 

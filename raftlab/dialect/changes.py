@@ -34,7 +34,9 @@ def read_changes(text: str) -> tuple[Change, ...]:
     found = []
     for word in text.split():
         if word[0] not in "vlru" or not word[1:].isdecimal():
-            raise ValueError(f"{word!r} isn't a membership change: write v2, l2, r2 or u2")
+            raise ValueError(
+                f"{word!r} isn't a membership change: write v2 (voter), l2 (learner), r2 (remove) or u2 (update)"
+            )
         found.append(Change(word[0], str(int(word[1:]))))
     return tuple(found)
 
@@ -43,7 +45,7 @@ def changed(config: Config, changes: tuple[Change, ...], transition: str) -> Con
     """Return the configuration after the changes. An empty list ends a joint configuration.
 
     Raises:
-        ValueError: no voter would be left, or several voters change without a joint configuration.
+        ValueError: this change removes the last voter, or several voters change without a joint configuration.
     """
     if not changes:
         if not config.outgoing:
@@ -54,7 +56,7 @@ def changed(config: Config, changes: tuple[Change, ...], transition: str) -> Con
     if transition == "auto" and len(changes) == 1:
         simple = _applied(config, (), changes)
         if len(set(simple.voters) ^ set(config.voters)) > 1:
-            raise ValueError("several voters can't change without a joint configuration")
+            raise ValueError("to change more than one voter, use a joint configuration")
         return simple
     joint = _applied(config, config.voters, changes)
     return Config(joint.voters, joint.outgoing, joint.learners, joint.learners_next, transition != "explicit")
@@ -73,7 +75,7 @@ def _applied(config: Config, outgoing: tuple[str, ...], changes: Iterable[Change
         elif change.what == "l":
             (waiting if known and name in outgoing else learners).add(name)
     if not voters:
-        raise ValueError("no voter would be left")
+        raise ValueError("this change removes the last voter")
     return ordered(Config(tuple(voters), outgoing, tuple(learners), tuple(waiting)))
 
 

@@ -236,4 +236,4 @@ def _argument(scanner: _Scanner) -> Argument:
         depth += (character == "(") - (character == ")")
         value += character
     scanner.at = opened - 1
-    raise scanner.mistake(f"{key}=( needs a ) after its last value")
+    raise scanner.mistake(f"the list of `{key}` isn't closed: add `)` after its last value")

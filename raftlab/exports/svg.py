@@ -56,7 +56,7 @@ Ends = tuple[float, float, float, float]
 def space_time_svg(timeline: Timeline, start: int, stop: int) -> str:
     """The diagram of the events start .. stop - 1 (positions count from 0), as the text of an SVG file.
 
-    Noise (timers, heartbeats that change nothing) is left out, and counted.
+    Routine events (timers, heartbeats that change nothing) are left out, and counted.
 
     Raises:
         TraceError: there are more than MOST_EVENTS, or they make more than MOST_ROWS rows.
@@ -318,7 +318,7 @@ class _Sheet:
         shows = f"events {window.first:,} to {window.last:,} · {first} to {last}"
         if header.unit == "clock":
             shows += f" · {_moment(self.timeline.time_of(window.first)):%Y-%m-%d} UTC"
-        left_out = f" · {hidden:,} of noise left out (timers, heartbeats)" if hidden else ""
+        left_out = f" · {hidden:,} routine event{'s' * (hidden != 1)} hidden (timers, heartbeats)" if hidden else ""
         self.write(20, 52, shows + left_out, "muted")
         if self.label:
             self.write(self.width - 20, 32, self.label, "title bad", ' style="text-anchor:end"')

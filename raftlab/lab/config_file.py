@@ -128,7 +128,7 @@ def open_config(file: str) -> ConfigFile:
     encoding = "utf-16" if data.startswith((b"\xff\xfe", b"\xfe\xff")) else "utf-8-sig"
     config = read_config(data.decode(encoding, "replace"), file)
     if not any(line.flag or "ETCD_" in line.name for line in config.lines):
-        raise Located("this file has no setting of etcd. Name a file with lines such as `ETCD_NAME=n1`", file=file)
+        raise Located("this file has no etcd settings. Name a file with lines such as `ETCD_NAME=n1`", file=file)
     return config
 
 

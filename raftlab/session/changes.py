@@ -71,8 +71,12 @@ def parameter_change(parameters: Parameters, word: str, text: str) -> SetParamet
     if wrong := conflicts(changed):
         raise CommandError(wrong[0][1])
     if word == "heartbeat-interval" and changed.heartbeat_interval_us < LEAST_HEARTBEAT_US:
-        raise CommandError(f"raftlab can't show so many heartbeats. Choose at least {LEAST_HEARTBEAT_US // 1000}ms")
+        raise CommandError(
+            f"raftlab can't show so many heartbeats. Choose an interval of at least {LEAST_HEARTBEAT_US // 1000}ms"
+        )
     longest_us = MOST_HEARTBEATS * changed.heartbeat_interval_us
     if word in ("election-timeout", "heartbeat-interval") and changed.election_timeout_max_us > longest_us:
-        raise CommandError(f"raftlab can show timeouts of up to {MOST_HEARTBEATS} heartbeats ({longest_us / 1e6:g}s)")
+        raise CommandError(
+            f"the election timeout can be at most {MOST_HEARTBEATS} heartbeat intervals ({longest_us / 1e6:g}s)"
+        )
     return SetParameters(values)

@@ -201,7 +201,7 @@ def _word_of(value: str, quoted: str | None, known: list[str], word: str) -> str
     for name, values in (("kind", KINDS), ("message", MESSAGES)):
         if spelt(value, values):
             return name
-    hint = f"Write {', '.join(WORDS[:-1])} or invariant before it"
+    hint = f"Write {', '.join(WORDS[:-1])} or invariant before this word"
     raise QueryError(f"raftlab doesn't know {value!r}. {hint}, for example `text {value!r}`")
 
 

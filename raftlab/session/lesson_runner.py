@@ -125,6 +125,6 @@ def _may(played: PlayedStep, word: str) -> None:
     """Refuse what isn't for the learner now."""
     if word not in played.step.allow:
         words = ", ".join(played.step.allow) or "no commands"
-        raise CommandError(f"this step allows {words}, not {word}")
+        raise CommandError(f"you can't use `{word}` here: this step allows {words}")
     if played.judge.verdict is not None and not played.judge.verdict.right:
-        raise CommandError("this try is over: start the step again")
+        raise CommandError("this attempt has failed: start the step again")

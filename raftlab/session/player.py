@@ -110,7 +110,7 @@ class Player:
     def _moment(self) -> tuple[Timeline, int]:
         moment = self.show.moment(self.beat)
         if moment is None:
-            raise CommandError("this picture doesn't show one cluster")
+            raise CommandError("this works only in a picture of exactly one cluster")
         return moment
 
     def tick(self, elapsed_ms: float) -> None:

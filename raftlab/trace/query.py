@@ -156,7 +156,7 @@ class Query:
                     return False
                 raise QueryError(f"{self.text!r}: {error}") from None
             except OverflowError as error:
-                raise QueryError(f"{self.text!r} has no answer: {error}") from None
+                raise QueryError(f"raftlab can't calculate {self.text!r}: {error}") from None
 
         return ask
 

@@ -150,7 +150,7 @@ class Timeline:
         late = [at for at, event in enumerate(events, first) if event.cause is not None and not 0 <= event.cause < at]
         if late:
             cause = events[late[0] - first].cause
-            raise TraceError(f"event {late[0]} can't follow from event {cause}. Use the original trace")
+            raise TraceError(f"event {late[0]} has an impossible cause: event {cause}. Use the original trace")
         self._last_us = times[-1]
 
     def refresh(self) -> int:

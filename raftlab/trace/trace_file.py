@@ -84,7 +84,8 @@ class TraceFile:
                     rest = rest[self._plain.write(rest) :]  # a disk that is nearly full takes only a part
             except OSError as error:
                 raise TraceError(
-                    f"there is no room to unpack it in {tempfile.gettempdir()} ({error.strerror})", file=str(self.path)
+                    f"there is no room to unpack this file in {tempfile.gettempdir()} ({error.strerror})",
+                    file=str(self.path),
                 ) from None
         self._unpacked = self._raw.tell()
         self.size += len(piece)

@@ -121,7 +121,7 @@ class MembersScreen(Columns[ChangeMembers]):
 
     BINDINGS: ClassVar[list[BindingType]] = [
         shown("a", "add", "add a node"),
-        shown("w", "way", "joint, or one voter at a time"),
+        shown("w", "way", "choose how the voters change"),
         shown("s", "stay", "stay joint"),
         shown("enter", "ask", "send the change"),
     ]
@@ -204,6 +204,6 @@ def next_name(taken: list[str]) -> str:
 
 _HINTS: Final[tuple[Line, ...]] = (
     (Said("a digit or space: move a node · a: add a new node", "muted"),),
-    (Said("w: joint, or one voter at a time · s: stay joint until you leave it", "muted"),),
+    (Said("w: choose how the voters change · s: stay in joint consensus", "muted"),),
     (Said("enter: send the change · esc: close", "muted"),),
 )

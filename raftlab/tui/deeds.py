@@ -86,17 +86,17 @@ DEEDS: Final = {
         lambda node, key: Read(key, node or None, "serializable"), "Which node should answer?", ("read", "", _KEY),
     ),
     "watch": Deed(
-        "watch a key", "you hear of every change", "watch",
-        lambda node, key: Watch(key, node or None), "Which node should tell you of changes?",
+        "watch a key", "a node reports each change of the key", "watch",
+        lambda node, key: Watch(key, node or None), "Which node should report the changes?",
         ("watch", "", f"{_KEY}. x* watches all keys that begin with x"),
     ),
     "transfer": Deed(
         "hand over", "the leader asks another node to lead", "transfer",
         lambda node, _: TransferLeadership(node), "Which node should lead?",
     ),
-    "members": Deed("change the membership", "nodes join or leave, get or lose a vote", "members"),
+    "members": Deed("change the membership", "add or remove voters and learners", "members"),
     "leave-joint": Deed(
-        "leave joint consensus", "only the new list of voters counts", "leave-joint", lambda _, __: LeaveJoint()
+        "leave joint consensus", "use only the new list of voters", "leave-joint", lambda _, __: LeaveJoint()
     ),
     "snapshot": Deed(
         "take a snapshot", "a snapshot replaces old entries", "snapshot",
@@ -121,7 +121,7 @@ DEEDS: Final = {
     "clock": Deed(
         "change a clock", "a node's clock runs fast or slow", "clock",
         lambda node, text: SetClock(node, _rate_ppm(text)), "Which clock should run fast or slow?",
-        ("run at", "110%", "how fast the clock of {} runs: 100% is right, 110% is 10% too fast, 50% is half as fast"),
+        ("run at", "110%", "the clock speed of {}: 100% is normal, 110% is 10% too fast, 50% is half as fast"),
     ),
     "keep-alive": Deed(
         "keep a lease alive", "the lease's timer starts again", "keep-alive",

@@ -54,7 +54,7 @@ class HomeScreen(Screen[None]):
 
     BINDINGS: ClassVar[list[BindingType]] = [
         shown("enter,l", "learn", "learn", "open the lesson", display="enter"),
-        shown("w", "watch", "watch a cluster", "watch a cluster, and act on it"),
+        shown("w", "watch", "watch a cluster", "watch and control a cluster"),
         shown("d", "debug", "debug log files", "step through a trace or log files"),
         hidden("up", "move(-1)", "the lesson above"),
         hidden("down", "move(1)", "the lesson below"),

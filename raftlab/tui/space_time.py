@@ -162,7 +162,8 @@ class SpaceTime(Cells):
         return Diagram(
             canvas, theme, self.app.no_color, self._plan(width, seen, times), self._rows, self._arrows,
             relations(around, self._position) if around else {}, self._position, self.top, times,
-            states_of(self._state), self._window.before, self._words, f"{hidden:,} hidden as noise" if hidden else "",
+            states_of(self._state), self._window.before, self._words,
+            f"{hidden:,} routine event{'s' * (hidden != 1)} hidden" if hidden else "",
         ).draw()  # fmt: skip
 
     def _times(self, seen: list[Row], width: int) -> list[str]:

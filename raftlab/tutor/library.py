@@ -72,7 +72,7 @@ def new_lesson(name: str) -> Path:
     if not NAME.fullmatch(name):
         raise LessonError(f"a lesson's name must be lower-case words with hyphens, such as one-crash, not {name!r}")
     if name in map(_name_of, others):
-        raise LessonError(f"there is a lesson {name!r} already: choose another name")
+        raise LessonError(f"the lesson {name!r} already exists: choose another name")
     folder = course / f"{max(map(_number_of, others), default=0) + 1:02}-{name}"
     folder.mkdir(parents=True)
     try:

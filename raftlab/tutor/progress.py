@@ -214,7 +214,7 @@ class Progress:
         """
         try:
             if msgspec.json.decode(document, type=_Version).raftlab_progress > _VERSION:
-                raise OSError(None, "a newer raftlab wrote it")
+                raise OSError(None, "a newer raftlab wrote this file")
             kept = msgspec.json.decode(document, type=_Kept)
         except JSON_ERRORS as error:
             aside = set_aside(path)

@@ -85,7 +85,7 @@ def test_only_the_moves_that_a_task_allows_can_be_made() -> None:
     play = LessonPlay(*small(STRUCTURE, TEXT), Progress())
 
     assert [key.key for key in play.board_keys] == ["p"]
-    with pytest.raises(CommandError, match="allows add, not clear"):
+    with pytest.raises(CommandError, match="`clear` here: this step allows add"):
         play.move("clear")
 
 

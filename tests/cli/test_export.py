@@ -86,7 +86,7 @@ def test_json_names_what_broke_in_the_range(tmp_path: Path) -> None:
         ),
         (
             ["-o", "story"],
-            "story: raftlab chooses the format by the file's ending, and it has none. The endings are .mmd",
+            "story: raftlab chooses the format by the file's ending, and this file has none. The endings are .mmd",
         ),
         (["-o", "story.json", "--from", "99999"], "there is no event in this range"),
         (

@@ -41,7 +41,7 @@ def test_a_learner_becomes_a_voter() -> None:
     [
         (THREE, "", "no joint configuration to leave"),
         (JOINT, "v4", "already a joint"),
-        (Config(("1",)), "r1", "no voter would be left"),
+        (Config(("1",)), "r1", "this change removes the last voter"),
     ],
 )
 def test_what_cannot_be(before: Config, changes: str, why: str) -> None:

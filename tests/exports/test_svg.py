@@ -52,7 +52,7 @@ def test_a_crash_and_the_election_that_follows() -> None:
     assert {"leader-crash", "n1", "n5", "crashes", "candidate", "leads", "vote? 2", "vote yes"} <= set(said)
     assert "n5 becomes the leader of term 2." in said
     assert "2.500 s" in said
-    assert any(text.startswith("events ") and "of noise left out" in text for text in said)
+    assert any(text.startswith("events ") and "routine events hidden" in text for text in said)
 
 
 def test_it_needs_nothing_else() -> None:
@@ -170,4 +170,4 @@ def test_noise_is_left_out_and_counted() -> None:
     said = texts(space_time_svg(run("leader-crash"), 0, 120))
 
     assert "ok 0" not in said
-    assert any("of noise left out" in text for text in said)
+    assert any("routine events hidden" in text for text in said)

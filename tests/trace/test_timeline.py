@@ -310,8 +310,8 @@ def test_a_fork_that_goes_another_way_has_states_of_its_own(length: int) -> None
 @pytest.mark.parametrize(
     ("change", "words"),
     [
-        (('"cause":0', '"cause":5000'), "can't follow from event 5000"),
-        (('"cause":0', '"cause":-7'), "can't follow from event -7"),
+        (('"cause":0', '"cause":5000'), "has an impossible cause: event 5000"),
+        (('"cause":0', '"cause":-7'), "has an impossible cause: event -7"),
         (('"at_us":0,', '"at_us":9223372036854775807,'), "is earlier than the event before it"),
     ],
 )

@@ -55,7 +55,7 @@ async def test_over_and_back_over_go_from_step_to_step() -> None:
         await pilot.press("end", "S", "s", "s")
         assert session.position == len(recorded()) - 1
         await pilot.press("home", "S")
-        assert "Nothing happened before" in words_in(app, "#keys")
+        assert "There is no earlier event" in words_in(app, "#keys")
 
 
 async def test_into_the_causes_and_back_out_the_same_way() -> None:
@@ -78,7 +78,7 @@ async def test_into_the_causes_and_back_out_the_same_way() -> None:
         await pilot.press("u", "U")
         assert session.position == second, "not the first effect of its cause"
         await pilot.press("home", "n", "u")
-        assert "No cause of this event is known" in words_in(app, "#keys")
+        assert "raftlab doesn't know what caused this event" in words_in(app, "#keys")
         await pilot.press("U")
         assert recorded().event(session.position).cause == 0
         assert "first effect" in words_in(app, "#keys")
@@ -88,7 +88,7 @@ async def test_back_to_where_the_last_jump_began() -> None:
     async with showing(debugger) as (app, pilot):
         session = screen_of(app).session
         await pilot.press("apostrophe")
-        assert "You have not jumped yet" in words_in(app, "#keys")
+        assert "There is no jump to undo" in words_in(app, "#keys")
         await pilot.press("n", "n", "end", "apostrophe")
         assert session.position == 1
         await pilot.press("apostrophe")
@@ -181,7 +181,7 @@ async def test_the_window_turns_breakpoints_off_and_deletes_them() -> None:
         assert "off" in words_on(app)
 
         await pilot.press("escape", "r")
-        assert "All are off" in words_in(app, "#keys")
+        assert "All breakpoints are off" in words_in(app, "#keys")
         await pilot.press("B", "right")
         await pilot.pause()
         assert screen_of(app).session.position == hits(BecameLeader)[0]

@@ -79,7 +79,7 @@ async def test_an_election_with_its_names_its_rows_and_its_signs() -> None:
         assert row_with(pane, "n2 votes for")[0] == "∥"
         assert "○◂" in row_with(pane, "n2 votes for"), "concurrent: said by a shape, not by a colour"
         assert "▸ here" in rows(pane)[-1]
-        assert "hidden as noise" in rows(pane)[-1]
+        assert "routine events hidden" in rows(pane)[-1]
 
 
 async def test_lanes_show_roles_by_shape_and_terms_by_number() -> None:

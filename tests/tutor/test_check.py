@@ -71,8 +71,8 @@ WRONG = [
         "stop-it: wrong path 2 leads to 'the goal', not to 'late'",
     ),
     ("path: [{crash: leader}], leads-to: no-leader", "path: [{crash: leader}], leads-to: late", "leads to 'no-leader'"),
-    ("    allow: [crash, propose]", "    allow: [propose]", "stop-it: this step allows propose, not crash"),
-    ("[{crash: follower-1}, {propose: \"x=2\"}]\n", "[{restart: n1}]\n", "step allows crash, propose, not restart"),
+    ("    allow: [crash, propose]", "    allow: [propose]", "stop-it: you can't use `crash` here"),
+    ("[{crash: follower-1}, {propose: \"x=2\"}]\n", "[{restart: n1}]\n", "you can't use `restart` here"),
     ("  - act: stop-it\n", "  - act: stop-it\n    do: [{resume: n1}]\n",
      "stop-it: this command needs a node that is paused"),
 ]  # fmt: skip

@@ -136,7 +136,7 @@ def test_an_act_is_judged_by_the_state_and_not_by_the_commands() -> None:
     it = play(at="stop-it")
     assert it.allowed == {"crash", "propose"}
     assert crashed(it) == 1
-    with pytest.raises(CommandError, match="this step allows crash, propose, not heal"):
+    with pytest.raises(CommandError, match="you can't use `heal` here: this step allows crash, propose"):
         it.do(Heal())
 
     it.do(Propose("a=1", client="someone"))
@@ -159,7 +159,7 @@ def test_a_wrong_turn_has_its_own_words_and_ends_the_try() -> None:
     assert it.verdict is not None
     assert (it.verdict.right, it.verdict.name, it.verdict.words) == (False, "no-leader", "The leader is gone.")
     assert (it.tries, it.passed) == (1, False)
-    with pytest.raises(CommandError, match="this try is over"):
+    with pytest.raises(CommandError, match="this attempt has failed"):
         it.do(Propose("x=1"))
     assert not it.next()
 

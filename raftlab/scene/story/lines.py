@@ -80,7 +80,9 @@ def follow(found: Sequence[Beat], lines: Sequence[StoryLine], timeline: Timeline
         elif line.why:
             beat.reason = line.why
         if line.check and not Query(line.check).holds(timeline.state(_end_of_step(timeline, position))):
-            raise ScenarioError(f"{line.check} isn't true at {_seconds(timeline, position)}: {line.say or line.ask}")
+            raise ScenarioError(
+                f"the check {line.check} isn't true at {_seconds(timeline, position)}: {line.say or line.ask}"
+            )
         beats.append(beat)
     return beats
 

@@ -57,7 +57,7 @@ class Breaks:
         """Go to the nearest event after (way 1) or before (-1) at which a breakpoint stops."""
         breakpoints = self.screen.bench.breakpoints
         if not breakpoints.enabled:
-            off = " All are off." if breakpoints.all else ""
+            off = " All breakpoints are off." if breakpoints.all else ""
             self.screen.say(f"There is no breakpoint to run to.{off} Press b to set one.")
             return
         search = breakpoints.search(self.screen.session.position, way)
@@ -278,7 +278,7 @@ class Notes:
         except RaftlabError as error:
             told = str(error)
         self.screen.update_views()
-        self.screen.say(told or "It is deleted.")
+        self.screen.say(told or "You deleted the note or bookmark.")
 
     def go(self, way: int) -> None:
         """Go to the next note (way 1), or to the last one before (-1)."""
@@ -302,7 +302,7 @@ class Notes:
         deeds = (
             Deed("e", "edit", lambda value: self.ask(int(value))),
             Deed("d,delete", "delete", lambda value: self._remove(int(value)), stays=True),
-            Deed("a", "a note here", lambda _: self.ask(), adds=True),
+            Deed("a", "add a note", lambda _: self.ask(), adds=True),
         )
         options = lambda: note_options(self.screen.view)  # noqa: E731
         Chooser("notes", options, 0, deeds, "There is no note.").ask(self.screen, self._go_to)

@@ -389,7 +389,7 @@ class DebugScreen(Screen[None]):
     def action_step(self, way: int) -> None:
         self.session.playing = False
         moved = self.session.step() if way > 0 else self.session.step_back()
-        self._said = "" if moved else "This is the last event." if way > 0 else "Nothing happened before."
+        self._said = "" if moved else "This is the last event." if way > 0 else "There is no earlier event."
         self.update_views()
 
     def action_over(self, way: int) -> None:
@@ -397,7 +397,7 @@ class DebugScreen(Screen[None]):
         timeline, position = self.session.timeline, self.session.position
         place = over(timeline, position) if way > 0 else back_over(timeline, position)
         if way < 0 and position < 0:
-            self.say("Nothing happened before.")
+            self.say("There is no earlier event.")
         else:
             self.seek(len(timeline) - 1 if place is None else place)
             if place is None:
@@ -408,11 +408,11 @@ class DebugScreen(Screen[None]):
         position = self.session.position
         cause = into(self.session.timeline, position)
         if cause is None:
-            self.say("No cause of this event is known.")
+            self.say("raftlab doesn't know what caused this event.")
             return
         self.bench.trail.went(position, cause)
         self.seek(cause)
-        self.say("U goes back.")
+        self.say("Press U to go back.")
 
     def action_out(self) -> None:
         """Go back to where `into` began, or else to the first event that this one caused."""
@@ -424,12 +424,12 @@ class DebugScreen(Screen[None]):
             return
         self.seek(effect)
         if back is None:
-            self.say("This is the first effect of that event.")
+            self.say("You jumped from an event to its first effect.")
 
     def action_return(self) -> None:
         """Go to where the last jump began."""
         if self._jumped_from is None:
-            self.say("You have not jumped yet.")
+            self.say("There is no jump to undo.")
         else:
             self.seek(self._jumped_from)
 
@@ -544,7 +544,7 @@ class DebugScreen(Screen[None]):
         def take(text: str) -> None:
             self.bench.criteria = parse_criteria(text, self.named) if text else None
             self.update_views()
-            self.say("esc lists all events again." if text else "")
+            self.say("Press esc to list all events again." if text else "")
 
         Prompt(
             "list only", value=old.words if old is not None else "", empty=True,
