@@ -11,6 +11,7 @@ from msgspec.structs import asdict
 
 from raftlab.cli.options import kind_option, traces_argument
 from raftlab.cli.output import json_time, open_to_read, print_json, say
+from raftlab.core.errors import SeveralClustersError, TraceError
 
 if TYPE_CHECKING:
     from raftlab.diagnose import Finding
@@ -34,13 +35,20 @@ def command(traces: tuple[str, ...], kind: str | None, form: str) -> None:
     Exit code 1 means that a rule of Raft is broken. If raftlab finds only other problems of the cluster, the exit code
     is 0.
     """
-    from raftlab.diagnose import as_markdown, as_text, diagnose
+    from raftlab.diagnose import as_markdown, as_text, diagnose, diagnose_clusters
 
-    opened = open_to_read(traces, kind, form)
-    timeline = opened.timeline
-    found = diagnose(timeline, traces[0], opened.broken)
+    try:
+        opened = open_to_read(traces, kind, form)
+        found = diagnose(opened.timeline, traces[0], opened.broken)
+    except SeveralClustersError as error:
+        try:
+            clusters = {name: open_to_read(files, kind, form) for name, files in error.clusters.items()}
+        except TraceError:  # some files can't be read alone, or a second time
+            raise error from None
+        opened = next(iter(clusters.values()))
+        found = diagnose_clusters({name: it.timeline for name, it in clusters.items()})
     if form == "json":
-        findings = [_finding(it, timeline.header.unit) for it in found.findings]
+        findings = [_finding(it, opened.timeline.header.unit, opened.input_copy) for it in found.findings]
         print_json({"healthy": found.healthy, "findings": findings})
     else:
         width = min(120, max(60, shutil.get_terminal_size((120, 24)).columns))
@@ -49,7 +57,7 @@ def command(traces: tuple[str, ...], kind: str | None, form: str) -> None:
         sys.exit(1)
 
 
-def _finding(finding: Finding, unit: str) -> dict[str, Any]:
+def _finding(finding: Finding, unit: str, input_copy: str) -> dict[str, Any]:
     return {
         "headline": finding.headline,
         "from": json_time(finding.from_us, unit),
@@ -57,7 +65,13 @@ def _finding(finding: Finding, unit: str) -> dict[str, Any]:
         "effect": finding.effect,
         "nodes": list(finding.nodes),
         "steps": [
-            {"text": it.text, "event": it.event, "time": json_time(it.at_us, unit), "file": it.file, "line": it.line}
+            {
+                "text": it.text,
+                "event": it.event,
+                "time": json_time(it.at_us, unit),
+                "file": it.file.replace(input_copy, "stdin") if input_copy else it.file,
+                "line": it.line,
+            }
             for it in finding.steps
         ],
         "do_first": [asdict(it) for it in finding.do_first],

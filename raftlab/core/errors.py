@@ -40,6 +40,14 @@ class TraceError(Located):
     """A trace, or a foreign log, can't be read."""
 
 
+class SeveralClustersError(TraceError):
+    """Log files name different clusters. `clusters` has the files of each cluster ID."""
+
+    def __init__(self, message: str, *, file: str, clusters: dict[str, list[str]]) -> None:
+        super().__init__(message, file=file)
+        self.clusters = clusters
+
+
 class QueryError(RaftlabError):
     """A query contains a mistake."""
 

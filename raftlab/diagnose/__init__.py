@@ -10,7 +10,7 @@ Only events are read, so a saved trace gives the same answer as its log files.
 
 from __future__ import annotations
 
-from raftlab.diagnose.answer import Diagnosis, Finding, diagnose
+from raftlab.diagnose.answer import Diagnosis, Finding, diagnose, diagnose_clusters
 from raftlab.diagnose.rendering import as_markdown, as_text
 
-__all__ = ["Diagnosis", "Finding", "as_markdown", "as_text", "diagnose"]
+__all__ = ["Diagnosis", "Finding", "as_markdown", "as_text", "diagnose", "diagnose_clusters"]

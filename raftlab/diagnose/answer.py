@@ -89,11 +89,34 @@ def diagnose(timeline: Timeline, name: str = "trace", broken: Sequence[Broken] =
     repeated: dict[tuple[object, ...], list[Case]] = {}
     for case in find_cases(history):
         repeated.setdefault((case.kind, *case.nodes, case.values.get(kinds()[case.kind].each)), []).append(case)
+        # After a failed join, the node's lines have another ID than the one that the leader added.
+        writer.missing = [it for it in writer.missing if it != case.values.get("unused_id")]
     findings = tuple(writer.finding(cases) for cases in repeated.values())
     if findings:
         remarks = writer.no_leader(findings), writer.remarks(), writer.zone(findings)
         return Diagnosis(False, findings[0].headline, findings, " ".join(filter(None, remarks)))
     return writer.without_findings()
+
+
+def diagnose_clusters(timelines: dict[str, Timeline]) -> Diagnosis:
+    """Say that the files are from several clusters, and who leads them. `timelines` has a trace for each cluster ID."""
+    kind, system = kinds()["several-clusters"], system_of("etcd-log")
+    steps: list[Step] = []
+    nodes: set[str] = set()
+    for cluster, timeline in timelines.items():
+        history = History(timeline, read_signs(timeline, system, ()), simulated=False)
+        nodes.update(history.files)
+        if sign := history.last("leads") or history.last("follows") or history.last("started"):
+            text = fill(kind.steps[sign.name], {**sign.values, "node": sign.node, "cluster": cluster})
+            steps.append(_Writer(timeline, cluster, history, system).step(text, sign, sign.at_us))
+    steps.sort(key=lambda it: it.at_us)
+    values = {"count": len(timelines), "clusters": list(timelines)}
+    finding = Finding(
+        "several-clusters", fill(kind.headline, values), fill(kind.effect, values), tuple(sorted(nodes)),
+        min(it.time_of(0) for it in timelines.values()), max(it.end_us for it in timelines.values()),
+        tuple(steps[:MOST_STEPS]), 0, tuple(system.advice["several-clusters"]),
+    )  # fmt: skip
+    return Diagnosis(None, finding.headline, (finding,))
 
 
 def fill(sentences: Sentences, values: dict[str, Any]) -> str:
@@ -145,7 +168,7 @@ class _Writer:
             sign = case.marks.get(mark.removesuffix("_begins"))
             if sign and len(steps) < MOST_STEPS and (text := fill(sentences, values)):
                 at_us = sign.start_us if mark.endswith("_begins") else sign.at_us
-                steps.setdefault(sign.position, self._step(text, sign, at_us))
+                steps.setdefault(sign.position, self.step(text, sign, at_us))
         effect = fill(kind.effect, values) or fill("The first sign is at {time}.", values)
         if len(cases) > 1:
             effect += f" This happened {len(cases):,} times, first at {self._time(cases[0].start_us)}."
@@ -245,7 +268,8 @@ class _Writer:
             values |= {mark: sign.node or True, f"{mark}.time": self._time(sign.at_us)}
         return values
 
-    def _step(self, text: str, sign: Sign, at_us: int) -> Step:
+    def step(self, text: str, sign: Sign, at_us: int) -> Step:
+        """Return a step with the line that proves the sign."""
         proof = sign.values.get("proof", sign.position)
         origin = self.timeline.origin(proof)
         file, line = (origin.file, origin.line) if origin else (self.name, sign.position + 2)

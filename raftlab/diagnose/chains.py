@@ -26,7 +26,12 @@ _AFTER_EFFECTS: Final = {
 }
 """So long after its cause a sign can still come. For other signs it is 3 s."""
 
-_TOGETHER: Final = {"stopped": "rolling-restart", "killed": "leaders-killed", "other-address": "other-addresses"}
+_TOGETHER: Final = {
+    "stopped": "rolling-restart",
+    "killed": "leaders-killed",
+    "other-address": "other-addresses",
+    "connection-rejected": "connections-rejected",
+}
 _RESTARTS: Final = ("stopped", "killed", "rolling-restart")
 
 
@@ -69,6 +74,9 @@ def _continues(row: list[Case], case: Case) -> bool:
     gap_us = case.start_us - before.end_us
     if case.kind != before.kind or case.kind not in _TOGETHER or gap_us > 10 * _MINUTE:
         return False
+    if case.kind == "connection-rejected":
+        is_same = all(case.values.get(key) == before.values.get(key) for key in ("address", "error"))
+        return is_same and (len(row) > 1 or case.node != before.node)
     are_back = "back" in before.marks and "back" in case.marks
     if case.kind == "killed":
         leader = before.marks.get("new_leader")
@@ -80,6 +88,9 @@ def _continues(row: list[Case], case: Case) -> bool:
 def _as_one(row: list[Case]) -> Case:
     case = Case(_TOGETHER[row[0].kind], "", [it.marks["first"] for it in row], row[0].history)
     case.nodes = sorted({it.node for it in row})
+    if row[0].kind == "connection-rejected":
+        case.marks["last"] = max((it.last for it in row), key=lambda it: it.at_us)
+        case.end_us = case.marks["last"].at_us
     case.mark("second", case.signs[1])
     case.mark("flags", row[0].marks.get("flags"))
     case.mark("back", row[-1].marks.get("back"))

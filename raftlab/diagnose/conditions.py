@@ -92,6 +92,7 @@ def starts_empty_after_add(case: Case) -> bool:
         new = set(added.values["voters"]).difference(history.voters(name, added.at_us - 1)) if added else set()
         if added and new and not any(it.peer in new for it in history.all("connected", name, added.at_us, start.at_us)):
             case.marks |= {"start": start, "added": added}
+            case.values["unused_id"] = min(new) if len(new) == 1 else ""
             if case.mark("gave_up", history.first("lost-majority", name, added.at_us, case.end_us)):
                 case.nodes += [name]
             return True

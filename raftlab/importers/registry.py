@@ -12,7 +12,7 @@ from functools import cache
 from pathlib import Path
 from typing import TYPE_CHECKING, Final, Protocol, cast
 
-from raftlab.core.errors import TraceError
+from raftlab.core.errors import SeveralClustersError, TraceError
 from raftlab.importers import shiviz
 from raftlab.importers.etcd import log as etcd_log
 from raftlab.importers.etcd import script as etcd_script
@@ -228,9 +228,10 @@ def _check_one_cluster(names: Names) -> None:
     if len(clusters) < 2 or len(set(files)) < len(files):
         return
     told = "; ".join(f"cluster {cluster}: {', '.join(found)}" for cluster, found in clusters.items())
-    raise TraceError(
+    raise SeveralClustersError(
         f"these files are from {len(clusters)} clusters. Name the files of one cluster only: {told}. "
         "If these nodes should be one cluster, their data can differ: stop the clients, and keep all data. "
         "Then compare `--initial-cluster` and `--initial-cluster-token` on all nodes",
         file=files[0],
+        clusters=clusters,
     )

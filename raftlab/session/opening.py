@@ -36,6 +36,8 @@ class Opened(Struct):
     timeline: Timeline
     files: list[FileReport]
     broken: list[Broken]
+    input_copy: str = ""
+    """The temporary file that had standard input. The origins of events name it."""
 
     def broken_until(self, position: int) -> list[Broken]:
         """The invariants that are broken at a position: by the trace's own events, or found on import."""
@@ -71,7 +73,9 @@ def open_traces(
         refuse_scenario(path)
     if "-" in paths:
         with _standard_input() as file:
-            return open_traces([file if path == "-" else path for path in paths], kind, progress, whole=whole)
+            opened = open_traces([file if path == "-" else path for path in paths], kind, progress, whole=whole)
+        opened.input_copy = file
+        return opened
     if kind is None and any(is_ours(path) for path in paths):
         if len(paths) > 1:
             raise TraceError("a trace of raftlab contains a whole cluster. Open one trace at a time")

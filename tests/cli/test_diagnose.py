@@ -86,3 +86,46 @@ def test_a_missing_file_is_one_message() -> None:
     result = raftlab("diagnose", "no-such.log", code=2)
     assert "no-such.log" in result.stderr
     assert "Traceback" not in result.output
+
+
+def write_log(path: Path, *lines: dict[str, str]) -> None:
+    records = ({"level": "warn", "ts": f"2026-03-09T02:14:0{at}.000Z", **it} for at, it in enumerate(lines))
+    path.write_text("".join(json.dumps(it, separators=(",", ":")) + "\n" for it in records), "utf-8")
+
+
+def start(node: str, cluster: str) -> dict[str, str]:
+    return {"level": "info", "msg": "starting local member", "local-member-id": node * 16, "cluster-id": cluster}
+
+
+def test_nodes_with_their_own_clusters_get_an_answer(tmp_path: Path) -> None:
+    for node in "ab":
+        leads = {"level": "info", "logger": "raft", "msg": f"{node * 16} became leader at term 2"}
+        write_log(tmp_path / f"{node}.log", start(node, f"{node}1"), leads)
+
+    found = json.loads(raftlab("diagnose", str(tmp_path), "--format", "json").stdout)
+
+    (finding,) = found["findings"]
+    assert found["healthy"] is None, "the clusters can be separate on purpose"
+    assert finding["headline"] == "These files are from 2 different clusters."
+    assert [(Path(it["file"]).name, it["line"]) for it in finding["steps"]] == [("a.log", 2), ("b.log", 2)]
+    assert "stop the clients" in finding["do_first"][0]["text"]
+
+
+@pytest.mark.parametrize(
+    ("address", "error", "sizes"),
+    [("10.0.0.9", "bad certificate", [2]), ("10.0.0.8", "bad certificate", [1, 1]), ("10.0.0.9", "too old", [1, 1])],
+)
+def test_one_bad_client_is_one_finding(address: str, error: str, sizes: list[int], tmp_path: Path) -> None:
+    for node, client, text in (("a", "10.0.0.9", "bad certificate"), ("b", address, error)):
+        line = {"msg": "rejected connection", "remote-addr": f"{client}:5000", "error": f"tls: {text}"}
+        write_log(tmp_path / f"{node}.log", start(node, "c1"), line, line, line)
+
+    found = json.loads(raftlab("diagnose", str(tmp_path), "--format", "json").stdout)
+
+    assert [len(it["nodes"]) for it in found["findings"]] == sizes
+
+
+def test_standard_input_has_no_temporary_path() -> None:
+    result = CliRunner().invoke(main, ["diagnose", "-", "--format", "json"], input=Path(LOGS[2]).read_bytes())
+
+    assert {step["file"] for it in json.loads(result.stdout)["findings"] for step in it["steps"]} == {"stdin"}

@@ -192,7 +192,14 @@ advice:
   tls-rejected: *certificates
   key-usage: *certificates
   own-certificate: *certificates
-  connection-rejected: [{text: "Find the client or node at {address}. Check its certificate, its CA file, and that it uses `https`."}]
+  connection-rejected: &find-client [{text: "Find the client or node at {address}. Check its certificate, its CA file, and that it uses `https`."}]
+  connections-rejected: *find-client
+  several-clusters:
+    - text: "If these nodes should be one cluster, stop the clients and keep the data of all nodes."
+      reason: "Each cluster can have keys that the others don't have."
+    - text: "Compare `--initial-cluster` and `--initial-cluster-token` on all nodes."
+      reason: "A new node that lists only itself starts its own cluster."
+    - text: "To look for other problems, run `raftlab diagnose` with the files of one cluster."
   expects-tls:
     - text: "Check that {node}'s peer address in this list begins with `https`."
       command: etcdctl member list -w table

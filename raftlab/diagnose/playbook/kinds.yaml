@@ -119,6 +119,13 @@ restore-mistake:
     start: "{node} starts from a restored snapshot."
     stop: *stops
     last: "The nodes have logged this {times}."
+several-clusters:  # answer.py makes it from the traces of several clusters
+  headline: "These files are from {count} different clusters."
+  effect: "The cluster IDs are {clusters}. Each cluster has its own data."
+  steps:
+    leads: "{node} becomes the leader of cluster {cluster}."
+    follows: "{peer} is the leader of cluster {cluster}."
+    started: "{node} starts in cluster {cluster}."
 new-instead-of-join:
   sign: other-cluster
   when: [starts_empty_after_add]
@@ -643,6 +650,13 @@ connection-rejected:
   unless: [certificate-expired, certificate-early, trusts-nobody, tls-rejected, key-usage, plain-http, expects-tls]
   headline: "TLS connections from {address} to {node} failed: `{error}`."
   steps: *error-steps
+connections-rejected:  # chains.py makes it from several cases of `connection-rejected`
+  each: address
+  headline: "TLS connections from {address} to {nodes} failed: `{error}`."
+  steps:
+    first: "{first} gets the error `{error}`."
+    second: "{second} gets the same error."
+    last: "{last} refuses another connection from {last.address}."
 connection-broke:
   about: peer
   when: [is_not_the_end]
