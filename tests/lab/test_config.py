@@ -107,7 +107,7 @@ def test_both_forms_are_read_as_windows_saves_them(text: str, encoding: str, tmp
         (b"[Member]\nETCD_PRE_VOTE=true", 0, "3.5"),
         (b"peer-transport-security:\n  auto-tls: true\n", 0, "other nodes"),
         (b"ETCD_NAME=a\nETCD_NAME=b", 1, "f:1: warning: Line 2"),
-        (b"\xff\xfe\0", 2, "no setting"),
+        (b"\xff\xfe\0", 2, "no etcd settings"),
         (b"auto-compaction-retention: 1", 1, "text in quotes"),
         (b"election-timeout: '1000'", 1, "without quotes"),
         (b"grpc-keepalive-timeout: 20s", 1, "nanoseconds"),
