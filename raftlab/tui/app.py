@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import asyncio
+import gc
 import os
 import signal
 from contextlib import nullcontext
@@ -80,6 +81,7 @@ class RaftlabApp(App[None]):
     def on_mount(self) -> None:
         self._leave_on_signals()
         if not self.is_headless:
+            gc.set_threshold(50_000)  # each frame makes thousands of objects that live only until the next one
             self.set_interval(_LOOK_S, self._leave_if_closed)  # SIGHUP does not come to every process
         self.app_resume_signal.subscribe(self, lambda _: self.screen.refresh(layout=True))
         self.push_screen(self._first())

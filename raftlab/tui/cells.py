@@ -20,6 +20,8 @@ from raftlab.scene.colours import DARK, THEMES
 from raftlab.view import palette as words
 
 if TYPE_CHECKING:
+    from collections.abc import Sequence
+
     from textual import events
 
     from raftlab.scene.cells.canvas import Cell
@@ -132,7 +134,7 @@ def changes(old: Canvas, new: Canvas) -> list[Region]:
     return found
 
 
-def strip(row: list[Cell]) -> Strip:
+def strip(row: Sequence[Cell]) -> Strip:
     """Return a line of cells for the terminal. Equal neighbours go together."""
     segments, letters, current = [], list[str](), row[0][1:]
     for letter, ink, ground, attributes in row:

@@ -308,3 +308,18 @@ async def test_a_terminal_without_utf_8_gets_only_ascii(monkeypatch: pytest.Monk
 
         assert words_on(app).isascii()
         assert "majority" in words_on(app)
+
+
+async def test_while_it_plays_the_picture_follows_each_frame_and_the_list_follows_at_the_end() -> None:
+    async with showing(debugger) as (app, _):
+        screen, session = app.screen, app.screen.session
+        events, picture = words_in(app, "#events"), words_in(app, "#scene")
+        session.playing = True
+        session.seek(900)
+
+        screen.show_frame()
+        assert (words_in(app, "#events") == events, words_in(app, "#scene") == picture) == (True, False)
+
+        session.playing = False
+        screen.show_frame()
+        assert words_in(app, "#events") != events

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+from functools import lru_cache
 from textwrap import wrap
 from typing import TYPE_CHECKING, Final
 
@@ -289,6 +290,7 @@ def client_end(client: Client, *, high: bool) -> int:
     return MARGIN + 1 + (max(name, words) if high else name + 1 + words)
 
 
+@lru_cache(maxsize=1024)
 def _wrapped(text: str, width: int, most: int) -> list[str]:
     """Return a command in a few lines. A word that is too long breaks after its "="."""
     if most == 1 and width < len(text) <= LONGEST and " " not in text:

@@ -32,7 +32,7 @@ from raftlab.tui.fitting import join
 from raftlab.tui.follow import LOOK_EVERY_S, Follow
 from raftlab.tui.keys import KeyLine
 from raftlab.tui.pane import Pane
-from raftlab.tui.playing import Playing
+from raftlab.tui.playing import FRAMES, Playing
 from raftlab.tui.prompt import Prompt
 from raftlab.tui.scan import Scan
 from raftlab.tui.scene_view import SceneView
@@ -92,7 +92,8 @@ class DebugScreen(Screen[None]):
         self.seen = len(timeline)
         self.scan = Scan(timeline)
         self.bench = Workbench(timeline, timeline.header.nodes, broken, notes)
-        self.playing = Playing(self, session, self.update_views)
+        self.playing = Playing(self, session, self.show_frame)
+        self._frames = 0
         self.searches = Searches(self)
         self.breaks, self.watches, self.notes = Breaks(self), Watches(self), Notes(self)
         self.front = "why"
@@ -208,6 +209,17 @@ class DebugScreen(Screen[None]):
             with self.staying():
                 self._show_views()
                 self._shown = self.session.position
+
+    def show_frame(self) -> None:
+        """Show the picture while the trace plays. The texts beside it are costly, so they follow once a second."""
+        self._frames += 1
+        is_beside_picture = self.front != "space-time" and not self.has_class("-narrow")
+        if not (self.session.playing and is_beside_picture) or self._frames % FRAMES == 0:
+            self.update_views()
+        elif self.is_mounted and self.children:
+            with self.staying():
+                self._keep_up()
+                self.query_one(SceneView).show(self._scene(self.view))
 
     @contextmanager
     def staying(self) -> Iterator[None]:
