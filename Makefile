@@ -6,7 +6,7 @@ VENV := .venv
 BIN := $(VENV)/bin
 PYTHON ?=
 
-.PHONY: run test soak bench format clean
+.PHONY: run test site soak bench format clean
 .DEFAULT_GOAL := run
 
 run: $(VENV)/.installed
@@ -18,6 +18,9 @@ test: $(VENV)/.installed-dev
 	$(BIN)/mypy --strict raftlab
 	$(BIN)/lint-imports
 	$(BIN)/pytest -n 2 --dist worksteal
+
+site: $(VENV)/.installed-dev
+	$(BIN)/python -m raftlab.web.build site
 
 soak: $(VENV)/.installed-dev
 	$(BIN)/python -m tests.importers.mutating --inputs 10000 --seed 1

@@ -1,0 +1,106 @@
+"""Answers the browser. Each message gets one answer, and the answer has only the parts that have changed."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from importlib import import_module
+from typing import Any, Final
+
+import msgspec
+
+from raftlab.core.errors import RaftlabError
+from raftlab.web.elements import Element
+from raftlab.web.page import Address, Browser, Page, Problem
+from raftlab.web.pages import PAGES
+
+WORDS_MS: Final = 100
+"""While a picture moves, the words around it are renewed this often."""
+
+
+class Host:
+    """The site of one reader.
+
+    Args:
+        send: gets extra answers during a long task.
+    """
+
+    def __init__(self, send: Callable[[str], object] = lambda answer: None) -> None:
+        self.browser = Browser(show_now=self._show_now)
+        self.page: Page = Problem("")
+        self._send = send
+        self._actions: dict[str, Callable[..., Any]] = {}
+        self._sent: dict[str, Any] = {}
+        self._stored: dict[str, str] = {}
+        self._words_age_ms = 0.0
+        self._error = ""
+
+    def hear(self, text: str) -> str:
+        """Return the answer to a message. Both are JSON."""
+        message = msgspec.json.decode(text)
+        try:
+            self._do(message)
+        except RaftlabError as error:
+            self._error = str(error)
+        only_pictures = "tick" in message and self._words_age_ms < WORDS_MS and self.page.is_moving()
+        return self._answer(with_words=not only_pictures)
+
+    def _do(self, message: dict[str, Any]) -> None:
+        if "tick" in message:
+            self._words_age_ms += message["tick"]
+            self.page.tick(message["tick"])
+            return
+        self._error = ""
+        for name, value in message.get("browser", {}).items():
+            setattr(self.browser, name, value)
+        self._stored = dict(self.browser.storage)
+        match message:
+            case {"open": address}:
+                self.page, self._sent = self._open(Address.read(address)), {}
+            case {"key": key}:
+                self.page.press(key)
+            case {"action": name, "with": values} if name in self._actions:  # its button can be gone by now
+                self._actions[name](*values)
+
+    def _open(self, address: Address) -> Page:
+        if address.page not in PAGES:
+            return Problem("raftlab has no page with this address.")
+        try:
+            page: Page = import_module(f"raftlab.web.pages.{PAGES[address.page]}").open_page(self.browser, address)
+        except RaftlabError as error:
+            return Problem(str(error))
+        return page
+
+    def _show_now(self) -> None:
+        self._send(self._answer(with_words=True))
+
+    def _answer(self, *, with_words: bool) -> str:
+        page, browser = self.page, self.browser
+        parts: dict[str, Any] = {"moving": page.is_moving(), "error": self._error}
+        if with_words:
+            self._actions, self._words_age_ms = {}, 0
+            parts |= {"view": self._plain(page.view()), "title": page.title, "address": page.address()}
+            parts["keys"] = list(page.keys())
+        for name, draw in self._actions.items():
+            if name.startswith("draw "):
+                frame = draw()
+                parts |= {f"{name} still": frame.still, f"{name} moving": frame.moving}
+        changed = {name: part for name, part in parts.items() if self._sent.get(name) != part}
+        self._sent |= changed
+        if stored := {name: text for name, text in browser.storage.items() if self._stored.get(name) != text}:
+            changed["store"], self._stored = stored, dict(browser.storage)
+        if browser.downloads:
+            changed["downloads"], browser.downloads = browser.downloads, {}
+        return msgspec.json.encode(changed).decode()
+
+    def _plain(self, element: Element | str) -> Any:
+        """Return an element as lists. A function is named after its element, so a late click can't hit another one."""
+        if isinstance(element, str):
+            return element
+        attributes = dict(element.attributes)
+        for attribute, value in attributes.items():
+            if callable(value):
+                name = f"{attribute} {attributes.get('id') or element.label[:80]}"
+                while name in self._actions:
+                    name += "+"
+                self._actions[name], attributes[attribute] = value, name
+        return [element.tag, attributes, [self._plain(child) for child in element.children]]

@@ -1,0 +1,13 @@
+"""The pages of the site. To add one, write a module with `open_page(browser, address)`, and add it to `PAGES`."""
+
+from typing import Final
+
+PAGES: Final = {
+    "": "home",
+    "learn": "learn",
+    "watch": "watch",
+    "debug": "debug",
+}
+"""The first part of an address, and its module. A module is loaded when somebody opens its page."""
+
+MENU: Final = {"learn": "Learn", "watch": "Watch", "debug": "Debug"}

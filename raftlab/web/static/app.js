@@ -1,0 +1,155 @@
+// Shows what Python answers, and tells Python what the reader does. `host.py` is the other side.
+import { patch } from "./elements.js";
+import { KINDS, paint } from "./painter.js";
+
+const $ = (selector) => document.querySelector(selector), all = (selector) => [...document.querySelectorAll(selector)];
+const dark = matchMedia("(prefers-color-scheme: dark)"), calm = matchMedia("(prefers-reduced-motion: reduce)");
+const PREFIX = "raftlab ";
+const now = { keys: [] };
+let worker, waiting, frame, lastTick;
+
+// -- Python ---------------------------------------------------------------------------------------------------------
+
+function start() {
+  worker?.terminate();
+  worker = new Worker(new URL("worker.js", import.meta.url), { type: "module" });
+  worker.onerror = (event) => fail(event.message ?? "");
+  worker.onmessage = ({ data }) => {
+    if (!data.isExtra) waiting.shift();
+    if (data.failure) fail(data.failure);
+    else show(JSON.parse(data.answer));
+    document.body.dataset.state = waiting.some((it) => !("tick" in it)) ? "busy" : now.moving ? "moving" : "still";
+  };
+  waiting = [];
+  open();
+}
+
+function send(message) {
+  waiting.push(message);
+  if (!("tick" in message)) document.body.dataset.state = "busy";
+  worker.postMessage(message);
+}
+
+function open() {
+  $("#failure").hidden = true;
+  send({ open: location.hash, browser: browser() });
+  scrollTo(0, 0);
+}
+
+function browser() {
+  const found = { width: innerWidth, height: innerHeight, is_dark: dark.matches, is_calm: calm.matches, site: location.href.split("#")[0] };
+  try {
+    const ours = Object.entries(localStorage).filter(([name]) => name.startsWith(PREFIX));
+    return { ...found, storage: Object.fromEntries(ours.map(([name, text]) => [name.slice(PREFIX.length), text])) };
+  } catch {
+    return { ...found, can_store: false };
+  }
+}
+
+function fail(text) {
+  console.error(text);
+  now.moving = false;
+  $("#failure code").textContent = text.trim().split("\n").pop();
+  $("#failure").hidden = false;
+}
+
+// -- what the reader sees -------------------------------------------------------------------------------------------
+
+function show(answer) {
+  Object.assign(now, answer);
+  if (answer.view) patch($("#page"), [answer.view]);
+  if (answer.title) document.title = answer.title;
+  if (answer.address && !waiting.some((it) => "open" in it)) history.replaceState(null, "", answer.address);
+  if ("error" in answer) $("#error").textContent = answer.error;
+  for (const [download, text] of Object.entries(answer.downloads ?? {})) {
+    Object.assign(document.createElement("a"), { download, href: URL.createObjectURL(new Blob([text])) }).click();
+  }
+  try {
+    for (const [name, text] of Object.entries(answer.store ?? {})) localStorage.setItem(PREFIX + name, text);
+  } catch {
+    send({ browser: { can_store: false } });
+  }
+  if (Object.keys(answer).length) draw();
+  if (now.moving && !frame) [lastTick, frame] = [performance.now(), requestAnimationFrame(tick)];
+}
+
+function tick(time) {
+  frame = now.moving && requestAnimationFrame(tick);
+  if (!now.moving || waiting.length) return;
+  send({ tick: Math.max(0, Math.min(250, time - lastTick)) });
+  lastTick = time;
+}
+
+function draw() {
+  for (const canvas of all("canvas[draw]")) {
+    const [left, top, width, height] = canvas.dataset.area.split(" ").map(Number), name = canvas.given.draw;
+    const scale = (canvas.clientWidth * devicePixelRatio) / width, context = canvas.getContext("2d");
+    const size = { width: Math.round(width * scale), height: Math.round(height * scale) };
+    if (canvas.width !== size.width || canvas.height !== size.height) Object.assign(canvas, size);
+    context.setTransform(scale, 0, 0, scale, -left * scale, -top * scale);
+    context.clearRect(left, top, width + 9, height + 9);
+    paint(context, [...now[`${name} still`], ...now[`${name} moving`]].map(shapeOf));
+  }
+}
+
+function shapeOf([kind, , opacity, ...values]) {
+  const shape = { kind, opacity };
+  KINDS[kind].forEach((name, place) => (shape[name] = values[place]));
+  return shape;
+}
+
+// -- what the reader does -------------------------------------------------------------------------------------------
+
+function act(node, attribute, ...values) {
+  if (node?.given?.[attribute]) send({ action: node.given[attribute], with: values });
+}
+
+addEventListener("click", ({ target, clientX, clientY }) => {
+  const [clicked, pointed, copied] = ["on-click", "on-point", "data-copy"].map((name) => target.closest(`[${name}]`));
+  if (target.closest("[data-restart]")) return start();
+  if (target.closest("[data-fullscreen]")) document.documentElement.requestFullscreen?.().catch(() => {});
+  if (copied) navigator.clipboard?.writeText(copied.dataset.copy).catch(() => {});
+  const box = pointed?.getBoundingClientRect();
+  if (clicked) act(clicked, "on-click");
+  else if (box) act(pointed, "on-point", (clientX - box.x) / box.width, (clientY - box.y) / box.height);
+});
+
+addEventListener("input", ({ target }) => {
+  if (!target.files) return act(target, "on-input", target.value);
+  send({ action: target.given["on-files"], files: [...target.files] });
+  target.value = "";
+});
+
+addEventListener("dragover", (event) => event.preventDefault());
+addEventListener("drop", (event) => {
+  event.preventDefault();
+  const files = [...event.dataTransfer.files], taker = $("[on-files]");
+  if (files.length && taker) send({ action: taker.given["on-files"], files });
+});
+
+addEventListener("keydown", (event) => {
+  if (event.ctrlKey || event.metaKey || event.altKey || event.isComposing) return;
+  const { target } = event;
+  const key = event.key === " " ? "space" : event.key.length > 1 ? event.key.toLowerCase().replace("arrow", "") : event.key;
+  if (target.matches("input, textarea, select") && key !== "escape") {
+    if (key === "enter") act(target, "on-enter", target.value);
+    return;
+  }
+  if (target.matches("button, a, summary") && (key === "enter" || key === "space")) return;
+  const owner = all("[data-keys]").find((node) => !node.disabled && node.dataset.keys.split(" ").includes(key));
+  if (owner?.matches("input")) owner.focus();
+  else if (owner) owner.click();
+  else if (now.keys.includes(key)) send({ key });
+  else return;
+  event.preventDefault();
+});
+
+function changed() {
+  send({ browser: browser() });
+  draw();
+}
+for (const name of ["resize", "storage"]) addEventListener(name, changed);
+for (const wish of [dark, calm]) wish.addEventListener("change", changed);
+addEventListener("hashchange", open);
+document.fonts.addEventListener("loadingdone", draw);
+start();

@@ -1,0 +1,38 @@
+// Makes the page look like the elements from Python. Only differences are written, so the focus and typed text stay.
+const SVG = "http://www.w3.org/2000/svg";
+
+export function patch(parent, children) {
+  const tagOf = (node) => node?.localName ?? node?.nodeName;
+  children.forEach((child, place) => {
+    const [tag, attributes, inner] = typeof child === "string" ? ["#text", {}] : child;
+    const fits = (node) => tagOf(node) === tag && node.given?.id === attributes.id;
+    const later = [...parent.childNodes].slice(place);
+    let node = attributes.id ? later.find(fits) : fits(later[0]) && later[0];
+    if (node) later.slice(0, later.indexOf(node)).forEach((gone) => gone.remove());
+    else {
+      node = inner ? document.createElementNS(tag === "svg" ? SVG : parent.namespaceURI, tag) : new Text();
+      parent.insertBefore(node, later[0] ?? null);
+      if (!later[0]?.id) later[0]?.remove();
+    }
+    if (inner) {
+      patch(node, inner);
+      setAttributes(node, attributes);
+    } else if (node.data !== child) node.data = child;
+  });
+  while (parent.childNodes.length > children.length) parent.lastChild.remove();
+}
+
+function setAttributes(node, attributes) {
+  const old = node.given ?? {};
+  node.given = attributes;
+  for (const name in old) if (!(name in attributes)) node.removeAttribute(name);
+  if (node.localName === "input") node.checked = "checked" in attributes;
+  for (const [name, value] of Object.entries(attributes)) {
+    if (old[name] === value) continue;
+    node.setAttribute(name, value);
+    // An answer can be older than the last letter that was typed.
+    if (name === "value" && !(node === document.activeElement && attributes["on-input"])) node.value = value;
+    if (name === "data-focus") queueMicrotask(() => node.focus());
+    if (name === "data-reveal") queueMicrotask(() => node.scrollIntoView({ block: "nearest" }));
+  }
+}

@@ -1,0 +1,52 @@
+"""The built site below a sub-path, and Chromium to open it."""
+
+from __future__ import annotations
+
+import shutil
+
+import pytest
+
+from raftlab.web.build import build
+from raftlab.web.serve import serving
+
+CHROMIUM = shutil.which("chromium") or shutil.which("chromium-browser") or shutil.which("google-chrome")
+
+
+@pytest.fixture(scope="session")
+def site(tmp_path_factory):
+    if CHROMIUM is None:
+        pytest.skip("Chromium is not installed")
+    root = tmp_path_factory.mktemp("host")
+    build(root / "course" / "raftlab")
+    with serving(root) as address:
+        yield f"{address}course/raftlab/"
+
+
+@pytest.fixture(scope="module")  # Playwright's event loop must end before the tests of the terminal start theirs.
+def chromium(site):
+    from playwright.sync_api import sync_playwright
+
+    with sync_playwright() as playwright:
+        yield playwright.chromium.launch(executable_path=CHROMIUM)
+
+
+@pytest.fixture
+def visit(chromium, site):
+    """Open an address, and wait until Python has answered. Any error in the page fails the test."""
+    pages, errors = [], []
+
+    def visit(address, width=1440, height=900, **options):
+        page = chromium.new_page(viewport={"width": width, "height": height}, **options)
+        pages.append(page)
+        page.set_default_timeout(120_000)
+        page.on("pageerror", lambda error: errors.append(str(error)))
+        page.on("console", lambda line: line.type == "error" and errors.append(line.text))
+        page.goto(site + address)
+        page.wait_for_selector("body[data-state=still], body[data-state=moving]")
+        assert errors == []
+        return page
+
+    yield visit
+    for page in pages:
+        page.close()
+    assert errors == []
