@@ -205,7 +205,7 @@ class _Writer:
         else:
             healthy = None if self.missing or (len(history.files) == 1 and not history.voters()) else True
             where = "" if history.simulated else " in these files"
-            unsure = "These files show no trouble, but they can't tell about all nodes."
+            unsure = "These files show no trouble, but they don't show the state of every node."
             said = [f"Nothing went wrong{where}." if healthy else unsure]
             said.append(fill(("{node} leads term {term}.", "{node} leads."), {**leader.values, "node": leader.node}))
         removed = sorted({it.node for it in history.all("removed")})
@@ -229,7 +229,7 @@ class _Writer:
 
     def remarks(self) -> str:
         """Return the sentences about missing files and corrected clocks."""
-        missing = fill("raftlab found no lines of {nodes}.", {"nodes": self.missing})
+        missing = fill("raftlab found no log lines from {nodes}.", {"nodes": self.missing})
         # A node without a name, or with only an address, can be one of the missing voters.
         if any(it.startswith(UNNAMED) or (":" in it and it not in self.history.voters()) for it in self.history.files):
             missing = ""

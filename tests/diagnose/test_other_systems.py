@@ -73,7 +73,7 @@ def test_a_few_lines_show_the_kind_of_trouble(lines: list[str], kinds: str, tmp_
         ([TIKV + '["something new"] [backtrace="x"]'], "in UTC", "backtrace"),
         ([VAULT + "failed to do something new"], "something new", "UTC"),
         ([fails("b", "remote error: tls: bad certificate")], "certificates", "or the network"),
-        ([voters("a"), VAULT + 'entering leader state: leader="Node at 10.0.0.1:1 [Leader]"'], "leads", "no lines"),
+        ([voters("a"), VAULT + 'entering leader state: leader="Node at 10.0.0.1:1 [Leader]"'], "leads", "no log lines"),
     ],
 )
 def test_the_answer_says_only_what_the_lines_show(lines: list[str], true: str, false: str, tmp_path: Path) -> None:

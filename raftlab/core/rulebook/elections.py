@@ -138,8 +138,8 @@ ELECTIONS: tuple[Rule, ...] = (
             ),
             Variant(
                 "vote-by-commit-index",
-                "A voter compares the candidate's log only with the voter's commit index. But the voter doesn't always "
-                "know about the latest commits.",
+                "A voter checks only that the candidate's log reaches the voter's commit index. But the voter "
+                "doesn't always know about the latest commits.",
                 "outdated-candidate",
                 ("Leader Completeness", "State Machine Safety"),
                 "paper 5.4.1",

@@ -38,7 +38,7 @@ MEMBERS: tuple[Rule, ...] = (
         (
             Variant(
                 "quorum-of-the-union",
-                "A node counts the old and the new voters as one group. Then one majority is enough.",
+                "A node counts the old and the new voters as one group. It waits only for a majority of this group.",
                 "both-halves",
                 ("Joint Quorum", "Leader Completeness", "State Machine Safety"),
                 "CCF (NSDI 2025)",

@@ -54,8 +54,8 @@ READING: tuple[Rule, ...] = (
         (
             Variant(
                 "lease-without-drift",
-                "A read lease lasts for the whole shortest election timeout. That is too long if the leader's clock "
-                "is slow.",
+                "A read lease is as long as the shortest election timeout. If the leader's clock is slow, the lease "
+                "ends too late.",
                 "lease-and-drift",
                 ("Linearizable Read",),
                 "dissertation 6.4.1",

@@ -110,7 +110,7 @@ advice:
       reason: &from-copy "For a copy of `member/snap/db`, add `--skip-hash-check`. Before 3.5, use `etcdctl`. Risk: newer changes are lost."
     - text: Set `--initial-cluster-state=existing` on all nodes, so that this can't happen again.
   empty-disk: &lost-data
-    - &is-back {text: "{?back}Check if {node} is healthy now. If it is, skip the repair.", command: etcdctl endpoint health --cluster}
+    - &is-back {text: "{?back}Check if {node} is healthy now. If it is, skip the next steps.", command: etcdctl endpoint health --cluster}
     - &majority
       text: "{?too_few}Get a majority back: start the nodes that still have good data. If they are too few, restore a snapshot."
       reason: "Without a majority, you can't remove a node. After a restore, skip the removal. Risk: a restore loses newer changes."
@@ -131,7 +131,7 @@ advice:
     - *replace
     - text: If the other nodes are not a majority, restore a snapshot instead. Also check the disk with `journalctl -k`.
   memory-fault:
-    - text: Look for `bolt` in the lines after the error. If it isn't there, check the machine's memory and skip the repair.
+    - text: Look for `bolt` in the lines after the error. If it isn't there, check the machine's memory and skip the next steps.
       reason: etcd reads its database file as memory, so a file that is too short causes this error.
     - *is-back
     - *copy
@@ -147,7 +147,7 @@ advice:
   corrupt-alarm:
     - text: Save a snapshot of each node, and find the node whose hash differs.
       command: etcdctl endpoint hashkv --cluster -w table
-      reason: The alarm doesn't prove which node is wrong. That node can answer reads with wrong values.
+      reason: The alarm doesn't prove which node is wrong. The node with bad data can give clients wrong values.
     - text: Remove that node, add it again with an empty directory, and run `etcdctl alarm disarm`.
   no-space:
     - text: Free space, then remove the alarm.
@@ -226,7 +226,7 @@ advice:
       reason: *from-copy
   discovery: [{text: Check that the discovery service answers., command: curl -s DISCOVERY_URL, reason: A token works for only one new cluster.}]
   dns: [{text: "Look up the name on {node}, in the same container.", command: "getent hosts {host}"}]
-  wrong-flags: [*is-back, {text: "Correct what the error names, and start {node}.", reason: Also look at the variables `ETCD_…`. Don't delete any data.}]
+  wrong-flags: [*is-back, {text: "Correct the setting that the error describes, and start {node}.", reason: The setting can also come from an environment variable (`ETCD_…`). Don't delete any data.}]
   peer-url-mismatch:
     - text: Copy the names and addresses of this list to `--initial-cluster` and `--initial-advertise-peer-urls`.
       command: etcdctl member list -w table

@@ -225,7 +225,7 @@ majority-removed:
   when: [nobody_saw_a_removal]
   unless: [removed-still-running]
   headline: "{nodes} stopped: another node told them that they were removed."
-  effect: "This begins at {time}. They were a majority, so the other node was probably started with `--force-new-cluster`."
+  effect: "This begins at {time}. The stopped nodes were a majority, so the other node was probably started with `--force-new-cluster`."
   steps: {first: "{first} hears that it was removed, and stops.", last: "{last} hears the same, and stops."}
 other-address:
   sign: unreachable
@@ -335,7 +335,7 @@ all-ended:
   when: [all_end_together]
   unless: [all-ended, empty-majority]
   headline: "All {size} nodes ended suddenly. Their log files don't say why."
-  effect: ["They ended at {time} or before. There is a leader again at {leader_again.time}.", "They ended at {time} or before."]
+  effect: ["They ended at {time} or before. At {leader_again.time} the cluster had a leader again.", "They ended at {time} or before."]
   steps:
     first: &seen-to-end "{witness} loses its connection to {node}."
     back: "{node} restarts. Its log file shows no shutdown before this start."
@@ -602,7 +602,7 @@ unreachable:
   headline: ["{others} could not reach leader {node}, and {new_leader} replaced it.", "{others} could not reach {node}."]
   effect:
     - "{?tls}This begins at {time}. The error comes from TLS."
-    - "{?refused}This begins at {time}. {node}'s address refuses connections: often the process doesn't run."
+    - "{?refused}This begins at {time}. {node}'s address refuses connections. This often means that the process isn't running."
     - "This begins at {time}. These lines don't show if the reason is {node} or the network."
   steps: {first: *no-connection, broke: "{broke} loses its connection to {node}.", new_leader: *leads, back: "{back} is connected to {node} again.", last: "{last} reports another failed connection to {node}."}
 member-change-refused:
@@ -620,7 +620,7 @@ overloaded:
   least: 5
   when: [delay_matters]
   unless: [node, slow-disk]
-  headline: "{node} was overloaded. The log file can't tell if the CPU or the disk was slow."
+  headline: "{node} was overloaded. The log file doesn't show which was slow: the CPU or the disk."
   effect: "From {time} to {end}, {node} sent {count} heartbeats late."
   steps: &late-steps {worst: ["{node} sends a heartbeat {took} late.", *logs], first: "{node} sends the first late heartbeat.", new_leader: *leads}
 heartbeat-late:

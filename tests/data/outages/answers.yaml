@@ -28,7 +28,7 @@ disc-35:
 disk-35:
 - n1's disk was too slow, so n2 replaced it as the leader.
 - n2's disk was too slow, so n1 replaced it as the leader.
-- n1 was overloaded. The log file can't tell if the CPU or the disk was slow.
+- "n1 was overloaded. The log file doesn't show which was slow: the CPU or the disk."
 emptymajority-35:
 - n1 and n2 lost their data and formed a new, empty cluster.
 emptyrepair-35:
@@ -80,7 +80,7 @@ majority-35:
 - n2 and n3 were down, so the cluster of 3 nodes lost its majority.
 newip-34:
 - n2 started with the address 127.83.10.77:2380, but n1 looked for it at 127.83.10.2:2380.
-- n1 was overloaded. The log file can't tell if the CPU or the disk was slow.
+- "n1 was overloaded. The log file doesn't show which was slow: the CPU or the disk."
 newips-35:
 - n1, n2 and n3 started with addresses that the cluster doesn't know.
 - All 3 nodes ended suddenly. Their log files don't say why.
@@ -120,7 +120,7 @@ rolling-34:
 snapdefrag-35:
 - n1 ended suddenly. Its log file doesn't say why.
 starved-35:
-- n1 was overloaded. The log file can't tell if the CPU or the disk was slow.
+- "n1 was overloaded. The log file doesn't show which was slow: the CPU or the disk."
 syn-35:
 - n3 ended suddenly. Its log file doesn't say why.
 term2-34:
