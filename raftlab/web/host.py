@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from importlib import import_module
 from typing import Any, Final
 
@@ -25,7 +25,7 @@ class Host:
     """
 
     def __init__(self, send: Callable[[str], object] = lambda answer: None) -> None:
-        self.browser = Browser(show_now=self._show_now)
+        self.browser = Browser(show_now=self._show_now, go=self._go)
         self.page: Page = Problem("")
         self._send = send
         self._actions: dict[str, Callable[..., Any]] = {}
@@ -69,6 +69,12 @@ class Host:
         except RaftlabError as error:
             return Problem(str(error))
         return page
+
+    def _go(self, address: str, paths: Sequence[str]) -> None:
+        self.page, self._sent = self._open(Address.read(address)), {}
+        self._send(msgspec.json.encode({"went": address}).decode())
+        if paths:
+            self.page.take_files(paths)
 
     def _show_now(self) -> None:
         self._send(self._answer(with_words=True))

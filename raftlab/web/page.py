@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Collection
+from collections.abc import Callable, Collection, Sequence
 from urllib.parse import parse_qsl, unquote
 
 from msgspec import Struct
@@ -30,7 +30,8 @@ class Browser(Struct):
     """The reader's browser. Sizes are in pixels. `is_calm`: the reader wants little motion.
 
     The browser keeps `storage` for the next visit, if it `can_store`. It saves each of `downloads` as a file of that
-    name. During a long task, `show_now` shows the page as it is.
+    name. During a long task, `show_now` shows the page as it is. `go` opens another page of the site, and can hand
+    dropped files over to it: `browser.go("#/debug", paths)`.
     """
 
     width: int = 1440
@@ -42,6 +43,7 @@ class Browser(Struct):
     storage: dict[str, str] = {}
     downloads: dict[str, str] = {}
     show_now: Callable[[], None] = lambda: None
+    go: Callable[[str, Sequence[str]], None] = lambda address, paths: None
 
     @property
     def theme(self) -> Theme:
@@ -80,6 +82,9 @@ class Page:
 
     def press(self, key: str) -> None:
         """Do what a key means."""
+
+    def take_files(self, paths: Sequence[str]) -> None:
+        """Take the files that another page has handed over."""
 
 
 class Problem(Page):

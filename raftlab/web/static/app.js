@@ -58,6 +58,8 @@ function fail(text) {
 function show(answer) {
   Object.assign(now, answer);
   if (answer.view) patch($("#page"), [answer.view]);
+  if (answer.went && answer.went !== location.hash) history.pushState(null, "", answer.went);
+  if (answer.went) scrollTo(0, 0);
   if (answer.title) document.title = answer.title;
   if (answer.address && !waiting.some((it) => "open" in it)) history.replaceState(null, "", answer.address);
   if ("error" in answer) $("#error").textContent = answer.error;
