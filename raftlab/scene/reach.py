@@ -58,10 +58,10 @@ def reached(cluster: Cluster, name: str) -> list[str]:
     ]
 
 
-def sides(cluster: Cluster) -> list[list[str]]:
+def sides(cluster: Cluster, *, only_running: bool = False) -> list[list[str]]:
     """Return the parts of the network, the smallest first. In one part, all nodes reach each other, perhaps through
     others."""
-    left = members(cluster)
+    left = [name for name in members(cluster) if not only_running or runs(cluster, name)]
     found = []
     while left:
         side, todo = [], [left.pop(0)]

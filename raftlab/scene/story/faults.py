@@ -141,7 +141,7 @@ class Faults:
             all_run = all(runs(cluster, name) for name in cluster.nodes)
             return "All nodes reach each other again" if all_run else "The network works again", ""
         if not any(event.cut for event in links):
-            return _repaired(links), ""
+            return _repaired(cluster, links), ""
         others = parts[-1]
         away = [name for name in cluster.nodes if any(_cuts(event, name, others) for event in links)]
         if away and (len(parts) == 2 or all(len(part) == 1 for part in parts[:-1])):
@@ -160,7 +160,8 @@ class Faults:
         if leaders:
             config, near = config_of(cluster, leaders[0]), reached(cluster, leaders[0])
             end = _is_enough(is_quorum(config, near))
-            return text, f"Leader {leaders[0]} has {count_words(config, near)} nodes on its side. {end}"
+            noun = "voters" if config.learners else "nodes"
+            return text, f"Leader {leaders[0]} has {count_words(config, near)} {noun} on its side. {end}"
         good = [name for name in voters if name in rest and runs(cluster, name)]
         end = _is_enough(len(good) >= majority(len(voters)))
         joint = any(node.config is not UNKNOWN and node.config.outgoing for node in cluster.nodes.values())
@@ -249,13 +250,14 @@ def _cuts(event: e.LinkChanged, name: str, others: list[str]) -> bool:
     return event.cut and name not in others and len(ends) == 1 and ends <= set(others)
 
 
-def _repaired(links: list[e.LinkChanged]) -> str:
+def _repaired(cluster: Cluster, links: list[e.LinkChanged]) -> str:
     """Say which node reaches others again, if it is one."""
     common = set.intersection(*({event.source, event.target} for event in links))
     name = next((event.source for event in links if event.source in common), None)
-    if name is None:
+    targets = sorted({event.target for event in links if event.source == name and runs(cluster, event.target)})
+    if name is None or not runs(cluster, name) or not targets:
         return "Some links work again"
-    return f"{name} reaches {listed(sorted({event.target for event in links if event.source == name}))} again"
+    return f"{name} reaches {listed(targets)} again"
 
 
 def _lost_entries(crashes: list[e.NodeCrashed]) -> str:
@@ -274,27 +276,27 @@ def _who_is_left(cluster: Cluster, config: Config, more: bool) -> str:
     live = [name for name in voters_of(config) if runs(cluster, name)]
     if not live:
         return "No voter runs any more."
-    parts = [[name for name in side if runs(cluster, name)] for side in sides(cluster)]
+    parts = sides(cluster, only_running=True)
     works = any(is_quorum(config, part) for part in parts)
     for part in parts:
         own = configuration(cluster, part)  # a part can have missed a membership change
-        if not works and part and is_quorum(own, part):
+        if not works and is_quorum(own, part):
             who = [name for name in part if name in voters_of(own)]
             known = f"{listed(who)} {one_or_more(who, 'uses', 'use')} another list of voters: {listed(voters_of(own))}."
             return f"{known} {count_words(own, who)} nodes are a majority."
     left, n, group = weakest(config, live)
-    noun = f"{group}voters" if group else "nodes"
+    noun = f"{group}voters" if group or config.learners else "nodes"
     verb = "runs" if left == 1 else "run"
     verb = f"{verb} now" if more else f"still {verb}"
     if not is_quorum(config, live):
         return f"{left} of {n} {noun} {verb}. Without a majority, nothing can be committed."
     if not works:
-        whole = "" if group else f"{left} of {n} nodes {verb}, but "
+        whole = "" if group else f"{left} of {n} {noun} {verb}, but "
         text = f"{whole}no part of the network has a majority{' of the old and of the new voters' if group else ''}."
         return text[0].upper() + text[1:]
     if group:
         return "A majority of the old voters and a majority of the new voters still run."
     side = next(part for part in parts if is_quorum(config, part))
-    if len([part for part in parts if part]) > 1:
+    if len(parts) > 1:
         return f"{listed([name for name in side if name in live], 5)} reach each other. They are a majority."
-    return f"{left} of {n} nodes {verb}. That is a majority."
+    return f"{left} of {n} {noun} {verb}. That is a majority."

@@ -50,11 +50,13 @@ class Members:
         n, need = len(config.voters), majority(len(config.voters))
         if config.outgoing:
             old = config.outgoing
+            # In etcd, the old voters have already committed this entry alone.
+            kind = "conf.both" if walk.cluster.parameters.config_on == "apply" else "conf.joint"
             walk.note(
-                "conf.joint", node=event.node, n=len(old), need=majority(len(old)), n2=n, need2=need, old=old,
+                kind, node=event.node, n=len(old), need=majority(len(old)), n2=n, need2=need, old=old,
                 new=config.voters, index=event.index, list=listed(config.voters, 5),
             )  # fmt: skip
-            self._joint, self._counted = (event.index, config), []
+            self._joint, self._counted = (event.index, config) if kind == "conf.joint" else None, []
         else:
             before = voters_of(walk.before.config) or self._voters
             more = [name for name in config.voters if name not in before]
@@ -294,6 +296,8 @@ class Clients:
         because = "No leader has confirmed the value, so it could be old."
         if node is not None and not runs(self.walk.cluster, node.name):
             because = f"{name} doesn't run now."
+        elif outcome == "transferring":
+            because = f"This read needs an entry, but {name} adds none during a leadership transfer."
         elif node is not None and node.role is LEADER:
             because = f"{name} can't prove that it leads, so its value could be old."
         # The reason comes first: in the same step, the leader steps down.

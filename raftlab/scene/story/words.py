@@ -27,7 +27,7 @@ TEXTS: Final[dict[str, tuple[int, str, str]]] = {
     ),
     "elect.pair": (7, "{text}", "Each node votes only once in a term."),
     "elect.split": (
-        9, "Each candidate has {yes} of {n} {group}votes, so nobody wins.", "{wait}"
+        9, "Each candidate has {yes} of {n} {group}votes. That is too few.", "{wait}"
     ),
     "elect.lost": (
         6, "{node} has only {yes} of {n} {group}votes.",
@@ -91,7 +91,7 @@ TEXTS: Final[dict[str, tuple[int, str, str]]] = {
         "The snapshot has the result of these entries, so the log can be short.",
     ),
     "snap.send": (
-        8, "{node} sends {target} a snapshot.", "{target} needs entries that {node} has deleted from its log."
+        8, "{node} sends {target} a snapshot.", "{node} has deleted entries that {target} hasn't confirmed."
     ),
     "snap.have": (
         7, "{node} continues from the snapshot.", "The snapshot has the result of entries 1 to {index}."
@@ -102,6 +102,10 @@ TEXTS: Final[dict[str, tuple[int, str, str]]] = {
     "conf.joint": (
         9, "{node} sends the new list of voters: {list}.",
         "{need} of {n} old voters and {need2} of {n2} new voters must confirm it.",
+    ),
+    "conf.both": (
+        9, "{node} now also counts the new voters: {list}.",
+        "From now on, a commit needs {need} of {n} old voters and {need2} of {n2} new voters.",
     ),
     "conf.yes": (8, "{who} confirm{s} the new list{too}.", "{because}"),
     "conf.new": (9, "{text}", "{because}"),

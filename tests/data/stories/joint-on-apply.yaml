@@ -1,0 +1,8 @@
+nodes: 3
+parameters: {election-timeout: 1s, preset: etcd}
+link: {latency: 10ms, jitter: 0ms}
+until: 3500ms
+script:
+  - {at: 0s, timer: {node: n1, after: 0s}}
+  - {at: 300ms, propose: x=1}
+  - {at: 1s, members: {voters: [n1, n4, n5], mode: joint}}

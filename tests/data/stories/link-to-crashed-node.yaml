@@ -1,0 +1,10 @@
+nodes: 3
+parameters: {election-timeout: 1s}
+link: {latency: 10ms, jitter: 0ms}
+until: 3500ms
+script:
+  - {at: 0s, timer: {node: n1, after: 0s}}
+  - {at: 300ms, propose: x=1}
+  - {at: 900ms, crash: n3}
+  - {at: 1s, partition: [[n1], [n2, n3]]}
+  - {at: 1100ms, link: {from: n1, to: n3, both: true, cut: false}}
