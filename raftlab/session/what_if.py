@@ -13,6 +13,7 @@ from msgspec import Struct
 from raftlab.core.errors import CommandError
 from raftlab.core.events import CommandGiven, CommandLeftOut
 from raftlab.session.lane import Lane, Simulated
+from raftlab.view.clock_words import span
 from raftlab.view.command_words import describe_command
 from raftlab.view.tape import TermTape
 
@@ -103,3 +104,19 @@ def _ours(lane: Lane) -> None:
         raise CommandError(
             "this trace comes from another system. You can look at it, but you can't change what happens"
         )
+
+
+def compared(was: Course, would: Course) -> list[tuple[str, str, str]]:
+    """Return a table of how two runs went. The first row has the headings."""
+    return [
+        ("", "what happened", "what would have happened"),
+        ("elections", str(was.elections), str(would.elections)),
+        ("leaders", _leaders(was), _leaders(would)),
+        ("no leader for", span(was.leaderless_us), span(would.leaderless_us)),
+        ("highest commit", str(was.commit), str(would.commit)),
+        ("broken rules", ", ".join(was.broken) or "none", ", ".join(would.broken) or "none"),
+    ]
+
+
+def _leaders(course: Course) -> str:
+    return ", ".join(f"{leader} (term {term})" for term, leader in course.leaders) or "none"

@@ -14,18 +14,17 @@ from textual.screen import Screen
 
 from raftlab.scene.cells import BOLD
 from raftlab.scene.moment import Moments
-from raftlab.session.what_if import course, first_difference
+from raftlab.session.clock import short_time
+from raftlab.session.debug_view import look
+from raftlab.session.scan import Scan
+from raftlab.session.what_if import compared, course, first_difference
 from raftlab.session.workbench import Workbench
 from raftlab.tui.bars import TitleLine
-from raftlab.tui.clock import short_time
 from raftlab.tui.debug.event_list import EventList
-from raftlab.tui.debug.view import look
 from raftlab.tui.keys import KeyLine, hidden, shown
 from raftlab.tui.pane import Line, Pane, Said
 from raftlab.tui.playing import Playing
-from raftlab.tui.scan import Scan
 from raftlab.tui.scene_view import SceneView
-from raftlab.view.clock_words import span
 
 if TYPE_CHECKING:
     from textual.app import ComposeResult
@@ -140,14 +139,7 @@ class CompareScreen(Screen[None]):
 
 def _table(was: Course, would: Course) -> list[Line]:
     """Return how both runs went as a whole. What differs is bold."""
-    rows = [
-        ("", "what happened", "what would have happened"),
-        ("elections", str(was.elections), str(would.elections)),
-        ("leaders", _leaders(was), _leaders(would)),
-        ("no leader for", span(was.leaderless_us), span(would.leaderless_us)),
-        ("highest commit", str(was.commit), str(would.commit)),
-        ("broken rules", ", ".join(was.broken) or "none", ", ".join(would.broken) or "none"),
-    ]
+    rows = compared(was, would)
     width = max(len(one) for _, one, _ in rows) + 4
     return [
         (
@@ -157,7 +149,3 @@ def _table(was: Course, would: Course) -> list[Line]:
         )
         for name, one, other in rows
     ]
-
-
-def _leaders(course: Course) -> str:
-    return ", ".join(f"{leader} (term {term})" for term, leader in course.leaders) or "none"

@@ -7,8 +7,8 @@ from bisect import bisect_right
 from typing import TYPE_CHECKING, Final
 
 from raftlab.core.errors import TraceError
+from raftlab.session.clock import short_time
 from raftlab.tui.cells import Cells
-from raftlab.tui.clock import short_time
 from raftlab.tui.fitting import top_with
 from raftlab.tui.space_time_art import Diagram, Plan, Words
 from raftlab.view.space_time.lanes import lanes_that_fit, states_of, stations

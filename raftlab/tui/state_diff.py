@@ -9,9 +9,9 @@ from msgspec import Struct
 
 from raftlab.core.log import UNKNOWN
 from raftlab.scene.cells import BOLD
-from raftlab.tui.node_words import node_facts
 from raftlab.tui.pane import Line, Said
 from raftlab.view.message_words import entry_text
+from raftlab.view.node_words import node_facts
 
 if TYPE_CHECKING:
     from collections.abc import Iterable

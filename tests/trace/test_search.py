@@ -8,14 +8,14 @@ from hypothesis import strategies as st
 
 from raftlab.core.errors import QueryError
 from raftlab.core.events import TURN, Event, SourceNoted, TimerFired
+from raftlab.session.hunt import Hunt
+from raftlab.session.scan import Scan
 from raftlab.trace import Timeline
 from raftlab.trace.codec import BLOCK
 from raftlab.trace.query import Query
 from raftlab.trace.scope import UNASKED_KINDS, NodeView
 from raftlab.trace.search import KeyMatcher, QueryMatcher, TextMatcher, nearest, sweep
 from raftlab.trace.sentences import Sentences
-from raftlab.tui.debug.searches import Hunt
-from raftlab.tui.scan import Scan
 from raftlab.view.describe import describe
 from tests.runs import faulted, record
 

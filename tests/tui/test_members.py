@@ -16,10 +16,10 @@ from raftlab.trace import Timeline
 from raftlab.tui.choosing import node_options, present
 from raftlab.tui.debug import DebugScreen
 from raftlab.tui.learn import LearnScreen
-from raftlab.tui.node_words import log_words, machine_text, node_facts
 from raftlab.tui.state_diff import cluster_lines
 from raftlab.tui.watch import WatchScreen
 from raftlab.view.looks import Look, look_of, word_for
+from raftlab.view.node_words import log_words, machine_text, node_facts
 from raftlab.view.palette import DARK
 from raftlab.view.space_time.lanes import stations
 from raftlab.view.tape import TermTape

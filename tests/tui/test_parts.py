@@ -7,17 +7,17 @@ import pytest
 from raftlab.core.errors import RaftlabError
 from raftlab.core.events import BecameCandidate, CommitAdvanced
 from raftlab.scene.cells import BOLD
+from raftlab.session.clock import parse_place, short_time
+from raftlab.session.hunt import Hunt
+from raftlab.session.scan import LEVELS, Scan
 from raftlab.trace import Timeline, TraceHeader
 from raftlab.trace.codec import VERSION
 from raftlab.trace.query import Query
 from raftlab.trace.why import why
-from raftlab.tui.clock import parse_place, short_time
-from raftlab.tui.debug.searches import Hunt
-from raftlab.tui.node_words import node_facts
 from raftlab.tui.pane import Said
 from raftlab.tui.prose import flow, prose
-from raftlab.tui.scan import LEVELS, Scan
 from raftlab.tui.state_diff import cluster_lines
+from raftlab.view.node_words import node_facts
 from tests.tui.screens import recorded
 
 

@@ -6,11 +6,11 @@ from typing import TYPE_CHECKING, Final
 
 from raftlab.core.errors import RaftlabError
 from raftlab.scene.cells import BOLD
+from raftlab.session.clock import short_time
 from raftlab.session.criteria import message_of
 from raftlab.session.notes import what_of
 from raftlab.session.search import Search
 from raftlab.tui.chooser import Chooser, Deed, Option
-from raftlab.tui.clock import short_time
 from raftlab.tui.pane import Line, Said
 from raftlab.tui.prompt import Prompt
 from raftlab.view.describe import describe
@@ -19,11 +19,11 @@ if TYPE_CHECKING:
     from collections.abc import Sequence
 
     from raftlab.session.breakpoints import Breakpoint
+    from raftlab.session.debug_view import View
     from raftlab.session.search import Track
     from raftlab.session.watches import Watch
     from raftlab.session.workbench import Workbench
     from raftlab.tui.debug.screen import DebugScreen
-    from raftlab.tui.debug.view import View
 
 NODE_WORDS: Final = (
     "role", "term", "vote", "leader", "commit", "applied", "last_index", "last_term", "status", "up", "leads",

@@ -5,32 +5,26 @@ Each detail is a function: it gets the `View`, and returns lines. `DETAILS` has 
 
 from __future__ import annotations
 
-from functools import lru_cache
-from itertools import islice
 from typing import TYPE_CHECKING, Final
 
 import msgspec
 
-from raftlab.core.errors import TraceError
 from raftlab.core.log import UNKNOWN
 from raftlab.scene.cells import BOLD
-from raftlab.tui.clock import full_time, row_time
+from raftlab.session.clock import full_time, row_time
+from raftlab.session.debug_view import line_of, words_of
 from raftlab.tui.debug.bench import break_options, detail, note_lines, watch_options
-from raftlab.tui.debug.view import words_of
-from raftlab.tui.node_words import log_words, node_facts
 from raftlab.tui.pane import Line, Said
 from raftlab.tui.state_diff import cluster_lines
 from raftlab.view.describe import section
+from raftlab.view.node_words import log_words, node_facts
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable
+    from collections.abc import Callable
 
+    from raftlab.session.debug_view import View
     from raftlab.trace import Timeline
-    from raftlab.tui.debug.view import View
 
-EFFECTS: Final = 6
-EFFECTS_WITHIN: Final = 400
-"""So many effects of an event are looked for, within so many events."""
 LONGEST: Final = 300_000
 """Longer traces aren't diagnosed by themselves: the screen would stand still for more than half a second."""
 PARTS: Final = ("roles", "terms", "votes", "leaders", "entries", "commits", "messages", "timers", "progress")
@@ -77,7 +71,7 @@ def why(view: View) -> list[Line]:
     ]
     if len(lines) == 1:
         lines += [(), *_muted("No cause of this event is known.")]
-    effects = list(islice(_effects(view.timeline, view.position), EFFECTS))
+    effects = view.effects
     if effects:
         lines += [(), (Said("It led to", "muted"),), *(_event(view.timeline, place) for place in effects)]
     return lines
@@ -87,11 +81,6 @@ def _event(timeline: Timeline, position: int, words: str = "", *, is_here: bool 
     event = timeline.event(position)
     when = Said(f"{row_time(event.at_us, timeline.header.unit):>9}  ", "muted")
     return when, Said(words_of(event), "ink", BOLD if is_here else 0), Said(f"  ({words})" if words else "", "muted")
-
-
-def _effects(timeline: Timeline, position: int) -> Iterable[int]:
-    nearby = timeline.events(position + 1, position + 1 + EFFECTS_WITHIN)
-    return (place for place, event in enumerate(nearby, position + 1) if event.cause == position)
 
 
 # -- a node -------------------------------------------------------------------------------------------------------
@@ -149,19 +138,6 @@ def line(view: View) -> list[Line]:
         facts.append(("file", f"{origin.file}:{origin.line}"))
     text = msgspec.json.encode(event).decode() if origin is None else line_of(origin.file, origin.line)
     return [*((Said(f"{name:<5}  ", "muted"), Said(value)) for name, value in facts), (), (Said(text),)]
-
-
-@lru_cache(maxsize=64)
-def line_of(path: str, number: int) -> str:
-    """Return a line of a log file, or why it can't be read."""
-    from raftlab.importers.source import Source  # a trace of ours needs none of the importers
-
-    try:
-        source = Source(path)
-        found = () if source.binary else (text for place, text in source.lines() if place == number)
-        return next((text.decode("utf-8", "replace").strip() for text in found), "This line isn't text.")
-    except (TraceError, OSError) as error:
-        return str(error)
 
 
 DETAILS: Final[dict[str, Callable[[View], list[Line]]]] = {

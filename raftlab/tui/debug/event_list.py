@@ -11,9 +11,9 @@ from raftlab.core.errors import TraceError
 from raftlab.core.events import ALARM, NOISE, TURN
 from raftlab.scene.cells import BOLD
 from raftlab.scene.cells.palette import hue
+from raftlab.session.clock import row_time
+from raftlab.session.debug_view import FILTERS, words_of
 from raftlab.tui.cells import Cells
-from raftlab.tui.clock import row_time
-from raftlab.tui.debug.view import words_of
 from raftlab.tui.fitting import fit, top_with
 
 if TYPE_CHECKING:
@@ -22,10 +22,8 @@ if TYPE_CHECKING:
     from textual import events
 
     from raftlab.scene.cells import Canvas
-    from raftlab.tui.debug.view import View
+    from raftlab.session.debug_view import View
 
-FILTERS: Final = ("all events", "no routine events", "only the main steps", "only important events")
-"""What the list shows at each level."""
 TOP: Final = 1
 """The first line says what is left out."""
 
@@ -60,12 +58,7 @@ class EventList(Cells):
         view = self._view
         if view is None:
             return None
-        listed, row = view.listed, view.row_of(view.position)
-        on_row = row >= 0 and listed[row] == view.position
-        wanted = row + way * rows if way > 0 or on_row else row - rows + 1
-        if not listed or wanted < 0:
-            return -1 if way < 0 else None
-        return listed[min(wanted, len(listed) - 1)]
+        return view.step(way, rows)
 
     def _follow(self) -> None:
         """Keep the chosen row off the edges, and move no more than needed."""

@@ -14,27 +14,27 @@ from textual.screen import Screen
 from raftlab.core.errors import RaftlabError, TraceError
 from raftlab.diagnose import Diagnosis, diagnose
 from raftlab.scene.moment import Moments
+from raftlab.session.clock import short_time
 from raftlab.session.criteria import parse_criteria
+from raftlab.session.debug_view import FILTERS, View, look
 from raftlab.session.event_list import Listing
 from raftlab.session.notes import what_of
+from raftlab.session.scan import Scan
 from raftlab.session.stepping import back_over, into, out, over
 from raftlab.session.workbench import Workbench
 from raftlab.tui.bars import TabLine, TitleLine
-from raftlab.tui.clock import short_time
 from raftlab.tui.debug.bench import Breaks, Notes, Watches, words_after
 from raftlab.tui.debug.details import DETAILS, LONGEST, diagnosis
-from raftlab.tui.debug.event_list import FILTERS, EventList
+from raftlab.tui.debug.event_list import EventList
 from raftlab.tui.debug.keys import DEBUG_KEYS
 from raftlab.tui.debug.searches import Searches
 from raftlab.tui.debug.time_scale import TimeScale
-from raftlab.tui.debug.view import View, look
 from raftlab.tui.fitting import join
 from raftlab.tui.follow import LOOK_EVERY_S, Follow
 from raftlab.tui.keys import KeyLine
 from raftlab.tui.pane import Pane
 from raftlab.tui.playing import FRAMES, Playing
 from raftlab.tui.prompt import Prompt
-from raftlab.tui.scan import Scan
 from raftlab.tui.scene_view import SceneView
 from raftlab.tui.space_time import SpaceTime
 from raftlab.view.clock_words import clock_note

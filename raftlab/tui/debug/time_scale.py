@@ -6,8 +6,8 @@ from typing import TYPE_CHECKING, Final
 
 from raftlab.scene.cells import BOLD
 from raftlab.scene.cells.palette import hue
+from raftlab.session.clock import round_times, scale_time
 from raftlab.tui.cells import Cells
-from raftlab.tui.clock import scale_time
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterable
@@ -15,17 +15,13 @@ if TYPE_CHECKING:
     from textual import events
 
     from raftlab.scene.cells import Canvas
-    from raftlab.tui.debug.view import View
+    from raftlab.session.debug_view import View
     from raftlab.view.tape import Span
 
 SIGNS: Final = {"crash": "×", "partition": "/", "cut": "/", "broken": "!"}
 """What went wrong. All other marks of a run are left out: a few signs can be read, many can't."""
 ROOM: Final = 14
 """So many columns apart are two times at least."""
-STEPS_US: Final = tuple(
-    unit * count for unit in (1, 1_000, 1_000_000) for count in (1, 2, 5, 10, 20, 50, 100, 200, 500)
-)[:-5] + tuple(60_000_000 * count for count in (1, 2, 5, 10, 20, 30, 60, 120, 240, 720, 1440, 14400))  # fmt: skip
-"""How far two times can be apart: round numbers."""
 
 
 class TimeScale(Cells):
@@ -102,8 +98,8 @@ class TimeScale(Cells):
         start, end = self._bounds(view)
         unit = view.timeline.header.unit
         least = (end - start) * ROOM // max(1, canvas.width)
-        step = next((it for it in STEPS_US if it >= least), STEPS_US[-1])
-        for time_us in range(-(-start // step) * step, end + 1, step):
-            x, words = self._x(view, time_us), scale_time(time_us, unit, step)
+        times = round_times(start, end, least)
+        for time_us in times:
+            x, words = self._x(view, time_us), scale_time(time_us, unit, times.step)
             if x + len(words) < canvas.width:
                 canvas.text(x, 2, words, self.palette.slot)

@@ -2,10 +2,13 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any
+from functools import lru_cache
+from itertools import islice
+from typing import TYPE_CHECKING, Any, Final
 
 from msgspec import Struct
 
+from raftlab.core.errors import TraceError
 from raftlab.core.log import UNKNOWN
 from raftlab.trace.why import explain
 from raftlab.view.describe import describe
@@ -18,9 +21,16 @@ if TYPE_CHECKING:
     from raftlab.diagnose import Diagnosis
     from raftlab.session import Lane
     from raftlab.session.event_list import Listing
+    from raftlab.session.scan import Scan
     from raftlab.session.workbench import Workbench
     from raftlab.trace import Timeline
-    from raftlab.tui.scan import Scan
+
+EFFECTS: Final = 6
+EFFECTS_WITHIN: Final = 400
+"""So many effects of an event are looked for, within so many events."""
+FILTERS: Final = ("all events", "no routine events", "only the main steps", "only important events")
+"""What the list shows at each level."""
+_LINES_AT_ONCE: Final = 1000
 
 
 class View(Struct, frozen=True):
@@ -56,6 +66,22 @@ class View(Struct, frozen=True):
         """The positions of all events in the list, as far as they are known."""
         return self.scan.listed(self.level) if self.listing is None else self.listing.positions
 
+    @property
+    def effects(self) -> list[int]:
+        """The first events that this one caused."""
+        start = self.position + 1
+        nearby = enumerate(self.timeline.events(start, start + EFFECTS_WITHIN), start)
+        return [place for place, event in nearby if event.cause == self.position][:EFFECTS]
+
+    def step(self, way: int, rows: int = 1) -> int | None:
+        """Return the event that is so many rows below (way 1) or above (-1) this one in the list."""
+        listed, row = self.listed, self.row_of(self.position)
+        on_row = row >= 0 and listed[row] == self.position
+        wanted = row + way * rows if way > 0 or on_row else row - rows + 1
+        if not listed or wanted < 0:
+            return -1 if way < 0 else None
+        return listed[min(wanted, len(listed) - 1)]
+
     def row_of(self, position: int) -> int:
         """Return the place in the list of an event, or of the last one before it. -1: there is none."""
         return self.scan.row_of(self.level, position) if self.listing is None else self.listing.row_of(position)
@@ -80,3 +106,25 @@ def look(lane: Lane, scan: Scan, bench: Workbench, **more: Any) -> View:
     node = cluster.nodes.get(event.node or "") if event is not None else None
     term = 0 if node is None or node.current_term is UNKNOWN else node.current_term
     return View(timeline, position, lane.now_us, cluster, event, causes, term, scan, bench, **more)
+
+
+@lru_cache(maxsize=64)
+def line_of(path: str, number: int) -> str:
+    """Return a line of a log file, or why it can't be read."""
+    from raftlab.importers.source import Source  # a trace of ours needs none of the importers
+
+    try:
+        source = Source(path)
+        lines = {} if source.binary else _lines(path, source.size, max(0, number - 1) // _LINES_AT_ONCE)
+    except (TraceError, OSError) as error:
+        return str(error)
+    return lines[number].decode("utf-8", "replace").strip() if number in lines else "This line isn't text."
+
+
+@lru_cache(maxsize=9)
+def _lines(path: str, size: int, block: int) -> dict[int, bytes]:
+    """Return many lines, so that a large file isn't read at each step. A file with a new `size` is read again."""
+    from raftlab.importers.source import Source
+
+    first = min(block * _LINES_AT_ONCE, 1 << 30)
+    return dict(islice(Source(path).lines(), first, first + _LINES_AT_ONCE))

@@ -14,6 +14,10 @@ if TYPE_CHECKING:
     from raftlab.trace import Timeline
 
 _EPOCH: Final = datetime(1970, 1, 1, tzinfo=UTC)
+STEPS_US: Final = tuple(
+    unit * count for unit in (1, 1_000, 1_000_000) for count in (1, 2, 5, 10, 20, 50, 100, 200, 500)
+)[:-5] + tuple(60_000_000 * count for count in (1, 2, 5, 10, 20, 30, 60, 120, 240, 720, 1440, 14400))  # fmt: skip
+"""How far two times can be apart: round numbers."""
 
 
 def short_time(time_us: int, unit: str) -> str:
@@ -72,3 +76,9 @@ def scale_time(time_us: int, unit: str, step_us: int) -> str:
     if step_us < 1_000_000:
         return f"{seconds / 1e6:.3f} s" if unit == "clock" else f"{seconds // 1000} ms"
     return f"{seconds // 1_000_000} s" if step_us < 60_000_000 else f"{seconds // 60_000_000} min"
+
+
+def round_times(start_us: int, end_us: int, least_us: int) -> range:
+    """Return round times for a scale. They are at least `least_us` apart."""
+    step = next((it for it in STEPS_US if it >= least_us), least_us)
+    return range(-(-start_us // step) * step, end_us + 1, step)
