@@ -37,7 +37,7 @@ def measure(what: str, scenario: Scenario) -> float:
     """Run a scenario, and return one of MEASURES. It counts from the first request on. 0: no request succeeded."""
     events: list[Event] = []
     end_us = scenario.end_us or 0
-    Simulation.begin(scenario, events.append).run(end_us)
+    Simulation.begin(scenario, events.append).run_limited(end_us)
     asked_us: dict[tuple[str, int], int] = {}
     waits_us, sent = [], Counter[str | None]()
     for event in events:

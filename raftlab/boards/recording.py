@@ -14,6 +14,7 @@ from msgspec.structs import replace
 
 from raftlab.boards.board import Board, Key
 from raftlab.boards.recorded_lines import Line, read_lines
+from raftlab.content import data_path
 from raftlab.core.errors import CommandError, TraceError
 from raftlab.scene.acts import Act
 from raftlab.scene.picture import Picture
@@ -88,6 +89,12 @@ class Recording(Board, frozen=True):
         for file in files:
             if not os.path.isfile(folder / file.text()):  # Path.is_file fails for a very long name
                 file.wrong(f"there is no file {file.text()!r} in the lesson's folder")
+            elif (
+                folder.resolve() not in (folder / file.text()).resolve().parents
+                and data_path("lessons") != folder.parent
+            ):
+                # Installers can replace the files of raftlab's own lessons with links.
+                file.wrong(f"{file.text()!r} is outside the lesson's folder. Copy the file into this folder")
         beats, cuts = (fields[key].pairs() if key in fields else {} for key in ("beats", "cuts"))
         return cls(
             Files(

@@ -84,7 +84,7 @@ def write_mapping(items: dict[str, str]) -> str:
 
 # -- Reading ----------------------------------------------------------------------------------------------------------
 
-_BANDWIDTH = re.compile(r"(\d+(?:\.\d+)?)\s*(?:([kMG]|[KMG]i)?(bit|B)/s)?")
+_BANDWIDTH = re.compile(r"(\d{1,30}(?:\.\d{1,30})?)\s*(?:([kMG]|[KMG]i)?(bit|B)/s)?")
 _SIZES: Final = {"": 1, "k": 10**3, "M": 10**6, "G": 10**9, "Ki": 2**10, "Mi": 2**20, "Gi": 2**30}
 
 
@@ -116,7 +116,7 @@ def _read_bandwidth(reader: Reader) -> int:
     return rate
 
 
-_CLOCK_RATE = re.compile(r"([+-]?)(\d+(?:\.\d+)?)(%?)")
+_CLOCK_RATE = re.compile(r"([+-]?)(\d{1,30}(?:\.\d{1,30})?)(%?)")
 _FASTEST_PPM: Final = 100_000_000
 
 

@@ -171,6 +171,8 @@ def _workload(reader: Reader, number: int, nodes: tuple[str, ...]) -> Workload:
     if "node" in fields:
         # Without a node, the client asks the leader. `leader` would be looked up only once, so it is not allowed.
         known_node(fields["node"], nodes)
+    if "every" in fields and (every := fields["every"].text()).isdecimal() and len(every) < 4 and int(every):
+        fields["every"].wrong(f"a number without a unit means microseconds. Write {every}s, {every}ms or {every}us")
     given: dict[str, Any] = {"every_us": 1_000_000, "client": f"c{number}", **settings.read_words(fields, WORKLOAD)}
     return Workload(**given)
 

@@ -8,6 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Collection, Mapping
 from difflib import get_close_matches
+from itertools import chain
 
 import yaml
 
@@ -16,6 +17,20 @@ from raftlab.core.times import parse_duration
 
 _LOADER = getattr(yaml, "CSafeLoader", yaml.SafeLoader)
 _BOOLEANS = {"true": True, "false": False}
+_MOST_REPEATED = 100_000
+
+
+def _repeats_too_much(root: yaml.Node) -> bool:
+    """Return whether aliases repeat too many values. With aliases of aliases, a small file can have billions."""
+    seen: set[yaml.Node] = set()
+    waiting, repeated = [root], 0
+    while waiting and repeated <= _MOST_REPEATED:
+        node = waiting.pop()
+        if not isinstance(node, yaml.ScalarNode):
+            repeated += len(node.value) if node in seen else 0
+            seen.add(node)
+            waiting += chain.from_iterable(node.value) if isinstance(node, yaml.MappingNode) else node.value
+    return repeated > _MOST_REPEATED
 
 
 class Document:
@@ -43,6 +58,10 @@ class Document:
             raise error(f"this isn't valid YAML: {problem}", file=file, line=1, column=1) from None
         if self.root is None:
             raise error("the file is empty", file=file, line=1, column=1)
+        if "&" in text and _repeats_too_much(self.root):
+            raise error(
+                "aliases such as `*name` repeat too many values. Use fewer aliases", file=file, line=1, column=1
+            )
 
     def reader(self) -> Reader:
         """Return the whole document as a value."""

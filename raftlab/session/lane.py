@@ -69,14 +69,16 @@ class Lane:
         return lane
 
     @classmethod
-    def begin(cls, scenario: Scenario) -> Lane:
-        """A new cluster, alive, at time 0."""
+    def begin(cls, scenario: Scenario, until_us: int = 0) -> Lane:
+        """Return a new live cluster that has run until a time. Raise ScenarioError if that run is too long."""
         from raftlab.core.invariants import Checker
         from raftlab.sim import Simulation
 
         timeline = Timeline(header_of(scenario))
         simulation = Simulation.begin(scenario, timeline.append, checker=Checker())
         timeline.follow(simulation.cluster)
+        if until_us:
+            simulation.run_limited(until_us)
         return cls(timeline, live=Simulated(simulation), title=scenario.title or scenario.name)
 
     @property

@@ -11,6 +11,7 @@ Positions count from 0. A note also remembers the time and the kind of its event
 
 from __future__ import annotations
 
+import errno
 import hashlib
 import os
 from pathlib import Path
@@ -156,7 +157,7 @@ class Notes:
             told = self._write_apart(self.where, error)
         try:
             for file in self._files:
-                if file != self.where and os.path.exists(file):
+                if file != self.where and os.path.isfile(file):
                     self._write(file)  # a note that was deleted must not come back from the other file
         except OSError:
             return told  # the next save tries again
@@ -173,10 +174,15 @@ class Notes:
         except OSError as last:
             raise TraceError(f"the notes can't be written: {last.strerror}", file=str(self._apart)) from None
         self.where = self._apart
+        if os.path.lexists(beside):
+            return f"raftlab can't write {beside.name}. Your notes are in {self.where}"
         return f"raftlab can't write in {beside.parent}. Your notes are in {self.where}"
 
     def _write(self, file: Path) -> str:
         """Change one file, and return what to tell the user, "" for nothing."""
+        if os.path.lexists(file) and not os.path.isfile(file):
+            # A link that came with somebody's trace could create a file anywhere, or write to a device.
+            raise OSError(errno.EINVAL, "this is not a normal file")
         told = ""
 
         def merge(old: bytes | None) -> bytes:

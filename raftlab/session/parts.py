@@ -34,8 +34,7 @@ WITHOUT_END_US: Final = 10_000_000
 
 def recorded(scenario: Scenario) -> Lane:
     """Return a scenario's whole run."""
-    lane = Lane.begin(scenario)
-    lane.move_to(scenario.end_us or WITHOUT_END_US)
+    lane = Lane.begin(scenario, scenario.end_us or WITHOUT_END_US)
     return Lane(lane.timeline, title=scenario.title)
 
 

@@ -14,6 +14,7 @@ from heapq import heappop, heappush
 from typing import TYPE_CHECKING, Any
 
 from raftlab.core.chance import Chance
+from raftlab.core.errors import ScenarioError
 from raftlab.core.events import (
     ClusterCreated,
     CommandGiven,
@@ -48,6 +49,8 @@ _FLIGHT, _TIMER, _FSYNC, _SCRIPT, _WORKLOAD, _RETRY = range(6)
 # No single event schedules workloads and retries, so they have positions of their own.
 _RETRIES, _WORKLOADS = -2_000_000, -1_000_000
 _MILLION = 1_000_000
+MOST_EVENTS = 1_000_000
+"""The limit for a scenario whose whole run stays in memory."""
 
 
 class Simulation:
@@ -192,7 +195,8 @@ class Simulation:
         def set_timer(step: Step, timer: str, after_us: int, rule: str, drawn: bool) -> None:
             node, now_us = step.node, step.now_us
             name, rate = node.name, node.clock_rate_ppm
-            due_us = now_us + (after_us if rate == _MILLION else after_us * _MILLION // rate)
+            # A fast clock must not round a timer down to 0: then time would never pass.
+            due_us = now_us + (after_us if rate == _MILLION else after_us * _MILLION // rate or min(after_us, 1))
             position = emit(TimerSet(now_us, name, step.cause, rule, timer, due_us, drawn))
             item_due_us = armed.get((name, timer))
             if item_due_us is None or due_us < item_due_us:
@@ -236,6 +240,15 @@ class Simulation:
                 arrive(now_us if now_us > due_us else due_us, position, what)
             else:
                 self._take(due_us, position, kind, what)
+
+    def run_limited(self, until_us: int) -> None:
+        """Do the same as `run`, but raise ScenarioError after MOST_EVENTS."""
+        while self._heap and self._heap[0][0] <= until_us:
+            self.take_next()
+            if self.cluster.position > MOST_EVENTS:
+                raise ScenarioError(
+                    f"this scenario has more than {MOST_EVENTS:,} events. Choose a shorter time for 'until'"
+                )
 
     def run_events(self, count: int) -> None:
         """Continue for so many events, and then to the end of the step."""

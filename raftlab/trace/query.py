@@ -60,6 +60,8 @@ _ALLOWED: tuple[type[ast.AST], ...] = (
     ast.Constant, ast.Name, ast.Load, ast.Store, ast.Attribute, ast.Call, ast.GeneratorExp, ast.ListComp,
     ast.comprehension, ast.Tuple, ast.List, ast.IfExp,
 )  # fmt: skip
+_MOST_WORK = 300_000
+"""This is enough for three loops over the nodes, one inside the other."""
 
 
 class Query:
@@ -167,14 +169,17 @@ def _check(tree: ast.AST, text: str) -> None:
         if not isinstance(found, _ALLOWED):
             raise QueryError(f"{text!r} is not a valid search: you can't use Python's {type(found).__name__} here")
         # A loop that replaces a function could call anything, and a generator's gi_frame leads to all of Python.
-        if isinstance(found, ast.comprehension) and (
-            not isinstance(found.target, ast.Name) or found.target.id in FUNCTIONS
-        ):
+        if isinstance(found, ast.GeneratorExp | ast.ListComp) and not _have_new_names(found.generators):
             raise QueryError(f"{text!r} is not a valid search: write one new name after `for`, as in `for n in nodes`")
         if isinstance(found, ast.Attribute) and found.attr.startswith(("_", "gi_", "ag_")):
             raise QueryError(f"{text!r} is not a valid search: you can't use {found.attr!r} here")
         if isinstance(found, ast.Name) and found.id.startswith("_"):
             raise QueryError(f"{text!r} is not a valid search: you can't use {found.id!r} here")
+        if isinstance(found, ast.Compare) and any(
+            isinstance(sign, ast.Is | ast.IsNot) and ast.unparse(value) not in ("None", "True", "False")
+            for sign, value in zip(found.ops, found.comparators, strict=True)
+        ):
+            raise QueryError(f"{text!r} is not a valid search: `is` works only with None, True and False. Use == or !=")
         if isinstance(found, ast.Call):
             function = found.func
             known = (isinstance(function, ast.Name) and function.id in FUNCTIONS) or (
@@ -185,3 +190,42 @@ def _check(tree: ast.AST, text: str) -> None:
                     f"{text!r} is not a valid search: the functions are {', '.join(sorted(FUNCTIONS))}. "
                     f"The functions of a node are {', '.join(sorted(METHODS))}"
                 )
+    if _work(tree, {}) > _MOST_WORK:
+        raise QueryError(f"{text!r} can take too long. Use fewer loops inside each other")
+
+
+def _have_new_names(loops: list[ast.comprehension]) -> bool:
+    """Return whether each loop is a plain `for NAME`, and nothing uses this name before it has a value."""
+    used = set(FUNCTIONS)
+    for number, loop in enumerate(loops):
+        if number:  # Python calculates the first list outside the loops.
+            before = loops[number - 1]
+            parts = (before.target, *before.ifs, loop.iter)
+            used |= {it.id for part in parts for it in ast.walk(part) if isinstance(it, ast.Name)}
+        if loop.is_async or not isinstance(loop.target, ast.Name) or loop.target.id in used:
+            return False
+    return True
+
+
+def _work(part: ast.AST, sizes: Mapping[str, int]) -> int:
+    """Estimate the steps of an expression, and so the size of its value. `sizes` is for the names of loops.
+
+    This could be better, because each value of the cluster counts as 10, even a very long text.
+    """
+    if isinstance(part, ast.Constant):
+        return 1 + len(part.value) if isinstance(part.value, str | bytes) else 1
+    if isinstance(part, ast.Name):
+        return 1 if part.id in FUNCTIONS else sizes.get(part.id, 10)
+    if isinstance(part, ast.Attribute) and isinstance(part.value, ast.Name):
+        return 10
+    if isinstance(part, ast.GeneratorExp | ast.ListComp):
+        turns, work = 1, 0
+        for loop in part.generators:
+            size = _work(loop.iter, sizes)
+            sizes = {**sizes, ast.unparse(loop.target): size}
+            turns *= size
+            if turns > _MOST_WORK:
+                return turns
+            work += turns * sum(_work(it, sizes) for it in loop.ifs)
+        return work + turns * _work(part.elt, sizes)
+    return sum(_work(it, sizes) for it in ast.iter_child_nodes(part) if isinstance(it, ast.expr)) or 1
