@@ -11,8 +11,10 @@ from raftlab.core.commands import AnyCommand, Crash, Heal, Pause, Propose, Resta
 from raftlab.core.model import CRASHED, PAUSED
 from raftlab.tui.chooser import Chooser
 from raftlab.tui.choosing import ProposeScreen, next_value, node_options
-from raftlab.tui.columns import CutScreen
-from raftlab.tui.deeds import More, refusal
+from raftlab.tui.columns import CutScreen, MembersScreen
+from raftlab.tui.prompt import Prompt
+from raftlab.session.drafts import Cut, Membership
+from raftlab.session.menus import Choice, Field, Menus, Question, Writing
 from raftlab.tui.keys import shown
 
 if TYPE_CHECKING:
@@ -68,49 +70,37 @@ class Acting(Screen[None]):
 
     # -- keys -------------------------------------------------------------------------------------------------------
 
-    def action_crash(self) -> None:
+    def menus(self) -> Menus:
+        """Stop the picture, and return the questions about its cluster."""
         self.hold()
-        leader = self.cluster().leader()
-        self._choose_node("Which node should crash?", Crash, leader.name if leader else None)
+        return Menus(self)
+
+    def action_crash(self) -> None:
+        self.menus().crash()
 
     def action_restart(self) -> None:
-        self.hold()
-        crashed = [node.name for node in self.cluster().nodes.values() if node.status is CRASHED]
-        if len(crashed) == 1:
-            self.give(Restart(crashed[0]))
-        elif not crashed:
-            self.refused("There is no crashed node now.")
-        else:
-            self._choose_node("Which node should restart?", Restart, None)
+        self.menus().restart()
 
     def action_freeze(self) -> None:
-        self.hold()
-        paused = [node.name for node in self.cluster().nodes.values() if node.status is PAUSED]
-        if paused:
-            self._choose_node("Which node should run again?", Resume, paused[0])
-        else:
-            self._choose_node("Which node should pause?", Pause, None)
+        self.menus().pause()
 
     def action_propose(self) -> None:
-        self.hold()
-        cluster = self.cluster()
-        ProposeScreen(cluster, next_value(cluster)).ask(self, self._propose)
+        self.menus().write()
 
     def action_cut(self) -> None:
-        self.hold()
-        CutScreen(self.cluster()).ask(self, self._cut)
+        self.menus().cut()
 
     def action_heal(self) -> None:
-        self.hold()
-        self.give(Heal())
+        self.menus().heal()
 
     def action_more(self) -> None:
-        self.hold()
-        More(self).begin()
+        self.menus().more(self.action_deed)
 
     def action_deed(self, name: str) -> None:
-        self.hold()
-        More(self).ask(name)
+        if name == "histories":
+            self.action_histories()
+        else:
+            self.menus().deed(name)
 
     def action_histories(self) -> None:
         """Check what clients were told. The debugger opens at an answer that is wrong."""
@@ -128,22 +118,20 @@ class Acting(Screen[None]):
         session.seek(position)
         self.app.push_screen(DebugScreen(session, None, title))
 
-    def _choose_node(self, title: str, command: Callable[[str], AnyCommand], wanted: str | None) -> None:
-        cluster = self.cluster()
-        options = node_options(cluster, lambda name: not refusal(cluster, command(name)))
-        if not any(option.possible for option in options):
-            self.refused("No node can do that now.")
-            return
-
-        place = next((place for place, option in enumerate(options) if option.value == wanted), 0)
-        Chooser(title, options, place).ask(self, lambda name: self.give(command(name)))
+    def ask(self, question: Question) -> None:
+        """Open the window for a question."""
+        match question:
+            case Choice(title, options, place, then):
+                Chooser(title, options, place).ask(self, then)
+            case Field(label, value, hint, check, then):
+                Prompt(label, value=value, hint=hint, check=check).ask(self, then)
+            case Writing():
+                ProposeScreen(self.cluster(), question.value).ask(self, question.then)
+            case Cut():
+                CutScreen(question).ask(self, self._cut)
+            case Membership():
+                MembersScreen(question).ask(self, self.give)
 
     def _cut(self, commands: tuple[AnyCommand, ...]) -> None:
         for command in commands:
-            self.give(command)
-
-    def _propose(self, command: Propose) -> None:
-        if command.node is None and self.cluster().leader() is None:
-            self.refused("There is no leader now, so no node can store the value.")
-        else:
             self.give(command)

@@ -13,6 +13,7 @@ from textual.binding import BindingType
 from textual.containers import Vertical
 
 from raftlab.scene.cells import BOLD
+from raftlab.session.menus import Option as Option
 from raftlab.tui.fitting import wrap
 from raftlab.tui.keys import hidden, shown
 from raftlab.tui.modal import Modal
@@ -29,16 +30,6 @@ _DIGITS: Final = 9
 _ARROWS: Final = {"right": "→", "left": "←"}
 _LEAST_NOTE: Final = 40
 """Where a row has less room than so many columns for a long note, it stands only under the list."""
-
-
-class Option(Struct, frozen=True):
-    """One row: what comes back, its words, whether it can be chosen now, and the heading above it."""
-
-    value: str
-    label: str
-    note: str = ""
-    possible: bool = True
-    group: str = ""
 
 
 class Deed(Struct, frozen=True):

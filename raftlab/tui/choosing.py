@@ -1,4 +1,4 @@
-"""Choosing a node, and a value to write."""
+"""Asks for a value to write, and for the node that gets it."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ from textual.widgets import Input, Label
 from raftlab.core.commands import Propose
 from raftlab.core.model import REMOVED
 from raftlab.core.operations import Put, parse
-from raftlab.tui.chooser import Option
+from raftlab.session.deeds import present
 from raftlab.tui.modal import Window
 from raftlab.view.looks import GLYPHS, look_of, word_for
 
@@ -20,25 +20,6 @@ if TYPE_CHECKING:
     from collections.abc import Callable, Iterator
 
     from raftlab.core.model import Cluster, Node
-
-
-def node_options(cluster: Cluster, possible: Callable[[str], bool]) -> list[Option]:
-    """The nodes that are there, with their looks; those that `possible` refuses are shown and can't be chosen."""
-    return [
-        Option(name, f"{GLYPHS[look_of(cluster, node)]} {name}", word_for(cluster, node), possible(name))
-        for name, node in present(cluster).items()
-    ]
-
-
-def node_label(cluster: Cluster, name: str) -> str:
-    """Return a node with its sign and its word: "♛ n4 leader"."""
-    node = cluster.nodes[name]
-    return f"{GLYPHS[look_of(cluster, node)]} {name} {word_for(cluster, node)}"
-
-
-def present(cluster: Cluster) -> dict[str, Node]:
-    """The nodes that haven't left for good."""
-    return {name: node for name, node in cluster.nodes.items() if node.status is not REMOVED}
 
 
 class ProposeScreen(Window[Propose]):
@@ -81,18 +62,3 @@ class ProposeScreen(Window[Propose]):
         self.dismiss(Propose(text, self._targets[self._place]) if text else None)
 
 
-def written(cluster: Cluster) -> Iterator[Put]:
-    """Yield what was written to keys, the newest first, as far as the end of the longest log tells."""
-    longest = max((node.log for node in cluster.nodes.values()), key=lambda log: log.last_index)
-    for entry in reversed(longest.tail(64)):
-        operation = parse(entry.text)
-        if isinstance(operation, Put):
-            yield operation
-
-
-def next_value(cluster: Cluster) -> str:
-    """Return a value that nobody has written yet: the last key with the next number, such as "shop=7"."""
-    if puts := [put for put in written(cluster) if put.value.isdecimal() and len(put.value) < 10]:
-        key = puts[0].key
-        return f"{key}={max(int(put.value) for put in puts if put.key == key) + 1}"
-    return f"x={max(node.log.last_index for node in cluster.nodes.values()) + 1}"

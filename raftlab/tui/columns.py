@@ -8,7 +8,8 @@ from textual.binding import BindingType
 
 from raftlab.core.commands import AnyCommand, ChangeMembers, Partition, SetLink
 from raftlab.scene.cells import BOLD
-from raftlab.tui.choosing import node_label, present
+from raftlab.session.menus import node_label
+from raftlab.session.drafts import Cut, Membership
 from raftlab.tui.fitting import wrap
 from raftlab.tui.keys import hidden, shown
 from raftlab.tui.modal import Modal, Result
@@ -22,7 +23,6 @@ if TYPE_CHECKING:
 
     from raftlab.core.model import Cluster
 
-_WAYS: Final = (None, "joint", "single")
 _WIDTH: Final = 20
 
 
@@ -82,8 +82,9 @@ class CutScreen(Columns[tuple[AnyCommand, ...]]):
 
     BINDINGS: ClassVar[list[BindingType]] = [shown("o", "one_way", "one way"), shown("enter", "cut", "cut")]
 
-    def __init__(self, cluster: Cluster) -> None:
-        super().__init__("cut the network", cluster, ("one side", "other side"), dict.fromkeys(present(cluster), 1))
+    def __init__(self, draft: Cut) -> None:
+        super().__init__("cut the network", draft.cluster, draft.COLUMNS, draft.places)
+        self._draft = draft
         self._one_way = False
 
     def lines(self) -> list[Line]:
@@ -107,17 +108,14 @@ class CutScreen(Columns[tuple[AnyCommand, ...]]):
         self.refresh_lines()
 
     def action_cut(self) -> None:
-        this, that = (tuple(name for name, place in self.places.items() if place == side) for side in (0, 1))
-        if not this or not that:
-            self.app.bell()
-        elif self._one_way:
-            self.dismiss(tuple(SetLink(one, other, cut=True) for one in this for other in that))
+        if commands := self._draft.commands(one_way=self._one_way):
+            self.dismiss(commands)
         else:
-            self.dismiss((Partition((this, that)),))
+            self.app.bell()
 
 
 class MembersScreen(Columns[ChangeMembers]):
-    """Asks for another configuration. `refusal` says why a wish can't be carried out ("": it can)."""
+    """Asks for another configuration."""
 
     BINDINGS: ClassVar[list[BindingType]] = [
         shown("a", "add", "add a node"),
@@ -126,80 +124,42 @@ class MembersScreen(Columns[ChangeMembers]):
         shown("enter", "ask", "send the change"),
     ]
 
-    def __init__(self, cluster: Cluster, now: ChangeMembers, refusal: Callable[[ChangeMembers], str]) -> None:
-        places = {name: 0 if name in now.voters else 1 if name in now.learners else 2 for name in present(cluster)}
-        super().__init__("change the membership", cluster, ("voter", "learner", "not in the cluster"), places)
-        self._now, self._refusal = now, refusal
-        self._way: str | None = None
-        self._stays = False
-
-    @property
-    def wish(self) -> ChangeMembers:
-        """What the leader would be asked for."""
-        voters, learners = (tuple(name for name, place in self.places.items() if place == it) for it in (0, 1))
-        return ChangeMembers(voters, learners, self._way, "explicit" if self._stays else "auto")
-
-    @property
-    def _is_new(self) -> bool:
-        wish = self.wish
-        return (set(wish.voters), set(wish.learners)) != (set(self._now.voters), set(self._now.learners))
+    def __init__(self, draft: Membership) -> None:
+        super().__init__("change the membership", draft.cluster, draft.COLUMNS, draft.places)
+        self.draft = draft
 
     def lines(self) -> list[Line]:
-        return [*self.rows(), (), *self._words(), *_HINTS]
-
-    def _words(self) -> list[Line]:
-        if not self._is_new:
-            return [(Said("You have not changed anything yet.", "muted"),), (), ()]
-        reason = self._refusal(self.wish)
-        said = reason or describe_command(self.wish)
-        rows = wrap(said, 3 * _WIDTH)
+        draft = self.draft
+        colour = "muted" if not draft.is_new else "ink" if draft.commands() else "bad_text"
+        rows: list[Line] = [(Said(row, colour),) for row in wrap(draft.words(), 3 * _WIDTH)]
         # As many rows as the longest sentence has: the box doesn't jump.
-        return [(Said(row, "bad_text" if reason else "ink"),) for row in rows] + [()] * max(0, 3 - len(rows))
+        return [*self.rows(), (), *rows, *[()] * (3 - len(rows)), *_HINTS]
 
     def action_move_over(self) -> None:
-        name = list(self.places)[self._current]
-        if name not in self._cluster.nodes and self.places[name] == 1:
-            del self.places[name]  # A node that does not exist yet can't be outside of the cluster.
-            self._current = min(self._current, len(self.places) - 1)
-            self.refresh_lines()
-        elif name in self._now.learners:
-            self.places[name] = (self.places[name] - 1) % len(self._columns)  # Most learners become voters.
-            self.refresh_lines()
-        else:
-            super().action_move_over()
+        self.draft.move(list(self.places)[self._current])
+        self._current = min(self._current, len(self.places) - 1)
+        self.refresh_lines()
 
     def action_add(self) -> None:
-        name = next_name([*self._cluster.nodes, *self.places])
-        wish = self.wish
-        if self._refusal(ChangeMembers((*wish.voters, name), wish.learners)):
-            self.app.bell()  # There is no room for another.
-            return
-        self.places[name] = 0
-        self._current = len(self.places) - 1
-        self.refresh_lines()
-
-    def action_way(self) -> None:
-        self._way = _WAYS[(_WAYS.index(self._way) + 1) % len(_WAYS)]
-        self._stays = self._stays and self._way == "joint"
-        self.refresh_lines()
-
-    def action_stay(self) -> None:
-        self._stays = not self._stays
-        self._way = "joint" if self._stays else self._way
-        self.refresh_lines()
-
-    def action_ask(self) -> None:
-        if self._is_new and not self._refusal(self.wish):
-            self.dismiss(self.wish)
+        if self.draft.add():
+            self._current = len(self.places) - 1
+            self.refresh_lines()
         else:
             self.app.bell()
 
+    def action_way(self) -> None:
+        self.draft.change_way()
+        self.refresh_lines()
 
-def next_name(taken: list[str]) -> str:
-    """Return a name that no node has had: "n6". Names are never given twice."""
-    numbers = [int(name[1:]) for name in taken if name[:1] == "n" and name[1:].isdecimal()]
-    number = max(numbers, default=0) + 1
-    return f"n{number}"
+    def action_stay(self) -> None:
+        self.draft.change_stay()
+        self.refresh_lines()
+
+    def action_ask(self) -> None:
+        if self.draft.commands():
+            self.dismiss(self.draft.wish)
+        else:
+            self.app.bell()
 
 
 _HINTS: Final[tuple[Line, ...]] = (

@@ -17,7 +17,7 @@ from raftlab.session.lesson_show import LessonShow
 from raftlab.tui.acting import Acting
 from raftlab.tui.bars import TitleLine
 from raftlab.tui.chooser import Chooser, Option
-from raftlab.tui.deeds import DEEDS, WITH_KEY
+from raftlab.session.deeds import DEEDS, WITH_KEY
 from raftlab.tui.keys import KeyLine, hidden, shown
 from raftlab.tui.playing import Clock
 from raftlab.tui.prompt import Prompt
@@ -483,14 +483,7 @@ class LearnScreen(Acting):
 
     def action_propose(self) -> None:
         """Let the learner choose one of the step's commands, or type one."""
-        offer, type_one = self.play.step.offer, super().action_propose
-        if not offer:
-            type_one()
-            return
-        self.hold()
-        options = [*(Option(text, text) for text in offer), Option("", "type another command")]
-        window = Chooser("Which command do you send?", options)
-        window.ask(self, lambda text: self._propose(Propose(text)) if text else type_one())
+        self.menus().write(self.play.step.offer)
 
     def refused(self, words: str) -> None:
         self._said = words

@@ -13,7 +13,8 @@ from raftlab.scene.scene import Show
 from raftlab.session import Lane, Session
 from raftlab.session.player import Player
 from raftlab.trace import Timeline
-from raftlab.tui.choosing import node_options, present
+from raftlab.session.deeds import present
+from raftlab.session.menus import node_options
 from raftlab.tui.debug import DebugScreen
 from raftlab.tui.learn import LearnScreen
 from raftlab.tui.state_diff import cluster_lines

@@ -20,7 +20,8 @@ from raftlab.core.commands import (
 )
 from raftlab.tui.app import RaftlabApp
 from raftlab.tui.chooser import Chooser
-from raftlab.tui.columns import MembersScreen, next_name
+from raftlab.tui.columns import MembersScreen
+from raftlab.session.deeds import next_name
 from raftlab.tui.learn import LearnScreen
 from raftlab.tui.prompt import Prompt
 from raftlab.tui.watch import WatchScreen

@@ -32,17 +32,15 @@ from raftlab.core.model import LEADER, UP
 from raftlab.core.times import parse_duration
 from raftlab.session.changes import OFFERED, link_changes, link_state, parameter_change, parameter_text
 from raftlab.sim.commands import check, resolve
-from raftlab.tui.chooser import Chooser, Option
-from raftlab.tui.choosing import node_label, node_options, present, written
-from raftlab.tui.columns import MembersScreen
-from raftlab.tui.prompt import Prompt
+from raftlab.core.operations import Put, parse
+from raftlab.core.model import REMOVED
+from raftlab.view.command_words import describe_command
 from raftlab.view.quorum import configuration
 
 if TYPE_CHECKING:
-    from collections.abc import Callable
+    from collections.abc import Callable, Iterator
 
-    from raftlab.core.model import Cluster
-    from raftlab.tui.acting import Acting
+    from raftlab.core.model import Cluster, Node
 
 
 class Deed(Struct, frozen=True):
@@ -191,109 +189,37 @@ def members_now(cluster: Cluster) -> ChangeMembers:
     return ChangeMembers(voters, learners)
 
 
-class More:
-    """One walk through the windows, over a screen; it ends in a command for that screen, or in nothing."""
-
-    def __init__(self, screen: Acting) -> None:
-        self._screen = screen
-        self._cluster: Cluster = screen.cluster()
-
-    def begin(self) -> None:
-        """Ask what shall be done."""
-        options = []
-        for name, deed in DEEDS.items():
-            if self._screen.offers(deed.word):
-                reason = why_not(self._cluster, name)
-                options.append(Option(name, deed.label, reason or deed.note, not reason))
-        if len(options) == 1 and options[0].possible:
-            self.ask(options[0].value)
-        elif len(options) == 1:
-            self._screen.refused(f"You can't do this now: {options[0].note}.")
-        else:
-            Chooser("What do you want to do?", options).ask(self._screen, self.ask)
-
-    def ask(self, name: str) -> None:
-        """Ask for all that this deed needs, and give its command."""
-        if name == "histories":
-            self._screen.action_histories()
-        elif name == "members":
-            MembersScreen(self._cluster, members_now(self._cluster), self._refusal).ask(self._screen, self._screen.give)
-        elif name == "link":
-            options = node_options(self._cluster, lambda node: True)
-            Chooser("Which node is at one end of the link?", options).ask(self._screen, self._ask_other_end)
-        elif name == "set":
-            self._ask_parameter()
-        elif DEEDS[name].question:
-            self._ask_node(name)
-        else:
-            self._ask_text(name, "")
-
-    def _ask_node(self, name: str) -> None:
-        """Ask for a node. Those to which this can't be done say why. A client can also ask whoever leads."""
-        cluster, place = self._cluster, 0
-        if DEEDS[name].word in ("read", "watch"):
-            options = [*node_options(cluster, lambda node: True), Option("", "  the leader")]
-            running = (at for at, node in enumerate(present(cluster)) if cluster.nodes[node].status is UP)
-            place = len(options) - 1 if cluster.leader() else next(running, 0)
-        else:
-            reasons = {node: node_refusal(cluster, name, node) for node in present(cluster)}
-            options = [Option(it, node_label(cluster, it), reason, not reason) for it, reason in reasons.items()]
-        Chooser(DEEDS[name].question, options, place).ask(self._screen, lambda node: self._ask_text(name, node))
-
-    def _ask_text(self, name: str, node: str) -> None:
-        """Ask for what else the command needs, and give it."""
-        make, field = DEEDS[name].command, DEEDS[name].field
-        assert make is not None
-        if field is None:
-            self._screen.give(make(node, ""))
-            return
-
-        def possible(text: str) -> None:
-            if reason := self._refusal(make(node, text)):
-                raise CommandError(reason)
-
-        label, value, hint = field
-        if not value:
-            value = leases(self._cluster)[0] if name == "keep-alive" else last_key(self._cluster)
-        window = Prompt(label, value=value, hint=hint.format(node or "The leader"), check=possible)
-        window.ask(self._screen, lambda text: self._screen.give(make(node, text)))
-
-    def _ask_other_end(self, one: str) -> None:
-        cluster = self._cluster
-        options = [
-            Option(it, node_label(cluster, it), "" if it == one else link_state(cluster, one, it), it != one)
-            for it in present(cluster)
-        ]
-        window = Chooser(f"The link between {one} and which node?", options)
-        window.ask(self._screen, lambda other: self._ask_link_change(one, other))
-
-    def _ask_link_change(self, one: str, other: str) -> None:
-        changes = link_changes(self._cluster, one, other)
-        window = Chooser(f"The link between {one} and {other}", [Option(it, it) for it in changes])
-        window.ask(self._screen, lambda words: self._screen.give(changes[words]))
-
-    def _ask_parameter(self) -> None:
-        words, now = self._screen.parameters() or tuple(OFFERED), self._cluster.parameters
-        if len(words) == 1:
-            self._ask_value(words[0])
-        else:
-            options = [Option(it, f"{it}: {parameter_text(now, it)}", OFFERED.get(it, "")) for it in words]
-            Chooser("Which parameter should change?", options).ask(self._screen, self._ask_value)
-
-    def _ask_value(self, word: str) -> None:
-        """Ask for the new value of a parameter. A switch needs no question."""
-        change = partial(parameter_change, self._cluster.parameters, word)
-        value = parameter_text(self._cluster.parameters, word)
-        if value in ("true", "false"):
-            self._screen.give(change("false" if value == "true" else "true"))
-        else:
-            window = Prompt(word, value=value, hint=OFFERED.get(word, "the new value"), check=change)
-            window.ask(self._screen, lambda text: self._screen.give(change(text)))
-
-    def _refusal(self, command: AnyCommand) -> str:
-        return refusal(self._cluster, command)
-
-
 def last_key(cluster: Cluster) -> str:
     """The key that was written last, as far as the end of the longest log tells; "x" if none was."""
     return next((put.key for put in written(cluster)), "x")
+
+
+def present(cluster: Cluster) -> dict[str, Node]:
+    """The nodes that haven't left for good."""
+    return {name: node for name, node in cluster.nodes.items() if node.status is not REMOVED}
+
+
+def written(cluster: Cluster) -> Iterator[Put]:
+    """Yield what was written to keys, the newest first, as far as the end of the longest log tells."""
+    longest = max((node.log for node in cluster.nodes.values()), key=lambda log: log.last_index)
+    for entry in reversed(longest.tail(64)):
+        operation = parse(entry.text)
+        if isinstance(operation, Put):
+            yield operation
+
+
+def next_value(cluster: Cluster) -> str:
+    """Return a value that nobody has written yet: the last key with the next number, such as "shop=7"."""
+    if puts := [put for put in written(cluster) if put.value.isdecimal() and len(put.value) < 10]:
+        key = puts[0].key
+        return f"{key}={max(int(put.value) for put in puts if put.key == key) + 1}"
+    return f"x={max(node.log.last_index for node in cluster.nodes.values()) + 1}"
+
+
+def next_name(taken: list[str]) -> str:
+    """Return a name that no node has had: "n6". Names are never given twice."""
+    numbers = [int(name[1:]) for name in taken if name[:1] == "n" and name[1:].isdecimal()]
+    number = max(numbers, default=0) + 1
+    return f"n{number}"
+
+

@@ -1,0 +1,98 @@
+"""Commands that a person makes by moving nodes between columns: a cut, and a membership change (section 6)."""
+
+from __future__ import annotations
+
+from typing import Final
+
+from raftlab.core.commands import AnyCommand, ChangeMembers, Partition, SetLink
+from raftlab.core.model import Cluster
+from raftlab.session.deeds import members_now, next_name, present, refusal
+from raftlab.view.command_words import describe_command
+
+_WAYS: Final = (None, "joint", "single")
+
+
+class Cut:
+    """The two sides of a cut. `places` has the column of each node."""
+
+    COLUMNS: Final = ("one side", "other side")
+
+    def __init__(self, cluster: Cluster) -> None:
+        self.cluster, self.places = cluster, dict.fromkeys(present(cluster), 1)
+
+    def move(self, name: str) -> None:
+        """Move a node to the other side."""
+        self.places[name] = 1 - self.places[name]
+
+    def commands(self, *, one_way: bool = False) -> tuple[AnyCommand, ...]:
+        """Return the commands for this cut. There are none while a side is empty."""
+        this, that = _first_columns(self.places)
+        if one_way:
+            return tuple(SetLink(one, other, cut=True) for one in this for other in that)
+        return (Partition((this, that)),) if this and that else ()
+
+
+class Membership:
+    """Who shall vote, and who shall learn. `stays`: the cluster stays in joint consensus."""
+
+    COLUMNS: Final = ("voter", "learner", "not in the cluster")
+
+    def __init__(self, cluster: Cluster) -> None:
+        self.cluster = cluster
+        self._now = now = members_now(cluster)
+        self.places = {it: 0 if it in now.voters else 1 if it in now.learners else 2 for it in present(cluster)}
+        self.way: str | None = None
+        self.stays = False
+
+    @property
+    def wish(self) -> ChangeMembers:
+        """What the leader would be asked for."""
+        voters, learners = _first_columns(self.places)
+        return ChangeMembers(voters, learners, self.way, "explicit" if self.stays else "auto")
+
+    @property
+    def is_new(self) -> bool:
+        """Whether a node has moved."""
+        return (set(self.wish.voters), set(self.wish.learners)) != (set(self._now.voters), set(self._now.learners))
+
+    def words(self) -> str:
+        """Return what the change does, or why it isn't possible."""
+        if not self.is_new:
+            return "You have not changed anything yet."
+        return refusal(self.cluster, self.wish) or describe_command(self.wish)
+
+    def commands(self) -> tuple[AnyCommand, ...]:
+        """Return the command for this change, if it is possible."""
+        return (self.wish,) if self.is_new and not refusal(self.cluster, self.wish) else ()
+
+    def put(self, name: str, column: int) -> None:
+        """Put a node into a column."""
+        self.places[name] = column
+        if column == 2 and name not in self.cluster.nodes:
+            del self.places[name]  # A node that does not exist yet can't be outside of the cluster.
+
+    def move(self, name: str) -> None:
+        """Move a node to its next column. Most learners become voters."""
+        self.put(name, (self.places[name] + (-1 if name in self._now.learners else 1)) % len(self.COLUMNS))
+
+    def add(self) -> bool:
+        """Add a new voter. False: there is no room for another node."""
+        name = next_name([*self.cluster.nodes, *self.places])
+        if refusal(self.cluster, ChangeMembers((*self.wish.voters, name), self.wish.learners)):
+            return False
+        self.places[name] = 0
+        return True
+
+    def change_way(self) -> None:
+        """Choose the next way to change the voters."""
+        self.way = _WAYS[(_WAYS.index(self.way) + 1) % len(_WAYS)]
+        self.stays = self.stays and self.way == "joint"
+
+    def change_stay(self) -> None:
+        """Stay in joint consensus, or don't."""
+        self.stays = not self.stays
+        self.way = "joint" if self.stays else self.way
+
+
+def _first_columns(places: dict[str, int]) -> list[tuple[str, ...]]:
+    return [tuple(name for name, place in places.items() if place == column) for column in (0, 1)]

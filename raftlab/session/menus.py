@@ -1,0 +1,245 @@
+"""The questions between "I want to crash a node" and the command. The terminal and the site only show them."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Sequence
+from functools import partial
+from typing import Protocol
+
+from msgspec import Struct
+
+from raftlab.core.commands import AnyCommand, Crash, Heal, Pause, Propose, Restart, Resume
+from raftlab.core.errors import CommandError
+from raftlab.core.model import CRASHED, PAUSED, UP, Cluster
+from raftlab.session.changes import OFFERED, link_changes, link_state, parameter_change, parameter_text
+from raftlab.session.deeds import DEEDS, last_key, leases, next_value, node_refusal, present, refusal, why_not
+from raftlab.session.drafts import Cut, Membership
+from raftlab.view.looks import GLYPHS, look_of, word_for
+
+
+class Option(Struct, frozen=True):
+    """One row: what comes back, its words, whether it can be chosen now, and the heading above it."""
+
+    value: str
+    label: str
+    note: str = ""
+    possible: bool = True
+    group: str = ""
+
+
+class Choice(Struct, frozen=True):
+    """Asks for an option. `then` gets its value. Most people want the option at `place`."""
+
+    title: str
+    options: Sequence[Option]
+    place: int = 0
+    then: Callable[[str], None] = lambda value: None
+
+
+class Field(Struct):
+    """Asks for a text. `check` refuses a text with a RaftlabError."""
+
+    label: str
+    value: str
+    hint: str
+    check: Callable[[str], object]
+    then: Callable[[str], None]
+
+
+class Writing(Struct):
+    """Asks for a client's command, and for the node that gets it. None is the leader."""
+
+    value: str
+    then: Callable[[Propose], None]
+    node: str | None = None
+
+
+Question = Choice | Field | Writing | Cut | Membership
+
+
+class Display(Protocol):
+    """Shows a cluster, and asks questions about it."""
+
+    def cluster(self) -> Cluster:
+        """Return the cluster as it is shown."""
+
+    def ask(self, question: Question) -> None:
+        """Show a question."""
+
+    def give(self, command: AnyCommand) -> None:
+        """Carry out a command, or say why not."""
+
+    def refused(self, words: str) -> None:
+        """Say why something can't be done."""
+
+    def offers(self, word: str) -> bool:
+        """Return whether commands of this kind are offered. Their words are those of scenarios."""
+
+    def parameters(self) -> tuple[str, ...]:
+        """Return the parameters that can be changed. Empty: the usual ones."""
+
+
+def node_options(cluster: Cluster, possible: Callable[[str], bool]) -> list[Option]:
+    """The nodes that are there, with their looks; those that `possible` refuses are shown and can't be chosen."""
+    return [
+        Option(name, f"{GLYPHS[look_of(cluster, node)]} {name}", word_for(cluster, node), possible(name))
+        for name, node in present(cluster).items()
+    ]
+
+
+def node_label(cluster: Cluster, name: str) -> str:
+    """Return a node with its sign and its word: "♛ n4 leader"."""
+    node = cluster.nodes[name]
+    return f"{GLYPHS[look_of(cluster, node)]} {name} {word_for(cluster, node)}"
+
+
+class Menus:
+    """One walk through the questions. It ends in a command for the display, or in nothing."""
+
+    def __init__(self, display: Display) -> None:
+        self._display, self._cluster = display, display.cluster()
+
+    def crash(self) -> None:
+        """Ask which node crashes."""
+        leader = self._cluster.leader()
+        self._choose_node("Which node should crash?", Crash, leader.name if leader else None)
+
+    def restart(self) -> None:
+        """Restart the crashed node. If there are several, ask."""
+        crashed = [node.name for node in self._cluster.nodes.values() if node.status is CRASHED]
+        if len(crashed) == 1:
+            self._display.give(Restart(crashed[0]))
+        elif not crashed:
+            self._display.refused("There is no crashed node now.")
+        else:
+            self._choose_node("Which node should restart?", Restart, None)
+
+    def pause(self) -> None:
+        """Ask which node pauses, or which paused node runs again."""
+        if paused := [node.name for node in self._cluster.nodes.values() if node.status is PAUSED]:
+            self._choose_node("Which node should run again?", Resume, paused[0])
+        else:
+            self._choose_node("Which node should pause?", Pause, None)
+
+    def write(self, offer: Sequence[str] = ()) -> None:
+        """Ask for a client's command. A lesson can offer some."""
+
+        def take(text: str) -> None:
+            if text:
+                self._propose(Propose(text))
+            else:
+                self._display.ask(Writing(next_value(self._cluster), self._propose))
+
+        if offer:
+            options = [*(Option(text, text) for text in offer), Option("", "type another command")]
+            self._display.ask(Choice("Which command do you send?", options, then=take))
+        else:
+            take("")
+
+    def cut(self) -> None:
+        """Ask for the two sides of a cut."""
+        self._display.ask(Cut(self._cluster))
+
+    def heal(self) -> None:
+        """Repair the network."""
+        self._display.give(Heal())
+
+    def more(self, then: Callable[[str], None]) -> None:
+        """Ask for one of `DEEDS`. `then` gets its name."""
+        reasons = {name: why_not(self._cluster, name) for name, it in DEEDS.items() if self._display.offers(it.word)}
+        options = [Option(it, DEEDS[it].label, reason or DEEDS[it].note, not reason) for it, reason in reasons.items()]
+        if len(options) == 1 and options[0].possible:
+            then(options[0].value)
+        elif len(options) == 1:
+            self._display.refused(f"You can't do this now: {options[0].note}.")
+        else:
+            self._display.ask(Choice("What do you want to do?", options, then=then))
+
+    def deed(self, name: str) -> None:
+        """Ask for all that this deed needs, and give its command."""
+        if not DEEDS[name].question and (reason := why_not(self._cluster, name)):
+            self._display.refused(f"You can't do this now: {reason}.")
+        elif name == "members":
+            self._display.ask(Membership(self._cluster))
+        elif name == "link":
+            options = node_options(self._cluster, lambda node: True)
+            self._display.ask(Choice("Which node is at one end of the link?", options, then=self._ask_other_end))
+        elif name == "set":
+            self._ask_parameter()
+        elif DEEDS[name].question:
+            self._ask_node(name)
+        else:
+            self._ask_text(name, "")
+
+    def _choose_node(self, title: str, command: Callable[[str], AnyCommand], wanted: str | None) -> None:
+        options = node_options(self._cluster, lambda name: not refusal(self._cluster, command(name)))
+        if any(option.possible for option in options):
+            place = next((place for place, option in enumerate(options) if option.value == wanted), 0)
+            self._display.ask(Choice(title, options, place, lambda name: self._display.give(command(name))))
+        else:
+            self._display.refused("No node can do that now.")
+
+    def _propose(self, command: Propose) -> None:
+        if command.node is None and self._cluster.leader() is None:
+            self._display.refused("There is no leader now, so no node can store the value.")
+        else:
+            self._display.give(command)
+
+    def _ask_node(self, name: str) -> None:
+        """Ask for a node. Those to which this can't be done say why. A client can also ask whoever leads."""
+        cluster, place = self._cluster, 0
+        if DEEDS[name].word in ("read", "watch"):
+            options = [*node_options(cluster, lambda node: True), Option("", "  the leader")]
+            running = (at for at, node in enumerate(present(cluster)) if cluster.nodes[node].status is UP)
+            place = len(options) - 1 if cluster.leader() else next(running, 0)
+        else:
+            reasons = {node: node_refusal(cluster, name, node) for node in present(cluster)}
+            options = [Option(it, node_label(cluster, it), reason, not reason) for it, reason in reasons.items()]
+        self._display.ask(Choice(DEEDS[name].question, options, place, then=lambda node: self._ask_text(name, node)))
+
+    def _ask_text(self, name: str, node: str) -> None:
+        """Ask for what else the command needs, and give it."""
+        make, field = DEEDS[name].command, DEEDS[name].field
+        assert make is not None
+        if field is None:
+            self._display.give(make(node, ""))
+            return
+
+        def possible(text: str) -> None:
+            if reason := refusal(self._cluster, make(node, text)):
+                raise CommandError(reason)
+
+        label, value, hint = field
+        if not value:
+            value = leases(self._cluster)[0] if name == "keep-alive" else last_key(self._cluster)
+        self._display.ask(Field(label, value=value, hint=hint.format(node or "The leader"), check=possible, then=lambda text: self._display.give(make(node, text))))
+
+    def _ask_other_end(self, one: str) -> None:
+        cluster = self._cluster
+        options = [
+            Option(it, node_label(cluster, it), "" if it == one else link_state(cluster, one, it), it != one)
+            for it in present(cluster)
+        ]
+        self._display.ask(Choice(f"The link between {one} and which node?", options, then=lambda other: self._ask_link_change(one, other)))
+
+    def _ask_link_change(self, one: str, other: str) -> None:
+        changes = link_changes(self._cluster, one, other)
+        self._display.ask(Choice(f"The link between {one} and {other}", [Option(it, it) for it in changes], then=lambda words: self._display.give(changes[words])))
+
+    def _ask_parameter(self) -> None:
+        words, now = self._display.parameters() or tuple(OFFERED), self._cluster.parameters
+        if len(words) == 1:
+            self._ask_value(words[0])
+        else:
+            options = [Option(it, f"{it}: {parameter_text(now, it)}", OFFERED.get(it, "")) for it in words]
+            self._display.ask(Choice("Which parameter should change?", options, then=self._ask_value))
+
+    def _ask_value(self, word: str) -> None:
+        """Ask for the new value of a parameter. A switch needs no question."""
+        change = partial(parameter_change, self._cluster.parameters, word)
+        value = parameter_text(self._cluster.parameters, word)
+        if value in ("true", "false"):
+            self._display.give(change("false" if value == "true" else "true"))
+        else:
+            self._display.ask(Field(word, value=value, hint=OFFERED.get(word, "the new value"), check=change, then=lambda text: self._display.give(change(text))))
+

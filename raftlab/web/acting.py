@@ -1,0 +1,236 @@
+"""Lets a reader do something to a cluster: with a click on a node or a link, or with buttons that ask the rest."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator
+from functools import partial
+from typing import TYPE_CHECKING, Final
+
+from raftlab.core.commands import AnyCommand, Crash, Propose, Restart, Resume, SetLink, SetTimer
+from raftlab.core.errors import CommandError
+from raftlab.core.model import CRASHED, PAUSED, Cluster
+from raftlab.scene.picture import Row
+from raftlab.scene.scene import Scene
+from raftlab.session.deeds import DEEDS, present
+from raftlab.session.drafts import Cut, Membership
+from raftlab.session.menus import Choice, Field, Menus, Question, Writing
+from raftlab.web.elements import Child, Element, button, marked, tag
+from raftlab.web.stage import Stage
+
+if TYPE_CHECKING:
+    from raftlab.tutor.steps import Step
+
+_BUTTONS: Final = (
+    ("crash", "c", "Crash a node", Menus.crash),
+    ("restart", "r", "Restart a node", Menus.restart),
+    ("partition", "/", "Cut the network", Menus.cut),
+    ("heal", "x", "Repair the network", Menus.heal),
+    ("pause", "z", "Pause or continue", Menus.pause),
+)
+"""The word of a command, its key in the terminal, its button, and its questions."""
+_KEYS: Final = {"timer": "e", "link": "l", "set": "o"}
+_MOST_DEEDS: Final = 3
+"""If more of `DEEDS` are offered, they share one button."""
+_WAYS: Final = {None: "Method: as usual", "joint": "Method: joint consensus", "single": "Method: one node at a time"}
+
+
+class Acting:
+    """A page shows `picture` and `view`. When its cluster moves on, the page calls `close`.
+
+    Args:
+        cluster: returns the cluster as it is shown.
+        give: carries out a command, or raises a RaftlabError.
+        hold: stops the picture while the reader chooses.
+        step: returns the step of a lesson. Then only the commands of this step are offered.
+    """
+
+    def __init__(
+        self,
+        cluster: Callable[[], Cluster],
+        give: Callable[[AnyCommand], object],
+        hold: Callable[[], object] = lambda: None,
+        step: Callable[[], Step] | None = None,
+    ) -> None:
+        self._cluster, self._give, self._hold, self._step = cluster, give, hold, step
+        self.question: Question | None = None
+        self._asked = 0
+
+    def close(self) -> None:
+        """Close the open question."""
+        self.question = None
+
+    # -- what `Menus` needs -------------------------------------------------------------------------------------------
+
+    def cluster(self) -> Cluster:
+        return self._cluster()
+
+    def ask(self, question: Question) -> None:
+        self.question, self._asked = question, self._asked + 1
+
+    def give(self, command: AnyCommand) -> None:
+        self._give(command)
+        self.close()
+
+    def refused(self, words: str) -> None:
+        raise CommandError(words)
+
+    def offers(self, word: str) -> bool:
+        return word != "histories" and (self._step is None or word in self._step().allow)
+
+    def parameters(self) -> tuple[str, ...]:
+        return self._step().parameters if self._step else ()
+
+    # -- the picture --------------------------------------------------------------------------------------------------
+
+    def picture(self, stage: Stage, scene: Callable[[], Scene], *, is_narrow: bool = False) -> Element:
+        """Return the picture of the cluster, with nodes and links to click."""
+        link = self._link if self.offers("link") and self.question is None else None
+        return stage.view(scene, is_narrow=is_narrow, node=self._node, link=link)
+
+    def _node(self, row: Row) -> tuple[str, Callable[[], object]] | None:
+        name, question = row.name, self.question
+        if isinstance(question, Choice) and any(it.value == name and it.possible for it in question.options):
+            return f"Choose {name}", partial(question.then, name)
+        if isinstance(question, Cut | Membership) and name in question.places:
+            return f"Move {name}", partial(question.move, name)
+        clicks = (
+            ("restart", row.status == "crashed", f"Restart {name}", Restart(name)),
+            ("resume", row.status == "paused", f"Let {name} run again", Resume(name)),
+            ("crash", row.status != "crashed", f"Crash {name}", Crash(name)),
+            ("timer", (row.status, row.role) == ("up", "follower"), f"Start an election on {name}", SetTimer(name, 0)),
+        )
+        for word, fits, label, command in clicks:
+            if fits and self.offers(word) and question is None:
+                return label, partial(self._click, command)
+        return None
+
+    def _link(self, one: str, other: str, is_cut: bool) -> None:
+        self._click(SetLink(one, other, both=True, cut=not is_cut))
+
+    def _click(self, command: AnyCommand) -> None:
+        self._hold()
+        self.give(command)
+
+    # -- buttons and questions ----------------------------------------------------------------------------------------
+
+    def view(self, *more: Child) -> Element:
+        """Return the buttons, `more` buttons of the page, and the open question."""
+        buttons = [button(label, partial(self._begin, it), data_keys=key) for key, label, it in self._buttons()]
+        row = tag("div.row", buttons, more, role="group", aria_label="Change the cluster")
+        return tag("div.acting", row, self._dialog())
+
+    def _buttons(self) -> Iterator[tuple[str | None, str, Callable[[Menus], None]]]:
+        if self.offers("propose"):
+            yield "p", "Write a value", partial(Menus.write, offer=self._step().offer if self._step else ())
+        yield from (it[1:] for it in _BUTTONS if self.offers(it[0]))
+        deeds = [name for name, deed in DEEDS.items() if self.offers(deed.word)]
+        if len(deeds) > _MOST_DEEDS:
+            yield "m", "More …", lambda menus: menus.more(menus.deed)
+        else:
+            yield from ((_KEYS.get(it, "m"), _capital(DEEDS[it].label), partial(Menus.deed, name=it)) for it in deeds)
+
+    def _begin(self, ask: Callable[[Menus], None]) -> None:
+        self._hold()
+        self.close()
+        ask(Menus(self))
+
+    def _dialog(self) -> Element | None:
+        match question := self.question:
+            case Choice():
+                title, body = question.title, _options(question)
+            case Field():
+                title, body = _capital(question.label), _field(question)
+            case Writing():
+                title, body = "Write a value", _writing(question, self.cluster())
+            case Cut():
+                title, body = "Which nodes do you want to cut off?", self._cut(question)
+            case Membership():
+                title, body = "Change the membership", self._members(question)
+            case _:
+                return None
+        return dialog(title, self.close, body, id=f"question-{self._asked}")
+
+    def _cut(self, draft: Cut) -> Child:
+        nodes = (
+            switch(name, side == 0, partial(draft.move, name), data_keys=str(number), data_focus=number == 1)
+            for number, (name, side) in enumerate(draft.places.items(), 1)
+        )
+        return tag("div.row", nodes), self._send("Cut", draft)
+
+    def _members(self, draft: Membership) -> Child:
+        def row(name: str, place: int) -> Element:
+            columns = (
+                switch(word, at == place, partial(draft.put, name, at), aria_label=f"{name}: {word}")
+                for at, word in enumerate(draft.COLUMNS)
+            )
+            return tag("div.row", tag("b", name), columns)
+
+        def add() -> None:
+            if not draft.add():
+                self.refused("There is no room for another node.")
+
+        stay = switch("Stay in joint consensus", draft.stays, draft.change_stay)
+        return (
+            tag("div.members", (row(*it) for it in draft.places.items())),
+            tag("div.row", button("Add a node", add, data_focus=True), button(_WAYS[draft.way], draft.change_way), stay),
+            tag("p.muted", marked(_capital(draft.words())), role="status"),
+            self._send("Send the change", draft),
+        )
+
+    def _send(self, label: str, draft: Cut | Membership) -> Element:
+        return button(label, lambda: self.give(*draft.commands()), main=True, disabled=not draft.commands())
+
+
+def dialog(title: str, close: Callable[[], object], *body: Child, id: str) -> Element:
+    """Return a box above the page. While it is open, only its own keys work."""
+    top = tag("div.top", tag("b", title), tag("button", "×", on_click=close, data_keys="escape", aria_label="Close"))
+    return tag("div.dialog", top, body, role="dialog", aria_label=title, id=id)
+
+
+def switch(label: str, is_on: bool, action: Callable[[], object], **attributes: object) -> Element:
+    """Return a button that is on or off."""
+    return tag("button.button", label, on_click=action, aria_pressed="true" if is_on else "false", **attributes)
+
+
+def _options(choice: Choice) -> Child:
+    first = next((it for it in (choice.options[choice.place], *choice.options) if it.possible), None)
+    options = (
+        tag(
+            "button.button", it.label, " ", tag("small", it.note), on_click=partial(choice.then, it.value),
+            disabled=not it.possible, data_focus=it is first, data_keys=str(number),
+        )
+        for number, it in enumerate(choice.options, 1)
+    )  # fmt: skip
+    return tag("div.menu", options)
+
+
+def _field(field: Field) -> Child:
+    def send(text: str) -> None:
+        field.check(text)
+        field.then(text)
+
+    return tag("p.muted", _capital(field.hint)), _input(field, field.label, "OK", send)
+
+
+def _writing(writing: Writing, cluster: Cluster) -> Child:
+    targets = {None: "to the leader"} | {name: f"to {name}" for name in present(cluster)}
+    nodes = (switch(label, it == writing.node, partial(setattr, writing, "node", it)) for it, label in targets.items())
+    field = _input(writing, "Your command", "Send", lambda text: writing.then(Propose(text, writing.node)))
+    return field, tag("div.row", nodes)
+
+
+def _input(question: Field | Writing, label: str, verb: str, then: Callable[[str], None]) -> Element:
+    def send(text: str) -> None:
+        if not text.strip():
+            raise CommandError("The field is empty. Type something first.")
+        then(text.strip())
+
+    field = tag(
+        "input", value=question.value, aria_label=label, on_input=partial(setattr, question, "value"), on_enter=send,
+        data_focus=True, autocapitalize="off", spellcheck="false", maxlength=200,
+    )  # fmt: skip
+    return tag("div.row", field, button(verb, lambda: send(question.value), main=True))
+
+
+def _capital(text: str) -> str:
+    return text[:1].upper() + text[1:]
