@@ -7,7 +7,6 @@ that would be carried out and change nothing, since somebody who chooses them wo
 from __future__ import annotations
 
 import re
-from functools import partial
 from typing import TYPE_CHECKING, Final
 
 from msgspec import Struct
@@ -28,13 +27,10 @@ from raftlab.core.commands import (
     Watch,
 )
 from raftlab.core.errors import CommandError
-from raftlab.core.model import LEADER, UP
-from raftlab.core.times import parse_duration
-from raftlab.session.changes import OFFERED, link_changes, link_state, parameter_change, parameter_text
-from raftlab.sim.commands import check, resolve
+from raftlab.core.model import LEADER, REMOVED, UP
 from raftlab.core.operations import Put, parse
-from raftlab.core.model import REMOVED
-from raftlab.view.command_words import describe_command
+from raftlab.core.times import parse_duration
+from raftlab.sim.commands import check, resolve
 from raftlab.view.quorum import configuration
 
 if TYPE_CHECKING:
@@ -221,5 +217,3 @@ def next_name(taken: list[str]) -> str:
     numbers = [int(name[1:]) for name in taken if name[:1] == "n" and name[1:].isdecimal()]
     number = max(numbers, default=0) + 1
     return f"n{number}"
-
-

@@ -212,7 +212,15 @@ class Menus:
         label, value, hint = field
         if not value:
             value = leases(self._cluster)[0] if name == "keep-alive" else last_key(self._cluster)
-        self._display.ask(Field(label, value=value, hint=hint.format(node or "The leader"), check=possible, then=lambda text: self._display.give(make(node, text))))
+        self._display.ask(
+            Field(
+                label,
+                value=value,
+                hint=hint.format(node or "The leader"),
+                check=possible,
+                then=lambda text: self._display.give(make(node, text)),
+            )
+        )
 
     def _ask_other_end(self, one: str) -> None:
         cluster = self._cluster
@@ -220,11 +228,21 @@ class Menus:
             Option(it, node_label(cluster, it), "" if it == one else link_state(cluster, one, it), it != one)
             for it in present(cluster)
         ]
-        self._display.ask(Choice(f"The link between {one} and which node?", options, then=lambda other: self._ask_link_change(one, other)))
+        self._display.ask(
+            Choice(
+                f"The link between {one} and which node?", options, then=lambda other: self._ask_link_change(one, other)
+            )
+        )
 
     def _ask_link_change(self, one: str, other: str) -> None:
         changes = link_changes(self._cluster, one, other)
-        self._display.ask(Choice(f"The link between {one} and {other}", [Option(it, it) for it in changes], then=lambda words: self._display.give(changes[words])))
+        self._display.ask(
+            Choice(
+                f"The link between {one} and {other}",
+                [Option(it, it) for it in changes],
+                then=lambda words: self._display.give(changes[words]),
+            )
+        )
 
     def _ask_parameter(self) -> None:
         words, now = self._display.parameters() or tuple(OFFERED), self._cluster.parameters
@@ -241,5 +259,12 @@ class Menus:
         if value in ("true", "false"):
             self._display.give(change("false" if value == "true" else "true"))
         else:
-            self._display.ask(Field(word, value=value, hint=OFFERED.get(word, "the new value"), check=change, then=lambda text: self._display.give(change(text))))
-
+            self._display.ask(
+                Field(
+                    word,
+                    value=value,
+                    hint=OFFERED.get(word, "the new value"),
+                    check=change,
+                    then=lambda text: self._display.give(change(text)),
+                )
+            )

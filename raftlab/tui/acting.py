@@ -7,19 +7,16 @@ from typing import TYPE_CHECKING, ClassVar
 from textual.binding import BindingType
 from textual.screen import Screen
 
-from raftlab.core.commands import AnyCommand, Crash, Heal, Pause, Propose, Restart, Resume
-from raftlab.core.model import CRASHED, PAUSED
-from raftlab.tui.chooser import Chooser
-from raftlab.tui.choosing import ProposeScreen, next_value, node_options
-from raftlab.tui.columns import CutScreen, MembersScreen
-from raftlab.tui.prompt import Prompt
+from raftlab.core.commands import AnyCommand
 from raftlab.session.drafts import Cut, Membership
 from raftlab.session.menus import Choice, Field, Menus, Question, Writing
+from raftlab.tui.chooser import Chooser
+from raftlab.tui.choosing import ProposeScreen
+from raftlab.tui.columns import CutScreen, MembersScreen
 from raftlab.tui.keys import shown
+from raftlab.tui.prompt import Prompt
 
 if TYPE_CHECKING:
-    from collections.abc import Callable
-
     from raftlab.core.model import Cluster
     from raftlab.trace import Timeline
 

@@ -10,16 +10,12 @@ from textual.containers import Horizontal, Vertical
 from textual.widgets import Input, Label
 
 from raftlab.core.commands import Propose
-from raftlab.core.model import REMOVED
-from raftlab.core.operations import Put, parse
 from raftlab.session.deeds import present
 from raftlab.tui.modal import Window
-from raftlab.view.looks import GLYPHS, look_of, word_for
+from raftlab.view.looks import word_for
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator
-
-    from raftlab.core.model import Cluster, Node
+    from raftlab.core.model import Cluster
 
 
 class ProposeScreen(Window[Propose]):
@@ -60,5 +56,3 @@ class ProposeScreen(Window[Propose]):
     def on_input_submitted(self, event: Input.Submitted) -> None:
         text = event.value.strip()
         self.dismiss(Propose(text, self._targets[self._place]) if text else None)
-
-

@@ -6,19 +6,16 @@ from typing import TYPE_CHECKING, ClassVar, Final
 
 from textual.binding import BindingType
 
-from raftlab.core.commands import AnyCommand, ChangeMembers, Partition, SetLink
+from raftlab.core.commands import AnyCommand, ChangeMembers
 from raftlab.scene.cells import BOLD
-from raftlab.session.menus import node_label
 from raftlab.session.drafts import Cut, Membership
+from raftlab.session.menus import node_label
 from raftlab.tui.fitting import wrap
 from raftlab.tui.keys import hidden, shown
 from raftlab.tui.modal import Modal, Result
 from raftlab.tui.pane import Line, Said
-from raftlab.view.command_words import describe_command
 
 if TYPE_CHECKING:
-    from collections.abc import Callable
-
     from textual import events
 
     from raftlab.core.model import Cluster

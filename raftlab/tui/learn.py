@@ -9,15 +9,14 @@ from textual.binding import Binding, BindingType
 from textual.containers import Container, Vertical
 from textual.content import Content
 
-from raftlab.core.commands import Propose
 from raftlab.core.errors import CommandError, RaftlabError
 from raftlab.scene.sheet import Sheet
+from raftlab.session.deeds import DEEDS, WITH_KEY
 from raftlab.session.lesson_play import LessonPlay
 from raftlab.session.lesson_show import LessonShow
 from raftlab.tui.acting import Acting
 from raftlab.tui.bars import TitleLine
 from raftlab.tui.chooser import Chooser, Option
-from raftlab.session.deeds import DEEDS, WITH_KEY
 from raftlab.tui.keys import KeyLine, hidden, shown
 from raftlab.tui.playing import Clock
 from raftlab.tui.prompt import Prompt

@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Final
 
 from raftlab.core.commands import AnyCommand, Crash, Propose, Restart, Resume, SetLink, SetTimer
 from raftlab.core.errors import CommandError
-from raftlab.core.model import CRASHED, PAUSED, Cluster
+from raftlab.core.model import Cluster
 from raftlab.scene.picture import Row
 from raftlab.scene.scene import Scene
 from raftlab.session.deeds import DEEDS, present
@@ -172,7 +172,9 @@ class Acting:
         stay = switch("Stay in joint consensus", draft.stays, draft.change_stay)
         return (
             tag("div.members", (row(*it) for it in draft.places.items())),
-            tag("div.row", button("Add a node", add, data_focus=True), button(_WAYS[draft.way], draft.change_way), stay),
+            tag(
+                "div.row", button("Add a node", add, data_focus=True), button(_WAYS[draft.way], draft.change_way), stay
+            ),
             tag("p.muted", marked(_capital(draft.words())), role="status"),
             self._send("Send the change", draft),
         )

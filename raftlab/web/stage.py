@@ -2,12 +2,15 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
 from functools import partial
+from itertools import pairwise, product
 from typing import Final
 
-from raftlab.scene.drawing import Drawing, Frame
-from raftlab.scene.picture import Row
+from msgspec.structs import replace
+
+from raftlab.scene.drawing import Drawing, Frame, Painting
+from raftlab.scene.picture import Picture, Row
 from raftlab.scene.places import narrow, wide
 from raftlab.scene.scene import Scene
 from raftlab.web.elements import Child, Element, marked, tag
@@ -17,7 +20,21 @@ Area = tuple[float, float, float, float]
 """Left, top, width and height, in the units of a picture."""
 _WIDE: Final = (30, 190, 1860, 790)
 _NARROW: Final = (0, 10, 820, 960)
-_ROLES: Final = {"follower": "follower", "candidate": "candidate", "leader": "leader", "old": "old leader"}
+_STATES: Final = {
+    "follower": "{name} is a follower.",
+    "candidate": "{name} is a candidate.",
+    "leader": "{name} is the leader.",
+    "old": "{name} is an old leader.",
+    "learner": "{name} has no vote.",
+    "crashed": "{name} has crashed.",
+    "paused": "{name} is paused.",
+    "new": "{name} has not started.",
+}
+_ENTRIES: Final = {
+    "committed": "Entry {entry} is committed.",
+    "waiting": "Entry {entry} waits.",
+    "lost": "Entry {entry} is deleted.",
+}
 
 
 def picture(draw: Callable[[], Frame], area: Area, label: str, *buttons: Child) -> Element:
@@ -46,24 +63,89 @@ class Stage:
         self._drawings: dict[tuple[bool, bool], Drawing] = {}
 
     def view(
-        self, scene: Callable[[], Scene], on_node: Callable[[str], object] | None = None, *, is_narrow: bool = False
+        self,
+        scene: Callable[[], Scene],
+        on_node: Callable[[str], object] | None = None,
+        *,
+        is_narrow: bool = False,
+        node: Callable[[Row], tuple[str, Callable[[], object]] | None] = lambda row: None,
+        link: Callable[[str, str, bool], object] | None = None,
     ) -> Element:
-        """Return the picture. `scene` is called for each frame."""
-        is_narrow = is_narrow or self._browser.is_phone
-        new = Drawing(self._browser.theme, narrow if is_narrow else wide)
-        drawing = self._drawings.setdefault((self._browser.is_dark, is_narrow), new)
-        area, shown = _NARROW if is_narrow else _WIDE, scene().after
+        """Return the picture. `scene` is called for each frame.
+
+        Args:
+            on_node: gets the name of a clicked node.
+            node: instead of `on_node`, returns what a click on a node does: in words, and as a function.
+            link: gets both ends of a clicked link, and whether the link is cut.
+        """
+        browser = self._browser
+        is_narrow = is_narrow or browser.is_phone
+        new = Drawing(browser.theme, narrow if is_narrow else wide)
+        drawing = self._drawings.setdefault((browser.is_dark, is_narrow), new)
+        area, shown = _NARROW if is_narrow else _WIDE, calm(scene()).after
         painting, buttons = drawing.painting(shown), []
         for row in shown.rows:
-            x = painting.places.line_x if row.role == "follower" else painting.places.forward_x
-            height = min(130, painting.row_height)
-            style = placed((x - 65, painting.y[row.name] - height / 2, 130, height), area)
-            if on_node is not None:
-                click = partial(on_node, row.name)
-                buttons.append(tag("button.node", on_click=click, style=style, aria_label=row.name))
-        states = tag("ul.unseen", (tag("li", _in_words(row)) for row in shown.rows))
-        return picture(lambda: drawing.nodes(scene()), area, "The cluster", buttons, states)
+            if click := (row.name, partial(on_node, row.name)) if on_node else node(row):
+                height = min(130, painting.row_height)
+                style = placed((painting.x(row) - 65, painting.y[row.name] - height / 2, 130, height), area)
+                tip = not on_node and click[0]
+                buttons.append(tag("button.node", on_click=click[1], style=style, aria_label=click[0], data_tip=tip))
+        links = _links(painting, shown, link) if link else None
+        lines = tag("svg.links", links, viewBox=" ".join(map(str, area)), aria_hidden="true")
+
+        def draw() -> Frame:
+            return drawing.nodes(calm(scene()) if browser.is_calm else scene())
+
+        return picture(draw, area, "The cluster", lines, description(shown), buttons)
 
 
-def _in_words(row: Row) -> str:
-    return f"{row.name}: {_ROLES[row.role] if row.status == 'up' else row.status}"
+def calm(scene: Scene) -> Scene:
+    """Return a scene in which nothing slides. A message is in the middle of its way until it arrives."""
+    shown = scene.after if scene.change >= 0.5 else scene.before
+    flying = tuple(replace(it, progress=0.5) for it in scene.flying)
+    return replace(scene, before=shown, after=shown, change=1.0, flying=flying)
+
+
+def _links(painting: Painting, shown: Picture, click: Callable[[str, str, bool], object]) -> Iterator[Element]:
+    """Yield the links of the leader, on its side of the network. All links together would hide the picture."""
+    for start, stop in pairwise((0, *shown.cuts, len(shown.rows))):
+        side = shown.rows[start:stop]
+        for leader, row in product(side, side):
+            if (leader.role, row.role) == ("leader", "follower") and row.status != "crashed":
+                one, other = leader.name, row.name
+                curve = tag("path", d="M{} {}C{} {} {} {} {} {}".format(*painting.way(one, other, back=False)))
+                words = f"Repair the link {one} – {other}" if row.is_cut else f"Cut the link {one} – {other}"
+                action = partial(click, one, other, row.is_cut)
+                yield tag("g.cut" if row.is_cut else "g", tag("title", words), curve, curve, on_click=action)
+
+
+def description(shown: Picture) -> Element:
+    """Return all that a picture shows, for a screen reader."""
+    lines = [" ".join(_row_in_words(row, shown)) for row in shown.rows]
+    if shown.cuts:
+        for start, stop in pairwise((0, *shown.cuts, len(shown.rows))):
+            names = ", ".join(row.name for row in shown.rows[start:stop])
+            lines.append(f"The network is cut. One part has {names}.")
+    for bar in shown.bars:
+        lines.append(f"{bar.node} counts {len(bar.counted)} of {len(bar.voters)} nodes.")
+    if client := shown.client:
+        lines.append(f"Client {client.name}, at {client.node}: {client.words}")
+    return tag("ul.unseen", (tag("li", line) for line in lines))
+
+
+def _row_in_words(row: Row, shown: Picture) -> Iterator[str]:
+    role = "learner" if row.is_learner and row.role == "follower" else row.role
+    state = role if row.status == "up" else "new" if row.never_ran else row.status
+    yield _STATES[state].format(name=row.name)
+    if row.term is not None and not shown.without_terms:
+        yield f"Its term is {row.term}."
+    if shown.is_cut(row):
+        yield "One of its links is cut."
+    if row.snapshot:
+        yield f"A snapshot replaces its log up to entry {row.snapshot}."
+    if row.last:
+        yield f"Its last entry is {row.last}."
+    for cell in row.log:
+        text = cell.command or cell.text
+        entry = f"{cell.index} ({text})" if shown.without_terms else f"{cell.index} ({text}, term {cell.term})"
+        yield _ENTRIES.get(cell.state, _ENTRIES["waiting"]).format(entry=entry)

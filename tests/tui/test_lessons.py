@@ -7,9 +7,9 @@ from textual.pilot import Pilot
 
 from raftlab.core.commands import AnyCommand, Crash, Heal, Partition, Propose, Restart, SetLink, SetTimer
 from raftlab.session.changes import link_changes
+from raftlab.session.deeds import present
 from raftlab.session.lesson_play import LessonPlay
 from raftlab.sim.commands import resolve
-from raftlab.session.deeds import present
 from raftlab.tui.learn import LearnScreen
 from raftlab.tui.scene_view import SceneView
 from raftlab.tui.starting import learn_screen

@@ -11,10 +11,10 @@ from raftlab.core.machine import Change, Result
 from raftlab.core.model import REMOVED, Cluster
 from raftlab.scene.scene import Show
 from raftlab.session import Lane, Session
-from raftlab.session.player import Player
-from raftlab.trace import Timeline
 from raftlab.session.deeds import present
 from raftlab.session.menus import node_options
+from raftlab.session.player import Player
+from raftlab.trace import Timeline
 from raftlab.tui.debug import DebugScreen
 from raftlab.tui.learn import LearnScreen
 from raftlab.tui.state_diff import cluster_lines

@@ -18,10 +18,10 @@ from raftlab.core.commands import (
     TransferLeadership,
     Watch,
 )
+from raftlab.session.deeds import next_name
 from raftlab.tui.app import RaftlabApp
 from raftlab.tui.chooser import Chooser
 from raftlab.tui.columns import MembersScreen
-from raftlab.session.deeds import next_name
 from raftlab.tui.learn import LearnScreen
 from raftlab.tui.prompt import Prompt
 from raftlab.tui.watch import WatchScreen

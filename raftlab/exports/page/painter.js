@@ -58,17 +58,29 @@ function stroke(context, shape) {
   context.stroke();
 }
 
+// Parts in backticks are code. Code is a little smaller, as in `measure.py`.
+function write(context, { text, x, y, size, colour, align, bold, mono }) {
+  const parts = text.split("`").map((part, place) => {
+    const code = `400 ${mono ? size : size * 0.94}px "JetBrains Mono", ui-monospace, monospace`;
+    const font = (context.font = mono || place % 2 ? code : `${bold ? 600 : 400} ${size}px Inter, system-ui, sans-serif`);
+    return { part, font, width: context.measureText(part).width };
+  });
+  x -= { start: 0, middle: 0.5, end: 1 }[align] * parts.reduce((sum, it) => sum + it.width, 0);
+  Object.assign(context, { textAlign: "left", fillStyle: colour });
+  for (const { part, font, width } of parts) {
+    context.font = font;
+    context.fillText(part, x, y);
+    x += width;
+  }
+}
+
 function paint(context, shapes) {
   for (const shape of shapes) {
     if (shape.opacity < 0.01) continue;
     context.globalAlpha = shape.opacity;
     context.beginPath();
     if (shape.kind === "Text") {
-      const face = shape.mono ? '"JetBrains Mono", ui-monospace, monospace' : "Inter, system-ui, sans-serif";
-      context.font = `${shape.bold ? 600 : 400} ${shape.size}px ${face}`;
-      context.textAlign = { start: "left", middle: "center", end: "right" }[shape.align];
-      context.fillStyle = shape.colour;
-      context.fillText(shape.text.replaceAll("`", ""), shape.x, shape.y);
+      write(context, shape);
       continue;
     }
     if (shape.kind === "Box") context.roundRect(shape.x, shape.y, shape.width, shape.height, shape.radius);

@@ -138,10 +138,11 @@ addEventListener("keydown", (event) => {
     return;
   }
   if (target.matches("button, a, summary") && (key === "enter" || key === "space")) return;
-  const owner = all("[data-keys]").find((node) => !node.disabled && node.dataset.keys.split(" ").includes(key));
+  const dialog = $("[role=dialog]");
+  const owner = all(dialog ? "[role=dialog] [data-keys]" : "[data-keys]").find((node) => !node.disabled && node.dataset.keys.split(" ").includes(key));
   if (owner?.matches("input")) owner.focus();
   else if (owner) owner.click();
-  else if (now.keys.includes(key)) send({ key });
+  else if (!dialog && now.keys.includes(key)) send({ key });
   else return;
   event.preventDefault();
 });

@@ -1,6 +1,14 @@
 // Makes the page look like the elements from Python. Only differences are written, so the focus and typed text stay.
 const SVG = "http://www.w3.org/2000/svg";
 
+// If the element with the focus goes away, the focus returns to the one that had it before.
+let focused = [];
+addEventListener("focusin", ({ target }) => (focused = [target, ...focused.filter((it) => it.isConnected && it !== target)]));
+new MutationObserver(() => {
+  const usable = (it) => it.isConnected && !it.disabled;
+  if (focused.length && !usable(focused[0])) focused.find(usable)?.focus({ preventScroll: true });
+}).observe(document, { childList: true, subtree: true, attributeFilter: ["disabled"] });
+
 export function patch(parent, children) {
   const tagOf = (node) => node?.localName ?? node?.nodeName;
   children.forEach((child, place) => {
