@@ -23,6 +23,7 @@ class Key(Struct, frozen=True):
 
     A key with a `label` is shown at the foot of the screen. With a `question`, the learner's answer is added to the
     move. The answer is one of the `options` (each has a value and words), or else a text that begins as `text`.
+    On the site, each key is a button. It shows `button`, or else the label.
     """
 
     key: str
@@ -31,6 +32,7 @@ class Key(Struct, frozen=True):
     question: str = ""
     options: tuple[tuple[str, str], ...] = ()
     text: str = ""
+    button: str = ""
 
 
 class Board(Struct, frozen=True):

@@ -28,7 +28,7 @@ class EtcdConf(Board, frozen=True):
     tried: bool = False
 
     moves = ("set", "comment", "start")
-    looks = ("up", "down", "left", "right")
+    looks = ("up", "down", "left", "right", "line")
 
     @classmethod
     def read(cls, reader: Reader, folder: Path) -> Self:
@@ -40,18 +40,20 @@ class EtcdConf(Board, frozen=True):
     def sheet(self) -> Sheet:
         config, cursor = self.configs[self.shown], 0
         rows: list[tuple[Box, ...]] = []
+        moves: list[str] = []
         for number, line in enumerate(config.lines):
             if number == self.cursor:
                 cursor = len(rows)
             start = f"{'#' * line.is_comment}{line.name}="
             parts = (start + line.value.replace(",", ",\n" + " " * len(start))).split("\n")
             rows += [(Box(part, "muted" if line.is_comment else "plain"),) for part in parts]
+            moves += [f"line {line.name}"] * len(parts)
         sentence = self._result() if self.tried else f"This is `/etc/etcd/etcd.conf` on {config.file}."
         if len(self.configs) > 1:
             sentence = f"File {self.shown + 1} of {len(self.configs)}. {sentence}"
         line = config.lines[self.cursor]
         reason = config.explain(line) + " The # turns this line off." * line.is_comment
-        return Sheet(sentence, f"▸ {reason}", tuple(rows), cursor)
+        return Sheet(sentence, f"▸ {reason}", tuple(rows), cursor, moves=tuple(moves))
 
     def facts(self) -> dict[str, object]:
         runs = self.tried and not any(map(_error, self.configs))
@@ -66,9 +68,13 @@ class EtcdConf(Board, frozen=True):
     def controls(self) -> list[Key]:
         line = self.configs[self.shown].lines[self.cursor]
         return [
-            Key("up", "up"),
-            Key("down", "down", "line"),
-            *([Key("left", "left"), Key("right", "right", "file")] if len(self.configs) > 1 else []),
+            Key("up", "up", button="up"),
+            Key("down", "down", "line", button="down"),
+            *(
+                [Key("left", "left", button="previous file"), Key("right", "right", "file", button="next file")]
+                if len(self.configs) > 1
+                else []
+            ),
             Key("e", f"set {line.name}", "edit", line.name, text=line.value),
             Key("#", f"comment {line.name}", "on/off"),
             Key("r", "start", "start"),
@@ -77,7 +83,7 @@ class EtcdConf(Board, frozen=True):
     def move(self, word: str, rest: str) -> list[Self]:
         if word == "start":
             return [replace(self, tried=True)]
-        if word in self.looks:
+        if word in ("up", "down", "left", "right"):
             shown = (self.shown + (word == "right") - (word == "left")) % len(self.configs)
             cursor = (self.cursor + (word == "down") - (word == "up")) % len(self.configs[shown].lines)
             return [replace(self, shown=shown, cursor=cursor)]
@@ -87,6 +93,8 @@ class EtcdConf(Board, frozen=True):
         if not places:
             raise CommandError(f"this file has no line with {name!r}")
         cursor = self.cursor if self.cursor in places else places[-1]
+        if word == "line":
+            return [replace(self, cursor=cursor)]
         if word == "set":
             lines[cursor] = replace(lines[cursor], value=value.strip(" \"'"), is_comment=False)
         else:

@@ -80,7 +80,7 @@ class Recording(Board, frozen=True):
     picked: Line | None = None
 
     moves = ("play", "open", "pick")
-    looks = ("up", "down", "earlier", "later", "only")
+    looks = ("up", "down", "earlier", "later", "only", "line")
 
     @classmethod
     def read(cls, reader: Reader, folder: Path) -> Self:
@@ -132,6 +132,8 @@ class Recording(Board, frozen=True):
         places = self._places()
         rows, cursor = [_row(self.files.lines[it]) for it in places], places.index(self.at)
         rows[cursor : cursor + 1] = _whole(line)
+        moves = [f"line {self.files.lines[it].name}" for it in places]
+        moves[cursor : cursor + 1] *= len(_whole(line))
         # A small screen has no room for the picture, so the sentence says the same.
         nodes = (f"{it.name}: {it.role.replace('old', 'old leader')}, term {it.term or 0}" for it in line.rows)
         files = (
@@ -139,7 +141,7 @@ class Recording(Board, frozen=True):
             if self.only
             else "all log files. Press 1 for the first file only"
         )
-        return Sheet(" · ".join(nodes), f"These are Raft's lines in {files}.", tuple(rows), cursor, act)
+        return Sheet(" · ".join(nodes), f"These are Raft's lines in {files}.", tuple(rows), cursor, act, tuple(moves))
 
     def _places(self) -> list[int]:
         return [place for place, line in enumerate(self.files.lines) if self.only in ("", line.node)]
@@ -149,13 +151,13 @@ class Recording(Board, frozen=True):
             return []
         nodes = sorted({line.node for line in self.files.lines} - {""})[:9]
         return [
-            Key("enter", "pick", "pick"),
-            Key("up", "up"),
-            Key("down", "down", "line"),
-            Key("left", "earlier"),
-            Key("right", "later", "jump"),
-            *(Key(f"{number}", f"only {node}") for number, node in enumerate(nodes, 1)),
-            Key("0", "only"),
+            Key("enter", "pick", "pick", button="pick this line"),
+            Key("up", "up", button="up"),
+            Key("down", "down", "line", button="down"),
+            Key("left", "earlier", button="earlier"),
+            Key("right", "later", "jump", button="later"),
+            *(Key(f"{number}", f"only {node}", button=f"only {node}") for number, node in enumerate(nodes, 1)),
+            Key("0", "only", button="all files"),
         ]
 
     def move(self, word: str, rest: str) -> list[Self]:
@@ -164,6 +166,9 @@ class Recording(Board, frozen=True):
             if not places:
                 raise CommandError(f"this recording has no lines from {rest!r}")
             return [replace(self, only=rest, at=next((it for it in places if it >= self.at), places[-1]))]
+        if word == "line":
+            at = self.files.place(rest)
+            return [replace(self, at=at, only=self.only if at in self._places() else "")]
         if word in self.looks:
             return [replace(self, at=self._next_place(word))]
         at = self.files.place(rest or self.files.lines[self.at].name)

@@ -39,6 +39,7 @@ class Sheet(Struct, frozen=True):
     """A sentence and its reason, above nodes that move (`act`), above a table. One of the two can be missing.
 
     `cursor` is the row that the learner points at. A long table scrolls, so that this row is always seen.
+    `moves` has a move for each row, which puts the cursor there.
     """
 
     sentence: str = ""
@@ -46,6 +47,7 @@ class Sheet(Struct, frozen=True):
     rows: Rows = ()
     cursor: int | None = None
     act: Act | None = None
+    moves: tuple[str, ...] = ()
 
 
 class SheetShow(Show):

@@ -25,7 +25,6 @@ from raftlab.tui.prose import ProsePane, prose
 from raftlab.tui.recent import remember, remembered
 from raftlab.tui.sheet_view import SheetView
 from raftlab.tutor.course import course
-from raftlab.tutor.library import open_lesson
 from raftlab.tutor.progress import Progress
 
 if TYPE_CHECKING:
@@ -162,15 +161,11 @@ class HomeScreen(Screen[None]):
 
     def show_cluster(self) -> None:
         """Show the cluster of the step at which the chosen lesson goes on."""
-        from raftlab.session.lesson_play import LessonPlay
-        from raftlab.session.lesson_show import LessonShow
+        from raftlab.session.lesson_controls import preview
 
         name = self._lessons[self._current].name
         with suppress(RaftlabError):  # the lesson reports its mistakes when somebody opens it
-            play = LessonPlay(*open_lesson(name), Progress(), self._progress.lesson(name).at)
-            if play.kind == "watch":
-                play.conclude()
-            show = LessonShow(play)
+            show = preview(name, self._progress.lesson(name).at)
             if show.board is None:
                 self._cluster.show(Sheet(), show.players[0].scene())
             else:

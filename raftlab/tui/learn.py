@@ -2,16 +2,16 @@
 
 from __future__ import annotations
 
-from contextlib import contextmanager
 from typing import TYPE_CHECKING, ClassVar, Final
 
 from textual.binding import Binding, BindingType
 from textual.containers import Container, Vertical
 from textual.content import Content
 
-from raftlab.core.errors import CommandError, RaftlabError
+from raftlab.core.errors import RaftlabError
 from raftlab.scene.sheet import Sheet
 from raftlab.session.deeds import DEEDS, WITH_KEY
+from raftlab.session.lesson_controls import LessonControls
 from raftlab.session.lesson_play import LessonPlay
 from raftlab.session.lesson_show import LessonShow
 from raftlab.tui.acting import Acting
@@ -27,15 +27,11 @@ from raftlab.tui.task import reply_lines, step_lines
 from raftlab.tutor.course import lesson_after
 from raftlab.tutor.library import last_change, open_lesson
 from raftlab.tutor.report import free_path, write_report
-from raftlab.view.command_words import describe_command
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator
-
     from textual import events
     from textual.app import ComposeResult
 
-    from raftlab.boards.board import Key
     from raftlab.core.commands import AnyCommand
     from raftlab.core.model import Cluster
     from raftlab.trace import Timeline
@@ -61,18 +57,18 @@ class LearnScreen(Acting):
     """One lesson."""
 
     BINDINGS: ClassVar[list[BindingType]] = [
-        shown("enter", "enter", "go on"),
+        shown("enter", "do('enter')", "go on"),
         shown("up,down", "choice(1)", "choose", "choose an answer, or scroll the text", display="↑↓"),
         hidden("up", "choice(-1)"),
         *Acting.BINDINGS,
-        shown("space", "space", "play", "pause, or let time run"),
-        shown("h", "hint", "hint", "get a hint"),
+        shown("space", "do('space')", "play", "pause, or let time run"),
+        shown("h", "do('hint')", "hint", "get a hint"),
         shown("e", "report", "report", "after an exam: write a report for your teacher"),
         shown("tab", "tab", "other picture", "show the other cluster, or switch between text and picture"),
-        shown("t", "reset", "try again", "start this step again"),
-        shown("b", "previous", "back", "go back to the step before"),
-        hidden("n", "next", "go to the next step, without waiting for the picture"),
-        hidden("s", "solution", "show the solution"),
+        shown("t", "do('reset')", "try again", "start this step again"),
+        shown("b", "do('back')", "back", "go back to the step before"),
+        hidden("n", "do('next')", "go to the next step, without waiting for the picture"),
+        hidden("s", "do('solve')", "show the solution"),
         hidden("pageup", "scroll(-5)", "scroll the text up"),
         hidden("pagedown", "scroll(5)", "scroll the text down"),
         hidden("1", "digit(1)", "choose an answer, or type a number", display="0-9"),
@@ -83,14 +79,22 @@ class LearnScreen(Acting):
 
     def __init__(self, play: LessonPlay) -> None:
         super().__init__()
-        self.play = play
-        self.show = LessonShow(play)
-        self._typed, self._said, self._choice = "", "", -1
+        self.controls = LessonControls(play, self._enter_step, self._end)
         self._reads = self._moved = self._with_picture = True
         self._front = ""
         self._saved = last_change(play.lesson)
         self._turned = False
         self._clock = Clock(self, lambda: self.show.moving, self._move)
+
+    @property
+    def play(self) -> LessonPlay:
+        """The lesson."""
+        return self.controls.play
+
+    @property
+    def show(self) -> LessonShow:
+        """The lesson's picture."""
+        return self.controls.show
 
     def compose(self) -> ComposeResult:
         yield TitleLine(id="title")
@@ -139,9 +143,7 @@ class LearnScreen(Acting):
     def _show_text(self) -> None:
         """Show the text. If it is too long for a place beside the picture, it first has the whole screen."""
         pane, telling = self.query_one(ProsePane), self.show.telling
-        step = step_lines(self.play, self._typed, self._choice, telling=telling)
-        still = STANDS_STILL if self.show.learners_turn else ""
-        reply = reply_lines(self.play, self._said or still, telling=telling)
+        step, reply = step_lines(self.controls), reply_lines(self.controls)
         self.query_one("#lesson").set_class(self.beside, "beside")
         height, width = self.size.height - 2, TEXT_WIDTH if self.beside else self.size.width
         height -= 0 if self.beside else len(self._tables().rows)
@@ -173,15 +175,14 @@ class LearnScreen(Acting):
         step = self.play.step
         return ({"board": step.board} if step.board else {}) | {f"cluster{n}": it for n, it in enumerate(step.show)}
 
-    @property
-    def _on_board(self) -> bool:
-        """Whether the learner's keys act on the board, and not on a cluster."""
-        return self.play.step.focus == self.play.step.board
-
     def _in_front(self) -> str:
         """Return the id of the picture that is seen if there is room for only one."""
         step, show = self.play.step, self.show
-        board = show.board_tells if show.telling else step.board and (not step.show or self._on_board != self._turned)
+        board = (
+            show.board_tells
+            if show.telling
+            else step.board and (not step.show or self.controls.on_board != self._turned)
+        )
         return "board" if board else f"cluster{show.front}"
 
     def _show_clusters(self) -> None:
@@ -189,7 +190,7 @@ class LearnScreen(Acting):
         tables, below = self.query_one("#tables"), len(self._tables().rows)
         tables.display, tables.styles.height = below > 0, below
         both = self.beside and self.size.height - below >= 2 * LEAST_PICTURE + 4
-        focus = "board" if self._on_board else f"cluster{self.play.session.focus}"
+        focus = "board" if self.controls.on_board else f"cluster{self.play.session.focus}"
         self._front = self._in_front()
         for name in ("board", "cluster0", "cluster1"):
             view = self.query_one(f"#{name}")
@@ -226,64 +227,15 @@ class LearnScreen(Acting):
         self._moved = True
         self.update_views()
 
-    @contextmanager
-    def _attempt(self) -> Iterator[None]:
-        """Show the result of what the learner does, or say why it can't be done."""
-        self._said = ""
-        try:
-            yield
-        except CommandError as error:
-            self._said = str(error)
-        self._changed()
-
     # -- going through the lesson -------------------------------------------------------------------------------------
 
-    def action_enter(self) -> None:
-        """Do what comes next: answer, watch, go on."""
-        play, show = self.play, self.show
-        self._said = ""
-        if show.telling:
-            show.skip()
-        elif play.passed:
-            self._next_step()
-        elif play.choices:
-            if self._choice < 0:
-                self._said = "Choose an answer first: press its number, or ↓."
-            else:
-                self._answer(play.choices[self._choice].name)
-        elif play.asks_number:
-            self._end_number()
-        elif play.kind == "watch":
-            show.watch()
-        elif play.verdict is not None:
-            self._begin_again()
-        else:
-            self._said = play.step.wanted
+    def action_do(self, name: str) -> None:
+        """Call the method of `LessonControls` that has this name."""
+        getattr(self.controls, name)()
         self._changed()
-
-    def action_next(self) -> None:
-        self.show.finish()
-        if self.play.passed or self.play.index < self.play.reached:
-            self._said = ""
-            self._next_step()
-        elif self.play.kind == "watch":
-            self.show.watch()
-            self.show.finish()
-        else:
-            self._said = self.play.step.wanted
-        self._changed()
-
-    def _next_step(self) -> None:
-        if self.play.index + 1 < self.play.steps:
-            self.play.next()
-            self._enter_step()
-        else:
-            self._end()
 
     def _enter_step(self) -> None:
-        self._typed, self._said, self._choice, self._reads = "", "", -1, True
-        self._turned = False
-        self.show.rest()
+        self._reads, self._turned = True, False
 
     def _end(self) -> None:
         """Go to the next lesson, or home from the last one."""
@@ -297,7 +249,7 @@ class LearnScreen(Acting):
             else:
                 self.app.switch_screen(learn_screen(following.name))
         except RaftlabError as error:
-            self._said = str(error)
+            self.controls.said = str(error)
 
     def on_mount(self) -> None:
         if self._saved is not None:
@@ -311,33 +263,11 @@ class LearnScreen(Acting):
         self._saved = saved
         try:
             play = LessonPlay(*open_lesson(str(old.lesson.folder)), old.progress, old.step.id)
-            self.play, self.show = play, LessonShow(play)
+            self.controls = LessonControls(play, self._enter_step, self._end)
             self._enter_step()
-            self._said = "\n\n".join(play.problems) or "raftlab has loaded your change."
+            self.controls.said = "\n\n".join(play.problems) or "raftlab has loaded your change."
         except RaftlabError as error:
-            self._said = str(error).replace("\n", "\n\n")
-        self._changed()
-
-    def action_previous(self) -> None:
-        if self.play.back():
-            self._enter_step()
-        else:
-            self._said = "This is the first step."
-        self._changed()
-
-    def action_reset(self) -> None:
-        self._begin_again()
-        if self.play.kind == "watch":
-            self.show.watch()
-        self._changed()
-
-    def _begin_again(self) -> None:
-        self.play.reset()
-        self._enter_step()
-
-    def action_hint(self) -> None:
-        if self.play.hint() is None:
-            self._said = "There are no more hints." if self.play.hints_shown else "This step has no hints."
+            self.controls.said = str(error).replace("\n", "\n\n")
         self._changed()
 
     def action_report(self) -> None:
@@ -347,100 +277,55 @@ class LearnScreen(Acting):
         try:
             path = free_path()
             write_report(path, self.play.progress, name, [(self.play.lesson, self.play.words)])
-            self._said = f"Your report is `{path.name}`, in the folder where you started raftlab."
+            self.controls.said = f"Your report is `{path.name}`, in the folder where you started raftlab."
         except OSError as error:
-            self._said = f"raftlab can't write here: {error.strerror}. Use `raftlab progress report FILE.html`."
+            self.controls.said = f"raftlab can't write here: {error.strerror}. Use `raftlab progress report FILE.html`."
         except RaftlabError as error:
-            self._said = str(error)
+            self.controls.said = str(error)
         self._changed()
-
-    def action_solution(self) -> None:
-        with self._attempt():
-            self.show.solve()
 
     # -- answering ------------------------------------------------------------------------------------------
 
-    @property
-    def _asks(self) -> bool:
-        """Whether an answer is wanted now."""
-        return bool(self.play.step.answer) and not self.play.passed and not self.show.telling
-
     def action_digit(self, digit: int) -> None:
-        if not self._asks:
-            return
-        if self.play.asks_number:
-            self._mark(-1)
-            self._said, self._moved = "", True
-            self._typed = self.play.step.type_key(self._typed, str(digit))
-        elif 1 <= digit <= len(self.play.choices):
-            self._mark(digit - 1)
+        self.controls.digit(digit)
+        self._moved |= self.controls.asks and self.play.asks_number
         self.update_views()
 
-    def _end_number(self) -> None:
-        """Give the typed answer if it is complete, or else go to its next number."""
-        step, typed = self.play.step, self._typed
-        self._typed = step.type_key(typed, " ")
-        if not step.missing(typed):
-            self._answer(typed)
-        elif self._typed == typed:
-            self._said = step.missing(typed)
-
     def action_erase(self) -> None:
-        self._typed = self._typed[:-1]
+        self.controls.typed = self.controls.typed[:-1]
         self.update_views()
 
     def action_choice(self, way: int) -> None:
-        if self._asks and self.play.choices:
-            start = self._choice if self._choice >= 0 or way > 0 else 0
-            self._mark((start + way) % len(self.play.choices))
+        if self.controls.asks and self.play.choices:
+            self.controls.mark_next(way)
             self.update_views()
         else:
             self.action_scroll(way)
-
-    def _mark(self, place: int) -> None:
-        """Mark an option. Whoever was wrong answers anew."""
-        if self.play.verdict is not None:
-            self.play.reset()
-        self._choice = place
 
     def action_scroll(self, rows: int) -> None:
         if self.children:
             self.query_one(ProsePane).scroll_lines(rows)
 
-    def _answer(self, text: str) -> None:
-        if self.play.verdict is not None:
-            self.play.reset()  # a question is asked again as often as it takes
-        try:
-            self.show.answer(text)
-        except CommandError as error:
-            self._said = str(error)
-        self._typed = ""
-
     # -- the board ----------------------------------------------------------------------------------------
-
-    def _board_keys(self) -> dict[str, Key]:
-        """Return the board's keys that work now. A question needs the digits, and a moving picture needs enter."""
-        taken = (*"0123456789", "enter") if self._asks else ("enter", "space") if self.show.telling else ()
-        return {key.key: key for key in self.play.board_keys if key.key not in taken}
 
     def changing_keys(self) -> list[Binding]:
         """Return the board's keys for the foot of the screen."""
         names = {"down": "↑↓", "right": "←→"}
-        keys = [key for key in self._board_keys().values() if key.label]
+        keys = [key for key in self.controls.board_keys().values() if key.label]
         return [shown(it.key, f"board({it.key!r})", it.label, display=names.get(it.key)) for it in keys]
 
     def on_key(self, event: events.Key) -> None:
-        if event.character in (" ", ",") and self._typed and self.is_active:
-            self._typed = self.play.step.type_key(self._typed, " ")
+        if event.character in (" ", ",") and self.controls.typed and self.is_active:
+            self.controls.typed = self.play.step.type_key(self.controls.typed, " ")
             self.update_views()
-        name = next((it for it in (event.key, event.character) if it in self._board_keys()), None)
+        name = next((it for it in (event.key, event.character) if it in self.controls.board_keys()), None)
         if name is not None and self.is_active:
             event.stop()
             self.action_board(name)
 
     def action_board(self, name: str) -> None:
         """Make the move of a key. First ask for what the move needs."""
-        key = self._board_keys().get(name)
+        key = self.controls.board_keys().get(name)
         if key is None:
             return
         if not key.question:
@@ -456,11 +341,8 @@ class LearnScreen(Acting):
 
     def _make(self, move: str) -> None:
         self._reads = self._turned = False
-        verdict = self.play.verdict
-        if verdict and not verdict.right and any(it.key == "enter" for it in self.play.boards[-1].controls()):
-            self.play.reset()  # the learner looks for another answer, and enter must give it
-        with self._attempt():
-            self.show.move(move)
+        self.controls.move(move)
+        self._changed()
 
     # -- acting ------------------------------------------------------------------------------------------
 
@@ -475,17 +357,15 @@ class LearnScreen(Acting):
         return self.play.session.timeline
 
     def give(self, command: AnyCommand) -> None:
-        with self._attempt():
-            self.show.do(command)
-            if not self.show.telling:
-                self._said = f"Done: {describe_command(command)}."
+        self.controls.give(command)
+        self._changed()
 
     def action_propose(self) -> None:
         """Let the learner choose one of the step's commands, or type one."""
         self.menus().write(self.play.step.offer)
 
     def refused(self, words: str) -> None:
-        self._said = words
+        self.controls.said = words
         self._changed()
 
     def offers(self, word: str) -> bool:
@@ -498,15 +378,16 @@ class LearnScreen(Acting):
         """Offer only the keys that do something now."""
         play = self.play
         if words := parameters if action == "deed" else _WORDS.get(action):
-            return play.verdict is None and not self._on_board and not play.allowed.isdisjoint(words)
+            return not self.controls.allowed.isdisjoint(words)
+        action = str(parameters[0]) if action == "do" else action
         if action == "hint":
             return play.hints_left > 0
         if action == "report":
             return bool(play.lesson.exam) and play.done
         if action == "reset":
-            return play.kind == "act" or (play.kind == "watch" and play.passed)
+            return self.controls.can_reset
         if action == "space":
-            waits = play.kind == "act" and not self._on_board
+            waits = play.kind == "act" and not self.controls.on_board
             return self.show.telling or (play.verdict is None and (play.kind == "watch" or waits))
         return True
 
@@ -520,34 +401,20 @@ class LearnScreen(Acting):
         if action == "tab":
             return "" if len(self._pictures()) > 1 and self._with_picture and not self.beside else None
         if action.startswith("choice"):
-            return "" if self._asks and play.choices and "down" not in self._board_keys() else None
-        if action == "space":
+            return "" if self.controls.asks and play.choices and "down" not in self.controls.board_keys() else None
+        if action == "do('space')":
             return "stop" if self.show.moving else "go on" if self.show.telling or play.kind == "watch" else "wait"
-        if action == "reset" and self.key_words("enter") == "try again":
+        if action == "do('reset')" and self.controls.has_failed:
             return None
-        if action == "hint" and play.passed:
+        if action == "do('hint')" and play.passed:
             return "free hint"
-        if action == "enter" and self._asks and play.step.type_key(self._typed, " ").endswith(" "):
+        if (
+            action == "do('enter')"
+            and self.controls.asks
+            and play.step.type_key(self.controls.typed, " ").endswith(" ")
+        ):
             return "next number"
-        if action != "enter" or self.show.telling:
-            return ""
-        if play.kind == "act" and play.verdict is None:
-            return None
-        if play.passed:
-            return "next step" if play.index + 1 < play.steps else "finish the lesson"
-        return {"watch": "watch", "act": "try again", "read": "go on"}.get(play.kind, "check my answer")
-
-    def action_space(self) -> None:
-        """Stop the picture or let it go on. Between two actions, let time pass."""
-        if self.show.telling:
-            self.show.paused = not self.show.paused
-        elif self.play.verdict is None and self.play.kind == "watch":
-            self.show.watch()
-        elif self.play.verdict is None and self.play.kind == "act":
-            self.show.wait()
-            if not self.show.telling and self.play.verdict is None:
-                self._said = "Some time passes. Nothing new happens."
-        self._changed()
+        return self.controls.enter_words if action == "do('enter')" else ""
 
     def action_tab(self) -> None:
         """Go from a long text to the first picture, to the second one, and back."""
@@ -562,6 +429,3 @@ class LearnScreen(Acting):
     def action_quit(self) -> None:
         self.play.progress.save()
         self.call_later(self.run_action, "app.go_back")
-
-
-STANDS_STILL: Final = "It is your turn. Time stands still until you act or press `space`."

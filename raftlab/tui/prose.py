@@ -10,45 +10,27 @@ from rich.cells import cell_len
 from raftlab.scene.cells import BOLD
 from raftlab.tui.cells import ITALIC, REVERSE
 from raftlab.tui.pane import Line, Pane, Said
+from raftlab.view.markdown import blocks, spans
 
-_MARKS: Final = re.compile(r"(\*\*.+?\*\*|`.+?`|(?<!\w)[*_](?=\S).+?(?<=\S)[*_](?!\w))")
-_ITEM: Final = re.compile(r"\s*([-*]|\d+[.)])\s+(.*)")
+_STYLES: Final = {"strong": BOLD, "em": ITALIC}
 
 
 def prose(text: str, ink: str = "ink", attributes: int = 0) -> list[Line]:
     """The lines of a text. Each is a paragraph (or an item, a line of code) that a ProsePane wraps."""
-    found: list[str | Line] = []
-    is_fenced = False
-    for line in text.strip().splitlines():
-        goes_on = bool(found) and isinstance(found[-1], str)
-        if line.lstrip().startswith("```"):
-            is_fenced = not is_fenced
-        elif is_fenced:
-            found.append((Said(f"    {line}", "muted"),))
-        elif not line.strip():
-            found += [()] if found[-1] else []
-        elif item := _ITEM.fullmatch(line):
-            found.append(f"{'•' if item[1] in '-*' else item[1]} {item[2]}")
-        elif goes_on:
-            found[-1] = f"{found[-1]} {line.strip()}"
-        else:
-            found.append((Said(line, "muted"),) if line.startswith("    ") else line)
-    return [_marked(it, ink, attributes) if isinstance(it, str) else it for it in found]
+    return [
+        (Said(f"    {words}", "muted"),)
+        if kind == "code"
+        else _marked(f"{mark} {words}" if mark else words, ink, attributes)
+        for kind, words, mark in blocks(text)
+    ]
 
 
 def _marked(line: str, ink: str, attributes: int) -> Line:
     """A line with its marks turned into attributes."""
-    pieces: list[Said] = []
-    for part in _MARKS.split(line):
-        if part.startswith("**"):
-            pieces.append(Said(part[2:-2], ink, attributes | BOLD))
-        elif part.startswith("`"):
-            pieces.append(Said(part[1:-1], "gold_text", attributes))
-        elif len(part) > 2 and part[0] in "*_" and part[-1] == part[0]:
-            pieces.append(Said(part[1:-1], ink, attributes | ITALIC))
-        elif part:
-            pieces.append(Said(part, ink, attributes))
-    return tuple(pieces)
+    return tuple(
+        Said(text, "gold_text" if style == "code" else ink, attributes | _STYLES.get(style, 0))
+        for style, text in spans(line)
+    )
 
 
 class ProsePane(Pane):

@@ -5,13 +5,16 @@ from __future__ import annotations
 from functools import cache
 from itertools import count, pairwise
 
-from msgspec import Struct
+from msgspec import Struct, json
 
 from raftlab.core.errors import LessonError
 from raftlab.documents import Document
 from raftlab.files import read_text_file
 from raftlab.tutor.library import course_folder, lesson_names, open_lesson, own_course
 from raftlab.tutor.progress import LessonRecord
+
+INDEX = "course.json"
+"""The site has the result of `course` in this file, so that a browser need not load all lessons."""
 
 
 class Entry(Struct, frozen=True):
@@ -73,7 +76,10 @@ def _read_course() -> tuple[Group, ...]:
     return tuple(Group(title, tuple(_entry(next(numbers), it) for it in names)) for title, names in groups.items())
 
 
-_our_course = cache(_read_course)
+@cache
+def _our_course() -> tuple[Group, ...]:
+    index = course_folder() / INDEX
+    return json.decode(read_text_file(index, LessonError), type=tuple[Group, ...]) if index.exists() else _read_course()
 
 
 def lesson_after(name: str) -> Entry | None:

@@ -163,7 +163,7 @@ class Progress:
         for name, record in self.lessons.items():
             lessons.setdefault(name, LessonRecord(at=record.at)).add(record)
         with whole_file(path) as file:
-            file.write(_document(lessons))
+            file.write(write_records(lessons))
 
     def add(self, path: Path) -> None:
         """Add the records of an exported file.
@@ -190,7 +190,7 @@ class Progress:
                 self._take(path, document)
             for lesson, change in self._unsaved:
                 change(self.lesson(lesson))
-            return _document(self.lessons)
+            return write_records(self.lessons)
 
         try:
             change_file(path, merge)
@@ -223,19 +223,23 @@ class Progress:
         self.lessons = kept.lessons
 
 
-def _document(lessons: dict[str, LessonRecord]) -> bytes:
+def write_records(lessons: dict[str, LessonRecord]) -> bytes:
+    """Return the content of a progress file."""
     return msgspec.json.format(msgspec.json.encode(_Kept(_VERSION, lessons)), indent=1) + b"\n"
 
 
 def _exported(path: Path) -> dict[str, LessonRecord]:
+    return read_records(read_text_file(path, LessonError), str(path))
+
+
+def read_records(text: str, file: str) -> dict[str, LessonRecord]:
+    """Return the records in the text of a progress file. Raises LessonError for any other text."""
     try:
-        kept = msgspec.json.decode(read_text_file(path, LessonError), type=_Kept)
+        kept = msgspec.json.decode(text, type=_Kept)
     except JSON_ERRORS:
-        raise LessonError(
-            "this file is not from `raftlab progress export`. Name another file", file=str(path)
-        ) from None
+        raise LessonError("this file is not from `raftlab progress export`. Name another file", file=file) from None
     if kept.raftlab_progress > _VERSION:
-        raise LessonError("a newer raftlab wrote this file. Update raftlab first", file=str(path))
+        raise LessonError("a newer raftlab wrote this file. Update raftlab first", file=file)
     return kept.lessons
 
 

@@ -32,14 +32,19 @@ def write_report(path: Path, progress: Progress, name: str, exams: Sequence[tupl
         OSError: the file can't be written.
         LessonError: the course has mistakes.
     """
+    page = report_page(progress, name, exams)
+    with whole_file(path) as file:
+        file.write(page.encode(errors="replace"))
+
+
+def report_page(progress: Progress, name: str, exams: Sequence[tuple[Lesson, Words]]) -> str:
+    """Return the report as HTML."""
     parts = [part for lesson, words in exams for part in _exam(lesson, words, progress.lesson(lesson.name))]
-    page = Template(data_path("assets", "report.html").read_text("utf-8")).substitute(
+    return Template(data_path("assets", "report.html").read_text("utf-8")).substitute(
         name=escape(name.strip() or "My Raft course"),
         day=time.strftime("%Y-%m-%d"),
         body="\n".join([*parts, *_course(progress)]),
     )
-    with whole_file(path) as file:
-        file.write(page.encode(errors="replace"))
 
 
 def free_path() -> Path:

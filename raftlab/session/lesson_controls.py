@@ -1,0 +1,278 @@
+"""What the keys and buttons of a lesson do. The terminal and the site have the same ones."""
+
+from __future__ import annotations
+
+from contextlib import contextmanager
+from typing import TYPE_CHECKING
+
+from raftlab.core.errors import CommandError
+from raftlab.session.lesson_play import LessonPlay
+from raftlab.session.lesson_show import LessonShow
+from raftlab.tutor.exam import lesson_title
+from raftlab.tutor.library import open_lesson
+from raftlab.tutor.progress import Progress
+from raftlab.view.command_words import describe_command
+
+if TYPE_CHECKING:
+    from collections.abc import Callable, Iterator
+
+    from raftlab.boards.board import Key
+    from raftlab.core.commands import AnyCommand
+
+
+def preview(name: str, at: str | None) -> LessonShow:
+    """Return the picture of a lesson's step, for the list of lessons. The learner's progress doesn't change."""
+    play = LessonPlay(*open_lesson(name), Progress(), at)
+    if play.kind == "watch":
+        play.conclude()
+    return LessonShow(play)
+
+
+class LessonControls:
+    """A lesson, its picture, and the answer that the learner is preparing.
+
+    `typed` has the digits of this answer, and `choice` the place of the marked option, or -1. `said` answers the last
+    action. `on_step` is called when a step begins, and `on_end` when the learner goes on from the last step.
+    """
+
+    def __init__(
+        self, play: LessonPlay, on_step: Callable[[], None], on_end: Callable[[], None] = lambda: None
+    ) -> None:
+        self.play, self.show = play, LessonShow(play)
+        self.typed, self.said, self.choice = "", "", -1
+        self._on_step, self._on_end = on_step, on_end
+
+    # -- what to show ---------------------------------------------------------------------------------------------
+
+    @property
+    def asks(self) -> bool:
+        """Whether an answer is wanted now."""
+        return bool(self.play.step.answer) and not self.play.passed and not self.show.telling
+
+    @property
+    def on_board(self) -> bool:
+        """Whether the learner acts on the board, and not on a cluster."""
+        return self.play.step.focus == self.play.step.board
+
+    @property
+    def allowed(self) -> frozenset[str]:
+        """The words of the commands that a cluster takes now."""
+        return self.play.allowed if self.play.verdict is None and not self.on_board else frozenset()
+
+    @property
+    def can_reset(self) -> bool:
+        """Whether it is useful to begin the step again."""
+        return self.play.kind == "act" or (self.play.kind == "watch" and self.play.passed)
+
+    @property
+    def has_failed(self) -> bool:
+        """Whether the learner must try the task again."""
+        play = self.play
+        return play.kind == "act" and play.verdict is not None and not play.passed and not self.show.telling
+
+    @property
+    def is_over(self) -> bool:
+        """Whether the learner has seen the end of the lesson."""
+        return self.play.done and self.play.index + 1 == self.play.steps and not self.show.telling
+
+    @property
+    def enter_words(self) -> str | None:
+        """What `enter` does now. None: the learner must act first."""
+        play = self.play
+        if self.show.telling:
+            return "go on"
+        if play.kind == "act" and play.verdict is None:
+            return None
+        if play.passed:
+            return "next step" if play.index + 1 < play.steps else "finish the lesson"
+        return {"watch": "watch", "act": "try again"}.get(play.kind, "check my answer")
+
+    @property
+    def goal(self) -> str:
+        """The question, or the goal with its label."""
+        text = self.play.goal_text
+        return text if self.play.step.answer or not text else f"Goal: {text}"
+
+    @property
+    def hints(self) -> list[str]:
+        """The hints that the learner has asked for, with their label."""
+        return [f"Hint: {hint}" for hint in self.play.hints_shown]
+
+    @property
+    def remark(self) -> str:
+        """The answer to the last action."""
+        still = "It is your turn. Time stands still until you act or press `space`."
+        return self.said or (still if self.show.learners_turn else "")
+
+    def reply(self) -> tuple[bool, str, str, str] | None:
+        """Return whether the try was right, a title, the reason, and where to learn it. The picture comes first."""
+        step, verdict = self.play.step, self.play.verdict
+        if verdict is None or not verdict.words or self.show.telling:
+            return None
+        is_shown = step.answer and self.play.solution_shown
+        title = "This is the solution." if is_shown else step.verdicts[not verdict.right]
+        where = step.taught_in and f"You learn this in {lesson_title(step.taught_in)}"
+        return verdict.right, title, verdict.words, where
+
+    def options(self) -> Iterator[tuple[str, bool, bool]]:
+        """Yield the words of each option, whether the learner has chosen it, and whether it is shown as right."""
+        play, telling = self.play, self.show.telling
+        over = play.verdict is not None and not telling
+        is_given = play.chosen is not None and (over or telling)
+        for place, option in enumerate(play.choices):
+            right = over and option.name == play.step.answer and (play.kind == "predict" or play.passed)
+            yield option.label, option.name == play.chosen if is_given else place == self.choice, right
+
+    def board_keys(self) -> dict[str, Key]:
+        """Return the board's keys that work now. A question needs the digits, and a moving picture needs enter."""
+        taken = (*"0123456789", "enter") if self.asks else ("enter", "space") if self.show.telling else ()
+        return {key.key: key for key in self.play.board_keys if key.key not in taken}
+
+    # -- going through the lesson ---------------------------------------------------------------------------------
+
+    def enter(self) -> None:
+        """Do what comes next: answer, watch, go on."""
+        play, show = self.play, self.show
+        self.said = ""
+        if show.telling:
+            show.skip()
+        elif play.passed:
+            self._next_step()
+        elif play.choices:
+            if self.choice < 0:
+                self.said = "Choose an answer first: press its number, or ↓."
+            else:
+                self.answer(play.choices[self.choice].name)
+        elif play.asks_number:
+            self._end_number()
+        elif play.kind == "watch":
+            show.watch()
+        elif play.verdict is not None:
+            self.reset()
+        else:
+            self.said = play.step.wanted
+
+    def next(self) -> None:
+        """Go on without waiting for the picture."""
+        self.show.finish()
+        if self.play.passed or self.play.index < self.play.reached:
+            self.said = ""
+            self._next_step()
+        elif self.play.kind == "watch":
+            self.show.watch()
+            self.show.finish()
+        else:
+            self.said = self.play.step.wanted
+
+    def back(self) -> None:
+        """Go to the step before."""
+        if self.play.back():
+            self._begin_step()
+        else:
+            self.said = "This is the first step."
+
+    def go(self, index: int) -> None:
+        """Go to a step that the learner has reached before."""
+        self.play.go(index)
+        self._begin_step()
+
+    def reset(self) -> None:
+        """Begin the step again."""
+        self.play.reset()
+        self._begin_step()
+        if self.play.kind == "watch":
+            self.show.watch()
+
+    def hint(self) -> None:
+        """Show one more hint."""
+        if self.play.hint() is None:
+            self.said = "There are no more hints." if self.play.hints_shown else "This step has no hints."
+
+    def solve(self) -> None:
+        """Show the solution."""
+        with self._attempt():
+            self.show.solve()
+
+    def space(self) -> None:
+        """Stop the picture or let it go on. Between two actions, let time pass."""
+        if self.show.telling:
+            self.show.paused = not self.show.paused
+        elif self.play.verdict is None and self.play.kind == "watch":
+            self.show.watch()
+        elif self.play.verdict is None and self.play.kind == "act":
+            self.show.wait()
+            is_quiet = not self.show.telling and self.play.verdict is None
+            self.said = "Some time passes. Nothing new happens." if is_quiet else ""
+
+    def _next_step(self) -> None:
+        if self.play.index + 1 < self.play.steps:
+            self.play.next()
+            self._begin_step()
+        else:
+            self._on_end()
+
+    def _begin_step(self) -> None:
+        self.typed, self.said, self.choice = "", "", -1
+        self.show.rest()
+        self._on_step()
+
+    # -- answering and acting -------------------------------------------------------------------------------------
+
+    def digit(self, digit: int) -> None:
+        """Type a digit, or mark the option with this number."""
+        if self.asks and self.play.asks_number:
+            self.mark(-1)
+            self.typed = self.play.step.type_key(self.typed, str(digit))
+        elif self.asks and 1 <= digit <= len(self.play.choices):
+            self.mark(digit - 1)
+
+    def mark_next(self, way: int) -> None:
+        """Mark the option below (1) or above (-1)."""
+        start = self.choice if self.choice >= 0 or way > 0 else 0
+        self.mark((start + way) % len(self.play.choices))
+
+    def mark(self, place: int) -> None:
+        """Mark an option, or none (-1). After a wrong answer, a new try begins."""
+        if self.play.verdict is not None:
+            self.play.reset()
+        self.choice, self.said = place, ""
+
+    def answer(self, text: str) -> None:
+        """Give an answer."""
+        self.mark(self.choice)
+        with self._attempt():
+            self.show.answer(text)
+        self.typed = ""
+
+    def _end_number(self) -> None:
+        """Give the typed answer if it is complete, or else go to its next number."""
+        step, typed = self.play.step, self.typed
+        self.typed = step.type_key(typed, " ")
+        if not step.missing(typed):
+            self.answer(typed)
+        elif self.typed == typed:
+            self.said = step.missing(typed)
+
+    def move(self, move: str) -> None:
+        """Make a move on the board."""
+        verdict = self.play.verdict
+        if verdict and not verdict.right and any(it.key == "enter" for it in self.play.boards[-1].controls()):
+            self.play.reset()  # the learner looks for another answer, and enter must give it
+        with self._attempt():
+            self.show.move(move)
+
+    def give(self, command: AnyCommand) -> None:
+        """Give a command to the cluster in focus."""
+        with self._attempt():
+            self.show.do(command)
+            if not self.show.telling:
+                self.said = f"Done: {describe_command(command)}."
+
+    @contextmanager
+    def _attempt(self) -> Iterator[None]:
+        """Say why an action can't be done."""
+        self.said = ""
+        try:
+            yield
+        except CommandError as error:
+            self.said = str(error)

@@ -1,0 +1,52 @@
+"""Reads the Markdown of lessons: paragraphs, lists, lines of code, **strong**, *stress* and `code`."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator
+from typing import Final, Literal, NamedTuple
+
+_MARKS: Final = re.compile(r"(\*\*.+?\*\*|`.+?`|(?<!\w)[*_](?=\S).+?(?<=\S)[*_](?!\w))")
+_ITEM: Final = re.compile(r"\s*([-*]|\d+[.)])\s+(.*)")
+
+
+class Block(NamedTuple):
+    """A part of a text that begins on a new line. An item of a list has a `mark`, such as "•" or "2."."""
+
+    kind: Literal["words", "code", "gap"]
+    text: str = ""
+    mark: str = ""
+
+
+def blocks(text: str) -> list[Block]:
+    """Return the blocks of a text."""
+    found: list[Block] = []
+    is_fenced = False
+    for line in text.strip().splitlines():
+        before = found[-1].kind if found else "gap"
+        if line.lstrip().startswith("```"):
+            is_fenced = not is_fenced
+        elif is_fenced:
+            found.append(Block("code", line))
+        elif not line.strip():
+            found += [] if before == "gap" else [Block("gap")]
+        elif item := _ITEM.fullmatch(line):
+            found.append(Block("words", item[2], "•" if item[1] in "-*" else item[1]))
+        elif before == "words":
+            found[-1] = found[-1]._replace(text=f"{found[-1].text} {line.strip()}")
+        else:
+            found.append(Block("code", line[4:]) if line.startswith("    ") else Block("words", line))
+    return found
+
+
+def spans(line: str) -> Iterator[tuple[Literal["", "strong", "code", "em"], str]]:
+    """Yield the parts of a line without their marks, each after its style."""
+    for part in _MARKS.split(line):
+        if part.startswith("**"):
+            yield "strong", part[2:-2]
+        elif part.startswith("`"):
+            yield "code", part[1:-1]
+        elif len(part) > 2 and part[0] in "*_" and part[-1] == part[0]:
+            yield "em", part[1:-1]
+        elif part:
+            yield "", part
