@@ -46,6 +46,11 @@ class View(Struct, frozen=True):
     message: str = ""
 
 
+def scene_corner(place: int) -> tuple[int, int]:
+    """Return the top left corner of a small picture in the list of scenes."""
+    return 72 + place % 3 * 604, 176 + place // 3 * 384
+
+
 class Hall:
     """Draws views as shapes."""
 
@@ -130,7 +135,7 @@ class Hall:
         if not view.titles:
             found.append(Text("reason", 1, 72, 172, "No scene has these letters.", 38, theme.muted))
         for place, (name, scene) in enumerate(zip(view.titles, view.pictures, strict=True)):
-            x, y = 72 + place % 3 * 604, 176 + place // 3 * 384
+            x, y = scene_corner(place)
             lit = view.first + place == view.chosen
             rim = theme.ink if lit else theme.lane
             found.append(Box(f"scene {place}", 1, x, y, 568, 272, 24, theme.lane, rim, 6))

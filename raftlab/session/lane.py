@@ -42,6 +42,9 @@ class Simulated:
     def run(self, until_us: int) -> None:
         self._simulation.run(until_us)
 
+    def run_limited(self, until_us: int, most: int) -> None:
+        self._simulation.run_limited(until_us, most)
+
     def next_due_us(self) -> int | None:
         return self._simulation.next_due_us()
 
@@ -109,6 +112,11 @@ class Lane:
         if self.live is not None and time_us > self.timeline.end_us:
             self.live.run(time_us)
         self.position = self.timeline.index_at(time_us)
+
+    def run_limited(self, until_us: int, most: int) -> None:
+        """Simulate until a time. Raise ScenarioError if the run gets more than `most` events."""
+        assert isinstance(self.live, Simulated)
+        self.live.run_limited(until_us, most)
 
     def forward(self) -> bool:
         """One event on; False when there is none."""

@@ -167,6 +167,12 @@ class Player:
             self.finish()
             self._presses = option + 1
 
+    def reveal(self) -> None:
+        """Show the answer to a question at once, without a show of hands."""
+        if question := self.show.beats[self.beat].question:
+            self.finish()
+            self._presses = len(question.options) + 1
+
     def back(self) -> bool:
         """Show the result of the beat before. False at the beginning of the story."""
         if self.beat == 0:
@@ -210,11 +216,12 @@ class Player:
     def _begin(self, beat: int, *, by_key: bool) -> None:
         self.beat, self.at_ms, self._moves, self._by_key, self._presses = beat, 0.0, True, by_key, 0
 
-    def act(self, command: AnyCommand | None) -> None:
+    def act(self, command: AnyCommand | None, most_events: int = 0) -> None:
         """Do something to the cluster at this moment, and play what follows. None: only let time pass.
 
         Raises:
             CommandError: it can't be done. Nothing has changed then.
+            ScenarioError: `most_events` is given, and the run would have more events.
         """
         timeline, position = self._moment()
         lane = type(self.lane)(timeline, title=self.lane.title)
@@ -224,7 +231,10 @@ class Player:
             lane.fork()
         else:
             lane.do(command, at_us)
-        lane.move_to(at_us + max(AHEAD_US, 3 * lane.state().parameters.election_timeout_max_us))
+        until_us = at_us + max(AHEAD_US, 3 * lane.state().parameters.election_timeout_max_us)
+        if most_events:
+            lane.run_limited(until_us, most_events)
+        lane.move_to(until_us)
         self._before.append((self.lane, self.show, self.beat))
         self.lane = lane
         self.show = Show(lane.timeline, start=position + 1)

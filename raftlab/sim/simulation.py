@@ -241,14 +241,13 @@ class Simulation:
             else:
                 self._take(due_us, position, kind, what)
 
-    def run_limited(self, until_us: int) -> None:
-        """Do the same as `run`, but raise ScenarioError after MOST_EVENTS."""
+    def run_limited(self, until_us: int, most: int = 0) -> None:
+        """Do the same as `run`, but raise ScenarioError after `most` events (0: MOST_EVENTS)."""
+        most = most or MOST_EVENTS
         while self._heap and self._heap[0][0] <= until_us:
             self.take_next()
-            if self.cluster.position > MOST_EVENTS:
-                raise ScenarioError(
-                    f"this scenario has more than {MOST_EVENTS:,} events. Choose a shorter time for 'until'"
-                )
+            if self.cluster.position > most:
+                raise ScenarioError(f"this scenario has more than {most:,} events. Choose a shorter time for 'until'")
 
     def run_events(self, count: int) -> None:
         """Continue for so many events, and then to the end of the step."""

@@ -6,6 +6,7 @@ PAGES: Final = {
     "": "home",
     "learn": "learn",
     "watch": "watch",
+    "present": "present",
     "debug": "debug",
 }
 """The first part of an address, and its module. A module is loaded when somebody opens its page."""

@@ -1,34 +1,74 @@
-"""Watch a scenario."""
+"""The list of all scenarios."""
 
 from __future__ import annotations
 
-from raftlab.core.commands import Crash
-from raftlab.session.parts import scenario_part
-from raftlab.web.elements import Element, button, header, menu, tag
+from functools import cache
+from itertools import groupby
+
+from raftlab.core.scenario import TOPICS, Scenario
+from raftlab.scene.colours import term_colour
+from raftlab.session.opening import shipped_scenarios
+from raftlab.web.elements import Element, header, marked, menu, tag
 from raftlab.web.page import Address, Browser, Page
-from raftlab.web.stage import Stage, caption
+
+_scenarios = cache(shipped_scenarios)
 
 
 def open_page(browser: Browser, address: Address) -> Page:
-    """Return the page of a scenario."""
-    return Watch(browser, address.name or "leader-crash")
+    """Return the list, or the page of one scenario."""
+    if not address.name:
+        return Scenarios()
+    from raftlab.web.pages.scenario import ScenarioPage
+
+    return ScenarioPage(browser, address)
 
 
-class Watch(Page):
-    """One scenario, beat by beat."""
+class Scenarios(Page):
+    """All scenarios by topic. Typed words find some of them."""
 
-    def __init__(self, browser: Browser, name: str) -> None:
-        part = scenario_part(name)
-        self.title, self._player, self._stage = part.title, part.begin(), Stage(browser)
+    title = "Watch Raft"
+    _typed = ""
 
     def view(self) -> Element:
-        player = self._player
-        stage = self._stage.view(player.scene, lambda name: player.act(Crash(name)))
-        controls = button("Next", player.next, main=True, data_keys="right pagedown")
-        return tag("div", header(menu("watch")), tag("main", tag("div.card", caption(player.scene()), stage), controls))
+        words, every = self._typed.casefold().split(), _scenarios()
+        found = [it for it in every if all(word in _words_of(it) for word in words)]
+        field = tag(
+            "input", type="search", placeholder="Find a scenario", aria_label="Find a scenario", data_keys="/",
+            on_input=self._type,
+        )  # fmt: skip
+        count = f"Found: {len(found)} of {len(every)} scenarios" if words else f"{len(every)} scenarios"
+        start = tag(
+            "div",
+            tag("h1", "Watch Raft, step by step", tabindex=-1, data_focus=True),
+            tag("p.muted", "Each scenario is a live cluster. You can crash a node at any step."),
+            tag("div.row", field, tag("span.muted", count, role="status")),
+        )
+        lecture = tag(
+            "div.card",
+            tag("h2", "Do you teach Raft?"),
+            tag("p.muted", "A whole lecture is ready for your projector and clicker."),
+            tag(
+                "div.row",
+                tag("a.button.main", "Open the lecture", href="#/present/lecture"),
+                tag("a.button", "Short version", href="#/present/short-lecture"),
+            ),
+        )
+        topics = (_topic(topic, list(group)) for topic, group in groupby(found, lambda it: it.topic))
+        body = tag("main", tag("div.opening", start, lecture), topics)
+        return tag("div.scenarios", header(menu("watch")), body, id="scenarios")
 
-    def is_moving(self) -> bool:
-        return self._player.moving
+    def _type(self, text: str) -> None:
+        self._typed = text
 
-    def tick(self, elapsed_ms: float) -> None:
-        self._player.tick(elapsed_ms)
+
+def _words_of(scenario: Scenario) -> str:
+    return f"{scenario.name} {scenario.title} {scenario.teaches} {scenario.topic}".casefold()
+
+
+def _topic(topic: str, scenarios: list[Scenario]) -> Element:
+    links = (
+        tag("li", tag("a", tag("b", marked(it.title)), tag("p.muted", marked(it.teaches)), href=f"#/watch/{it.name}"))
+        for it in scenarios
+    )
+    colour = term_colour(TOPICS.index(topic) + 1)
+    return tag("section", tag("h2", topic.capitalize()), tag("ul", links), style=f"--term:{colour}")

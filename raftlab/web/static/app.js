@@ -106,11 +106,28 @@ function act(node, attribute, ...values) {
   if (node?.given?.[attribute]) send({ action: node.given[attribute], with: values });
 }
 
+// Escape is a key of the lecture, so the page keeps it where the browser allows that.
+function changeFullScreen() {
+  if (document.fullscreenElement) document.exitFullscreen();
+  else document.documentElement.requestFullscreen?.().then(() => navigator.keyboard?.lock(["Escape"])).catch(() => {});
+}
+
+// `navigator.clipboard` is missing on a host without HTTPS, such as a teacher's computer.
+function copy(text) {
+  function fill(event) {
+    event.clipboardData.setData("text/plain", text);
+    event.preventDefault();
+  }
+  addEventListener("copy", fill);
+  if (!document.execCommand("copy")) navigator.clipboard?.writeText(text).catch(() => {});
+  removeEventListener("copy", fill);
+}
+
 addEventListener("click", ({ target, clientX, clientY }) => {
   const [clicked, pointed, copied] = ["on-click", "on-point", "data-copy"].map((name) => target.closest(`[${name}]`));
   if (target.closest("[data-restart]")) return start();
-  if (target.closest("[data-fullscreen]")) document.documentElement.requestFullscreen?.().catch(() => {});
-  if (copied) navigator.clipboard?.writeText(copied.dataset.copy).catch(() => {});
+  if (target.closest("[data-fullscreen]")) changeFullScreen();
+  if (copied) copy(copied.dataset.copy);
   const box = pointed?.getBoundingClientRect();
   if (clicked) act(clicked, "on-click");
   else if (box) act(pointed, "on-point", (clientX - box.x) / box.width, (clientY - box.y) / box.height);
@@ -138,6 +155,7 @@ addEventListener("keydown", (event) => {
     return;
   }
   if (target.matches("button, a, summary") && (key === "enter" || key === "space")) return;
+  if (event.repeat && $("[data-clicker]")) return event.preventDefault(); // a held key must not race through a lecture
   const dialog = $("[role=dialog]");
   const owner = all(dialog ? "[role=dialog] [data-keys]" : "[data-keys]").find((node) => !node.disabled && node.dataset.keys.split(" ").includes(key));
   if (owner?.matches("input")) owner.focus();
@@ -153,6 +171,7 @@ function changed() {
 }
 for (const name of ["resize", "storage"]) addEventListener(name, changed);
 for (const wish of [dark, calm]) wish.addEventListener("change", changed);
+addEventListener("hashchange", () => $(":fullscreen [data-clicker]") && document.exitFullscreen());
 addEventListener("hashchange", open);
 document.fonts.addEventListener("loadingdone", draw);
 start();

@@ -1,0 +1,159 @@
+"""A scenario with a seed, a broken rule, and all that a person has done to it. It fits into a link.
+
+A stranger can have written the link. So it can only have what the menus offer, and each part of its work has a limit.
+"""
+
+from __future__ import annotations
+
+import re
+from base64 import urlsafe_b64decode, urlsafe_b64encode
+from collections.abc import Iterator, Mapping
+from contextlib import contextmanager
+from typing import Final
+
+import msgspec
+from msgspec.structs import astuple, replace
+
+from raftlab.core import commands as c
+from raftlab.core.errors import CommandError, RaftlabError, ScenarioError
+from raftlab.core.rulebook import RULES
+from raftlab.documents.settings import PARAMETERS
+from raftlab.scene.scene import Show
+from raftlab.session.changes import LEAST_HEARTBEAT_US, OFFERED
+from raftlab.session.lane import Lane
+from raftlab.session.opening import open_scenario, scenario_names
+from raftlab.session.parts import WITHOUT_END_US
+from raftlab.session.player import Player
+
+MOST_EVENTS: Final = 80_000
+MOST_ACTIONS: Final = 100
+VARIANTS: Final = {it.id: it for rule in RULES for it in rule.variants}
+_LONGEST_TEXT: Final = 200
+_LARGEST_NUMBER: Final = 3_600_000_000
+_DAMAGED: Final = "A part of this link is wrong or missing. Ask for the whole link."
+
+Action = tuple[int, c.AnyCommand | None]
+"""A beat, and the command that was given there. None only lets time pass."""
+
+
+class Experiment:
+    """One run of a scenario that comes with raftlab. `options` are those of a link: `seed` and `off`.
+
+    Raises:
+        RaftlabError: the name or an option is wrong.
+    """
+
+    def __init__(self, name: str, options: Mapping[str, str]) -> None:
+        if name not in scenario_names():  # a link must not name a file
+            raise RaftlabError("raftlab has no scenario with this name.")
+        self.scenario = it = open_scenario(name)
+        self.seed, self.off = number_in(options, "seed", it.seed), options.get("off", "")
+        if self.off and self.off not in VARIANTS:
+            raise RaftlabError(_DAMAGED)
+        with self._limits():
+            lane = Lane.begin(replace(it, seed=self.seed, off=(self.off,) if self.off else it.off))
+            lane.run_limited(it.end_us or WITHOUT_END_US, MOST_EVENTS)
+        if self.setup():  # the author's sentences are true only for the author's run
+            show = Show(lane.timeline, "broken rules" if self.off else it.topic)
+        else:
+            show = Show(lane.timeline, it.topic, it.teaches, it.beats)
+        self.player = Player(Lane(lane.timeline, title=it.title), show)
+        self.actions: list[Action] = []
+
+    def act(self, command: c.AnyCommand | None) -> None:
+        """Do something at this beat. If it raises a CommandError, nothing has changed."""
+        if len(self.actions) >= MOST_ACTIONS:
+            raise CommandError(f"One run can have at most {MOST_ACTIONS} actions. Start again.")
+        if command is not None and not (_is_offered(command) and _is_small(astuple(command))):
+            raise CommandError("This page can't simulate this command. Try a smaller value.")
+        beat = self.player.beat
+        with self._limits():
+            self.player.act(command, MOST_EVENTS)
+        self.actions.append((beat, command))
+
+    def undo(self) -> None:
+        """Go back to the moment before the last action."""
+        if self.player.undo():
+            self.actions.pop()
+
+    def setup(self) -> dict[str, str]:
+        """Return the options that make this run differ from the author's run, before anybody acts."""
+        found = {"seed": str(self.seed) if self.seed != self.scenario.seed else "", "off": self.off}
+        return {name: text for name, text in found.items() if text}
+
+    def options(self) -> dict[str, str]:
+        """Return the options of a link to this moment."""
+        found = self.setup()
+        if self.actions:
+            found["do"] = urlsafe_b64encode(msgspec.json.encode(self.actions)).decode().rstrip("=")
+        if self.actions or self.player.beat:
+            found["step"] = str(self.player.beat + 1)
+        return found
+
+    @contextmanager
+    def _limits(self) -> Iterator[None]:
+        try:
+            yield
+        except ScenarioError:
+            raise CommandError(
+                f"This page stops at {MOST_EVENTS:,} events. Try something else, or start again."
+            ) from None
+        except AssertionError:
+            if not self.off:
+                raise
+            raise CommandError(
+                "With this broken rule, a node gets into an impossible state. Try something else."
+            ) from None
+
+
+def number_in(options: Mapping[str, str], name: str, default: int) -> int:
+    """Return a number from the options of a link, or raise a RaftlabError."""
+    if not re.fullmatch("[0-9]{1,9}", text := options.get(name, str(default))):
+        raise RaftlabError(f"The value of '{name}' must be a whole number with at most 9 digits.")
+    return int(text)
+
+
+def actions_in(options: Mapping[str, str]) -> list[Action]:
+    """Return the actions from the options of a link, or raise a RaftlabError."""
+    if not (text := options.get("do")):
+        return []
+    try:
+        data = urlsafe_b64decode(text + "==")
+        if data.count(b"[") + data.count(b"{") <= 6 * MOST_ACTIONS:  # deep nesting would overflow a browser's stack
+            return msgspec.json.decode(data, type=list[Action])
+    except (ValueError, msgspec.DecodeError):
+        pass
+    raise RaftlabError(_DAMAGED)
+
+
+def _is_offered(command: c.AnyCommand) -> bool:
+    """Return whether the menus can make this command."""
+    match command:
+        case c.Crash(node):
+            return command == c.Crash(node)
+        case c.Propose(text, node):
+            return command == c.Propose(text, node)
+        case c.Read():
+            return command.consistency in ("linearizable", "serializable")
+        case c.SetLink(source, target, both, cut):
+            return source != target and command == c.SetLink(source, target, both, cut is True)
+        case c.SetTimer(node):
+            return command == c.SetTimer(node, 0)
+        case c.Partition(groups):
+            return len(groups) == 2 and all(groups)
+        case c.ChangeMembers(voters, learners, mode, leave):
+            has_names = all(re.fullmatch("[a-z0-9]{1,12}", it) for it in (*voters, *learners))
+            return has_names and mode in (None, "joint", "single") and leave in ("auto", "explicit")
+        case c.SetParameters(values):
+            fields = {field for word in OFFERED for field in PARAMETERS[word].fields}
+            is_fast = values.get("heartbeat_interval_us", LEAST_HEARTBEAT_US) in range(LEAST_HEARTBEAT_US)
+            return bool(values) and fields.issuperset(values) and not is_fast and _is_small(tuple(values.values()))
+    return not isinstance(command, c.DropMessage | c.DuplicateMessage)
+
+
+def _is_small(value: object) -> bool:
+    if isinstance(value, tuple):
+        return len(value) <= _LONGEST_TEXT and all(map(_is_small, value))
+    if isinstance(value, str):
+        return 0 < len(value) <= _LONGEST_TEXT
+    return not isinstance(value, int) or 0 <= value <= _LARGEST_NUMBER

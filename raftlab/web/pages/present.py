@@ -1,0 +1,140 @@
+"""The lecture hall: the same pictures and the same clicker keys as in the window of `raftlab show`."""
+
+from __future__ import annotations
+
+from collections.abc import Collection
+from functools import partial
+from string import ascii_letters, digits
+from urllib.parse import urlencode
+
+from msgspec.structs import asdict, replace
+
+from raftlab.content import data_path
+from raftlab.scene.colours import DARK, LIGHT
+from raftlab.scene.drawing import Frame
+from raftlab.scene.hall import Hall, View, scene_corner
+from raftlab.scene.places import HEIGHT, WIDTH
+from raftlab.scene.shapes import Text
+from raftlab.session.experiment import Experiment, number_in
+from raftlab.session.parts import lecture_parts, lesson_parts, other_parts
+from raftlab.session.presenter import BACK, BLACK, NEXT, Part, Presenter
+from raftlab.view.modified import modified_label
+from raftlab.web.elements import Element, button, marked, tag
+from raftlab.web.page import Address, Browser, Page, Problem
+from raftlab.web.stage import calm, description, picture, placed
+
+_AREA = (0, 0, WIDTH, HEIGHT)
+_SPOKEN = ("sentence", "reason", "message", "text", "table", "option", "rule", "key", "side")
+"""A screen reader reads the shapes whose keys begin like this."""
+
+
+def open_page(browser: Browser, address: Address) -> Page:
+    """Return the hall for `lecture`, `short-lecture`, `scenario/NAME` or `lesson/NAME`."""
+    kind, _, name = address.name.partition("/")
+    if kind == "scenario":
+        run = Experiment(name, address.options)
+        back = f"#/watch/{name}?{urlencode(run.setup())}"
+        return Lecture(browser, address, [Part(name, run.scenario.title, lambda: run.player)], back)
+    if address.name in ("lecture", "short-lecture"):
+        parts = lecture_parts(data_path("lessons", "lecture", "lecture.yaml"), short=kind != "lecture")
+        return Lecture(browser, address, parts, "#/watch")
+    from raftlab.tutor.library import lesson_names
+
+    if kind == "lesson" and name in lesson_names():  # a link must not name a folder
+        return Lecture(browser, address, lesson_parts(name), f"#/learn/{name}")
+    return Problem("raftlab has no lecture or lesson with this name.")
+
+
+class Lecture(Page):
+    """One picture that fills the screen. The address has the scene and the beat, in case the page is loaded again."""
+
+    def __init__(self, browser: Browser, address: Address, parts: list[Part], back: str) -> None:
+        self._browser, self._address, self._parts, self._back = browser, address, parts, back
+        self._presenter, self._hall = Presenter(parts), Hall(LIGHT if address.options.get("light") else DARK)
+        self._presenter.go(max(1, min(len(parts), number_in(address.options, "scene", 1))) - 1)
+        if (step := number_in(address.options, "step", 1)) > 1:
+            self._presenter.player.go(step - 1)
+        self.title = self._presenter.part.title
+        self._clicks = 0
+
+    def address(self) -> str | None:
+        part, player = self._presenter.part, self._presenter.player
+        if player.has_acted or part not in self._parts:
+            return None
+        place = {"scene": self._parts.index(part) + 1, "step": player.beat + 1, "light": int(self._hall.theme is LIGHT)}
+        options = {name: it for name, it in (self._address.options | place).items() if it}
+        return f"#/present/{self._address.name}?{urlencode(options)}"
+
+    def is_moving(self) -> bool:
+        return self._presenter.moving
+
+    def tick(self, elapsed_ms: float) -> None:
+        self._presenter.tick(elapsed_ms)
+
+    def keys(self) -> Collection[str]:
+        return (*NEXT, *BACK, *BLACK, "escape", "home", "end", *"/?-", *ascii_letters, *digits)
+
+    def press(self, key: str) -> None:
+        presenter = self._presenter
+        presenter.press(key.lower())
+        if presenter.view().typed and not presenter.others:  # reading all scenarios takes a moment
+            presenter.others = other_parts()
+        self.title = presenter.part.title
+
+    def _click(self, key: str = "") -> None:
+        """Give the focus back to the picture. Otherwise the space bar would press the same button again."""
+        self._clicks += 1
+        if key:
+            self.press(key)
+
+    def _change_colours(self) -> None:
+        self._hall = Hall(DARK if self._hall.theme is LIGHT else LIGHT)
+        self._click()
+
+    def _save_notes(self) -> None:
+        notes = (f"{number}. {part.title}\n{part.notes}\n" for number, part in enumerate(self._parts, 1))
+        self._browser.downloads["raftlab-notes.txt"] = "\n".join(notes)
+        self._click()
+
+    def _draw(self) -> Frame:
+        view = self._presenter.view()
+        return self._hall.frame(replace(view, scene=calm(view.scene)) if view.scene and self._browser.is_calm else view)
+
+    def view(self) -> Element:
+        view = self._presenter.view()
+        scenes = (
+            tag(
+                "button", on_click=partial(self._click, str(place + 1)), aria_label=title,
+                style=placed((*scene_corner(place), 568, 340), _AREA),
+            )
+            for place, title in enumerate(view.titles)
+        )  # fmt: skip
+        off = self._presenter.player.lane.timeline.header.modified if view.scene and not view.rules else ()
+        screen = tag(
+            "main", picture(self._draw, _AREA, self.title, tag("p.modified", modified_label(off)), scenes),
+            self._words(view), view.scene and description(view.scene.after), id="screen", tabindex=-1,
+            data_focus=str(self._clicks), on_click=partial(self.press, "pagedown"),
+        )  # fmt: skip
+        colours = "".join(f"--{name}:{it};" for name, it in asdict(self._hall.theme).items() if it[0] == "#")
+        return tag("div.hall", screen, self._bar(), id="hall", style=colours, data_black=view.black, data_clicker=True)
+
+    def _words(self, view: View) -> Element:
+        """Return the sentences, tables and keys of the picture, for a screen reader. Nodes have their own words."""
+        if view.titles:
+            texts = [view.titles[min(view.chosen - view.first, len(view.titles) - 1)]]
+        else:
+            frame = self._draw()
+            shapes = (it for it in (*frame.moving, *frame.still) if isinstance(it, Text))
+            texts = [it.text for it in shapes if it.key.startswith(_SPOKEN)]
+        return tag("div.unseen", (tag("p", marked(it)) for it in texts), aria_live="polite")
+
+    def _bar(self) -> Element:
+        keys = {"← Back": "pageup", "Next →": "pagedown", "Scenes": "escape", "Keys": "?"}
+        return tag(
+            "nav.row",
+            (button(label, partial(self._click, key)) for label, key in keys.items()),
+            button("Dark" if self._hall.theme is LIGHT else "Light", self._change_colours),
+            any(part.notes for part in self._parts) and button("Save the notes", self._save_notes),
+            button("Full screen (F5)", self._click, main=True, data_fullscreen=True, data_keys="f5"),
+            tag("a.button", "Leave", href=self._back),
+        )

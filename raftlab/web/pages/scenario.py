@@ -1,0 +1,251 @@
+"""One scenario, beat by beat. The reader can change it, and the address always leads to the moment that is shown."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Collection
+from functools import partial
+from html import escape
+from urllib.parse import urlencode
+
+from raftlab.core.errors import CommandError
+from raftlab.scene.colours import term_colour
+from raftlab.scene.scene import Scene
+from raftlab.scene.story.beat import LETTERS
+from raftlab.session.experiment import VARIANTS, Experiment, actions_in, number_in
+from raftlab.session.menus import Choice, Field, Option
+from raftlab.view.modified import modified_label
+from raftlab.web.acting import Acting, dialog
+from raftlab.web.elements import Child, Element, button, header, marked, menu, tag
+from raftlab.web.page import Address, Browser, Page
+from raftlab.web.stage import Stage, caption
+
+
+class ScenarioPage(Page):
+    """With the option `embed`, the page has only the picture and its buttons, for a frame in another page."""
+
+    def __init__(self, browser: Browser, address: Address) -> None:
+        self._browser, self._name, self._stage = browser, address.name, Stage(browser)
+        self._is_embedded = "embed" in address.options
+        self._acting = Acting(lambda: self._player.state(), lambda it: self._run.act(it), self._hold)
+        self._is_sharing, self._copied = False, ""
+        self._chosen: int | None = None
+        # Each tick repeats one action of the link, so a reader can always leave.
+        self._to_repeat, self._first_beat = actions_in(address.options), number_in(address.options, "step", 1) - 1
+        self._begin(address.options)
+        self.title = self._run.scenario.title
+        if self._first_beat:
+            self._player.go(self._first_beat)
+
+    def _begin(self, options: dict[str, str]) -> None:
+        self._run = Experiment(self._name, options)
+        self._player = self._run.player
+        self._player.start()
+        self._acting.close()
+
+    def address(self) -> str | None:
+        return None if self._to_repeat else self._link(is_embedded=self._is_embedded)
+
+    def _link(self, *, is_embedded: bool = False) -> str:
+        options = self._run.options() | ({"embed": "1"} if is_embedded else {})
+        return f"#/watch/{self._name}?{urlencode(options)}".rstrip("?")
+
+    # -- what happens -------------------------------------------------------------------------------------------------
+
+    def is_moving(self) -> bool:
+        return bool(self._to_repeat) or self._player.moving
+
+    def tick(self, elapsed_ms: float) -> None:
+        player, beat = self._player, self._player.beat
+        if self._to_repeat:
+            self._repeat()
+            return
+        player.tick(elapsed_ms)
+        if player.beat != beat and player.scene().question:
+            player.playing = False  # a question waits for its answer
+
+    def _repeat(self) -> None:
+        beat, command = self._to_repeat.pop(0)
+        self._player.go(beat)
+        try:
+            self._run.act(command)
+        except CommandError:
+            self._to_repeat = []
+            raise CommandError("An action in this link doesn't work. You see the moment before it.") from None
+        if not self._to_repeat:
+            self._player.go(self._first_beat)
+
+    def keys(self) -> Collection[str]:
+        return ("home", "end")
+
+    def press(self, key: str) -> None:
+        self._player.go(0 if key == "home" else len(self._player.show.beats))
+
+    def _hold(self) -> None:
+        self._is_sharing = False
+        self._player.finish()
+
+    def _closing(self, action: Callable[[], object]) -> Callable[[], None]:
+        """Return an action that first closes all dialogs, because they are about the moment that is shown now."""
+
+        def close_and_act() -> None:
+            self._is_sharing = False
+            self._acting.close()
+            action()
+
+        return close_and_act
+
+    def _next(self) -> None:
+        scene = self._player.scene()
+        if scene.question and not scene.is_revealed:
+            self._answer(None)
+        elif not self._player.next():
+            self._run.act(None)
+
+    def _back(self) -> None:
+        if not self._player.back():
+            self._run.undo()
+
+    def _play(self) -> None:
+        if self._player.scene().is_revealed:
+            self._player.next()
+        self._chosen = None
+        if self._player.playing:
+            self._player.finish()
+        else:
+            self._player.play()
+
+    def _answer(self, option: int | None) -> None:
+        self._chosen = option
+        self._player.reveal()
+
+    def _change(self, name: str, text: str) -> None:
+        self._begin(self._run.setup() | {name: text})
+
+    def _ask_seed(self) -> None:
+        self._hold()
+        hint = f"The seed decides all random times. The scenario was written for seed {self._run.scenario.seed}."
+        then = partial(self._change, "seed")
+        self._acting.ask(Field("Start again with another seed", str(self._run.seed + 1), hint, str, then))
+
+    def _ask_rule(self) -> None:
+        self._hold()
+        fitting = [it for it in VARIANTS.values() if it.scenario == self._name]
+        options = [Option(it.id, f"{it.id} (made for this scenario)", it.sentence) for it in fitting]
+        options += [Option(it.id, it.id, it.sentence) for it in VARIANTS.values() if it not in fitting]
+        self._acting.ask(Choice("Which mistake should the nodes make?", options, then=partial(self._change, "off")))
+
+    def _share(self, copied: str = "") -> None:
+        self._player.finish()
+        self._is_sharing, self._copied = True, copied
+
+    # -- what is seen -------------------------------------------------------------------------------------------------
+
+    def view(self) -> Element:
+        if self._to_repeat:
+            return tag("main.notice", tag("p", "raftlab repeats the actions in this link.", role="status"))
+        if self._is_embedded:
+            return tag("div.scenario.embedded", tag("main", self._card()), id="embedded")
+        title = tag("div.title", tag("a.muted", "← All scenarios", href="#/watch"), tag("h1", marked(self.title)))
+        body = tag("main", title, self._card(), self._tools())
+        return tag("div.scenario", header(menu("watch")), body, id=f"scenario-{self._name}")
+
+    def _card(self) -> Element:
+        scene = self._player.scene()
+        picture = tag("div.room", self._acting.picture(self._stage, lambda: self._player.scene()))
+        label = tag("p.modified", self._run.off and modified_label((self._run.off,)))
+        return tag("div.card", label, caption(scene), picture, self._options(scene), self._controls(scene))
+
+    def _options(self, scene: Scene) -> Element:
+        found, verdict = [], ""
+        if question := scene.question:
+            for place, text in enumerate(question.options):
+                mark, look = LETTERS[place], ""
+                if scene.is_revealed and place in (question.right, self._chosen):
+                    mark, look = ("✓", "right") if place == question.right else ("✗", "wrong")
+                answer, words = partial(self._answer, place), (tag("i", mark), " ", tag("span", marked(text)))
+                found.append(tag("button.button", words, on_click=answer, data_look=look, data_keys=str(place + 1)))
+            if scene.is_revealed:
+                is_right = self._chosen == question.right
+                verdict = "That is right." if is_right else f"The right answer is {LETTERS[question.right]}."
+        return tag("div.guesses", tag("p.unseen", verdict, role="status"), found)
+
+    def _controls(self, scene: Scene) -> Element:
+        player, closing = self._player, self._closing
+        marks = (
+            tag(
+                "button", on_click=closing(partial(player.go, place)), style=f"--term:{term_colour(term)}", tabindex=-1,
+                aria_label=f"Step {place + 1} of {len(scene.terms)}", aria_current=place == scene.beat and "step",
+            )
+            for place, term in enumerate(scene.terms)
+        )  # fmt: skip
+        is_asked = scene.question and not scene.is_revealed
+        label = "Show the answer" if is_asked else "Let time pass" if player.at_end else "Next →"
+        whole = tag("a.muted", "Open in raftlab", href=self._browser.site + self._link(), target="_blank")
+        return tag(
+            "div.transport",
+            button("←", closing(self._back), data_keys="left pageup", aria_label="Back"),
+            button(
+                label, closing(self._next), main=True, id="next", data_keys="right pagedown enter",
+                data_focus=not self._is_embedded and not self._browser.is_phone,
+            ),
+            button("Stop" if player.playing else "Play", closing(self._play), id="play", data_keys="space s"),
+            self._is_embedded and self._undo(),
+            tag("div.beat-marks", marks),
+            whole if self._is_embedded else tag("code.muted", f"{scene.at_us / 1e6:.3f} s"),
+        )  # fmt: skip
+
+    def _undo(self) -> Element:
+        return button("Undo", self._closing(self._run.undo), data_keys="u", disabled=not self._run.actions)
+
+    def _tools(self) -> Element:
+        run = self._run
+        if run.off:
+            note, rule = VARIANTS[run.off].sentence, button("Follow all rules", partial(self._change, "off", ""))
+        else:
+            note, rule = "", button("Break a rule", self._ask_rule)
+            if run.setup():
+                note = "With this seed, the run can differ from its title."
+            elif any(it.scenario == self._name for it in VARIANTS.values()):
+                note = "Break a rule to see why Raft needs it."
+        again = button("Start again", lambda: self._begin(run.setup()))
+        hall = f"#/present/scenario/{self._name}?{urlencode(run.setup())}".rstrip("?")
+        present = tag("a.button", "Present", href=hall, data_fullscreen=True)
+        return tag(
+            "div.levers",
+            _section(
+                "Change what happens", "Click a node to crash it, or a link to cut it.", self._acting.view(self._undo())
+            ),
+            _section("Try another run", note, tag("div.row", again, button(f"Seed {run.seed}", self._ask_seed), rule)),
+            _section(
+                "Show it to others", "", tag("div.row", button("Share or embed", self._closing(self._share)), present)
+            ),
+            self._is_sharing and self._sharing(),
+        )
+
+    def _sharing(self) -> Element:
+        def copy(about: str, text: str, label: str, done: str, *, main: bool = False) -> Child:
+            field = tag("input", value=text, readonly=True, aria_label=about)
+            press = button(label, partial(self._share, done), main=main, data_copy=text, data_focus=main)
+            return tag("p", about), tag("div.row", field, press)
+
+        link, source = (self._browser.site + self._link(is_embedded=it) for it in (False, True))
+        style = "width:100%;height:620px;border:0"
+        code = f'<iframe src="{escape(source)}" title="{escape(self.title)}" style="{style}"></iframe>'
+        return dialog(
+            "Share this moment",
+            self._hold,
+            copy(
+                "This link opens this step, with all your actions.",
+                link,
+                "Copy the link",
+                "You copied the link.",
+                main=True,
+            ),
+            copy("This code puts the cluster into your own page.", code, "Copy the code", "You copied the code."),
+            tag("p.muted.copied", self._copied, role="status"),
+            id="sharing",
+        )
+
+
+def _section(title: str, note: str, buttons: Element) -> Element:
+    return tag("section", tag("h2", title), tag("p.muted", note), buttons)

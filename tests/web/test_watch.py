@@ -1,0 +1,156 @@
+"""Scenarios on the site: the list, acting, links, and the lecture hall."""
+
+from __future__ import annotations
+
+import json
+from base64 import urlsafe_b64encode
+
+import pytest
+
+from raftlab.core import commands as c
+from raftlab.session import experiment
+from raftlab.session.opening import scenario_names
+from raftlab.tutor.library import open_lesson
+from raftlab.web.acting import Acting
+from tests.web.reader import Reader
+
+LED = "#/watch/figure-8?step=99"
+"""Here s5 leads, and all nodes run."""
+
+
+def with_actions(*commands):
+    return f"{LED}&do={urlsafe_b64encode(json.dumps([[99, it] for it in commands]).encode()).decode()}"
+
+
+def values(reader, attribute):
+    return [it.attributes[attribute] for it in reader.view.walk() if attribute in it.attributes]
+
+
+def test_the_list_has_all_scenarios_and_typed_words_find_one():
+    reader = Reader("#/watch")
+    assert {f"#/watch/{name}" for name in scenario_names()} <= set(values(reader, "href"))
+    reader.use("Find", "input", "FIGURE 7")
+    assert [it for it in values(reader, "href") if "watch/" in it] == ["#/watch/figure-7"]
+
+
+@pytest.mark.parametrize(
+    ("clicks", "command"),
+    [
+        ("Crash s5", c.Crash("s5")),
+        ("Crash a node|Choose s2", c.Crash("s2")),
+        ("Cut the link s5 – s1", c.SetLink("s5", "s1", both=True, cut=True)),
+        ("Cut the network|s1|Move s5|Cut", c.Partition((("s1", "s5"), ("s2", "s3", "s4")))),
+        ("Write|to s2|Send", c.Propose("x=7", "s2")),
+        ("More|read a key|  the leader|OK", c.Read("x")),
+        ("More|a parameter|pre-vote", c.SetParameters({"pre_vote": True})),
+        ("More|membership|Add a node|n1: learner|s1: not|Send", c.ChangeMembers(("s2", "s3", "s4", "s5"), ("n1",))),
+        ("Let time pass", None),
+    ],
+)
+def test_clicks_give_a_command_that_a_link_repeats_and_undo_takes_back(clicks, command):
+    reader = Reader(LED)
+    before = reader.view.text
+    for label in clicks.split("|"):
+        reader.use(label)
+    reader.wait()
+    assert [it for _, it in reader.host.page._run.actions] == [command]
+    friend = Reader(reader.now["address"])
+    friend.wait()
+    assert (friend.view.text, friend.now["address"]) == (reader.view.text, reader.now["address"])
+    friend.use("Undo")
+    assert friend.view.text == before
+
+
+def test_a_lesson_offers_only_the_commands_of_its_step():
+    step = next(it for it in open_lesson("quorum-math")[0].steps if "crash" in it.allow)
+    buttons = Acting(None, None, step=lambda: step).view().text
+    assert "Crash a node" in buttons
+    assert "More" not in buttons
+
+
+def test_playing_stops_at_a_question_until_the_reader_answers():
+    reader = Reader("#/watch/figure-8")
+    reader.use("Play")
+    reader.wait()
+    assert "counts only copies" not in reader.view.text
+    reader.use("Yes.")
+    assert values(reader, "data-look") == ["wrong", "right"]
+    assert "counts only copies" in reader.view.text
+    reader.use("Next")
+    assert "Is it committed?" not in reader.view.text
+
+
+def test_another_run_has_its_own_address_and_none_of_the_authors_sentences():
+    reader = Reader(LED)
+    assert "a new leader replaced it" in reader.view.text
+    reader.use("Seed")
+    reader.use("seed", "enter", "3")
+    reader.send({"key": "end"})
+    assert "a new leader replaced it" not in reader.view.text
+    reader.use("Break a rule")
+    reader.use("made for this scenario")
+    assert reader.now["address"] == "#/watch/figure-8?seed=3&off=commit-old-term-by-counting"
+    assert "modified Raft" in Reader(reader.now["address"].replace("watch", "present/scenario")).view.text
+
+
+@pytest.mark.parametrize(
+    "address",
+    [
+        "#/watch/lessons/scenarios/figure-8.yaml",
+        "#/present/lesson/lessons/01-quorum-math",
+        "#/present/lecture?scene=-1",
+        *(f"{LED}&{it}" for it in ("seed=²", "off=all", "do=ä", "do=W1sx")),
+    ],
+)
+def test_a_damaged_link_says_so(address):
+    assert "This link doesn't work." in Reader(address).view.text
+
+
+@pytest.mark.parametrize(
+    "command",
+    [
+        {"do": "Crash", "node": "nobody"},
+        {"do": "SetLink", "source": "s5", "target": "s1", "distribution": "?"},
+        {"do": "SetDisk", "node": "s1", "fsync_us": -5},
+        {"do": "SetParameters", "values": {"heartbeat_interval_us": 0}},
+        {"do": "SetParameters", "values": {"election_timeout_max_us": 3_000_000_000}},
+    ],
+)
+def test_a_link_stops_before_an_action_that_is_wrong_or_endless(command, monkeypatch):
+    monkeypatch.setattr(experiment, "MOST_EVENTS", 8000)
+    reader = Reader(with_actions(command))
+    reader.wait()
+    assert "An action in this link doesn't work" in reader.now["error"]
+    assert "s5 is the leader." in reader.view.text
+
+
+def test_the_copied_code_embeds_a_page_that_has_no_menu_and_takes_no_focus():
+    reader = Reader("#/watch/figure-8?step=2", site="https://example.org/")
+    reader.use("Share")
+    link, code = values(reader, "data-copy")
+    assert link == "https://example.org/#/watch/figure-8?step=2"
+    assert code.startswith(f'<iframe src="{link}&amp;embed=1"')
+    frame = Reader("#/watch/figure-8?step=2&embed=1", site="https://example.org/")
+    assert (values(frame, "href"), values(frame, "data-focus")) == ([link], [])
+
+
+@pytest.mark.parametrize("page", ["watch", "present/scenario"])
+def test_with_reduced_motion_a_beat_has_only_a_few_pictures(page):
+    def pictures(is_calm):
+        reader = Reader(f"#/{page}/figure-8?step=2", is_calm=is_calm)
+        reader.use("Next")
+        return sum(any(it.startswith("draw") for it in reader.send({"tick": 40})) for _ in range(60))
+
+    assert pictures(is_calm=True) < 7 < pictures(is_calm=False)
+
+
+@pytest.mark.parametrize("name", ["short-lecture", "scenario/figure-8", "lesson/quorum-math"])
+def test_a_clicker_moves_the_hall_and_its_address_leads_to_the_same_picture(name):
+    reader = Reader(f"#/present/{name}")
+    first = reader.view.text
+    for _ in range(2):
+        reader.send({"key": "pagedown"})
+        reader.wait()
+    assert first != reader.view.text == Reader(reader.now["address"]).view.text
+    reader.send({"key": "B"})
+    assert values(reader, "data-black")
