@@ -9,10 +9,12 @@ import json
 import shutil
 import subprocess
 import sys
+import sysconfig
 import tarfile
 import tempfile
 import urllib.request
 import zipfile
+from importlib import metadata, util
 from pathlib import Path
 from typing import Final
 
@@ -23,6 +25,7 @@ from platformdirs import user_cache_path
 from raftlab.content import data_path
 from raftlab.core.errors import RaftlabError
 from raftlab.scene.colours import DARK, LIGHT, Theme
+from raftlab.web.recording import RECORDED, write_recordings
 
 PYODIDE: Final = (
     "https://registry.npmjs.org/pyodide/-/pyodide-314.0.8.tgz",
@@ -35,12 +38,8 @@ MSGSPEC: Final = (
 )
 _HERE: Final = Path(__file__).parent
 _CACHE: Final = user_cache_path("raftlab") / "site"
-_LEFT_OUT: Final = ("raftlab/tui/", "raftlab/cli/", "raftlab/window/", "raftlab/web/static/")
-_UNUSED: Final = """antigravity bdb cProfile ctypes dbm doctest ensurepip ftplib http idlelib imaplib mailbox
-modulefinder multiprocessing optparse pdb pickletools plistlib poplib profile pstats pty pydoc pydoc_data sched shelve
-smtplib socketserver sqlite3 tarfile this tomllib trace turtle unittest venv wave webbrowser wsgiref xml xmlrpc zipapp
-_pyrepl _pydecimal"""
-"""These modules of Python's library stay out of the site."""
+_LEFT_OUT: Final = ("tui", "cli", "window", "static", "build.py", "serve.py", "packing.*", "__main__.py", "_data")
+_AT_THE_TOP: Final = ("index.html", "licences.txt", "logo-16.svg", "logo-wide.svg")
 
 
 def build(out: Path) -> None:
@@ -49,19 +48,22 @@ def build(out: Path) -> None:
     Raises:
         RaftlabError: the folder has other files, or a part can't be loaded.
     """
-    if out.exists() and any(out.iterdir()) and not any(out.glob("*/raftlab.bin")):
+    if out.is_file() or (any(out.glob("*")) and not any(out.glob("*/pyodide.asm.*js"))):
         raise RaftlabError(f"{out} has other files. Name an empty folder.")
     with tempfile.TemporaryDirectory() as folder:
         parts = Path(folder) / "parts"
         _write_static(parts)
         _write_python(parts, Path(folder) / "library")
+        _write_licences(parts, Path(folder) / "library")
+        write_recordings(parts / "recorded")
         # The folder's name changes with its content, so a browser never mixes two versions.
         version = hashlib.sha256(b"".join(_files(parts).values())).hexdigest()[:12]
         shutil.rmtree(out, ignore_errors=True)
-        shutil.copytree(parts, out / version)
-    for name in ("index.html", "logo-16.svg", "logo-wide.svg"):
-        (out / name).write_bytes((out / version / name).read_bytes().replace(b"VERSION", version.encode()))
-        (out / version / name).unlink()
+        shutil.copytree(parts, out / version, copy_function=shutil.copyfile)
+    for name in _AT_THE_TOP:
+        (out / version / name).rename(out / name)
+    page = (out / "index.html").read_text("utf-8")
+    (out / "index.html").write_text(page.replace("VERSION", version).replace("RECORDED", " ".join(RECORDED)), "utf-8")
 
 
 def _write_static(parts: Path) -> None:
@@ -80,7 +82,7 @@ def _colours(theme: Theme) -> str:
 
 
 def _write_python(parts: Path, library: Path) -> None:
-    """Write Python itself, and raftlab with its libraries as one packed file."""
+    """Write Python itself, and raftlab with its libraries in packs."""
     with tarfile.open(fileobj=io.BytesIO(_fetch(*PYODIDE))) as tar:
         pyodide = {Path(it.name).name: file.read() for it in tar if (file := tar.extractfile(it))}
     for name in ("pyodide.mjs", "pyodide.asm.mjs", "pyodide.asm.wasm", "python_stdlib.zip"):
@@ -89,15 +91,40 @@ def _write_python(parts: Path, library: Path) -> None:
     (parts / "pyodide-lock.json").write_text(json.dumps(lock))
     zipfile.ZipFile(io.BytesIO(_fetch(*MSGSPEC))).extractall(library)
     for package in (_HERE.parent, Path(yaml.__file__).parent):
-        skipped = shutil.ignore_patterns("__pycache__", "*.so", "*.pyd", "_data")
+        skipped = shutil.ignore_patterns("__pycache__", "*.so", "*.pyd", *_LEFT_OUT)
         shutil.copytree(package, library / package.name, ignore=skipped)
-    for name in _LEFT_OUT:
-        shutil.rmtree(library / name)
-    subprocess.run(["node", _HERE / "compile.mjs", parts, library, _UNUSED, _CACHE / PYODIDE[1][:12]], check=True)
-    files = _files(library)
-    lessons = {f"lessons/{name}": len(it) for name, it in _files(parts / "lessons").items()}
-    index = json.dumps({"packed": {name: len(it) for name, it in files.items()}, "later": lessons})
-    (parts / "raftlab.bin").write_bytes(gzip.compress(b"".join([index.encode(), b"\n", *files.values()]), 6, mtime=0))
+    shutil.copytree(parts / "lessons", library / "lessons")
+    subprocess.run([_node(), _HERE / "packing.mjs", parts, library, _CACHE / PYODIDE[1][:12]], check=True)
+    for name in ("pyodide.asm.wasm", "python_stdlib.zip", "pyodide-lock.json"):
+        (parts / name).unlink()
+    # Many web hosts don't compress. The name doesn't end in .gz, because other hosts would unpack such a file.
+    (parts / "python.bin").write_bytes(gzip.compress(pyodide["pyodide.asm.wasm"], 6, mtime=0))
+    later = {
+        name: len(it) for name, it in _files(parts).items() if name.startswith("lessons/") or name.endswith(".bin")
+    }
+    (parts / "files.json").write_text(json.dumps({"lock": lock, "later": later}))
+    for name in ("pyodide", "pyodide.asm"):  # some web hosts don't know the type of .mjs
+        (parts / f"{name}.mjs").rename(parts / f"{name}.js")
+
+
+def _node() -> str:
+    """Return the path of Node.js. Playwright's comes first, because the system's can be too old."""
+    playwright = util.find_spec("playwright")
+    driver = Path(playwright.origin).with_name("driver") if playwright and playwright.origin else None
+    if found := shutil.which("node", path=driver) or shutil.which("node"):
+        return found
+    raise RaftlabError("The build needs Node.js. Run `pip install playwright`: this package includes it.")
+
+
+def _write_licences(parts: Path, library: Path) -> None:
+    """Add the texts of the licences to the list of parts."""
+    found = {"msgspec": next(library.glob("msgspec-*/licenses/LICENSE"))}
+    found["Python"] = Path(sysconfig.get_path("stdlib"), "LICENSE.txt")
+    for name in ("raftlab", "PyYAML"):
+        found.update((name, Path(it.locate())) for it in metadata.files(name) or () if it.name == "LICENSE")
+    found |= {it.stem.removeprefix("OFL-"): it for it in sorted(parts.glob("fonts/OFL-*"))}
+    with (parts / "licences.txt").open("a", encoding="utf-8") as out:
+        out.writelines(f"\n\n===== {name}\n\n{it.read_text('utf-8')}" for name, it in found.items() if it.exists())
 
 
 def _files(folder: Path) -> dict[str, bytes]:
@@ -121,7 +148,10 @@ def _fetch(url: str, sha256: str) -> bytes:
 
 
 if __name__ == "__main__":
+    site = Path(sys.argv[1] if sys.argv[1:] else "site")
     try:
-        build(Path(sys.argv[1]))
-    except RaftlabError as problem:
+        build(site)
+    except (RaftlabError, OSError) as problem:
         sys.exit(str(problem))
+    print(f"The site is in the folder {site}. To publish it, copy this folder to any web host.")
+    print(f"To look at it, run `python3 -m http.server -b 127.0.0.1 -d {site}`. Then open http://127.0.0.1:8000")

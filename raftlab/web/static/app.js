@@ -1,30 +1,63 @@
 // Shows what Python answers, and tells Python what the reader does. `host.py` is the other side.
 import { patch } from "./elements.js";
 import { KINDS, paint } from "./painter.js";
+import { Recording } from "./recording.js";
 
 const $ = (selector) => document.querySelector(selector), all = (selector) => [...document.querySelectorAll(selector)];
 const dark = matchMedia("(prefers-color-scheme: dark)"), calm = matchMedia("(prefers-reduced-motion: reduce)");
 const PREFIX = "raftlab ";
 const now = { keys: [] };
 let worker, waiting, frame, lastTick;
+let recording, held; // until Python has caught up with the recording, its answers are held back
 
 // -- Python ---------------------------------------------------------------------------------------------------------
 
 function start() {
   worker?.terminate();
   worker = new Worker(new URL("worker.js", import.meta.url), { type: "module" });
-  worker.onerror = (event) => fail(event.message ?? "");
+  worker.onerror = (event) => fail(event.message ?? "", event.message ? "browser" : "network");
   worker.onmessage = ({ data }) => {
     if (!data.isExtra) waiting.shift();
-    if (data.failure) fail(data.failure);
+    if (data.failure) fail(data.failure, data.reason);
+    else if (held) takeOver(JSON.parse(data.answer), data.isExtra);
     else show(JSON.parse(data.answer));
-    document.body.dataset.state = waiting.some((it) => !("tick" in it)) ? "busy" : now.moving ? "moving" : "still";
+    if (data.reason) showFailure(data.reason);
+    document.body.dataset.state = held || waiting.some((it) => !("tick" in it)) ? "busy" : now.moving ? "moving" : "still";
   };
-  waiting = [];
+  [waiting, held] = [[], {}];
   open();
 }
 
+async function playRecording() {
+  recording?.stop();
+  const mine = (recording = new Recording());
+  $("#starting").hidden = true;
+  const isEnough = await mine.play(location.hash, browser(), show).catch(() => false);
+  if (held && mine === recording && !isEnough) $("#starting").hidden = false;
+}
+
+function catchUp() {
+  const tick = recording.stop();
+  if (tick) send({ tick });
+}
+
+function takeOver(answer, isExtra) {
+  catchUp();
+  held = { ...held, ...answer, store: { ...held.store, ...answer.store } };
+  if (waiting.length && !isExtra) return;
+  const whole = held;
+  [held, $("#starting").hidden] = [null, true];
+  show(whole);
+  performance.mark("live");
+}
+
 function send(message) {
+  if (held && (message.action || message.key)) {
+    // A reader who sees no result clicks again. The second click must not undo the first one.
+    if (!message.files && JSON.stringify(message) === JSON.stringify(waiting.at(-1))) return;
+    catchUp();
+    $("#starting").hidden = false;
+  }
   waiting.push(message);
   if (!("tick" in message)) document.body.dataset.state = "busy";
   worker.postMessage(message);
@@ -33,6 +66,7 @@ function send(message) {
 function open() {
   $("#failure").hidden = true;
   send({ open: location.hash, browser: browser() });
+  if (held) playRecording();
   scrollTo(0, 0);
 }
 
@@ -46,11 +80,14 @@ function browser() {
   }
 }
 
-function fail(text) {
+function fail(text, reason = "bug") {
+  recording.stop();
+  held = null;
+  $("#starting").hidden = true;
   console.error(text);
   now.moving = false;
   $("#failure code").textContent = text.trim().split("\n").pop();
-  $("#failure").hidden = false;
+  showFailure(reason);
 }
 
 // -- what the reader sees -------------------------------------------------------------------------------------------
@@ -174,4 +211,4 @@ for (const wish of [dark, calm]) wish.addEventListener("change", changed);
 addEventListener("hashchange", () => $(":fullscreen [data-clicker]") && document.exitFullscreen());
 addEventListener("hashchange", open);
 document.fonts.addEventListener("loadingdone", draw);
-start();
+if (!obstacle) start(); // see failure.js

@@ -37,7 +37,8 @@ function setAttributes(node, attributes) {
   if (node.localName === "input") node.checked = "checked" in attributes;
   for (const [name, value] of Object.entries(attributes)) {
     if (old[name] === value) continue;
-    node.setAttribute(name, value);
+    if (name === "style") node.style.cssText = value; // the Content-Security-Policy forbids the attribute
+    else node.setAttribute(name, value);
     // An answer can be older than the last letter that was typed.
     if (name === "value" && !(node === document.activeElement && attributes["on-input"])) node.value = value;
     if (name === "data-focus") queueMicrotask(() => node.focus());

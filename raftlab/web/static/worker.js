@@ -1,11 +1,28 @@
 // Runs Python, and gives it the messages of the page in their order.
-import { loadPyodide } from "./pyodide.mjs";
+const base = new URL(".", import.meta.url).href, fromNetwork = fetch;
+const loaded = new Map();
+let reason; // of a failure: index.html has a text for each
 
-const base = new URL(".", import.meta.url).href;
+async function load(name) {
+  const answer = await fromNetwork(base + name);
+  if (!answer.ok) throw new Error(`${name}: ${answer.status}`);
+  return answer;
+}
 
-async function unpacked(name) {
-  const answer = await fetch(base + name);
-  return new Uint8Array(await new Response(answer.body.pipeThrough(new DecompressionStream("gzip"))).arrayBuffer());
+async function unpacked(name, type = "") {
+  return new Response((await load(name)).body.pipeThrough(new DecompressionStream("gzip")), { headers: { "Content-Type": type } });
+}
+
+async function loadAhead(name) {
+  if (!loaded.has(name)) loaded.set(name, await (await load(name)).arrayBuffer());
+}
+
+function loadNow(name) {
+  const request = new XMLHttpRequest();
+  request.open("GET", base + name, false);
+  request.responseType = "arraybuffer";
+  try { request.send(); } catch { /* the status is 0 then */ }
+  return request.status === 200 ? request.response : null;
 }
 
 function write(FS, path, bytes) {
@@ -19,26 +36,45 @@ function writeLater(FS, name, size) {
   write(FS, `/library/${name}`, bytes);
   const { node } = FS.lookupPath(`/library/${name}`), normal = node.stream_ops;
   function open() {
-    const request = new XMLHttpRequest();
-    request.open("GET", base + name, false);
-    request.responseType = "arraybuffer";
-    try { request.send(); } catch { /* the status is 0 then */ }
-    if (request.status !== 200 || request.response.byteLength !== size) throw new FS.ErrnoError(40); // no network
-    node.contents.set(new Uint8Array(request.response));
+    const content = loaded.get(name) ?? loadNow(name);
+    if (content?.byteLength !== size) {
+      reason = "network";
+      throw new FS.ErrnoError(40);
+    }
+    loaded.set(name, content);
+    node.contents.set(new Uint8Array(content));
     node.stream_ops = normal;
   }
   node.stream_ops = { ...normal, open };
 }
 
-async function start() {
-  const [python, pack] = await Promise.all([loadPyodide({ indexURL: base }), unpacked("raftlab.bin")]);
-  let at = pack.indexOf(10) + 1;
-  const { packed, later } = JSON.parse(new TextDecoder().decode(pack.subarray(0, at)));
-  for (const [name, size] of Object.entries(packed)) write(python.FS, `/library/${name}`, pack.subarray(at, (at += size)));
+function cannotLoad(error) {
+  reason = error instanceof WebAssembly.CompileError || error instanceof SyntaxError ? "browser" : "network";
+  throw error;
+}
+
+async function start(address) {
+  const isHome = /^#?\/?$/.test(address);
+  const [program, boot, { lock, later }, { loadPyodide }, { default: createPyodideModule }] = await Promise.all([
+    WebAssembly.compileStreaming(unpacked("python.bin", "application/wasm")),
+    unpacked("boot.bin").then((it) => it.arrayBuffer()),
+    load("files.json").then((it) => it.json()),
+    import("./pyodide.js"),
+    import("./pyodide.asm.js"),
+    loadAhead("start.bin"),
+    isHome || loadAhead("pages.bin"),
+  ]).catch(cannotLoad);
+  // Pyodide has no option for packed files, and it hangs if it can't load one. So it gets the files from here.
+  self.fetch = async (url) => new Response(String(url).endsWith(".zip") ? boot : null);
+  WebAssembly.instantiateStreaming = async (_, imports) => ({ module: program, instance: await WebAssembly.instantiate(program, imports) });
+  const python = (self.python = await loadPyodide({ indexURL: base, lockFileContents: lock, createPyodideModule }));
   for (const [name, size] of Object.entries(later)) writeLater(python.FS, name, size);
-  const Host = python.runPython("import sys; sys.path.insert(0, '/library'); from raftlab.web.host import Host; Host");
-  self.python = python;
-  return Host((answer) => postMessage({ answer, isExtra: true }));
+  const host = python.pyimport("raftlab.web.host").Host((answer) => postMessage({ answer, isExtra: true }));
+  setTimeout(() => {
+    python.runPython("import gc; gc.freeze(); gc.enable()");
+    setTimeout(() => loadAhead("pages.bin").then(() => loadAhead("logs.bin")).catch(() => {}), 1000);
+  });
+  return host;
 }
 
 // Dropped files are read where they are, and never copied. Each gets a folder, because two can have the same name.
@@ -50,13 +86,14 @@ function mount(file) {
   return `${folder}/${file.name}`;
 }
 
-const started = start();
+let started;
 onmessage = async ({ data: { files, ...message } }) => {
   try {
-    const host = await started;
+    const host = await (started ??= start(message.open));
+    reason = undefined;
     if (files) message.with = [files.map(mount)];
-    postMessage({ answer: host.hear(JSON.stringify(message)) });
+    postMessage({ answer: host.hear(JSON.stringify(message)), reason });
   } catch (error) {
-    postMessage({ failure: String(error.message ?? error) });
+    postMessage({ failure: String(error.message ?? error), reason });
   }
 };

@@ -1,0 +1,112 @@
+"""Compiles all modules, and sorts them into the packs that `packs.py` reads. The build runs this script in Pyodide.
+
+The script tries out who needs a module, so nobody has to keep a list:
+
+    boot    Python needs it to start. This pack is a zip file.
+    start   The home page needs it.
+    pages   Other pages need it. The texts of lessons and scenarios are here, too: a list of them reads them all.
+    logs    Only the readers of log files need it.
+    rest    The rest of Python's library.
+"""
+
+from __future__ import annotations
+
+import gc
+import gzip
+import hashlib
+import marshal
+import os
+import re
+import sys
+import zipfile
+import zlib
+from collections.abc import Iterable
+from contextlib import suppress
+from importlib import import_module
+from importlib.util import MAGIC_NUMBER
+from io import BytesIO
+from pathlib import Path
+from typing import Final
+
+_LIBRARY, _PARTS, _CACHE = Path("/library"), Path("/parts"), Path("/cache")
+_FOR_LOGS: Final = ("raftlab/importers/", "raftlab/diagnose/", "raftlab/dialect/")
+_UNUSED: Final = """antigravity bdb cProfile ctypes dbm doctest ensurepip ftplib http idlelib imaplib mailbox
+modulefinder multiprocessing optparse pdb pickletools plistlib poplib profile pstats pty pydoc pydoc_data sched shelve
+smtplib socketserver sqlite3 this tomllib trace turtle unittest venv wave webbrowser wsgiref xml xmlrpc zipapp
+_pyrepl _pydecimal"""
+"""These modules of Python's library stay out of the site."""
+_HIDDEN_IMPORTS: Final = """_strptime encodings.ascii encodings.cp437 encodings.latin_1 encodings.utf_8_sig
+encodings.utf_16 importlib.readers importlib.resources._adapters"""
+"""Python imports these modules only when it needs them."""
+_HEADER: Final = MAGIC_NUMBER + b"\1" + bytes(11)
+_BOOT: Final = """
+import gc, packs
+gc.disable()  # worker.js turns it on again: the start makes many objects, but little garbage
+packs.install({})
+"""
+
+
+def write_packs(booted: Iterable[str]) -> None:
+    """Write all packs. `booted` are the modules that Python has imported by itself."""
+    gc.disable()
+    files = {str(it.relative_to(_LIBRARY)): it.read_bytes() for it in sorted(_LIBRARY.rglob("*")) if it.is_file()}
+    with zipfile.ZipFile(next(Path("/lib").glob("*.zip"))) as python:
+        names = [name for name in python.namelist() if re.split("[/.]", name)[0] not in _UNUSED.split()]
+        sources = {name: python.read(name) for name in names if name.endswith(".py")}
+    sources |= {name: files.pop(name) for name in list(files) if name.endswith(".py")}
+    code = {name: _compiled(name, source) for name, source in sources.items()}
+    for name in code.keys() - names:
+        (_LIBRARY / name).unlink()
+        (_LIBRARY / f"{name}c").write_bytes(_HEADER + code[name])
+    needed = _needed(sources) | dict.fromkeys(booted, "boot")
+    pack_of = {name: needed.get(_module(name), "rest") for name in code}
+    pack_of |= {name: "logs" for name in code if name.startswith(_FOR_LOGS) and pack_of[name] != "start"}
+    for pack in ("start", "pages", "logs", "rest"):
+        modules = {_module(name): (name, it) for name, it in code.items() if pack_of[name] == pack}
+        data = {name: it for name, it in files.items() if _pack_of_data(name) == pack}
+        (_PARTS / f"{pack}.bin").write_bytes(zlib.compress(marshal.dumps((modules, data), 2)))
+    index = {_module(name): pack for name, pack in pack_of.items() if pack != "boot"}
+    boot = {name: it for name, it in code.items() if pack_of[name] == "boot"}
+    boot["packs.py"] = code["raftlab/web/packs.py"]
+    boot["sitecustomize.py"] = _compiled("sitecustomize.py", _BOOT.format(index).encode())
+    with zipfile.ZipFile(zipped := BytesIO(), "w") as python:
+        for name, it in boot.items():
+            python.writestr(zipfile.ZipInfo(f"{name}c"), _HEADER + it)
+    (_PARTS / "boot.bin").write_bytes(gzip.compress(zipped.getvalue(), 6, mtime=0))
+
+
+def _needed(sources: dict[str, bytes]) -> dict[str, str]:
+    """Return the pack of each module that raftlab uses."""
+    sys.path.insert(0, str(_LIBRARY))
+    host = import_module("raftlab.web.host").Host()
+    for message in ('{"open": ""}', '{"tick": 10000}'):
+        host.hear(message)
+    start = dict.fromkeys(sys.modules, "start")
+    ours = [name for name in sources if name.startswith("raftlab/")]
+    imported = re.findall(r"(?m)^ *(?:from|import) (\w[\w.]*)", b"".join(sources[name] for name in ours).decode())
+    for name in {*imported, *_HIDDEN_IMPORTS.split()}:
+        if not name.startswith("raftlab"):
+            with suppress(ImportError):  # such as numpy
+                import_module(name)
+    return dict.fromkeys([*sys.modules, *map(_module, ours)], "pages") | start
+
+
+def _pack_of_data(name: str) -> str | None:
+    if name.startswith("lessons/"):
+        return "pages" if name.endswith((".yaml", ".en.md")) else None
+    if name.startswith("msgspec"):
+        return "start" if name.endswith(".so") else None
+    return "logs" if name.startswith(_FOR_LOGS) else "pages"
+
+
+def _module(file: str) -> str:
+    return file.removesuffix(".py").removesuffix("/__init__").replace("/", ".")
+
+
+def _compiled(name: str, source: bytes) -> bytes:
+    kept = _CACHE / hashlib.sha256(name.encode() + source).hexdigest()
+    if not kept.exists():
+        new = kept.with_suffix(f".{os.urandom(8).hex()}")
+        new.write_bytes(_HEADER + marshal.dumps(compile(source, name, "exec", dont_inherit=True, optimize=2)))
+        new.replace(kept)
+    return kept.read_bytes()[len(_HEADER) :]

@@ -1,0 +1,136 @@
+"""The home page: a live cluster, and the ways to the other pages."""
+
+from __future__ import annotations
+
+from functools import partial
+from typing import Final
+
+from raftlab.content import data_path
+from raftlab.core.commands import Crash, Propose, Restart
+from raftlab.core.model import UP
+from raftlab.core.scenario import Scenario, Scheduled
+from raftlab.scene.scene import AFTER_A_KEY_MS, Show
+from raftlab.session.lane import Lane
+from raftlab.session.player import Player
+from raftlab.web.elements import Element, button, header, menu, tag
+from raftlab.web.page import Address, Browser, Page
+from raftlab.web.stage import Stage, caption
+
+_FIRST_COMMANDS_US: Final = (300_000, 310_000, 320_000, 390_000)
+"""The visitor sees only the last one. The others fill the logs."""
+_MOST_ALONE: Final = 20
+"""After so many commands without a click, the cluster pauses. This saves the visitor's battery."""
+
+
+def open_page(browser: Browser, address: Address) -> Page:
+    """Return the home page."""
+    return Home(browser)
+
+
+class Home(Page):
+    """The cluster gets one command after the other, as long as it can commit them."""
+
+    title = "raftlab: learn Raft by breaking a cluster"
+
+    def __init__(self, browser: Browser) -> None:
+        script = tuple(Scheduled(at_us, _command(number)) for number, at_us in enumerate(_FIRST_COMMANDS_US, 1))
+        lane = Lane.begin(Scenario(seed=4, script=script))
+        lane.move_to(_FIRST_COMMANDS_US[-1] + 100_000)
+        self._player = Player(lane, Show(lane.timeline, start=lane.timeline.index_at(_FIRST_COMMANDS_US[-1] - 1) + 1))
+        self._player.at_ms = AFTER_A_KEY_MS
+        self._stage, self._cards = Stage(browser), _cards(browser)
+        self._commands, self._alone = len(script), 0
+        self._is_playing, self._is_waiting, self._has_clicked = not browser.is_calm, False, False
+
+    def view(self) -> Element:
+        scene = self._player.scene()
+        words = caption(scene)
+        # A screen reader tells what follows from a click. It doesn't talk over the rest of the page.
+        words.attributes["aria-live"] = "polite" if self._has_clicked and not self._alone else "off"
+        all_run = all(row.status == "up" for row in scene.after.rows)
+        hint = "Click a node to crash it." if all_run else "Click a crashed node to restart it."
+        pause = button("Pause" if self._is_playing else "Play", self._play_or_pause)
+        stage = self._stage.view(self._player.scene, self._crash_or_restart)
+        hero = tag(
+            "div.home-hero",
+            tag("h1", "Learn Raft by breaking a cluster."),
+            tag("p.muted", "Raft lets several computers agree on the same data, even if some of them crash."),
+            tag("a.button.main", "Start the first lesson", href="#/learn/why-logs"),
+            tag("section", tag("div.row", tag("b", hint), pause), stage, words, aria_label=hint),
+        )
+        foot = tag("footer.muted", tag("a", "Licences", href="licences.txt"))
+        return tag("div.home", header(menu()), tag("main", hero, self._cards), foot)
+
+    def is_moving(self) -> bool:
+        return self._is_playing and not self._is_waiting
+
+    def tick(self, elapsed_ms: float) -> None:
+        """Let time pass. One long tick does the same as many short ones, so Python can catch up with a recording."""
+        player = self._player
+        while self.is_moving():
+            left_ms = player.show.duration_ms(player.beat, by_key=player.beat == 0) - player.at_ms
+            player.at_ms += min(elapsed_ms, left_ms)
+            elapsed_ms -= left_ms
+            if elapsed_ms < 0:
+                return
+            self._next_beat()
+
+    def _next_beat(self) -> None:
+        player, cluster = self._player, self._player.state()
+        kinds = [beat.kind for beat in player.show.beats[player.beat :]]
+        running = sum(node.status is UP for node in cluster.nodes.values())
+        if len(kinds) > 1 and kinds != ["entry.commit", "stays"]:
+            player.go(player.beat + 1)
+            player.begin()
+        elif cluster.leader() is None or 2 * running <= len(cluster.nodes):
+            self._is_waiting = True
+        elif self._alone == _MOST_ALONE:
+            self._is_playing = False
+        else:
+            self._commands, self._alone = self._commands + 1, self._alone + 1
+            player.act(_command(self._commands))
+
+    def _play_or_pause(self) -> None:
+        self._is_playing, self._alone = not self._is_playing, 0
+
+    def _crash_or_restart(self, name: str) -> None:
+        self._player.act(Crash(name) if self._player.state().nodes[name].status is UP else Restart(name))
+        self._is_playing, self._is_waiting, self._has_clicked, self._alone = True, False, True, 0
+
+
+def _command(number: int) -> Propose:
+    return Propose(f"x={number}", client="c1")
+
+
+def _cards(browser: Browser) -> Element:
+    lessons = len(list(data_path("lessons").glob("*/lesson.yaml")))
+    scenarios = len(list(data_path("lessons", "scenarios").glob("*.yaml")))
+    learn = tag(
+        "a.card",
+        _icon("votes", "", "", ""),
+        tag("h2", "Learn"),
+        tag("p.muted", "Answer a question. Then the cluster shows you what really happens."),
+        tag("b", f"{lessons} lessons"),
+        href="#/learn",
+    )
+    watch = tag(
+        "a.card",
+        _icon("film", ""),
+        tag("h2", "Watch"),
+        tag("p.muted", "Play a leader crash or a partition, large enough for a lecture hall."),
+        tag("b", f"{scenarios} scenarios"),
+        href="#/watch",
+    )
+    debug = tag(
+        "label.card",
+        _icon("files", "n1", "n2", "n3"),
+        tag("h2", "Drop your log files here"),
+        tag("p.muted", "See what went wrong in etcd, Consul, TiKV and others. Your files stay on this computer."),
+        tag("b", "Choose files"),
+        tag("input.unseen", type="file", multiple=True, on_files=partial(browser.go, "#/debug")),
+    )
+    return tag("div.home-cards", learn, watch, debug)
+
+
+def _icon(name: str, *labels: str) -> Element:
+    return tag(f"span.home-{name}", (tag("i", label) for label in labels), aria_hidden="true")

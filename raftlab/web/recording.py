@@ -1,0 +1,40 @@
+"""Records the first answers for the main pages. `static/recording.js` plays them while Python starts."""
+
+from __future__ import annotations
+
+import gzip
+import json
+from collections.abc import Iterator
+from itertools import product
+from pathlib import Path
+from typing import Any, Final
+
+from raftlab.web.host import Host
+from raftlab.web.pages import MENU, PAGES
+
+RECORDED: Final = {"home": "#/"} | {
+    name: f"#/{name}" for name in MENU if (Path(__file__).parent / "pages" / f"{PAGES[name]}.py").exists()
+}
+_FRAME_MS: Final = 33
+_HOME_MS: Final = 7_000
+
+
+def write_recordings(folder: Path) -> None:
+    """Write one file for each main page and each kind of browser."""
+    folder.mkdir()
+    for name, is_phone, is_dark, is_calm in product(RECORDED, *[(False, True)] * 3):
+        width, height = (390, 844) if is_phone else (1440, 900)
+        browser = {"width": width, "height": height, "is_dark": is_dark, "is_calm": is_calm}
+        text = "\n".join(_lines(RECORDED[name], browser, _HOME_MS if name == "home" else 0))
+        (folder / f"{name}-{is_phone:d}{is_dark:d}{is_calm:d}.bin").write_bytes(gzip.compress(text.encode(), mtime=0))
+
+
+def _lines(address: str, browser: dict[str, Any], length_ms: int) -> Iterator[str]:
+    host = Host()
+    for at_ms in range(0, length_ms + 1, _FRAME_MS):
+        message = {"tick": _FRAME_MS} if at_ms else {"open": address, "browser": browser}
+        answer = json.loads(host.hear(json.dumps(message)), parse_float=lambda number: round(float(number), 2))
+        answer.pop("store", None)  # only Python knows what the reader has stored
+        yield json.dumps([at_ms, answer], separators=(",", ":"))
+        if not host.page.is_moving():
+            return

@@ -1,0 +1,35 @@
+// Plays the answers that `recording.py` has recorded, until Python has started.
+export class Recording {
+  playedMs = 0;
+  #isStopped = false;
+
+  // Resolves to false if the reader has to wait for Python now: there is no recording, or it ends too early.
+  async play(address, browser, show) {
+    const page = address.replace(/^#?\/?/, "") || "home";
+    if (!document.documentElement.dataset.recorded.split(" ").includes(page)) return false;
+    if (page !== "home" && Object.keys(browser.storage ?? {}).length) return false; // the page can show progress
+    const kind = [browser.width < 760, browser.is_dark, browser.is_calm].map(Number).join("");
+    const { body } = await fetch(new URL(`recorded/${page}-${kind}.bin`, import.meta.url));
+    const lines = (await new Response(body.pipeThrough(new DecompressionStream("gzip"))).text()).split("\n");
+    let clockMs = 0, last = performance.now();
+    for (const line of lines) {
+      const [atMs, changes] = JSON.parse(line);
+      while (clockMs < atMs && !this.#isStopped) {
+        const time = await new Promise(requestAnimationFrame);
+        [clockMs, last] = [clockMs + Math.min(100, time - last), time];
+      }
+      if (this.#isStopped) return true;
+      if (atMs && !this.playedMs) performance.mark("motion");
+      this.playedMs = atMs;
+      show({ ...changes, moving: false });
+    }
+    return lines.length === 1;
+  }
+
+  // Returns the time that Python must catch up with.
+  stop() {
+    const { playedMs } = this;
+    [this.#isStopped, this.playedMs] = [true, 0];
+    return playedMs;
+  }
+}
