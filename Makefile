@@ -25,6 +25,7 @@ site: $(VENV)/.installed-dev
 soak: $(VENV)/.installed-dev
 	$(BIN)/python -m tests.importers.mutating --inputs 10000 --seed 1
 	$(BIN)/python -m tests.tui.random_keys --runs 20 --seed 1
+	$(BIN)/python -m tests.web.learner
 	$(BIN)/raftlab soak --runs 100000 --jobs 2
 
 bench: $(VENV)/.installed

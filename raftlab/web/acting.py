@@ -29,8 +29,6 @@ _BUTTONS: Final = (
 )
 """The word of a command, its key in the terminal, its button, and its questions."""
 _KEYS: Final = {"timer": "e", "link": "l", "set": "o"}
-_MOST_DEEDS: Final = 3
-"""If more of `DEEDS` are offered, they share one button."""
 _WAYS: Final = {None: "Method: as usual", "joint": "Method: joint consensus", "single": "Method: one node at a time"}
 
 
@@ -124,10 +122,13 @@ class Acting:
             yield "p", "Write a value", partial(Menus.write, offer=self._step().offer if self._step else ())
         yield from (it[1:] for it in _BUTTONS if self.offers(it[0]))
         deeds = [name for name, deed in DEEDS.items() if self.offers(deed.word)]
-        if len(deeds) > _MOST_DEEDS:
+        # The text of a lesson names the keys of the terminal. There, all deeds without a key share `m`.
+        others = [it for it in deeds if it not in _KEYS or self._step is None]
+        for name in deeds:
+            if name not in others or len(others) == 1:
+                yield _KEYS.get(name, "m"), _capital(DEEDS[name].label), partial(Menus.deed, name=name)
+        if len(others) > 1:
             yield "m", "More …", lambda menus: menus.more(menus.deed)
-        else:
-            yield from ((_KEYS.get(it, "m"), _capital(DEEDS[it].label), partial(Menus.deed, name=it)) for it in deeds)
 
     def _begin(self, ask: Callable[[Menus], None]) -> None:
         self._hold()
@@ -173,7 +174,10 @@ class Acting:
         return (
             tag("div.members", (row(*it) for it in draft.places.items())),
             tag(
-                "div.row", button("Add a node", add, data_focus=True), button(_WAYS[draft.way], draft.change_way), stay
+                "div.row",
+                button("Add a node", add, data_keys="a", data_focus=True),
+                button(_WAYS[draft.way], draft.change_way),
+                stay,
             ),
             tag("p.muted", marked(_capital(draft.words())), role="status"),
             self._send("Send the change", draft),

@@ -13,6 +13,7 @@ from raftlab.scene.drawing import Drawing, Frame, Painting
 from raftlab.scene.picture import Picture, Row
 from raftlab.scene.places import narrow, wide
 from raftlab.scene.scene import Scene
+from raftlab.scene.sheet import Sheet
 from raftlab.web.elements import Child, Element, marked, tag
 from raftlab.web.page import Browser
 
@@ -49,7 +50,7 @@ def placed(part: Area, area: Area) -> str:
     return f"left:{left:.1%};top:{top:.1%};width:{part[2] / area[2]:.1%};height:{part[3] / area[3]:.1%}"
 
 
-def caption(scene: Scene) -> Element:
+def caption(scene: Scene | Sheet) -> Element:
     """Return the sentence and the reason of a scene. A screen reader reads them when they change."""
     words = tag("p.sentence", marked(scene.sentence)), tag("p.muted", marked(scene.reason))
     return tag("div.caption", words, aria_live="polite", aria_atomic="true")

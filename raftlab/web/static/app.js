@@ -187,7 +187,8 @@ addEventListener("keydown", (event) => {
   if (event.ctrlKey || event.metaKey || event.altKey || event.isComposing) return;
   const { target } = event;
   const key = event.key === " " ? "space" : event.key.length > 1 ? event.key.toLowerCase().replace("arrow", "") : event.key;
-  if (target.matches("input, textarea, select") && key !== "escape") {
+  const isShortcut = key === "escape" || (target.inputMode === "numeric" && /^[a-z]$/.test(key));
+  if (target.matches("input, textarea, select") && !isShortcut) {
     if (key === "enter") act(target, "on-enter", target.value);
     return;
   }
@@ -195,6 +196,7 @@ addEventListener("keydown", (event) => {
   if (event.repeat && $("[data-clicker]")) return event.preventDefault(); // a held key must not race through a lecture
   const dialog = $("[role=dialog]");
   const owner = all(dialog ? "[role=dialog] [data-keys]" : "[data-keys]").find((node) => !node.disabled && node.dataset.keys.split(" ").includes(key));
+  if (owner?.inputMode === "numeric") return owner.focus(), owner.select(); // the digit goes into the field
   if (owner?.matches("input")) owner.focus();
   else if (owner) owner.click();
   else if (!dialog && now.keys.includes(key)) send({ key });
@@ -206,7 +208,7 @@ function changed() {
   send({ browser: browser() });
   draw();
 }
-for (const name of ["resize", "storage"]) addEventListener(name, changed);
+for (const name of ["resize", "storage", "focus"]) addEventListener(name, changed);
 for (const wish of [dark, calm]) wish.addEventListener("change", changed);
 addEventListener("hashchange", () => $(":fullscreen [data-clicker]") && document.exitFullscreen());
 addEventListener("hashchange", open);

@@ -1,0 +1,105 @@
+"""The buttons and fields in which a learner answers the question of a step."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from functools import partial
+
+from raftlab.session.lesson_controls import LessonControls
+from raftlab.tutor.steps import AskStep
+from raftlab.web.elements import Child, Element, tag
+from raftlab.web.prose import inline
+
+
+class Answers:
+    """The options of a question. The kinds below have sentences to put in order, or fields for numbers."""
+
+    def __init__(self, controls: LessonControls) -> None:
+        self._controls, step = controls, controls.play.step
+        words = controls.play.words.steps[step.id].options
+        self._labels = [words[name] for name in step.parts] if isinstance(step, AskStep) else []
+
+    def view(self) -> Iterator[Child]:
+        """Yield the rows."""
+        reply = self._controls.reply()
+        for number, (label, is_chosen, is_right) in enumerate(self._controls.options(), 1):
+            look, note = (
+                (".right", "✓ right") if is_right else (".wrong", "✗ wrong") if is_chosen and reply else ("", "")
+            )
+            yield self._option(number, label, note, look, is_chosen=is_chosen)
+
+    def check(self) -> None:
+        """Give the answer, or say what is missing."""
+        self._controls.enter()
+
+    def _choose(self, number: int) -> None:
+        self._controls.digit(number)
+
+    def _option(self, number: int, label: str, note: str = "", look: str = "", *, is_chosen: bool) -> Element:
+        return tag(
+            f"button.option{look}", tag("b", str(number)), " ", tag("span", inline(label)), " ", tag("small", note),
+            on_click=partial(self._choose, number), data_keys=str(number), disabled=not self._controls.asks,
+            aria_pressed="true" if is_chosen else "false",
+        )  # fmt: skip
+
+
+class Order(Answers):
+    """A click puts a sentence at the end of the learner's order. A second click takes it out again."""
+
+    def view(self) -> Iterator[Child]:
+        left = dict(enumerate(self._labels, 1))
+        if order := self._order():
+            yield tag("p.muted", "Your order:")
+            yield [self._option(int(it), left.pop(int(it)), is_chosen=True) for it in order]
+        if left:
+            yield tag("p.muted", "Choose the next sentence:" if order else "Choose the first sentence:")
+            yield [self._option(number, label, is_chosen=False) for number, label in left.items()]
+
+    def check(self) -> None:
+        if len(self._controls.typed) == len(self._labels):
+            self._controls.enter()
+        else:
+            self._controls.mark(-1)
+            self._controls.said = f"Choose all {len(self._labels)} sentences in their order."
+
+    def _order(self) -> str:
+        return self._controls.play.chosen or self._controls.typed
+
+    def _choose(self, number: int) -> None:
+        if str(number) in self._controls.typed:
+            self._controls.typed = self._controls.typed.replace(str(number), "")
+        else:
+            self._controls.digit(number)
+
+
+class Numbers(Answers):
+    """One field for each number."""
+
+    def __init__(self, controls: LessonControls) -> None:
+        super().__init__(controls)
+        self._labels = self._labels or ["Your answer:"]
+        self._values = (controls.play.chosen or "").split() or [""] * len(self._labels)
+        self._focus, self._checks = -1, 0
+
+    def view(self) -> Iterator[Child]:
+        play = self._controls.play
+        values = play.step.answer.split() if play.passed else self._values
+        for place, (label, value) in enumerate(zip(self._labels, values, strict=True)):
+            field = tag(
+                "input", value=value, inputmode="numeric", maxlength=6, autocomplete="off", disabled=play.passed,
+                id=f"number-{play.index}-{place}-{play.passed}", aria_label=label, data_keys=" ".join("0123456789"),
+                on_input=partial(self._values.__setitem__, place), on_enter=lambda text: self.check(),
+                data_focus=place == self._focus and self._checks,
+            )  # fmt: skip
+            yield tag("label", tag("span", inline(label)), field)
+
+    def check(self) -> None:
+        values = [it.strip() for it in self._values]
+        self._checks, self._focus = self._checks + 1, values.index("") if "" in values else -1
+        if all(values) and self._controls.asks:
+            self._controls.answer(" ".join(values))
+
+
+def answers_of(controls: LessonControls) -> Answers:
+    """Return the empty answer for the step that is shown."""
+    return (Order if controls.play.kind == "order" else Numbers if controls.play.asks_number else Answers)(controls)

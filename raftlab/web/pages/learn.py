@@ -1,0 +1,113 @@
+"""The course. It looks like a log: a finished lesson is a committed entry, and a lesson that was begun waits."""
+
+from __future__ import annotations
+
+from functools import lru_cache
+from pathlib import Path
+
+from raftlab.core.errors import LessonError
+from raftlab.session.lesson_controls import preview
+from raftlab.tutor.course import Entry, Group, course
+from raftlab.tutor.library import lesson_names
+from raftlab.tutor.progress import Progress, write_records
+from raftlab.web.elements import Child, Element, button, header, marked, menu, tag
+from raftlab.web.page import Address, Browser, Page, Problem
+from raftlab.web.progress import BrowserProgress, storage_warning
+from raftlab.web.sheet import term_style
+from raftlab.web.stage import Stage
+
+
+def open_page(browser: Browser, address: Address) -> Page:
+    """Return the course, or one of its lessons."""
+    if not address.name:
+        return Course(browser)
+    if address.name not in lesson_names():  # a link must not name a folder
+        return Problem("The course has no lesson with this name.")
+    from raftlab.web.pages.lesson import LessonPage
+
+    return LessonPage(browser, address.name)
+
+
+class Course(Page):
+    """All lessons, below the one that comes next."""
+
+    title = "Learn Raft"
+
+    def __init__(self, browser: Browser) -> None:
+        self._browser, self._groups, self._stage = browser, course(), Stage(browser)
+        self._preview = lru_cache(1)(preview)
+        self._said = ""
+
+    def view(self) -> Element:
+        progress = BrowserProgress(self._browser)
+        left = [it for group in self._groups for it in group.lessons if not progress.lesson(it.name).done]
+        begun = [it for it in left if progress.lesson(it.name).steps]
+        current = next(iter(begun + left), None)
+        groups = (self._group(term, group, progress, current) for term, group in enumerate(self._groups, 1))
+        foot = tag(
+            "div.row",
+            button("Export my progress", self._export),
+            tag("label.button", "Import progress", self._file_field()),
+            storage_warning(self._browser) or tag("p.muted", "Your progress stays in this browser."),
+            tag("p", self._said, role="status"),
+        )
+        top = tag("div.card", self._next(current, progress))
+        return tag("div.course", header(menu("learn")), tag("main", top, groups, foot), id="course")
+
+    def _next(self, lesson: Entry | None, progress: Progress) -> Child:
+        if lesson is None:
+            done = tag("h1", "You have finished the course.", tabindex=-1, data_focus=True)
+            return tag("div.next", done, tag("a.button.main", "Play any cluster", href="#/watch"))
+        record = progress.lesson(lesson.name)
+        words = tag(
+            "div.next",
+            tag("p.muted", f"Lesson {lesson.number}: {lesson.title}"),
+            tag("h1", marked(lesson.summary), tabindex=-1, data_focus=True),
+            tag(
+                "a.button.main", "Go on" if record.steps else "Start", href=f"#/learn/{lesson.name}", data_keys="enter"
+            ),
+        )
+        try:
+            players = [] if self._browser.is_phone else self._preview(lesson.name, record.at).players
+        except LessonError:  # the lesson says what is wrong when somebody opens it
+            players = []
+        return words, [self._stage.view(player.scene) for player in players[:1]]
+
+    def _group(self, term: int, group: Group, progress: Progress, current: Entry | None) -> Element:
+        done = sum(progress.lesson(it.name).done for it in group.lessons)
+        return tag(
+            "section.current" if current in group.lessons else "section",
+            tag("div", tag("h2", group.title), tag("p.muted", f"{done} of {len(group.lessons)} done")),
+            tag("ol", (_entry(it, progress, is_current=it is current) for it in group.lessons)),
+            style=term_style(term, self._browser),
+        )
+
+    def _file_field(self) -> Element:
+        return tag("input.unseen", type="file", accept=".json", on_files=self._import, aria_label="Import progress")
+
+    def _export(self) -> None:
+        records = BrowserProgress(self._browser).lessons
+        self._browser.downloads["raftlab-progress.json"] = write_records(records).decode()
+        self._said = "You can import this file on another computer."
+
+    def _import(self, paths: list[str]) -> None:
+        for path in map(Path, paths):
+            try:
+                BrowserProgress(self._browser).add(path)
+            except (LessonError, OSError):
+                self._said = f"raftlab can't read any progress in {path.name}. Choose a file that you have exported."
+                return
+            self._said = f"Your progress now includes {path.name}."
+
+
+def _entry(lesson: Entry, progress: Progress, *, is_current: bool) -> Element:
+    record = progress.lesson(lesson.name)
+    state = tag("small.unseen" if record.done else "small", lesson.progress(record))
+    link = tag(
+        "a.done" if record.done else "a.begun" if is_current or record.steps else "a",
+        tag("b", str(lesson.number)),
+        tag("span", lesson.title, " ", state),
+        href=f"#/learn/{lesson.name}",
+        aria_describedby=f"about-{lesson.name}",
+    )
+    return tag("li", link, tag("p", marked(lesson.summary), id=f"about-{lesson.name}", role="tooltip"))

@@ -1,0 +1,224 @@
+"""One lesson: its text and questions beside its pictures.
+
+The texts of lessons name keys. So each button has the same key as in the terminal, and shows it.
+"""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Callable, Collection, Iterator
+from functools import partial
+
+from msgspec.structs import replace
+
+from raftlab.boards.board import Key
+from raftlab.scene.scene import Scene
+from raftlab.scene.sheet import Sheet
+from raftlab.session.board_show import BoardShow
+from raftlab.session.lesson_controls import LessonControls
+from raftlab.session.lesson_play import LessonPlay
+from raftlab.session.menus import Choice, Field, Option
+from raftlab.tutor.course import course
+from raftlab.tutor.library import open_lesson
+from raftlab.tutor.report import report_page
+from raftlab.web.acting import Acting
+from raftlab.web.answers import answers_of
+from raftlab.web.elements import Child, Element, button, header, marked, tag
+from raftlab.web.page import Browser, Page
+from raftlab.web.progress import BrowserProgress, storage_warning
+from raftlab.web.prose import inline, prose
+from raftlab.web.sheet import table
+from raftlab.web.stage import Stage, caption
+
+
+class LessonPage(Page):
+    """A lesson, from the step where the learner was."""
+
+    def __init__(self, browser: Browser, name: str) -> None:
+        self.play = play = LessonPlay(*open_lesson(name), BrowserProgress(browser))
+        self.title, self._browser = play.words.title, browser
+        self._controls = controls = LessonControls(play, self._begin_step, self._end)
+        self._show = controls.show
+        self._acting = Acting(
+            play.session.state, controls.give, self._show.hold, lambda: replace(play.step, allow=(*controls.allowed,))
+        )
+        self._stages = defaultdict[str, Stage](lambda: Stage(browser))
+        lessons = [it for group in course() for it in group.lessons]
+        self._following = next((lessons[it.number] for it in lessons[:-1] if it.name == name), None)
+        self._begun = 0
+        self._begin_step()
+
+    def _begin_step(self) -> None:
+        self._answers = answers_of(self._controls)
+        self._acting.close()
+        self._begun += 1
+
+    def _end(self) -> None:
+        self._browser.go(f"#/learn/{self._following.name}" if self._following else "#/learn", ())
+
+    def is_moving(self) -> bool:
+        return self._show.moving
+
+    def tick(self, elapsed_ms: float) -> None:
+        self._show.tick(elapsed_ms)
+
+    def keys(self) -> Collection[str]:
+        return self._keys()
+
+    def press(self, key: str) -> None:
+        if action := self._keys().get(key):
+            action()
+
+    def _keys(self) -> dict[str, Callable[[], None]]:
+        controls = self._controls
+        arrows = {"up": -1, "down": 1} if controls.asks and self.play.choices else {}
+        return {"n": controls.next} | {key: partial(controls.mark_next, way) for key, way in arrows.items()}
+
+    def view(self) -> Element:
+        """Return the page. The focus goes to what is new: the text, the moving picture, the reply, the next button."""
+        play, controls = self.play, self._controls
+        text = tag("div.text", prose(play.text), tabindex=-1, data_focus=self._begun)
+        reply, is_new = tag("div", self._reply()), play.kind != "read" and not self._show.telling
+        reply = tag("div.reply", reply.children, tabindex=-1, data_focus=is_new and (reply.text or None))
+        task = tag(
+            "div.task",
+            bool(controls.goal) and tag("h2" if play.step.answer else "h2.goal", inline(controls.goal), id="goal"),
+            tag("div.answers", self._answers.view(), role="group", aria_labelledby="goal"),
+            reply,
+            storage_warning(self._browser),
+        )
+        card = tag(
+            "section.card",
+            tag("p.label", play.label),
+            tag("div.figures", self._figures()),
+            tag("div.tables", table(Sheet(rows=self._show.tables(headings=True)), self._browser)),
+            self._acting.view(self._picture_buttons()),
+            aria_label="Picture", tabindex=-1, data_focus=self._show.telling and len(play.boards),
+        )  # fmt: skip
+        main = tag("main", text, card, task, tag("div.row.steering", self._buttons()))
+        return tag("div.lesson", self._header(), main, id=f"lesson-{play.lesson.name}")
+
+    # -- the text -----------------------------------------------------------------------------------------------------
+
+    def _header(self) -> Element:
+        play = self.play
+        marks = (
+            tag(
+                "button", on_click=partial(self._controls.go, at), aria_label=f"Step {at + 1}",
+                aria_current=at == play.index and "step", disabled=at > play.reached,
+            )
+            for at in range(play.steps)
+        )  # fmt: skip
+        title = tag("h1", self.title, " ", tag("span.muted", f"step {play.index + 1} of {play.steps}"))
+        return header(tag("div.steps", title, tag("div", marks)), tag("a.muted", "All lessons", href="#/learn"))
+
+    def _reply(self) -> Iterator[Child]:
+        controls = self._controls
+        yield from (tag("div.muted", prose(hint)) for hint in controls.hints)
+        if reply := controls.reply():
+            is_right, title, words, where = reply
+            yield tag(
+                "div.verdict" if is_right else "div.verdict.wrong",
+                tag("h3", title) if title else None,
+                prose(words),
+                prose(where),
+            )
+        if controls.is_over:
+            yield tag("h3", "The exam is done." if self.play.lesson.exam else "This lesson is done.")
+            if following := self._following:
+                yield tag("p", f"Next comes lesson {following.number}: {following.title}")
+        yield prose(controls.remark)
+
+    def _buttons(self) -> Iterator[Element]:
+        play, controls, telling = self.play, self._controls, self._show.telling
+        if pick := controls.board_keys().get("enter"):
+            yield self._board_button(pick)
+        elif controls.has_failed:
+            yield button("Try again", controls.reset, main=True, data_keys="t enter", id="again")
+        elif words := controls.enter_words:
+            draft = controls.typed or controls.choice + 1 or None
+            yield button(
+                "Next lesson" if controls.is_over and self._following else words, self._enter, main=True, id="enter",
+                data_keys="enter", data_focus=controls.asks and not play.verdict and draft,
+            )  # fmt: skip
+        is_stuck = play.tries > 0 or not play.hints_left
+        others = (
+            ("space", "Pause" if self._show.moving else "Play", controls.space, telling),
+            ("h", "Hint", controls.hint, play.hints_left and not play.passed and not telling),
+            ("s", "Solution", controls.solve, play.step.solution and is_stuck and not play.passed and not telling),
+            (
+                "t",
+                "Watch again" if play.kind == "watch" else "Try again",
+                controls.reset,
+                controls.can_reset and not controls.has_failed,
+            ),
+            ("e", "Save a report for your teacher", self._ask_name, play.lesson.exam and controls.is_over),
+            ("b", "Back", controls.back, play.index),
+        )
+        yield from (button(label, it, data_keys=key, id=f"key-{key}") for key, label, it, shown in others if shown)
+
+    def _enter(self) -> None:
+        self._acting.close()
+        (self._answers.check if self._controls.asks else self._controls.enter)()
+
+    def _ask_name(self) -> None:
+        self._acting.ask(Field("Your name for the report", "", "", str, self._save_report))
+
+    def _save_report(self, name: str) -> None:
+        exams = [(self.play.lesson, self.play.words)]
+        self._browser.downloads["raftlab-report.html"] = report_page(BrowserProgress(self._browser), name, exams)
+        self._controls.said = "Your browser saves the report as `raftlab-report.html`."
+        self._acting.close()
+
+    # -- the pictures -------------------------------------------------------------------------------------------------
+
+    def _figures(self) -> Iterator[Element]:
+        step, show = self.play.step, self._show
+        are_two = len(step.show) + bool(step.board) > 1
+
+        def figure(name: str, is_told: bool, *parts: Child) -> Element:
+            title = are_two and tag("figcaption", marked(self.play.words.clusters[name]))
+            return tag("figure", title, parts, data_reveal=are_two and is_told)
+
+        if show.board is not None:
+            yield figure(step.board, show.board_tells, self._board(show.board, is_narrow=are_two))
+        for number, name in enumerate(step.show):
+            stage, scene = self._stages[name], partial(self._scene, number)
+            view = partial(self._acting.picture, stage) if number == self.play.session.focus else stage.view
+            is_told = show.telling and not show.board_tells and number == show.front
+            yield figure(name, is_told, caption(scene()), tag("div.room", view(scene, is_narrow=are_two)))
+
+    def _scene(self, number: int) -> Scene:
+        return self._show.players[number].scene()
+
+    def _board(self, board: BoardShow, *, is_narrow: bool) -> Iterator[Child]:
+        yield caption(board.sheet)
+        if scene := board.scene():
+            stage = self._stages[self.play.step.board]
+            yield tag("div.room", stage.view(lambda: board.scene() or scene, is_narrow=is_narrow))
+        yield table(board.sheet, self._browser, self._move)
+
+    def _picture_buttons(self) -> Iterator[Element]:
+        yield from (self._board_button(key) for key in self._controls.board_keys().values() if key.key != "enter")
+        if self._controls.allowed:
+            yield button("Let time pass", self._controls.space, data_keys="space", disabled=self._show.telling)
+
+    def _board_button(self, key: Key) -> Element:
+        return button(key.button or key.label, partial(self._use, key), main=key.key == "enter", data_keys=key.key)
+
+    def _use(self, key: Key) -> None:
+        def then(answer: str) -> None:
+            self._move(f"{key.move} {answer}")
+
+        if key.options:
+            self._acting.ask(Choice(key.question, [Option(*it) for it in key.options], then=then))
+        elif key.question:
+            self._acting.ask(Field(key.question, key.text, "", str, then))
+        else:
+            self._move(key.move)
+            return
+        self._show.hold()
+
+    def _move(self, move: str) -> None:
+        self._acting.close()
+        self._controls.move(move)

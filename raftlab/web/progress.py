@@ -1,0 +1,43 @@
+"""The learner's progress, kept in the browser."""
+
+from __future__ import annotations
+
+from typing import Final
+
+from raftlab.core.errors import LessonError
+from raftlab.tutor.progress import LessonRecord, Progress, read_records, write_records
+from raftlab.web.elements import Child, tag
+from raftlab.web.page import Browser
+
+_PREFIX: Final = "progress "
+
+
+class BrowserProgress(Progress):
+    """Each lesson has its own place in the storage, and saving only adds to it. So two tabs lose nothing."""
+
+    def __init__(self, browser: Browser) -> None:
+        super().__init__()
+        self._browser = browser
+        names = [name.removeprefix(_PREFIX) for name in browser.storage if name.startswith(_PREFIX)]
+        self.lessons = {name: self._stored(name) for name in names}
+
+    def save(self) -> None:
+        while self._unsaved:
+            name, change = self._unsaved.pop(0)
+            record = self.lesson(name)
+            record.add(self._stored(name))
+            change(record)  # the other tab can be at another step
+            self._browser.storage[_PREFIX + name] = write_records({name: record}).decode()
+
+    def _stored(self, name: str) -> LessonRecord:
+        if text := self._browser.storage.get(_PREFIX + name):
+            try:
+                return read_records(text, name).get(name, LessonRecord())
+            except LessonError:
+                self._browser.storage[f"unreadable {_PREFIX}{name}"] = text
+        return LessonRecord()
+
+
+def storage_warning(browser: Browser) -> Child:
+    """Return a line for a browser that forgets everything."""
+    return not browser.can_store and tag("p.muted", "This browser does not keep your progress.")

@@ -1,0 +1,27 @@
+"""Turns the Markdown of a lesson into elements."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from itertools import groupby
+
+from raftlab.view.markdown import blocks, spans
+from raftlab.web.elements import Child, Element, marked, tag
+
+
+def prose(text: str) -> Iterator[Element]:
+    """Yield the paragraphs, lists and code of a text."""
+    for (kind, is_list), group in groupby(blocks(text), lambda it: (it.kind, bool(it.mark))):
+        parts = list(group)
+        if kind == "code":
+            yield tag("pre", "\n".join(it.text for it in parts))
+        elif is_list:
+            items = (tag("li", inline(it.text), value=it.mark[:-1] or None) for it in parts)
+            yield tag("ul" if parts[0].mark == "•" else "ol", items)
+        elif kind == "words":
+            yield from (tag("p", inline(it.text)) for it in parts)
+
+
+def inline(line: str) -> list[Child]:
+    """Return the words of one paragraph."""
+    return [tag(style, marked(text)) if style else text for style, text in spans(line.replace("\n", " "))]

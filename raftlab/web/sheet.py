@@ -1,0 +1,45 @@
+"""The table of a sheet, as a real table."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator
+from functools import partial
+
+from raftlab.scene.colours import term_colour, term_line, text_on_term
+from raftlab.scene.sheet import ENTRY_LOOKS, Box, Sheet
+from raftlab.web.elements import Child, Element, tag
+from raftlab.web.page import Browser
+
+
+def term_style(term: int, browser: Browser) -> str:
+    """Return the style that gives an element the colours of a term."""
+    return f"--fill:{term_colour(term)};--on:{text_on_term(term)};--line:{term_line(term, browser.theme)}"
+
+
+def table(sheet: Sheet, browser: Browser, on_move: Callable[[str], object] | None = None) -> Child:
+    """Return the table, if the sheet has one. A click on a row gives its move to `on_move`."""
+    columns = max(map(len, sheet.rows), default=0)
+    rows = (
+        tag(
+            "tr",
+            _cells(row, columns, browser),
+            aria_current=number == sheet.cursor and "true",
+            data_reveal=number == sheet.cursor and on_move is not None,
+            on_click=partial(on_move, sheet.moves[number]) if on_move and sheet.moves else None,
+        )
+        for number, row in enumerate(sheet.rows)
+    )
+    name = "div.sheet" if sheet.cursor is None else "div.sheet.lines"
+    return columns > 0 and tag(name, tag("table", tag("tbody", rows)), tabindex=0, role="group", aria_label="Table")
+
+
+def _cells(row: tuple[Box, ...], columns: int, browser: Browser) -> Iterator[Element]:
+    for column, box in enumerate(row, 1):
+        is_entry, is_bar = box.look in ENTRY_LOOKS, box.look == "bar"
+        yield tag(
+            f"td.is-{box.look}",
+            is_bar and box.part > 0 and tag("i", style=f"--part:{min(1, box.part):.3f}"),
+            tag("span", box.text),
+            colspan=column == len(row) and not is_entry and columns - column + 1,
+            style=(is_entry or is_bar) and term_style(box.colour, browser),
+        )
