@@ -10,7 +10,6 @@ from pathlib import Path
 from string import Template
 from typing import TYPE_CHECKING
 
-from raftlab.content import data_path
 from raftlab.files import whole_file
 from raftlab.scene.colours import term_colour, text_on_term
 from raftlab.tutor.course import course
@@ -40,7 +39,7 @@ def write_report(path: Path, progress: Progress, name: str, exams: Sequence[tupl
 def report_page(progress: Progress, name: str, exams: Sequence[tuple[Lesson, Words]]) -> str:
     """Return the report as HTML."""
     parts = [part for lesson, words in exams for part in _exam(lesson, words, progress.lesson(lesson.name))]
-    return Template(data_path("assets", "report.html").read_text("utf-8")).substitute(
+    return Template(Path(__file__).with_suffix(".html").read_text("utf-8")).substitute(
         name=escape(name.strip() or "My Raft course"),
         day=time.strftime("%Y-%m-%d"),
         body="\n".join([*parts, *_course(progress)]),

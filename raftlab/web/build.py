@@ -18,6 +18,7 @@ from importlib import metadata, util
 from pathlib import Path
 from typing import Final
 
+import msgspec
 import yaml
 from msgspec.structs import asdict
 from platformdirs import user_cache_path
@@ -25,6 +26,7 @@ from platformdirs import user_cache_path
 from raftlab.content import data_path
 from raftlab.core.errors import RaftlabError
 from raftlab.scene.colours import DARK, LIGHT, Theme
+from raftlab.tutor.course import INDEX, course
 from raftlab.web.recording import RECORDED, write_recordings
 
 PYODIDE: Final = (
@@ -70,6 +72,7 @@ def _write_static(parts: Path) -> None:
     shutil.copytree(_HERE / "static", parts, ignore=shutil.ignore_patterns("*.css"))
     shutil.copytree(data_path("assets", "fonts"), parts / "fonts", ignore=shutil.ignore_patterns("*.py", "*.md"))
     shutil.copytree(data_path("lessons"), parts / "lessons")
+    (parts / "lessons" / INDEX).write_bytes(msgspec.json.encode(course()))
     painter = (_HERE.parent / "exports" / "page" / "painter.js").read_bytes()
     (parts / "painter.js").write_bytes(painter + b"export { KINDS, paint };\n")
     colours = f"{_colours(LIGHT)}\n@media (prefers-color-scheme: dark) {{ {_colours(DARK)} }}\n"
