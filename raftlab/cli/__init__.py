@@ -23,6 +23,7 @@ COMMANDS: Final[dict[str, str]] = {
     "show": "Show a cluster in a large window for a classroom.",
     "debug": "Step through a trace, or through the logs of a real cluster.",
     "diagnose": "Read the logs of a cluster, and say what went wrong.",
+    "check": "Check your own Raft, and show the first rule that breaks.",
     "etcd": "Explain and check the configuration files of etcd.",
     "run": "Run a scenario, and check the rules of Raft.",
     "scenarios": "List the scenarios that come with raftlab.",

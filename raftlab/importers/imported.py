@@ -64,7 +64,8 @@ class Imported(Struct):
     None for what no single line says. `nodes` are the keys in order of appearance. `unit` is "clock" (at_us counts
     microseconds since the Unix epoch) or "step" (the source has no clock; at_us counts events). `clocks` says by how
     many microseconds the clocks of some nodes were ahead (behind: below 0) before they were put right; `origins` keep
-    the stamps as they were. `cut_short` names a file that is incomplete.
+    the stamps as they were. `cut_short` names a file that is incomplete. `checked`: the reader has checked the rules
+    itself, and the broken ones are among the events.
     """
 
     events: list[Event]
@@ -75,6 +76,7 @@ class Imported(Struct):
     files: list[FileReport]
     clocks: dict[str, int] = {}
     cut_short: str = ""
+    checked: bool = False
 
 
 UNSEEN_AFTER_US: Final = 1_000_000

@@ -29,6 +29,7 @@ from raftlab.importers.patterns.events import check_samples, read_with
 from raftlab.importers.patterns.format_file import read_detect, read_format
 from raftlab.importers.source import Source, Unread, gather_sources, head_of
 from raftlab.importers.text_log import INCOMPLETE
+from raftlab.own_raft import reader as own_raft
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Sequence
@@ -90,7 +91,7 @@ FORMATS: Final = tuple(map(FormatFile, sorted(Path(__file__).with_name("formats"
 PARTS: Final = tuple(cast("Part", module) for module in (etcd_wal, etcd_wire, etcd_status, etcd_log))
 """The formats of an etcd cluster. The most specific one comes first."""
 
-IMPORTERS: Final = tuple(cast("Importer", module) for module in (etcd_ndjson, etcd_script, *FORMATS, shiviz))
+IMPORTERS: Final = tuple(cast("Importer", module) for module in (etcd_ndjson, own_raft, etcd_script, *FORMATS, shiviz))
 """All other formats. They are tried in this order, and before the PARTS."""
 
 _ALL: Final[tuple[Importer | Part, ...]] = (*IMPORTERS, *PARTS)
@@ -118,7 +119,7 @@ def _reader_for(head: bytes) -> Importer | Part | None:
 
 
 @contextmanager
-def _without_collector() -> Iterator[None]:
+def without_collector() -> Iterator[None]:
     """Pause Python's garbage collector. It would search all lines again and again, although all are still needed."""
     was_enabled = gc.isenabled()
     gc.disable()
@@ -129,7 +130,7 @@ def _without_collector() -> Iterator[None]:
             gc.enable()
 
 
-@_without_collector()
+@without_collector()
 def read(paths: Sequence[Path | str], kind: str | None = None, progress: Progress | None = None) -> Imported:
     """Read the files and folders of one cluster into one trace.
 

@@ -107,7 +107,8 @@ def open_traces(
     checker = Checker()
     for position, (event, origin) in enumerate(zip(imported.events, imported.origins, strict=True)):
         timeline.append(event, origin)
-        checker.observe(position, event)
+        if not imported.checked:
+            checker.observe(position, event)
     return Opened(timeline, imported.files, checker.broken)
 
 

@@ -1,0 +1,82 @@
+"""Print the answer of `raftlab check`."""
+
+from __future__ import annotations
+
+import shlex
+import shutil
+import sys
+import textwrap
+from pathlib import Path
+from typing import TYPE_CHECKING, Any, Final
+
+import click
+
+from raftlab.core.screen_text import screen_text
+
+if TYPE_CHECKING:
+    from collections.abc import Sequence
+
+    from raftlab.own_raft.answer import Answer
+
+_RED: Final[dict[str, Any]] = {"fg": "bright_red", "bold": True}
+
+
+def print_table(rows: Sequence[tuple[str, str, Answer]]) -> None:
+    """Print one line for each recording: its name, the result of its test (or ""), and its first broken rule."""
+    names, results = max(len(it[0]) for it in rows), max(len(it[1]) for it in rows)
+    click.echo()
+    for name, result, answer in rows:
+        start = f"  {name:{names}}   {result:{results + 3}}" if results else f"  {name:{names}}   "
+        if answer.first:
+            click.echo(_styled(start) + _styled(f"{answer.first.invariant} broken", **_RED))
+        else:
+            click.echo(_styled(start, dim=True) + _styled("no rule broken", dim=True))
+    click.echo()
+
+
+def print_answer(answer: Answer) -> None:
+    """Print the first broken rule with its proof and advice, and the notes."""
+    if first := answer.first:
+        rule = first.rule
+        _paragraph(first.text, bold=True)
+        _paragraph(f"The rule {first.invariant} (Raft paper, section {rule.section}): {rule.sentence}", dim=True)
+        click.echo()
+        rows = [(f"{Path(it.file).name}:{it.line}", it.node, f"term {it.term}", it.role) for it in first.steps]
+        widths = [max(map(len, column)) + 3 for column in zip(*rows, strict=True)]
+        fits = 2 + sum(widths) + max(len(it.text) for it in first.steps) <= shutil.get_terminal_size().columns
+        for row, step in zip(rows, first.steps, strict=True):
+            place, *others = map(str.ljust, row, widths)
+            start = "  " + _styled(place, dim=True) + "".join(map(screen_text, others))
+            click.echo((start if fits else start.rstrip() + "\n    ") + _styled(step.text, bold=True))
+        click.echo()
+        _paragraph(f"{rule.look_at} {rule.advice}")
+        click.echo()
+    for note in answer.notes:
+        _paragraph(note)
+        click.echo()
+    if first:
+        command = _styled(shlex.join(["raftlab", "debug", *answer.files]), bold=True)
+        click.echo(f"To see it: {command}")
+
+
+def offer_debugger(answer: Answer) -> None:
+    """In a terminal, wait for one key. Enter opens the debugger at the first broken rule."""
+    if answer.first and sys.stdin.isatty() and sys.stdout.isatty():
+        _paragraph("Press Enter to see it now, or another key to quit.", dim=True)
+        try:
+            key = click.getchar()
+        except (EOFError, KeyboardInterrupt):
+            return
+        if key in ("\r", "\n", "d"):
+            from raftlab.cli.debug import command
+
+            click.get_current_context().invoke(command, traces=answer.files)
+
+
+def _styled(text: str, **style: Any) -> str:
+    return click.style(screen_text(text), **style)
+
+
+def _paragraph(text: str, **style: Any) -> None:
+    for line in textwrap.wrap(text, min(100, max(40, shutil.get_terminal_size().columns - 1))):
+        click.echo(_styled(line, **style))

@@ -1,0 +1,12 @@
+"""The invariants for a recording: it shows the states of the nodes, but no messages.
+
+Many things can happen between two states of a node, in an unknown order. So these rules compare states, and not events.
+A rule reports only what no correct Raft can show. If it needs a `Claim`, it counts only if the recording supports it.
+"""
+
+from __future__ import annotations
+
+from raftlab.core.invariants.recorded.checker import check_states
+from raftlab.core.invariants.recorded.state import Claim, Proof, State, Violation
+
+__all__ = ["Claim", "Proof", "State", "Violation", "check_states"]

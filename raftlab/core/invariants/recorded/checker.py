@@ -1,0 +1,50 @@
+"""Give each state to the rules. On one line, the rule for a cause comes before the rules for its effects."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from raftlab.core.invariants.recorded.disks import Disks
+from raftlab.core.invariants.recorded.elections import Elections
+from raftlab.core.invariants.recorded.logs import Logs
+from raftlab.core.invariants.recorded.state import Claim, Findings, State, Violation
+from raftlab.core.model import LEADER
+
+if TYPE_CHECKING:
+    from collections.abc import Sequence
+
+
+def check_states(states: Sequence[State], claims: set[Claim]) -> list[Violation]:
+    """Return the first violation of each rule, the earliest first. Remove the claims that the states disprove."""
+    found = Findings(claims)
+    elections = Elections(found, len({it.node for it in states}))
+    logs = Logs(found, elections)
+    disks = Disks(found, elections, logs)
+    if Claim.ORDER not in claims:  # A vote or a copy can seem to come too late.
+        for state in states:
+            elections.count(state)
+            logs.count(state)
+    for state in states:
+        old = state.previous
+        if state.added:
+            logs.count(state)
+        if state.dead:  # The process can still answer, so its votes and copies count.
+            elections.count(state)
+            if old.line:
+                disks.killed_us.setdefault(state.node, state.at_us)
+            continue
+        if not old.line and logs.commits:
+            claims.discard(Claim.VOTERS)  # This can be a membership change.
+        if state.restarted:
+            disks.restarted(state)
+        if state.unsaved and not old.unsaved:
+            disks.unsaved(state)
+        if state.term != old.term or state.vote != old.vote or state.role is not old.role:
+            elections.changed(state)
+            if state.role is LEADER:
+                logs.leads(state)
+        if state.log is not old.log:
+            logs.changed(state)
+        if state.commit != old.commit:
+            logs.committed(state)
+    return found.proven()

@@ -1,0 +1,114 @@
+"""Saved Before Seen and Persistent State: the term, the vote and the log must survive a crash (Figure 2)."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, Final
+
+from raftlab.core.invariants.recorded.state import Claim, Findings, Proof, State
+from raftlab.core.model import CANDIDATE, LEADER
+
+if TYPE_CHECKING:
+    from raftlab.core.invariants.recorded.elections import Elections
+    from raftlab.core.invariants.recorded.logs import Logs
+
+_KILL_US: Final = 5_000
+"""A test first takes a node's network and disk away, and then kills it. The node can run for so long in between."""
+
+
+class Disks:
+    """Checks what the nodes save. `killed_us` has the nodes that are down, with the time of their crash."""
+
+    def __init__(self, found: Findings, elections: Elections, logs: Logs) -> None:
+        self.killed_us: dict[str, int] = {}
+        self._found, self._elections, self._logs = found, elections, logs
+
+    def unsaved(self, state: State) -> None:
+        """Report a state that is not on disk."""
+        old, node = state.previous, state.node
+        if state.has_new_snapshot or state.restarted or not state.term:
+            return  # Other code saves snapshots, and often it doesn't tell the recorder.
+        if state.has_new_vote:
+            text = f"{node} votes for {state.vote}, but doesn't save its vote."
+        elif state.term != old.term:
+            text = f"{node} goes to term {state.term}, but doesn't save it."
+        elif state.log is not old.log:
+            text = f"{node} changes its log, but doesn't save it."
+        else:
+            text = f"{node} changes its state, but doesn't save it."
+        self._found.add(
+            "Saved Before Seen",
+            text,
+            Proof(old, "unsaved", f"{node} has no unsaved changes."),
+            Proof(state, "unsaved", f"Others can see the new state of {node}, but it is not on disk."),
+        )
+
+    def restarted(self, state: State) -> None:
+        """Check that a node still has its term, its vote and its log."""
+        old, node, entry = state.previous, state.node, state.deleted
+        if self._lost_nothing_important(state, self.killed_us.pop(node, state.at_us)):
+            return
+        if state.term < old.term:
+            self._found.add(
+                "Persistent State",
+                f"{node} forgets term {old.term} when it restarts.",
+                Proof(old, "term", f"{node} is in term {old.term}."),
+                Proof(state, "term", f"{node} restarts in term {state.term}."),
+            )
+        elif state.term == old.term and old.vote not in (None, state.vote):
+            self._found.add(
+                "Persistent State",
+                f"{node} forgets its vote when it restarts.",
+                Proof(old, "vote", f"{node} has voted for {old.vote} in term {old.term}."),
+                Proof(state, "vote", f"{node} restarts without this vote."),
+                # Some nodes change their vote when they hear from the leader.
+                needs=(Claim.EVERY_CHANGE,) if state.term in self._elections.leaders else (),
+            )
+        elif state.log.last_index < old.log.snapshot_index:
+            self._lost_entry(state, state.log.last_index + 1)
+        elif entry is not None and not state.log.snapshot_index > old.log.snapshot_index:
+            # The first line can come late. Then a leader can have deleted the entry since the restart.
+            if entry.index <= old.commit or (state.term == old.term and self._logs.leader_has(state.term, entry)):
+                self._lost_entry(state, entry.index)
+            elif state.term == old.term and not state.added and state.term not in self._elections.leaders:
+                self._lost_entry(state, entry.index, (Claim.EVERY_CHANGE,))
+
+    def _lost_entry(self, state: State, index: int, needs: tuple[Claim, ...] = ()) -> None:
+        self._found.add(
+            "Persistent State",
+            f"{state.node} loses entry {index} when it restarts.",
+            Proof(state.previous, "last", f"{state.node} has entry {index}."),
+            Proof(state, "last", f"{state.node} restarts without this entry."),
+            needs=needs,
+            index=index,
+        )
+
+    def _lost_nothing_important(self, state: State, killed_us: int) -> bool:
+        """Return whether the node is back in an earlier state, and no node has relied on the changes since then."""
+        old, lost = state.previous, []
+        while _saved(old) != _saved(state):
+            if not old.line or old.restarted or not self._can_be_lost(old, 0 < killed_us - old.at_us < _KILL_US):
+                return False
+            if old.has_new_vote:
+                lost.append(old.term)
+            old = old.previous
+        for term in lost:
+            self._elections.votes.pop((term, state.node), None)
+        return True
+
+    def _can_be_lost(self, state: State, while_killed: bool) -> bool:
+        if state.added and state.added[0].index <= self._logs.highest_commit:
+            first = state.added[0]
+            if 2 * len(self._logs.copies[first.index, first.term]) > self._elections.size:
+                return False
+        if state.has_new_vote:
+            leader = self._elections.leaders.get(state.term)
+            if leader is not None and leader.node == state.vote:
+                return False
+            if state.role is CANDIDATE and len(self._elections.voters[state.term, state.node]) == 1:
+                return state.term > 1  # An empty disk is no accident.
+        # A leader can write to its disk while it sends the entries (dissertation 10.2.1).
+        return while_killed or state.role is LEADER or _saved(state) == _saved(state.previous)
+
+
+def _saved(state: State) -> tuple[object, ...]:
+    return state.term, state.vote, state.log.last_index, state.log.last_term

@@ -1,0 +1,204 @@
+"""The rules for storing, deleting and committing entries."""
+
+from __future__ import annotations
+
+import re
+from collections import defaultdict
+from typing import TYPE_CHECKING, Final
+
+from raftlab.core.invariants.recorded.state import Claim, Findings, Proof, State
+from raftlab.core.model import FOLLOWER, LEADER
+
+if TYPE_CHECKING:
+    from raftlab.core.invariants.recorded.elections import Elections
+    from raftlab.core.log import Entry
+
+_CUT_AT: Final = 60
+"""Recorders write only so many characters of a command."""
+
+
+class Logs:
+    """Remembers all entries, by index and term. `commits` are the states that committed more than all before them."""
+
+    def __init__(self, found: Findings, elections: Elections) -> None:
+        self.copies: defaultdict[tuple[int, int], set[str]] = defaultdict(set)
+        self.commits: list[State] = []
+        self.highest_commit = 0
+        self._found, self._elections = found, elections
+        self._stored: dict[tuple[int, int], tuple[Entry, int | None, State]] = {}  # with the term of the entry before
+        self._committed: dict[int, tuple[Entry, State]] = {}
+
+    def count(self, state: State) -> None:
+        """Count the node's copies of its new entries."""
+        for entry in state.added:
+            self.copies[entry.index, entry.term].add(state.node)
+
+    def leader_has(self, term: int, entry: Entry) -> bool:
+        """Return whether it is sure that the leader of a term has an entry."""
+        leader = self._elections.leaders.get(term)
+        return entry.term == term or (leader is not None and leader.log.term_at(entry.index) == entry.term)
+
+    def changed(self, state: State) -> None:
+        """Check a log that has changed."""
+        if state.deleted is not None and not state.restarted:
+            self._deleted(state, state.deleted)
+        if state.has_new_snapshot:
+            self._snapshot(state)
+        before = state.log.term_at(state.added[0].index - 1) if state.added else None
+        for entry in state.added:
+            other, other_before, first = self._stored.setdefault((entry.index, entry.term), (entry, before, state))
+            if first is state:
+                if (
+                    state.role is FOLLOWER
+                    and len(self.copies[entry.index, entry.term]) == 1
+                    and not self._found.proven()
+                ):
+                    self._found.claims.discard(Claim.EVERY_CHANGE)  # The leader's line is missing.
+            elif before != other_before and before and other_before:
+                self._found.add(
+                    "Log Matching",
+                    f"Two logs have entry {entry.index} from term {entry.term}, but they differ before it.",
+                    Proof(
+                        first,
+                        "log",
+                        f"{first.node} stores entry {entry.index} after an entry from term {other_before}.",
+                    ),
+                    Proof(state, "log", f"{state.node} stores entry {entry.index} after an entry from term {before}."),
+                    index=entry.index - 1,
+                )
+            elif entry.text != other.text and commands_differ(entry.text, other.text):
+                self._found.add(
+                    "Log Matching",
+                    f"Entry {entry.index} from term {entry.term} has two different commands.",
+                    Proof(first, "log", f"{first.node} stores `{other.text}` as entry {entry.index}."),
+                    Proof(state, "log", f"{state.node} stores `{entry.text}` as entry {entry.index}."),
+                    index=entry.index,
+                )
+            before = entry.term
+
+    def _deleted(self, state: State, entry: Entry) -> None:
+        old, node, index = state.previous, state.node, entry.index
+        deletes = Proof(state, "log" if state.added else "last", f"{node} no longer has this entry.")
+        has = Proof(old, "last", f"{node} has entry {index} from term {entry.term}.")
+        if state.role is old.role is LEADER and state.term == old.term:
+            self._found.add(
+                "Leader Append-Only", f"Leader {node} deletes its entry {index}.", has, deletes, index=index
+            )
+        elif (
+            self.leader_has(state.term, entry) and not state.has_new_snapshot and state.log.term_at(index) != entry.term
+        ):
+            text = f"{node} deletes entry {index}, but its leader has the same entry."
+            needs = () if state.term == old.term else (Claim.EVERY_CHANGE,)  # A leader in between can delete it.
+            self._found.add("Needless Truncation", text, has, deletes, needs=needs, index=index)
+        if index <= old.commit:
+            has = Proof(old, "commit", f"{node} has committed entry {index}.")
+            self._found.add(
+                "Commit Is Final", f"{node} deletes the committed entry {index}.", has, deletes, index=index
+            )
+
+    def _snapshot(self, state: State) -> None:
+        index, term = state.log.snapshot_index, state.log.snapshot_term
+        if term and index in self._committed:
+            entry, first = self._committed[index]
+            if entry.term != term:
+                self._found.add(
+                    "Snapshot Term",
+                    f"The snapshot of {state.node} has the wrong term for entry {index}.",
+                    _commits(first, entry),
+                    Proof(state, "before", f"{state.node} says that entry {index} is from term {term}."),
+                    index=index,
+                )
+
+    def leads(self, state: State) -> None:
+        """Check that a new leader has the last entry that was committed in a lower term."""
+        first = next((it for it in reversed(self.commits) if it.term < state.term), None)
+        entry = first.log.entry(first.commit) if first else None
+        if first is None or entry is None or entry.index <= state.log.snapshot_index:
+            return
+        if entry.index > state.log.last_index or (state.log.term_at(entry.index) or entry.term) != entry.term:
+            self._found.add(
+                "Leader Completeness",
+                f"{state.node} leads term {state.term} without the committed entry {entry.index}.",
+                _commits(first, entry),
+                Proof(state, "role", f"{state.node} is the leader, but it doesn't have this entry."),
+                index=entry.index,
+            )
+
+    def committed(self, state: State) -> None:
+        """Check a new commit index."""
+        old, node, commit, log = state.previous, state.node, state.commit, state.log
+        if commit < old.commit:
+            # Figure 2's min(leaderCommit, index of last new entry) can lower it, but only if the leader is ahead.
+            if not state.restarted and (state.role is LEADER or self.highest_commit <= old.commit):
+                text = f"{node} lowers its commit index from {old.commit} to {commit}."
+                self._found.add("Monotonic Commit", text, _commit_index(old), _commit_index(state))
+            return
+        if commit > log.last_index:
+            text = f"{node} commits entry {commit}, but its log ends at index {log.last_index}."
+            self._found.add("Commit Within Log", text, _commit_index(old), _commit_index(state))
+            commit = log.last_index
+        # After any other state, the node can have learned this commit index as a follower.
+        if (
+            state.role is LEADER
+            and (entry := log.entry(commit))
+            and (entry.term == state.term or (old.term == state.term and old.role is not FOLLOWER))
+        ):
+            self._leader_commits(state, entry)
+        # If two logs have the same entry, Log Matching checks the entries before it.
+        shared = min(commit, self.highest_commit)
+        if shared > old.commit and self._differs(state, shared) and not self._found.has("State Machine Safety"):
+            while shared - 1 > old.commit and self._differs(state, shared - 1):
+                shared -= 1
+            other, first = self._committed[shared]
+            text = f"Two different entries are committed at index {shared}."
+            mine = _commits(state, log.between(shared, shared)[0])
+            self._found.add("State Machine Safety", text, _commits(first, other), mine, index=shared)
+        if commit > self.highest_commit:
+            for entry in log.between(self.highest_commit + 1, commit):
+                self._committed[entry.index] = (entry, state)
+            self.highest_commit = commit
+            self.commits.append(state)
+
+    def _differs(self, state: State, index: int) -> bool:
+        entry, known = state.log.entry(index), self._committed.get(index)
+        return entry is not None and known is not None and entry.term != known[0].term
+
+    def _leader_commits(self, state: State, entry: Entry) -> None:
+        node, index, size = state.node, entry.index, self._elections.size
+        if entry.term < state.term and size > 1 and not self._found.has("Own Term"):
+            self._found.add(
+                "Own Term",
+                f"Leader {node} commits entry {index} from an older term too early.",
+                Proof(state.since(entry), "log", f"{node} stores entry {index} from term {entry.term}."),
+                Proof(state, "commit", f"{node} commits this entry, but no entry from its own term {state.term}."),
+                index=index,
+            )
+        copies = len(self.copies[index, entry.term])
+        if 2 * copies <= size and index > self.highest_commit:
+            self._found.add(
+                "Quorum Commit",
+                f"{node} commits entry {index}, but it is on only {copies} of {size} nodes.",
+                _commit_index(state.previous),
+                _commits(state, entry),
+                needs=(Claim.EVERY_CHANGE, Claim.VOTERS),
+                index=index,
+            )
+
+
+def commands_differ(one: str, other: str) -> bool:
+    """Return whether two texts can't be the same command.
+
+    After its way through the network, a command can print with other addresses, brackets or order of keys.
+    """
+    if not one or not other or max(len(one), len(other)) == _CUT_AT:
+        return False
+    words = [sorted(re.findall(r"-?\w+", re.sub(r"(0x|@)[0-9a-fA-F]{5,}", "", it))) for it in (one, other)]
+    return words[0] != words[1]
+
+
+def _commits(state: State, entry: Entry) -> Proof:
+    return Proof(state, "commit", f"{state.node} commits entry {entry.index} from term {entry.term}.")
+
+
+def _commit_index(state: State) -> Proof:
+    return Proof(state, "commit", f"The commit index of {state.node} is {state.commit}.")

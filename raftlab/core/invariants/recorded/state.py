@@ -1,0 +1,108 @@
+"""The state of a node in one line of a recording, and what the rules find out about such states."""
+
+from __future__ import annotations
+
+from enum import Enum, auto
+
+from msgspec import Struct
+
+from raftlab.core.log import Entry, Log
+from raftlab.core.model import FOLLOWER, Role
+
+
+class Claim(Enum):
+    """Something that is true for some recordings only."""
+
+    EVERY_CHANGE = auto()  # Each new term, vote and entry has a line.
+    ORDER = auto()  # The lines of different nodes are in their true order.
+    VOTERS = auto()  # The nodes of the recording are the voters, from the start to the end.
+    VOTES = auto()  # The lines tell the votes.
+    ONLY_VOTES = auto()  # The nodes don't also store the name of their leader as their vote.
+    ENTRIES = auto()  # The lines list all entries.
+
+
+class State(Struct, gc=False):
+    """A node after one line. `previous` is its state before. A node's first state follows an empty one, on line 0.
+
+    `added` are the new entries, and `deleted` is the first entry that is gone. `dead`: the test has killed the process.
+    """
+
+    node: str
+    log: Log
+    previous: State
+    file: str = ""
+    line: int = 0
+    at_us: int = 0
+    term: int = 0
+    role: Role = FOLLOWER
+    vote: str | None = None
+    commit: int = 0
+    unsaved: bool = False
+    restarted: bool = False
+    dead: bool = False
+    added: tuple[Entry, ...] = ()
+    deleted: Entry | None = None
+
+    @property
+    def has_new_vote(self) -> bool:
+        """Whether the line before didn't show this vote."""
+        return self.vote is not None and (self.vote != self.previous.vote or self.term != self.previous.term)
+
+    @property
+    def has_new_snapshot(self) -> bool:
+        """Whether the log begins at another index than before."""
+        return self.log.snapshot_index != self.previous.log.snapshot_index
+
+    def since(self, entry: Entry) -> State:
+        """Return the state in which the node stored this entry of its log."""
+        state = self
+        while state.previous.log.entry(entry.index) == entry:
+            state = state.previous
+        return state
+
+
+class Proof(Struct, frozen=True):
+    """A state that proves something, the field of its line that matters, and a sentence about it."""
+
+    state: State
+    field: str
+    text: str
+
+
+class Violation(Struct, frozen=True):
+    """A broken rule. It breaks in the state of the last proof. `index` is the entry that it is about, or 0."""
+
+    invariant: str
+    text: str
+    proofs: tuple[Proof, ...]
+    index: int = 0
+
+    @property
+    def state(self) -> State:
+        """The state in which the rule breaks."""
+        return self.proofs[-1].state
+
+
+class Findings:
+    """The violations so far. A later line can still disprove a claim that one of them needs."""
+
+    def __init__(self, claims: set[Claim]) -> None:
+        self.claims = claims
+        self._found: dict[tuple[str, tuple[Claim, ...]], Violation] = {}
+
+    def add(self, invariant: str, text: str, *proofs: Proof, needs: tuple[Claim, ...] = (), index: int = 0) -> None:
+        """Note a violation. One that is about an entry needs the entries."""
+        violation = Violation(invariant, text, tuple(it for it in proofs if it.state.line), index)
+        self._found.setdefault((invariant, (*needs, Claim.ENTRIES) if index else needs), violation)
+
+    def has(self, invariant: str) -> bool:
+        """Return whether a rule about entries is broken already. Then nobody needs to search for another proof."""
+        return (invariant, (Claim.ENTRIES,)) in self._found
+
+    def proven(self) -> list[Violation]:
+        """Return the first violation of each rule, among those whose claims are true."""
+        first: dict[str, Violation] = {}
+        for (invariant, needs), violation in self._found.items():
+            if self.claims.issuperset(needs):
+                first.setdefault(invariant, violation)
+        return list(first.values())

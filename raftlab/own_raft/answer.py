@@ -1,0 +1,127 @@
+"""The answer of `raftlab check` as plain data. The terminal, the site and HTML pages show the same answer."""
+
+from __future__ import annotations
+
+import json
+from typing import TYPE_CHECKING, Any, Final
+
+from msgspec import Struct
+
+from raftlab.core.events import InvariantBroken
+from raftlab.core.invariants.recorded import Claim, Proof, Violation
+from raftlab.importers.registry import without_collector
+from raftlab.importers.source import Source
+from raftlab.own_raft.reader import trace_of
+from raftlab.own_raft.recording import Recording, read_recording
+from raftlab.own_raft.rules import RULES, Rule
+
+if TYPE_CHECKING:
+    from collections.abc import Sequence
+    from pathlib import Path
+
+    from raftlab.importers.imported import Imported
+
+_UNCHECKED: Final = {
+    Claim.ENTRIES: "Some entries up to `last` are never listed in `log`. So raftlab can't check logs and majorities.",
+    Claim.EVERY_CHANGE: "The recording doesn't show every change. So raftlab can't check majorities.",
+    Claim.VOTERS: "The recording doesn't show which nodes are voters. So raftlab can't check majorities.",
+    Claim.VOTES: "No `vote` in the recording is the name of a node. So raftlab can't check votes.",
+}
+
+
+class Step(Struct, frozen=True):
+    """A line that proves a finding. `fields` and `marked` are parts of its JSON. `marked` matters most."""
+
+    text: str
+    file: str
+    line: int
+    event: int
+    node: str
+    term: int
+    role: str
+    fields: str
+    marked: str
+
+
+class Finding(Struct, frozen=True):
+    """A broken rule. `text` is the headline, and `event` the position of its InvariantBroken in the trace."""
+
+    invariant: str
+    event: int
+    line: int
+    text: str
+    rule: Rule
+    steps: tuple[Step, ...]
+
+
+class Answer(Struct, frozen=True):
+    """The result for one cluster. `broken` has each broken rule once, the first one first. `notes` are sentences."""
+
+    files: tuple[str, ...]
+    lines: int
+    events: int
+    nodes: tuple[str, ...]
+    broken: tuple[Finding, ...]
+    notes: tuple[str, ...]
+
+    @property
+    def file(self) -> str:
+        """The file that names the recording."""
+        return self.files[0]
+
+    @property
+    def first(self) -> Finding | None:
+        """The first broken rule. The others are mostly its effects."""
+        return self.broken[0] if self.broken else None
+
+    def as_json(self) -> dict[str, Any]:
+        """Return what `--format json` prints."""
+        broken = [{key: getattr(it, key) for key in ("invariant", "event", "line", "text")} for it in self.broken]
+        return {"file": self.file, "lines": self.lines, "events": self.events, "broken": broken}
+
+
+@without_collector()
+def check(*paths: Path | str) -> Answer:
+    """Check one cluster: one file, or one file for each node. Raise TraceError if a file is not a recording."""
+    recording = read_recording([Source(it) for it in paths])
+    trace = trace_of(recording)
+    positions = (at for at, it in enumerate(trace.events) if type(it) is InvariantBroken)
+    broken = tuple(_finding(it, next(positions), recording, trace) for it in recording.violations)
+    lines = sum(it.lines for it in recording.files)
+    return Answer(tuple(recording.texts), lines, len(trace.events), recording.nodes, broken, _notes(recording))
+
+
+def check_all(paths: Sequence[Path | str]) -> list[Answer]:
+    """Check each file alone. But if each file has only one node, and all nodes differ, check them as one cluster."""
+    answers = [check(it) for it in paths]
+    if len(answers) > 1 and len({it.nodes for it in answers if len(it.nodes) == 1}) == len(answers):
+        return [check(*paths)]
+    return answers
+
+
+def _notes(recording: Recording) -> tuple[str, ...]:
+    notes = [text for claim, text in _UNCHECKED.items() if claim not in recording.claims][:1]
+    return tuple(filter(None, (recording.cut_short, *notes)))
+
+
+def _finding(violation: Violation, event: int, recording: Recording, trace: Imported) -> Finding:
+    steps = tuple(_step(it, event, recording, trace) for it in violation.proofs)
+    return Finding(violation.invariant, event, violation.state.line, violation.text, RULES[violation.invariant], steps)
+
+
+def _step(proof: Proof, event: int, recording: Recording, trace: Imported) -> Step:
+    state = proof.state
+    while (origin := trace.origins[event]) and (origin.file != state.file or origin.line > state.line):
+        event -= 1
+    line = json.loads(
+        recording.texts[state.file][state.line - 1].decode(errors="replace").lstrip("\ufeff"),
+        parse_int=lambda it: int(it[:99]),
+    )
+    fields = " ".join(_field(line, it) for it in ("node", "term", "role") if it != proof.field)
+    marked = _field(line, proof.field) if proof.field in line else ""
+    return Step(proof.text, state.file, state.line, event, state.node, state.term, state.role.value, fields, marked)
+
+
+def _field(line: dict[str, Any], name: str) -> str:
+    text = f'"{name}":{json.dumps(line[name], separators=(",", ":"))}'
+    return text if len(text) <= 40 else f"{text[:39]}…"

@@ -1,0 +1,266 @@
+"""Read the lines of a recording, and make the whole state of a node from each."""
+
+from __future__ import annotations
+
+import re
+from functools import lru_cache
+from heapq import merge
+from typing import TYPE_CHECKING, Annotated, Any, Final
+
+import msgspec
+from msgspec import Meta, Struct
+
+from raftlab.core.errors import TraceError
+from raftlab.core.invariants.recorded import Claim, State, Violation, check_states
+from raftlab.core.invariants.recorded.logs import commands_differ
+from raftlab.core.log import UNKNOWN, Entry, Log
+from raftlab.core.model import FOLLOWER, LEADER, Role
+from raftlab.importers.imported import FileReport
+from raftlab.importers.printable import printable
+from raftlab.importers.source import LINE_BYTES
+from raftlab.importers.stamps import LAST_S
+
+if TYPE_CHECKING:
+    from collections.abc import Sequence
+
+    from raftlab.importers.source import Progress, Source
+
+KIND: Final = "state-lines"
+MOST_NODES: Final = 100
+_Number = Annotated[int, Meta(ge=0, le=1 << 53)]
+_ROLES: Final = {it.value.replace("_", ""): it for it in Role}
+_STOPPED: Final = ("dead", "down", "shutdown", "stopped", "killed")
+_EXAMPLE: Final = '{"node":"S1","term":1,"role":"leader","vote":"S1","commit":0,"last":1,"log":[[1,1,"x=1"]]}'
+_HINTS: Final = {
+    "node": '`node` must be the name of the node, such as "S1"',
+    "term": "`term` must be the current term: a whole number, 0 or higher",
+    "role": '`role` must be "follower", "candidate" or "leader". If your roles are numbers, record their names',
+    "vote": "`vote` must be the name of a node, or null for nobody",
+    "commit": "`commit` must be the commit index: 0 or higher. If your first entry has index 0, add 1 to each index",
+    "last": "`last` must be the last index of the log: 0 or higher. "
+    "If your first entry has index 0, add 1 to each index",
+    "first": "`first` must be the first index after the snapshot: at most `last` + 1",
+    "log": '`log` must list entries in their order, up to index `last`, such as [[8,3,"x=1"],[9,3,"x=2"]]',
+    "t": "`t` must be a number: the seconds since 1970",
+}
+
+
+class Line(Struct, gc=False):
+    """One line, as the recorder wrote it."""
+
+    node: str | int
+    term: _Number
+    role: str
+    commit: _Number
+    last: _Number
+    vote: str | int | None = None
+    log: list[tuple[int, Annotated[int, Meta(ge=-1, le=1 << 53)], Any]] | None = None
+    first: _Number = 1
+    before: Annotated[int, Meta(le=1 << 53)] | None = None
+    unsaved: bool | None = False
+    boot: int | float = 0
+    down: bool | None = False
+    t: Annotated[float, Meta(ge=0, le=LAST_S)] | None = None
+    every: str = ""
+    members: str = ""
+
+
+class Recording(Struct):
+    """The states of one cluster in their order, and the rules that they break. `texts` has the lines of each file."""
+
+    states: list[State]
+    nodes: tuple[str, ...]
+    claims: set[Claim]
+    violations: list[Violation]
+    files: list[FileReport]
+    texts: dict[str, list[bytes]]
+    has_clock: bool
+    cut_short: str
+
+
+def read_recording(sources: Sequence[Source], progress: Progress | None = None) -> Recording:
+    """Read and check the files of one cluster. Raise TraceError if a line is wrong."""
+    texts = {it.name: [text for _, text in it.lines(progress)] for it in sources}
+    reports = [FileReport(name, KIND, len(lines)) for name, lines in texts.items()]
+    files = [_decode(texts[it.file], it) for it in reports]
+    has_clock = all(file[0][0].t is not None for file in files)
+    if len(files) > 1:
+        _check_one_cluster(files, has_clock)
+    lines = list(merge(*files, key=lambda it: it[0].t or 0))
+    names = {str(name): printable(str(name)) for name in {it[0].node for it in lines}}
+    if len(names) > MOST_NODES:
+        text = (
+            f"this recording has {len(names)} nodes, but raftlab checks at most {MOST_NODES}. Give each node one name"
+        )
+        raise TraceError(text, file=reports[0].file)
+    claims = set(Claim)
+    if any(file[0][0].every == "timer" for file in files):
+        claims.discard(Claim.EVERY_CHANGE)
+    if len(files) > 1:
+        claims.discard(Claim.ORDER)
+    # With an even number of nodes in several files, the file of one node is probably missing.
+    if any(file[0][0].members == "change" for file in files) or (len(files) > 1 and len(names) % 2 == 0):
+        claims.discard(Claim.VOTERS)
+    if not any(str(it[0].vote) in names for it in lines):
+        claims.discard(Claim.VOTES)
+    states = _states(lines, names, claims)
+    cut_short = ""
+    for source, file in zip(sources, files, strict=True):
+        if source.cut_short or any(
+            it.startswith(b"{") and not it.rstrip().endswith(b"}") for it in texts[source.name][-1:]
+        ):
+            cut_short = f"{source.name} is incomplete. raftlab has read it up to line {file[-1][2]}."
+    violations = check_states(states, claims)
+    return Recording(states, tuple(sorted(names.values())), claims, violations, reports, texts, has_clock, cut_short)
+
+
+_Lines = list[tuple[Line, str, int]]
+"""Lines with their file and their number."""
+
+
+def _decode(texts: list[bytes], report: FileReport) -> _Lines:
+    decode, file = msgspec.json.Decoder(Line).decode, report.file
+    lines = []
+    for number, text in enumerate(texts, 1):
+        try:
+            lines.append((decode(text.decode(errors="replace").lstrip("\ufeff")), file, number))
+        except (msgspec.DecodeError, RecursionError) as error:
+            if sum(
+                it in text for it in (b'"node"', b'"term"', b'"role"', b'"commit"', b'"last"')
+            ) < 2 and not text.startswith((b'{"t"', b'{"node"')):
+                report.skip("other output")
+            elif number == len(texts) and not text.rstrip().endswith(b"}"):
+                report.skip("incomplete")
+            else:
+                raise TraceError(_mistake(error, text), file=file, line=number) from None
+    if not lines:
+        raise TraceError(f"this file is not a recording. A line of a recording looks like this: {_EXAMPLE}", file=file)
+    return lines
+
+
+def _mistake(error: Exception, text: bytes) -> str:
+    if len(text) >= LINE_BYTES:
+        return "this line is longer than 1 MB. Record only the beginning of each command"
+    if missing := re.search(r"missing required field `(\w+)`", str(error)):
+        return f"this line has no `{missing[1]}`. A whole line looks like this: {_EXAMPLE}"
+    if field := re.search(r"`\$\.(\w+)", str(error)):
+        return _HINTS.get(field[1], f"`{field[1]}` has a wrong value ({error})")
+    return (
+        "this line is not one JSON object. Write each line with a single call, so that two nodes can't mix their lines"
+    )
+
+
+def _check_one_cluster(files: list[_Lines], has_clock: bool) -> None:
+    seen: dict[str | int, str] = {}
+    for lines in files:
+        for line, file, number in lines:
+            if seen.setdefault(line.node, file) != file:
+                text = f"{seen[line.node]} also has lines of node {line.node}. Open one recording at a time"
+                raise TraceError(text, file=file, line=number)
+    if not has_clock:
+        raise TraceError("raftlab can't put the lines of several files in order. Add the time `t` to each line")
+
+
+@lru_cache(64)
+def _role(text: str) -> Role | None:
+    """Return the role for a name such as "Leader", "StateLeader" or "Role.LEADER". None is a stopped node."""
+    word = re.sub(r"^.*[.:]|state|role|[^a-z]", "", text[:100].lower())
+    return None if word in _STOPPED else _ROLES[word]
+
+
+def _states(lines: _Lines, names: dict[str, str], claims: set[Claim]) -> list[State]:
+    states = []
+    latest = {name: State(name, Log(), UNKNOWN) for name in names.values()}
+    boots: dict[str, float] = {}
+    dead: set[tuple[str, float]] = set()
+    at_us = 0
+    for line, file, number in lines:
+        node = names[str(line.node)]
+        old, boot = latest[node], boots.setdefault(node, line.boot)
+        vote = names.get(str(line.vote)) if line.term and line.vote is not None else None
+        if line.t is not None:
+            at_us = round(line.t * 1e6)
+        try:
+            role = None if line.down else _role(line.role)
+        except KeyError:
+            raise TraceError(_HINTS["role"], file=file, line=number) from None
+        if role is old.role is LEADER and line.term > old.term and vote is None and old.vote is not None:
+            role = FOLLOWER  # The node has saved the higher term. If it doesn't step down now, its next line shows it.
+        state = State(
+            node,
+            old.log,
+            old,
+            file,
+            number,
+            at_us,
+            line.term,
+            role or FOLLOWER,
+            vote,
+            line.commit,
+            bool(line.unsaved),
+            line.boot > boot,
+        )
+        states.append(state)
+        if role is None or line.boot < boot or (dead and (node, line.boot) in dead):
+            dead.add((node, line.boot))
+            state.dead, state.added = True, _entries(line)
+            if line.boot < boot:
+                state.previous = State(node, Log(), UNKNOWN)
+            continue
+        if line.log or line.last != old.log.last_index or line.first != old.log.snapshot_index + 1:
+            _change_log(state, line, claims)
+        latest[node], boots[node] = state, line.boot
+    return states
+
+
+def _entries(line: Line) -> tuple[Entry, ...]:
+    first = line.first or 1
+    return tuple(
+        [Entry(index, term, "normal", printable(str(text))) for index, term, text in line.log or () if index >= first]
+    )
+
+
+def _change_log(state: State, line: Line, claims: set[Claim]) -> None:
+    """Give the state its new log, and say which entries were added and deleted."""
+    old, new, base = state.log, _entries(line), max(0, line.first - 1)
+    if base > line.last:
+        raise TraceError(_HINTS["first"], file=state.file, line=state.line)
+    keep = new[0].index - 1 if new else line.last
+    for index, entry in enumerate(new, keep + 1):
+        if entry.index != index or index > line.last:
+            raise TraceError(_HINTS["log"], file=state.file, line=state.line)
+    if keep < old.last_index:  # A line can repeat entries that haven't changed.
+        for entry in new:
+            had = old.entry(entry.index)
+            if (
+                had is None
+                or had.term != entry.term
+                or (had.text != entry.text and commands_differ(had.text, entry.text))
+            ):
+                break
+            keep += 1
+        new = tuple(it for it in new if it.index > keep)
+    if not new and line.last == old.last_index and base == old.snapshot_index:
+        return
+    if base == old.snapshot_index:
+        log = old.copy()
+    else:
+        known = old.term_at(base) if base <= state.previous.commit else None
+        log = Log(
+            list(old.between(base + 1, keep)), base, (max(0, line.before or 0) or known or UNKNOWN) if base else 0
+        )
+    if keep < log.last_index:
+        log.truncate(keep + 1)
+    if new:
+        log.extend(new)
+    if len(log) != line.last - base:
+        log.observe_end(line.last, log.term_at(line.last) or UNKNOWN)
+        if base >= old.snapshot_index and len(old) == old.last_index - old.snapshot_index:
+            claims -= {Claim.ENTRIES, Claim.EVERY_CHANGE}
+    if keep < old.last_index:
+        gone = old.between(keep + 1, old.last_index)
+        # After a restart with an older snapshot, the line repeats entries behind new ones.
+        state.deleted = next(
+            (it for it in gone if base >= old.snapshot_index or log.term_at(it.index) != it.term), None
+        )
+    state.log, state.added = log, new
