@@ -25,6 +25,7 @@ COMMANDS: Final[dict[str, str]] = {
     "diagnose": "Read the logs of a cluster, and say what went wrong.",
     "check": "Check your own Raft, and show the first rule that breaks.",
     "etcd": "Explain and check the configuration files of etcd.",
+    "adapter": "Print the recorder for your own Raft in Go, Python, Rust or Java.",
     "run": "Run a scenario, and check the rules of Raft.",
     "scenarios": "List the scenarios that come with raftlab.",
     "import": "Turn the logs of a real cluster into a trace.",

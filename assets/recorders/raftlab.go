@@ -1,0 +1,149 @@
+package raft
+
+// This file records your Raft for `raftlab check`. Save it as raftlab.go beside your code.
+// It writes to the file that the environment variable RAFTLAB names. Without RAFTLAB, it records nothing.
+//
+// 1. Say where your state is. Use the names of your own fields:
+//
+//	func (rf *Raft) raftlab() RaftlabState {
+//		return RaftlabState{
+//			Node: rf.me, Term: rf.currentTerm, Vote: rf.votedFor, Commit: rf.commitIndex, Down: rf.killed(),
+//			Role:  [...]string{"follower", "candidate", "leader"}[rf.role],
+//			First: 1, Last: len(rf.log) - 1, // log[0] is a placeholder
+//			Entry: func(i int) (int, interface{}) { return rf.log[i].Term, rf.log[i].Command },
+//		}
+//	}
+//
+// 2. Change three lines:
+//
+//	mu RaftlabMutex            in your struct, in place of sync.Mutex
+//	rf.mu.Record(rf.raftlab)   in Make(), after readPersist() and before the first goroutine
+//	rf.mu.Saved()              at the end of persist()
+//
+// 3. Run: raftlab check -n 20 -- go test -run 3A
+
+import (
+	"encoding/json"
+	"fmt"
+	"os"
+	"regexp"
+	"sync"
+	"time"
+)
+
+// RaftlabState is the state of one node. Indexes count from 1.
+type RaftlabState struct {
+	Node, Term, Commit int
+	First, Last        int         // the first entry after the snapshot, and the last entry
+	Before             int         // with a snapshot: the term of the entry before First
+	Role               interface{} // prints as follower, candidate or leader
+	Vote               interface{} // the number of a node, or -1 for nobody
+	Down               bool        // the test has crashed this node
+	Entry              func(index int) (term int, command interface{})
+}
+
+// RaftlabMutex is a lock. Before it unlocks, it records what has changed.
+type RaftlabMutex struct {
+	sync.RWMutex
+	state func() RaftlabState
+	boot  int64
+	line  raftlabLine
+	terms []int // the terms of the recorded entries, from line.first on
+	saved *raftlabDisk
+}
+
+type raftlabDisk struct {
+	term, first, last, lastTerm int
+	vote                        interface{}
+}
+
+type raftlabLine struct {
+	raftlabDisk
+	role          interface{}
+	commit        int
+	down, unsaved bool
+}
+
+var raftlabFile = raftlabOpen(os.Getenv("RAFTLAB"))
+
+// The same command has a different address on each node.
+var raftlabAddress = regexp.MustCompile(`0x[0-9a-f]{6,}|<nil>`)
+
+func raftlabOpen(name string) *os.File {
+	if name == "" {
+		return nil
+	}
+	file, err := os.OpenFile(name, os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0644)
+	if err != nil {
+		panic(err)
+	}
+	return file
+}
+
+// Record starts the recording. The function `state` must not take the lock.
+func (m *RaftlabMutex) Record(state func() RaftlabState) {
+	if raftlabFile != nil {
+		m.state, m.boot, m.line, m.terms, m.saved = state, time.Now().UnixNano(), raftlabLine{}, nil, nil
+		m.write()
+	}
+}
+
+// Saved says that the term, the vote and the log are on disk now. Call it while you have the lock.
+func (m *RaftlabMutex) Saved() {
+	if m.state != nil {
+		disk := m.state().disk()
+		m.saved = &disk
+	}
+}
+
+// Unlock records the state, and then unlocks.
+func (m *RaftlabMutex) Unlock() {
+	if m.state != nil {
+		m.write()
+	}
+	m.RWMutex.Unlock()
+}
+
+func (s RaftlabState) disk() raftlabDisk {
+	disk := raftlabDisk{s.Term, s.First, s.Last, 0, s.Vote}
+	if disk.first < 1 {
+		disk.first = 1
+	}
+	if s.Last >= disk.first {
+		disk.lastTerm, _ = s.Entry(s.Last)
+	}
+	return disk
+}
+
+func (m *RaftlabMutex) write() {
+	s := m.state()
+	disk := s.disk()
+	line := raftlabLine{disk, s.Role, s.Commit, s.Down, m.saved != nil && *m.saved != disk}
+	if gone := line.first - m.line.first; gone >= 0 && gone <= len(m.terms) {
+		m.terms = m.terms[gone:]
+	} else {
+		m.terms = nil
+	}
+	same := 0
+	for ; same < len(m.terms) && line.first+same <= s.Last; same++ {
+		if term, _ := s.Entry(line.first + same); term != m.terms[same] {
+			break
+		}
+	}
+	if line == m.line && same == len(m.terms) {
+		return
+	}
+	m.line, m.terms = line, m.terms[:same]
+	entries := [][3]interface{}{}
+	for index := line.first + same; index <= s.Last; index++ {
+		term, command := s.Entry(index)
+		text := raftlabAddress.ReplaceAllString(fmt.Sprintf("%.1000s", fmt.Sprint(command)), "_")
+		m.terms = append(m.terms, term)
+		entries = append(entries, [3]interface{}{index, term, fmt.Sprintf("%.60s", text)})
+	}
+	log, _ := json.Marshal(entries)
+	fmt.Fprintf(raftlabFile, `{"t":%.6f,"node":"S%d","boot":%d,"term":%d,"role":"%v","vote":"S%v","commit":%d,`+
+		`"first":%d,"before":%d,"last":%d,"down":%t,"unsaved":%t,"log":%s}`+"\n",
+		float64(time.Now().UnixNano())/1e9, s.Node, m.boot, s.Term, s.Role, s.Vote, s.Commit,
+		line.first, s.Before, s.Last, s.Down, line.unsaved, log)
+}

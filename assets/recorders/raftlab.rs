@@ -1,0 +1,112 @@
+//! This file records your Raft for `raftlab check`. Save it as src/raftlab.rs, and add `mod raftlab;`.
+//! It writes to the file that the environment variable RAFTLAB names. Without RAFTLAB, it records nothing.
+//!
+//! ```text
+//! 1. Say where your state is. Use the names of your own fields:
+//!
+//!     fn record(&self) {
+//!         self.recorder.record(|| raftlab::State {
+//!             node: self.id, term: self.current_term, vote: self.voted_for, commit: self.commit_index,
+//!             role: ["follower", "candidate", "leader"][self.role as usize],
+//!             first: 1, last: self.log.len() as u64, before: 0, down: false,
+//!         }, |i| (self.log[i as usize - 1].term, &self.log[i as usize - 1].command));
+//!     }
+//!
+//! 2. Add these lines:
+//!
+//!     recorder: raftlab::Recorder           in your struct; use `Default::default()` at each start
+//!     self.record();                        after the start, before each message, and at the end of each handler
+//!     self.recorder.saved(); self.record(); after the node has written to its disk
+//!
+//! 3. Run: raftlab check -n 20 -- cargo test
+//! ```
+#![allow(dead_code)]
+
+use std::fmt::Debug;
+use std::fs::{File, OpenOptions};
+use std::io::Write;
+use std::sync::{Arc, Mutex, OnceLock};
+use std::time::{SystemTime, UNIX_EPOCH};
+
+/// The state of one node. Indexes count from 1.
+#[derive(Clone, Copy, Debug, Default, PartialEq)]
+pub struct State {
+    pub node: u64,
+    pub term: u64,
+    pub role: &'static str,
+    pub vote: Option<u64>,
+    pub commit: u64,
+    /// The first entry after the snapshot.
+    pub first: u64,
+    pub last: u64,
+    /// With a snapshot: the term of the entry before `first`.
+    pub before: u64,
+    /// The test has crashed this node.
+    pub down: bool,
+}
+
+/// The recorder of one node. Make a new one at each restart.
+#[derive(Clone, Debug, Default)]
+pub struct Recorder(Arc<Mutex<Recorded>>);
+
+#[derive(Debug, Default)]
+struct Recorded {
+    boot: Option<u128>,
+    line: (State, bool),
+    terms: Vec<u64>,
+    just_saved: bool,
+    disk: Option<(u64, Option<u64>, u64, Option<u64>)>,
+}
+
+impl Recorder {
+    /// Say that the term, the vote and the log are on disk now. Call `record` directly after it.
+    pub fn saved(&self) {
+        if file().is_some() {
+            self.0.lock().unwrap().just_saved = true;
+        }
+    }
+
+    /// Write one line if the state has changed. `entry` returns the term and the command at an index.
+    pub fn record<C: Debug>(&self, state: impl FnOnce() -> State, entry: impl Fn(u64) -> (u64, C)) {
+        let Some(mut file) = file() else { return };
+        let (mut s, mut old) = (state(), self.0.lock().unwrap());
+        s.first = s.first.max(1);
+        let disk = Some((s.term, s.vote, s.last, (s.last >= s.first).then(|| entry(s.last).0)));
+        if std::mem::take(&mut old.just_saved) {
+            old.disk = disk;
+        }
+        let unsaved = old.disk.is_some() && old.disk != disk;
+        let gone = s.first.checked_sub(old.line.0.first).unwrap_or(u64::MAX).min(old.terms.len() as u64);
+        old.terms.drain(..gone as usize);
+        let same = (s.first..=s.last).zip(&old.terms).take_while(|(i, term)| entry(*i).0 == **term).count();
+        if old.line == (s, unsaved) && same == old.terms.len() {
+            return;
+        }
+        old.line = (s, unsaved);
+        old.terms.truncate(same);
+        let mut entries = Vec::new();
+        for index in s.first + same as u64..=s.last {
+            let (term, command) = entry(index);
+            let text: String = format!("{command:?}").trim_matches('"').chars().take(60).collect();
+            let text = text.replace('\\', "\\\\").replace('"', "\\\"").replace(char::is_control, " ");
+            old.terms.push(term);
+            entries.push(format!("[{index},{term},\"{text}\"]"));
+        }
+        let now = SystemTime::now().duration_since(UNIX_EPOCH).unwrap();
+        let (t, boot, log) = (now.as_secs_f64(), *old.boot.get_or_insert(now.as_nanos()), entries.join(","));
+        let State { node, term, role, vote, commit, first, last, before, down } = s;
+        let vote = vote.map_or("null".to_string(), |node| format!("\"S{node}\""));
+        let line = format!(
+            "{{\"t\":{t:.6},\"node\":\"S{node}\",\"boot\":{boot},\"term\":{term},\"role\":\"{role}\",\"vote\":{vote},\
+             \"commit\":{commit},\"first\":{first},\"before\":{before},\"last\":{last},\"down\":{down},\
+             \"unsaved\":{unsaved},\"log\":[{log}]}}\n"
+        );
+        file.write_all(line.as_bytes()).expect("can't write to the file in RAFTLAB");
+    }
+}
+
+fn file() -> Option<&'static File> {
+    static FILE: OnceLock<Option<File>> = OnceLock::new();
+    let open = |name| OpenOptions::new().create(true).append(true).open(name).expect("can't open the file in RAFTLAB");
+    FILE.get_or_init(|| std::env::var_os("RAFTLAB").filter(|name| !name.is_empty()).map(open)).as_ref()
+}

@@ -1,0 +1,86 @@
+"""This file records your Raft for `raftlab check`. Save it as raftlab_recorder.py beside your code.
+
+It writes to the file that the environment variable RAFTLAB names. Without RAFTLAB, it records nothing.
+
+1. Say where your state is. Use the names of your own fields:
+
+    def raftlab(self):
+        return dict(
+            node=self.name, term=self.current_term, vote=self.voted_for, commit=self.commit_index,
+            role=self.role,  # "follower", "candidate" or "leader"
+            log=[(entry.term, entry.command) for entry in self.log],  # without a placeholder
+        )
+
+   With a snapshot, add `first` (the index of log[0]) and `before` (the term of the entry before it).
+   If a node still runs after the test has crashed it, add `down=True`.
+
+2. Write `from raftlab_recorder import Record`, and add three lines:
+
+    self.record = Record(self.raftlab)   when the node starts, after it has read its disk
+    self.record()                        before the node sends a message, and at the end of each handler
+    self.record.saved()                  after the node has written to its disk
+
+   With threads, use `with self.record:` as your lock. It records before it unlocks.
+
+3. Run: raftlab check -n 20 -- pytest
+"""
+
+import json
+import os
+import re
+import threading
+import time
+
+FILE = open(os.environ["RAFTLAB"], "ab", buffering=0) if os.environ.get("RAFTLAB") else None  # noqa: SIM115
+ADDRESS = re.compile(r" at 0x[0-9a-fA-F]+")  # The same command has a different address on each node.
+
+
+class Record:
+    """The recorder of one node. Make a new one at each restart."""
+
+    def __init__(self, state):
+        self.state, self.boot, self.lock = state, time.time_ns(), threading.RLock()
+        self.line, self.log, self.disk = {"first": 1}, [], None
+        self()
+
+    def __call__(self):
+        """Write one line if the state has changed."""
+        if FILE is None:
+            return
+        line, log, disk = self._read()
+        line["unsaved"] = self.disk not in (None, disk)
+        if line == self.line and log == self.log:
+            return
+        gone = line["first"] - self.line["first"]
+        old = self.log[gone : gone + len(log)] if gone >= 0 else []
+        same = len(old) if old == log[: len(old)] else next(i for i, it in enumerate(old) if it != log[i])
+        new = enumerate(log[same:], line["first"] + same)
+        entries = [(index, term, ADDRESS.sub("", str(command))[:60]) for index, (term, command) in new]
+        role = getattr(line["role"], "name", line["role"])  # An Enum has a name.
+        names = {"node": _name(line["node"]), "vote": _name(line.get("vote")), "role": role}
+        FILE.write(json.dumps({"t": time.time(), "boot": self.boot, **line, **names, "log": entries}).encode() + b"\n")
+        self.line, self.log = line, log
+
+    def saved(self):
+        """Say that the term, the vote and the log are on disk now."""
+        if FILE is not None:
+            self.disk = self._read()[2]
+
+    def _read(self):
+        line = {"first": 1, **self.state()}
+        log = list(line.pop("log"))
+        line["last"] = line["first"] + len(log) - 1
+        return line, log, (line["term"], line.get("vote"), line["last"], log[-1:])
+
+    def __enter__(self):
+        self.lock.acquire()
+
+    def __exit__(self, *_):
+        try:
+            self()
+        finally:
+            self.lock.release()
+
+
+def _name(node):
+    return None if node is None else f"S{node}" if str(node).isdigit() else str(node)

@@ -1,0 +1,45 @@
+"""`raftlab adapter`: print the recorder for a programming language."""
+
+from __future__ import annotations
+
+import re
+from pathlib import Path
+from typing import Final
+
+import click
+
+from raftlab.content import data_path
+
+FILES: Final = {"go": "raftlab.go", "python": "raftlab_recorder.py", "rust": "raftlab.rs", "java": "Raftlab.java"}
+
+
+@click.command()
+@click.argument("language", type=click.Choice(list(FILES), case_sensitive=False))
+@click.option("--example", is_flag=True, help="Print a small Raft with a bug, to try `raftlab check` (Python only).")
+def command(language: str, example: bool) -> None:
+    """Print the recorder that lets `raftlab check` see your own Raft.
+
+    Run this in the folder of your code. The first lines of the file say how to use it.
+
+    \b
+    Examples:
+      raftlab adapter go > raftlab.go
+      raftlab adapter python > raftlab_recorder.py
+      raftlab adapter rust > src/raftlab.rs
+      raftlab adapter java > Raftlab.java
+    """
+    if example and language != "python":
+        raise click.UsageError("the example is in Python. Type `raftlab adapter python --example`")
+    text = data_path("assets", "recorders", "tiny_raft.py" if example else FILES[language]).read_text(encoding="utf-8")
+    if language in ("go", "java") and (package := _package_line(language)):
+        text = package + "\n\n" + text.removeprefix("package raft\n\n")
+    click.echo(text, nl=False)
+
+
+def _package_line(ending: str) -> str | None:
+    """Return the line that names the package of the code in the current folder."""
+    for path in sorted(Path().glob(f"*.{ending}")):
+        is_code = path.is_file() and not path.stem.endswith("_test")
+        if is_code and (found := re.search(rb"(?m)^package [\w.]+;?", path.read_bytes())):
+            return found[0].decode()
+    return None

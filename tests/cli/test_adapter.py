@@ -1,0 +1,48 @@
+"""The same steps give the same recording in each language."""
+
+import json
+import os
+import shutil
+import subprocess
+import sys
+from pathlib import Path
+
+import pytest
+from click.testing import CliRunner
+
+from raftlab.cli import main
+from raftlab.cli.adapter import FILES
+
+PROGRAMS = Path(__file__).parents[1] / "data" / "recorders"
+BUILD_AND_RUN = {
+    "go": (["go", "test", "-vet=off", "-c", "-o", "node"], ["./node", "-test.run=Steps"]),
+    "python": ([sys.executable, "-V"], [sys.executable, "node.py"]),
+    "rust": (["rustc", "--edition=2021", "-Dwarnings", "node.rs"], ["./node"]),
+    "java": (["javac", "-J-XX:TieredStopAtLevel=1", "-d", ".", "Node.java", "Raftlab.java"], ["java", "node.Node"]),
+}
+
+
+@pytest.mark.parametrize("language", FILES)
+def test_a_recorder_writes_only_changes_and_only_when_it_is_on(language, tmp_path, monkeypatch) -> None:
+    build, run = BUILD_AND_RUN[language]
+    version = [build[0], "version" if language == "go" else "--version"]
+    if not shutil.which(build[0]) or subprocess.run(version, capture_output=True).returncode:
+        pytest.skip(f"{build[0]} is not installed")
+    monkeypatch.chdir(shutil.copytree(PROGRAMS, tmp_path / "code"))
+    Path(FILES[language]).write_text(CliRunner().invoke(main, ["adapter", language]).stdout)
+    subprocess.run(build, check=True)
+
+    subprocess.run(run, check=True)
+    subprocess.run(run, check=True, env={**os.environ, "RAFTLAB": "out.jsonl"})
+
+    lines = [json.loads(line) for line in Path("out.jsonl").read_bytes().splitlines()]
+    text = 'x="é"!'
+    assert {(it["node"], it["term"], it["role"], it["boot"]) for it in lines} == {
+        ("S1", 2, "follower", lines[0]["boot"])
+    }
+    assert [(it["vote"], it["first"], it["last"], it["unsaved"], it["log"]) for it in lines] == [
+        ("S2", 1, 3, False, [[1, 1, text], [2, 1, text], [3, 2, text]]),
+        ("S2", 1, 3, False, [[2, 2, text], [3, 2, text]]),
+        ("S2", 2, 3, False, []),
+        ("S3", 2, 2, True, []),
+    ]
