@@ -7,10 +7,12 @@ from datetime import UTC, datetime, timedelta
 from typing import TYPE_CHECKING, Any, Final
 
 from msgspec import Struct
+from msgspec.structs import replace
 
 from raftlab.core.model import UNKNOWN
 from raftlab.core.times import format_us
 from raftlab.diagnose.chains import find_cases
+from raftlab.diagnose.ending import SENTENCES, state_at_the_end
 from raftlab.diagnose.history import UNNAMED, History
 from raftlab.diagnose.playbook import Action, Sentences, System, kinds, system_of
 from raftlab.diagnose.signs import SECOND, Sign, read_signs
@@ -26,6 +28,8 @@ if TYPE_CHECKING:
 
 MOST_STEPS: Final = 4
 _LONGEST_VALUE: Final = 160
+_NO_TROUBLE: Final = "raftlab found no trouble in these files. They can't show every pause or failed request."
+_ABOUT_REMOVALS: Final = ("forced-new-cluster", "removed-still-running", "majority-removed")
 _VALUE: Final = re.compile(r"\{(\??)([a-z_.]+)\}")
 _NO_PERIOD: Final = re.compile(r"\b([Ff])rom (\d\d:\d\d:\d\d) to \2")
 _TIME_ZONE: Final = re.compile(r"[+-](?!00:?00)\d\d:?\d\d$")
@@ -60,7 +64,8 @@ class Finding(Struct, frozen=True):
 class Diagnosis(Struct, frozen=True):
     """The findings, the most important one first. `healthy` is None if the files can't tell.
 
-    `remarks` names missing files and wrong clocks. Without findings, `headline` is the whole answer.
+    `remarks` names the state at the end, missing files and wrong clocks.
+    Without findings, `headline` is the whole answer.
     """
 
     healthy: bool | None
@@ -91,9 +96,13 @@ def diagnose(timeline: Timeline, name: str = "trace", broken: Sequence[Broken] =
         repeated.setdefault((case.kind, *case.nodes, case.values.get(kinds()[case.kind].each)), []).append(case)
         # After a failed join, the node's lines have another ID than the one that the leader added.
         writer.missing = [it for it in writer.missing if it != case.values.get("unused_id")]
-    findings = tuple(writer.finding(cases) for cases in repeated.values())
+    alike: dict[object, list[list[Case]]] = {}
+    for key, cases in repeated.items():
+        headline = fill(kinds()[cases[-1].kind].together, {**cases[-1].values, "nodes": "…"})
+        alike.setdefault((headline, "back" in cases[-1].marks) if headline else key, []).append(cases)
+    findings = tuple(writer.joined(groups) for groups in alike.values())
     if findings:
-        remarks = writer.no_leader(findings), writer.remarks(), writer.zone(findings)
+        remarks = writer.last_state(findings), writer.remarks(), writer.zone(findings)
         return Diagnosis(False, findings[0].headline, findings, " ".join(filter(None, remarks)))
     return writer.without_findings()
 
@@ -155,6 +164,25 @@ class _Writer:
         leader = history.last("new-leader")
         voters = [] if history.simulated else history.voters(leader.node if leader else "")
         self.missing = [node for node in voters if node not in history.files]
+        self.ending = state_at_the_end(history)
+
+    def joined(self, groups: list[list[Case]]) -> Finding:
+        """Describe the same trouble of several nodes once. Each group has the cases of one node."""
+        found = [self.finding(cases) for cases in groups]
+        first, nodes = found[0], sorted({node for it in found for node in it.nodes})
+        if len(found) == 1 or len(nodes) == 1:
+            return first
+        steps = [step for it in found for step in it.steps if step.event == it.main]
+        steps.sort(key=lambda it: (it.at_us, it.event))
+        values = {**groups[0][-1].values, "nodes": nodes, "node": groups[0][-1].node}
+        values["rest"] = [it for it in nodes if it not in first.nodes]
+        names_one = any(node in it.text for it in first.do_first for node in first.nodes)
+        more = [Action(fill("For {rest}, repeat only the steps that name {node}.", values))] if names_one else []
+        return replace(
+            first, headline=fill(kinds()[first.kind].together, values), effect=f"The first sign is at {steps[0].when}.",
+            nodes=tuple(nodes), from_us=min(it.from_us for it in found), to_us=max(it.to_us for it in found),
+            steps=tuple(steps[:MOST_STEPS]), main=steps[0].event, do_first=(*first.do_first, *more),
+        )  # fmt: skip
 
     def finding(self, cases: list[Case]) -> Finding:
         """Describe one of several equal cases: the last one if it hasn't ended, otherwise the longest."""
@@ -204,9 +232,9 @@ class _Writer:
             said = ["These files can't tell if the cluster is healthy: a part of them is missing."]
         else:
             healthy = None if self.missing or (len(history.files) == 1 and not history.voters()) else True
-            where = "" if history.simulated else " in these files"
+            sure = "Nothing went wrong." if history.simulated else _NO_TROUBLE
             unsure = "These files show no trouble, but they don't show the state of every node."
-            said = [f"Nothing went wrong{where}." if healthy else unsure]
+            said = [sure if healthy else unsure]
             said.append(fill(("{node} leads term {term}.", "{node} leads."), {**leader.values, "node": leader.node}))
         removed = sorted({it.node for it in history.all("removed")})
         said.append(fill("Somebody removed {nodes}.", {"nodes": removed}))
@@ -218,14 +246,15 @@ class _Writer:
             said.append(f"A shutdown begins at {self._time(history.shutdown.at_us)}.")
         return Diagnosis(healthy, " ".join(filter(None, [*said, self.remarks()])))
 
-    def no_leader(self, findings: Sequence[Finding]) -> str:
-        """Name the nodes that still start elections at the end, unless the first finding is about that."""
+    def last_state(self, findings: Sequence[Finding]) -> str:
+        """Say if the cluster works at the end, and name removed nodes that no finding is about."""
         history = self.history
-        if history.simulated or kinds()[findings[0].kind].sign in ("search", "down"):
+        if history.simulated:
             return ""
-        searches = (history.period("search", name, history.end_us, 3 * SECOND) for name in history.files)
-        nodes = [it.node for it in searches if it and "back" not in it.marks and it.values["tries"] > 2]
-        return fill("At the end of these files, {nodes} <nodes:has|have> no leader.", {"nodes": nodes})
+        is_said = any(it.kind in _ABOUT_REMOVALS for it in findings)
+        removed = set() if is_said else {it.node for it in history.all("removed")}
+        removal = fill("{nodes} <nodes:was|were> removed from the cluster.", {"nodes": sorted(removed)})
+        return f"{fill(SENTENCES, self.ending)} {removal}".strip()
 
     def remarks(self) -> str:
         """Return the sentences about missing files and corrected clocks."""
@@ -249,6 +278,8 @@ class _Writer:
         known_id = start.values.get("id") if start else node.id if node and node.id is not UNKNOWN else ""
         down = {it.node for it in history.all("down", end_us=case.end_us) if it.end_us >= case.start_us}
         running = [name for name in case.voters if not history.period("down", name, history.end_us)]
+        too_few = self.ending["too_few"] or (bool(case.voters) and not case.is_majority(len(running)))
+        is_only_one_down = down & {*case.voters} == {case.node} and not self.missing and not too_few
         has_name = case.node not in ("", known_id) and not case.node.startswith(UNNAMED)
         values = {
             "directory": "DATA_DIR", "url": "PEER_URL", **(flags.values if flags else {}), **case.values,
@@ -258,8 +289,10 @@ class _Writer:
             "tries": _times(case.values.get("tries", 0)), "length_us": case.end_us - case.start_us,
             "time": self._time(case.start_us), "end": self._time(case.end_us),
             "not_back": "back" not in case.marks,
-            "too_few": bool(case.voters) and not case.is_majority(len(running)),
-            "no_reserve": len(case.voters) in (3, 4) and down & {*case.voters} == {case.node} and not self.missing,
+            "too_few": too_few, "enough": not too_few, "several": len(case.voters) != 1,
+            "none_runs": bool(case.voters) and not running, "running": running,
+            "no_leader_yet": not history.first("new-leader") and bool(start and start.values.get("term") == 0),
+            "no_reserve": len(case.voters) in (3, 4) and is_only_one_down,
         }  # fmt: skip
         for key in [key for key in values if key.endswith("_us")]:
             values[key.removesuffix("_us")] = self._span(values[key])

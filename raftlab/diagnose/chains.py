@@ -36,7 +36,7 @@ _RESTARTS: Final = ("stopped", "killed", "rolling-restart")
 
 
 def find_cases(history: History) -> list[Case]:
-    """Return the cases in the order of kinds.yaml. Only a finished restart can come later."""
+    """Return the cases in the order of kinds.yaml. Trouble that is over or minor can come later."""
     found: list[Case] = []
     for name, kind in kinds().items():
         signs = history.all(kind.sign or name)
@@ -52,10 +52,38 @@ def find_cases(history: History) -> list[Case]:
 
 
 def _urgent_first(cases: list[Case]) -> list[Case]:
-    """Put finished restarts behind the nodes that stay down or find no leader."""
-    lasting = (at for at, it in enumerate(cases, 1) if it.first.name in ("down", "search") and "back" not in it.marks)
-    end = max(lasting, default=0)
-    return sorted(cases[:end], key=lambda it: it.kind in _RESTARTS and "back" in it.marks) + cases[end:]
+    """Move each case behind the last case that matters more."""
+    serious = [it for it in cases if not _is_minor(it) and not (it.kind in _RESTARTS and "back" in it.marks)]
+    # A long log file has thousands of cases. The newest one of each kind is enough to compare with.
+    newest = {it.kind: it for it in sorted(serious, key=lambda it: (_lasts(it), it.end_us))}.values()
+    places = {case: at for at, case in enumerate(cases)}
+
+    def place(case: Case) -> tuple[bool, float]:
+        behind = (places[it] + 0.5 for it in newest if _matters_more(it, case))
+        return _is_minor(case), max([places[case], *behind])
+
+    return sorted(cases, key=place)
+
+
+def _is_minor(case: Case) -> bool:
+    return kinds()[case.kind].minor and "new_leader" not in case.marks
+
+
+def _lasts(case: Case) -> bool:
+    return "back" not in case.marks and (case.first.name in ("down", "search") or "ends" in case.marks)
+
+
+def _matters_more(other: Case, case: Case) -> bool:
+    """Whether `case` is only a part of the other case, a finished restart, or too early to be its cause."""
+    if case.kind in _RESTARTS and case.node in other.values.get("also", ()):
+        return True
+    if "back" not in case.marks and "took" not in case.values:
+        return False
+    if case.kind in _RESTARTS and _lasts(other):
+        return True
+    if case.kind in ("stopped", "rolling-restart"):
+        return other.end_us > case.start_us - _MINUTE
+    return _lasts(other) and case.end_us + 2 * OLD_NEWS < other.start_us
 
 
 def _joined(cases: list[Case]) -> list[Case]:
@@ -122,13 +150,16 @@ def _explains(cause: Case, kind: Kind, node: str, sign: Sign) -> bool:
     is_about = node in cause.nodes or (sign.name == "unreachable" and sign.node in cause.nodes)
     if not ("any" in kind.unless or cause.kind in kind.unless or is_about):
         return False
+    if _is_minor(cause) and not (is_about or kind.minor):
+        return False
     if sign.name == "down" and cause.kind not in kind.unless and "stop" not in kinds()[cause.kind].steps:
         return False  # a slow disk, for example, ends no process
     if sign is cause.marks.get("stop"):
         return True
     after_us = _AFTER_EFFECTS.get(sign.name, 3 * SECOND)
     # A period that began long before the cause has another reason.
-    return cause.start_us - 2 * SECOND <= sign.at_us and sign.start_us <= cause.end_us + after_us
+    before_us = OLD_NEWS if sign.name in ("own-certificate", "connection-rejected") else 2 * SECOND
+    return cause.start_us - before_us <= sign.at_us and sign.start_us <= cause.end_us + after_us
 
 
 def _subjects(kind: Kind, signs: list[Sign], history: History) -> list[str]:

@@ -205,6 +205,17 @@ def old_leader_sleeps(case: Case) -> bool:
     )
 
 
+def old_leader_stays_silent(case: Case) -> bool:
+    """The old leader logs nothing more. The files don't show that its process ended."""
+    history = case.history
+    if not history.is_etcd or history.last_us.get(case.node, EVER) > case.start_us - 2 * SECOND:
+        return False
+    failed = [it for it in history.all("unreachable", "", case.start_us) if it.peer == case.node]
+    case.mark("failed", failed[0] if failed else None)
+    is_last_leader = case.first is history.last("new-leader") and case.first.node != case.node
+    return is_last_leader and "election" in case.marks and not history.period("down", case.node, history.end_us)
+
+
 def peer_sleeps(case: Case) -> bool:
     """The peer doesn't answer and logs nothing, but it goes on later. A node that is cut off would start elections."""
     history, node = case.history, case.node
@@ -279,14 +290,47 @@ def too_few_run(case: Case) -> bool:
     downs = [it for name in case.voters if (it := history.period("down", name, case.start_us))]
     if len(case.voters) < 2 or case.node not in case.voters or case.is_majority(len(case.voters) - len(downs)):
         return False
-    downs.sort(key=lambda it: (it.end_us, "back" not in it.marks))
-    needed = downs[len(downs) - (len(case.voters) + 1) // 2]  # when this node is back, a majority runs
+    needed = _until_a_majority_runs(case)
+    later = [it for it in history.all("down", "", case.start_us, needed.end_us) if it.node in case.voters]
+    case.values["failed"] = [name for name in case.voters if _fails_to_start(case, name)]
     case.marks = {"first": case.first}
     case.mark("back", needed.marks.get("back"))
     case.mark("stop", min((it for it in downs if it is not case.first), key=lambda it: it.at_us, default=None))
     case.mark("alone", history.first("search", "", case.start_us, needed.end_us))
-    case.nodes, case.end_us = sorted(it.node for it in downs), needed.end_us
+    case.mark("removed", history.last("removed", "", case.start_us - 600 * SECOND, case.start_us))
+    case.nodes, case.end_us = sorted({it.node for it in downs + later}), needed.end_us
     return case.end_us - case.start_us > (0 if history.simulated else SECOND // 2)
+
+
+def _until_a_majority_runs(case: Case) -> Sign:
+    """Return the period "down" after which a majority runs again, or one that never ends. Failed starts don't count."""
+    history, needed, at_us = case.history, case.first, case.start_us
+    while True:
+        downs = [it for name in case.voters if (it := history.period("down", name, at_us))]
+        if case.is_majority(len(case.voters) - len(downs)):
+            again = history.first("down", needed.node, at_us + 1, at_us + SECOND)
+            if not again or again.values["how"] != "fatal":
+                return needed
+            at_us = again.at_us
+            continue
+        needed = min(downs, key=lambda it: (it.end_us, "back" not in it.marks))
+        if "back" not in needed.marks:
+            return needed
+        at_us = needed.end_us + 1
+
+
+def _fails_to_start(case: Case, node: str) -> bool:
+    """Whether the node stays down with a fatal error."""
+    down = case.history.last("down", node)
+    lines = case.history.all("line", node, down.at_us) if down and "back" not in down.marks else []
+    return any(it.values.get("fatal") for it in lines)
+
+
+def until_restarted(case: Case) -> bool:
+    """Always true. Go prints this line without a time, so the real end can be at any time before the next start."""
+    case.end_us = case.marks["back"].at_us if "back" in case.marks else case.history.end_us
+    case.mark_new_leader(case.node)
+    return True
 
 
 def by_signal(case: Case) -> bool:
@@ -305,6 +349,35 @@ def simulated(case: Case) -> bool:
 
 
 # -- elections ----------------------------------------------------------------------------------------------------
+
+
+def _in_this_run(case: Case, name: str, node: str) -> list[Sign]:
+    """Return the signs from the start of the case's node until its process ends."""
+    end = case.history.first("down", case.node, case.start_us + SECOND)
+    return case.history.all(name, node, case.start_us, end.at_us if end else EVER)
+
+
+def doubts_running_leaders(case: Case) -> bool:
+    """The node asks for votes again and again, while other nodes still hear a leader."""
+    ignored = [it for it in _in_this_run(case, "refused-lease", "") if it.peer == case.node]
+    searches = _in_this_run(case, "search", case.node)
+    tries = sum(it.values["tries"] for it in searches)
+    if len(ignored) < 3 or tries < 3:
+        return False
+    case.marks |= {"asks": searches[0], "ignored": ignored[0]}
+    case.values["tries"], case.end_us = tries, searches[-1].end_us
+    return True
+
+
+def followers_lose_patience(case: Case) -> bool:
+    """Another node asks for votes within 3 s after this node becomes the leader."""
+    for leads in _in_this_run(case, "leads", case.node):
+        asks = case.history.first("search", "", leads.at_us + MOMENT, leads.at_us + 3 * SECOND)
+        if asks and not case.history.period("down", case.node, asks.at_us):
+            case.marks |= {"leads": leads, "asks": asks}
+            case.end_us = asks.end_us
+    case.mark_new_leader(case.node)
+    return "asks" in case.marks
 
 
 def writer_leads(case: Case) -> bool:
@@ -400,6 +473,7 @@ def needs_the_new_voter(case: Case) -> bool:
     new = case.values["new"] = [name for name in silent if name not in old]
     if len(new) != 1 or any(it.peer in new for it in history.all("connected", "", added.at_us, case.start_us)):
         return False
+    case.values["also"] = [name for name in silent if name in old]
     return 2 * len(old.difference(silent)) > len(old) and case.mark("added", added)
 
 
@@ -453,6 +527,9 @@ def refusal_matters(case: Case) -> bool:
     new = case.history.first("new-leader", start_us=case.start_us)
     case.mark("new_leader", new)
     leader = case.history.last("new-leader", end_us=case.start_us)
+    start = case.history.first("started", case.node, case.start_us - 10 * SECOND, case.end_us)
+    if start and start.values.get("term") == 0 and (leader or new):
+        return False  # a new node is always behind
     return all(it.node != case.node for it in (leader, new) if it) and (len(case.others) > 1 or not new)
 
 
@@ -462,7 +539,7 @@ def no_leader_follows(case: Case) -> bool:
 
 
 def was_not_planned(case: Case) -> bool:
-    """There was a leader before. It didn't hand over its role, and nobody removed it."""
+    """There was a leader before. It didn't hand over its role, had no fatal error, and nobody removed it."""
     history, new = case.history, case.first
     voters = history.voters(new.node, new.at_us)
     is_gone = (voters and case.node not in voters) or history.first(
@@ -470,6 +547,8 @@ def was_not_planned(case: Case) -> bool:
     )
     case.mark("election", history.last("election", new.node, end_us=new.at_us))
     case.values["absent"] = case.node not in history.files
+    if (down := history.period("down", case.node, new.at_us)) and down.values["how"] == "fatal":
+        return False
     return bool(case.node) and not is_gone and not is_handover(history, new)
 
 
@@ -534,6 +613,7 @@ def peer_runs(case: Case) -> bool:
     before = history.first("line", node, end_us=at_us - 4 * SECOND)
     if not (before and after and case.values["refused"]):
         return False
+    case.start_us -= OLD_NEWS
     return not history.period("down", node, after.at_us, after.at_us - at_us) and case.mark("runs", after)
 
 

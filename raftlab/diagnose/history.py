@@ -31,8 +31,20 @@ MOMENT: Final = 300_000
 OLD_NEWS: Final = 6 * SECOND
 """etcd reports a failed connection up to so long after it saw it."""
 
+_LOCK_WARNING: Final = 11 * SECOND
+"""A second process waits 10 s for the database file before it says so."""
+
 _TIME: Final = attrgetter("at_us")
-_NO_PROOF_OF_LIFE: Final = ("ended", "removed", "cut", "healed", "broken-rule", "poll")
+_NO_PROOF_OF_LIFE: Final = (
+    "ended",
+    "removed",
+    "cut",
+    "healed",
+    "broken-rule",
+    "poll",
+    "short-timeout",
+    "rare-heartbeats",
+)
 _STARTS: Final = ("started", "restarted")
 
 
@@ -167,15 +179,29 @@ class History:
         is_fatal = sign.values.get("fatal")
         if not (is_fatal or sign.name == "ended" or (sign is first and sign.name == "started")):
             return None
-        if self.first("already-running", node, sign.at_us, sign.at_us + SECOND):
+        has_just_started = sign.at_us < started_us + SECOND and not self._goes_on(sign)
+        following = self.all("line", node, sign.at_us, sign.at_us + MOMENT)
+        if has_just_started and not is_fatal and any(it.values.get("fatal") for it in following):
+            return None  # etcd closes first, and then says why its start failed
+        if not has_just_started and self.first("already-running", node, sign.at_us, sign.at_us + SECOND):
             return None  # a second process wrote to this file, and the first one can still run
+        locked = self.first("already-running", node, sign.at_us, sign.at_us + _LOCK_WARNING)
+        is_second = locked and not locked.values["fatal"] and not is_fatal
         if seen := self._seen_to_end(node, started_us, sign.at_us):
             return self._down(node, seen, "sudden")
+        if is_second:
+            return None
         if is_fatal or self.simulated:
             return self._down(node, sign, "fatal" if is_fatal else "sudden")
         # A file that begins just before the end can lack the line about the signal.
         is_whole = first.at_us < sign.at_us - 10 * SECOND or self.first("started", node, end_us=sign.at_us - 1)
         return self._down(node, sign, "sudden" if is_whole else "unknown", "unseen") if sign.name == "ended" else None
+
+    def _goes_on(self, sign: Sign) -> bool:
+        """Whether the node still logs lines well after this sign, without a new start."""
+        line = self.first("line", sign.node, sign.at_us + MOMENT)
+        is_raft = line and line.name in ("election", "follows", "leads", "connected", "unreachable", "restarted")
+        return bool(line and is_raft and not self.first("started", sign.node, sign.at_us, line.at_us + MOMENT))
 
     def _down(self, node: str, sign: Sign, how: str, moment: str = "seen") -> Sign:
         """Return a period that lasts to the end. With `moment` "unseen", it began at some time before the sign."""

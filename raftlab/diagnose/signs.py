@@ -76,7 +76,7 @@ _MEANINGS: Final[dict[str, Callable[[Any], Meaning]]] = {
     "VoteRefused": lambda it: (f"refused-{it.reason}", {"peer": it.candidate, "term": it.term}),
     "VoteGranted": lambda it: ("" if it.pre else "voted", {"peer": it.candidate, "term": it.term}),
     "TransferStarted": lambda it: ("handover" if it.target else "", {"peer": it.target}),
-    "ConfigChanged": lambda it: ("voters", {"voters": it.config.voters}),
+    "ConfigChanged": lambda it: ("voters" if it.config.voters else "note", {"voters": it.config.voters}),
     "ClusterCreated": lambda it: ("voters", {"voters": [name for name in it.nodes if name not in it.learners]}),
     "NodeCrashed": lambda it: ("" if it.never_ran else "ended", {}),
     "NodeRestarted": lambda it: ("restarted", {}),
@@ -115,7 +115,10 @@ def read_signs(timeline: Timeline, system: System, broken: Sequence[Broken]) -> 
         is_answer = isinstance(message, m.AppendEntriesReply | m.HeartbeatReply)
         return "higher-term", {"peer": cause.sender, "term": event.term, "answer": is_answer, "proof": event.cause}
 
-    meanings = {**_MEANINGS, "SourceNoted": lambda it: note(it.text), "TermAdvanced": higher_term}
+    def noted(event: e.SourceNoted) -> Meaning:
+        return ("lost-majority", {}) if event.rule == "check_quorum" else note(event.text)
+
+    meanings = {**_MEANINGS, "SourceNoted": noted, "TermAdvanced": higher_term}
     signs = []
     for position, kind in sorted((at, it) for it in meanings for at in timeline.postings(it)):
         event = timeline.event(position)

@@ -150,7 +150,7 @@ class TraceBuilder:
         if node is not None and node not in self.nodes:
             node = printable(node)
             self.nodes[node] = None
-        self.events.append(kind(self.now_us, node, cause, None, **fields))
+        self.events.append(kind(self.now_us, node, cause, fields.pop("rule", None), **fields))
         self.origins.append(self.origin)
         return len(self.events) - 1
 

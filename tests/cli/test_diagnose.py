@@ -38,8 +38,8 @@ def test_json_has_the_contracts_keys() -> None:
 
 def test_the_text_is_the_one_in_the_documentation() -> None:
     lines = raftlab("diagnose", *LOGS).stdout.splitlines()
-    assert "\n".join(lines[:9]) in (DATA.parents[3] / "docs" / "debugging.md").read_text("utf-8")
-    assert lines[9] == "      --pre-vote=true"
+    assert "\n".join(lines[:10]) in (DATA.parents[3] / "docs" / "debugging.md").read_text("utf-8")
+    assert lines[10] == "      --pre-vote=true"
 
 
 def test_markdown() -> None:

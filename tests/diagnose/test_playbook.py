@@ -51,6 +51,11 @@ def test_all_names_in_the_playbook_exist(source: str) -> None:
         ("C | etcdserver: open wal error: open /d/member/wal: permission denied", "no-access"),
         ("C | etcdserver: cannot open database at /d/member/snap/db (cannot allocate memory)", "no-memory"),
         ("C | etcdserver: failed to purge wal file open /d/member/wal: something new", "fatal"),
+        ("C | etcdserver: cannot open database at /d/db (something new)", "fatal"),
+        ("C | etcdserver: failed to purge wal file open /d/member/wal: no such file or directory", "files-gone"),
+        ("C | mvcc: range cannot find rev (7,0)", "inconsistent-data"),
+        ("C | etcdmain: cannot fetch cluster info from peer urls", "nobody-to-join"),
+        ("E | snap: corrupted snapshot file a.snap: unexpected EOF", "damaged-snapshot"),
         ("C | etcdmain: something new", "fatal"),
         ("W | etcdserver: something new", "error"),
         ("W | etcdserver: 80% of the file descriptor limit is used [used = 900, limit = 1024]", "file-limit"),
@@ -233,6 +238,7 @@ def test_one_heartbeat_that_is_a_little_late_is_no_trouble(
     [
         ("flag provided but not defined: -debug", "wrong-flags"),
         ('invalid value "8G" for flag -quota-backend-bytes: parse error', "wrong-flags"),
+        ("SIGQUIT: quit", "aborted"),
         ("fatal error: runtime: out of memory", "no-memory"),
     ],
 )

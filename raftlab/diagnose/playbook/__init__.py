@@ -35,6 +35,8 @@ class Kind(Struct, frozen=True, forbid_unknown_fields=True):
     headline: Sentences
     steps: dict[str, Sentences]
     effect: Sentences = ()
+    together: str = ""
+    minor: bool = False
     sign: str = ""
     about: Literal["node", "peer", "odd-one", "cluster"] = "node"
     each: str = ""
@@ -60,7 +62,7 @@ def kinds() -> dict[str, Kind]:
 def system_of(source: str) -> System:
     """Return what is known about the system that writes this format. general.yaml fills the gaps."""
     name = next((file for word, file in _FILES.items() if word in source), "general")
-    own, general = (msgspec.convert(_read(file), System) for file in (name, "general"))
+    own, general = (_system(file) for file in (name, "general"))
     return System(
         own.signs | {sign: texts for sign, texts in general.signs.items() if sign not in own.signs},
         own.advice if name == "simulator" else general.advice | own.advice,
@@ -72,6 +74,13 @@ def pattern_of(text: str) -> re.Pattern[str]:
     text = re.sub(r"\{([a-z_]+)…\}", r"(?P<\1>.+)", text)
     text = re.sub(r"\{([a-z_]+)\}", lambda it: rf"(?P<{it[1]}>[^\s,()\[\]\"]+)", text)
     return re.compile(text.replace("…", ".*?"), re.IGNORECASE)
+
+
+def _system(name: str) -> System:
+    data = _read(name)
+    for kind, items in data.get("advice", {}).items():
+        data["advice"][kind] = [action for it in items for action in (it if isinstance(it, list) else [it])]
+    return msgspec.convert(data, System)
 
 
 def _read(name: str) -> Any:

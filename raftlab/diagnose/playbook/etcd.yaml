@@ -8,7 +8,11 @@ signs:
   flags: ['^starting an etcd server \(data-dir: {directory}, initial-advertise-peer-urls: {url}\)']
   signal: ['^received signal']
   lost-leader: ['^lost leader {peer}']
-  lost-majority: ['^(?!warning|error|fatal)…majority…steps down']
+  short-timeout: ['^election = {setting}']
+  rare-heartbeats: ['^heartbeat = {setting}']
+  harmless:  # these lines have words of the signs below, but not their meaning
+    - 'leadership transfer failed|failed to transfer leadership|skipped revision in compaction hash'
+    - 'discovery token (is )?ignored|failed to get file descriptor (limit|usage)(?!.*too many)'
   slow-disk: ['^slow fdatasync \(took: {took}']
   heartbeat-late: ['^leader failed to send out heartbeat…exceeded-duration: {took}']
   slow-requests: ['^apply \w+ took too long \(took: {took}', '^waiting for ReadIndex', '^timed out waiting for read index']
@@ -31,30 +35,50 @@ signs:
   file-limit: ['file descriptors are used|file descriptor limit|too many open files']
   no-memory: ['cannot allocate memory|out of memory']
   memory-fault: ['^fatal: fatal error: fault']
-  no-access: ['^fatal: …(error listing data dir|failed to list data dir|cannot access \w+ directory|/member…permission denied)']
+  aborted: ['^fatal: (?P<signal>SIG[A-Z]+): ']
+  no-access: ['^fatal: …(error listing data dir|failed to list data dir|cannot (access|write to) \w+ directory|/member…(permission denied|operation not permitted|(is|not) a directory))']
   alarm-removed: ['alarm disarmed']
   no-space: ['exceeded backend quota(…quota-size: (?P<limit>[\d.]+ \w+))?', 'alarm…NOSPACE', 'database space exceeded|etcdserver: no space']
   corrupt-alarm:
     - 'alarm…CORRUPT|hashes must match|compaction hash (check|mismatch)|data inconsistency with peers|corrupt cluster'
+    - 'found different hash values|found hash mismatch|revision from follower must be less'
     - '''s hash \d+ != '
+  certificate-files:
+    - '^fatal: …(?P<error>(tls: (failed to (find|parse)|private key|found a certificate)|x509: malformed|asn1: ).*)'
+    - '^fatal: …(?P<error>(KeyFile and CertFile|TLS key/cert|could not get certs|failed to get…self-signed).*)'
   wrong-flags:
     - '^fatal: (?P<error>(flag provided but not defined|flag needs an argument|invalid (boolean )?value ").*)'
     - '^fatal: (failed to verify flags \(error:|error verifying flags,) (?P<error>.+?)(\. See .etcd.*)?$'
     - '^fatal: …(?P<error>couldn.t find local name.*|conflicting environment variable…command-line flag)'
     - '^fatal: …(?P<error>(open|listen|mkdir) \S+( \S+)?: (permission denied|bind: cannot assign).*)'
     - '^fatal: …(?P<error>open \S+(crt|key|pem): no such file or directory)'
-  damaged-files:
-    - '^fatal: …(?P<error>((?<!/)(wal|walpb|snap): |crc mismatch|database file…missing|read wal error|failed to (read|open) WAL).*)'
-    - '^fatal: …(?P<error>(failed to recover v3|recovering backend from|(failed to|cannot) open database|freepages|invalid page).*)'
+    - '^fatal: …(?P<error>(error (parsing Compaction|setting up(?!.*DNS))|unexpected TLS cipher|auth: invalid auth (options|signature)).*)'
+    - '^fatal: …(?P<error>(initial cluster (unset|\S+ has duplicate url)|discovery URL should not|expected IP in URL).*)'
+    - '^fatal: …(?P<error>(--initial-advertise-peer-urls has|cannot bind both|unknown (auto-compaction|logger)|unsupported compaction).*)'
+  nobody-to-join: ['^fatal: …(?P<error>cannot fetch cluster info)']
+  proxy-directory: ['both member and proxy directories exist']
+  files-gone: ['^fatal: …(purge|save|release|rename)…(wal|snap)…no such file or directory']
+  damaged-files:  # "failed to open" alone proves no damage
+    - '^fatal: …(?P<error>((?<!/)(wal|walpb|snap): |crc mismatch|database file…(missing|does not match)|cannot be repaired).*)'
+    - '^fatal: …(?P<error>(failed to (recover (v3|from snap)|repair WAL)|recovering backend from|freepages|invalid (freelist )?page).*)'
+    - '^fatal: …(?P<error>(invalid database|checksum error|file size too small|page \d+ already freed|page expected to be).*)'
+    - '^fatal: …(?P<error>cannot use none as id)'
+  inconsistent-data:
+    - '^fatal: …(?P<error>unexpected (smaller revision|empty keyIndex|committed entry index|leader snapshot)|on empty keyIndex)'
+    - '^fatal: …(?P<error>range (failed to|cannot) find rev\w*|failed to find a bucket|bucket \S+ does not exist)'
+    - '^fatal: …(?P<error>(failed to|cannot) unmarshal[\w. ]*|unmarshal[\w ]* should never fail)'
+    - '^fatal: …(?P<error>failed to update; member unknown|attributes of unknown member|conflict with committed entry)'
   peer-url-mismatch:
     - '^fatal: …(?P<error>member count is unequal|no match found for existing member|unmatched member)'
     - '^fatal: …(?P<error>--initial-cluster has \S+ but missing from \S+|error validating peerURLs)'
-  already-running: ['listen tcp {address}: bind: address already in use', 'holds the file lock|db file is flocked']
+  already-running: ['listen tcp {address}: bind: address already in use', 'holds the file lock|db file is flocked|file already locked']
   dns: ['lookup {host}( on \S+)?: ', '(failed resolving|could not resolve) host {host}', 'failed to resolve']
   discovery: ['discovery (server|service|token)(…error: {error…})?']
-  version-skew: ['invalid downgrade|cannot be downgraded|is not compatible; too|version incompatib|disallowed custom content']
+  version-skew: ['invalid downgrade|cannot be downgraded|is not compatible; too|version incompatib|disallowed custom content|illegal v2store|incompatible with current running']
   unknown-peer-removal: ['unexpected removal of unknown']
   fatal: ['^fatal: (discovery failed \(error: )?{error…}']
+  damaged-snapshot: ['corrupted snapshot file|snap file is corrupt|failed to read (a snap|empty snapshot)|unmarshal \w+pb.Snapshot|renamed to a broken snap']
+  name-not-allowed: ['client certificate authentication failed|CommonName authentication failed']
   certificate-expired: ['(-id:|for peer|of member|to dial) {peer}…(?P<error>certificate has expired)…is after (?P<date>[\d-]+)']
   certificate-early: ['(-id:|for peer|of member|to dial) {peer}…(?P<error>not yet valid)…is before (?P<date>[\d-]+)']
   tls-rejected: ['(-id:|for peer|of member|to dial) {peer}…x509: (?P<error>[^()]*[^() ])']
@@ -74,6 +98,11 @@ signs:
   request-too-large: ['(?P<error>request is too large|message larger than max)']
   too-many-requests: ['(?P<error>etcdserver: too many requests)']
   revision-back: ['(?P<error>required revision is a future revision)']
+  access-denied:
+    - '(?P<error>auth: (permission denied|user name is empty|authentication failed|revision in header is old))'
+    - '(?P<error>invalid (auth|JWT) token|invalid authentication|failed to parse a JWT token)'
+  request-failed: ['failed to apply request…(error:|err is) {error…}']
+  cleanup-fails: ['failed (auto \w+ )?compaction|compaction encountered error|failed to defragment']
   connection-broke: ['failed to read {peer} on stream…(unexpected EOF|connection reset)']
   unreachable:
     - '(prober detected unhealthy status|failed to reach the peer URL)…-id: {peer}(…error: (Get \S+ )?{error…})?'
@@ -83,7 +112,7 @@ signs:
   note: ['failed to (read|dial|write) \S+ on |rejected connection|sending buffer|raft: stopped|transfer']
   error: ['^(warning|error): (?P<start>[a-z ]*)']
 
-advice:
+advice:  # a list inside a list is a group of actions that several kinds share
   other:
     - text: Look at the state of all nodes.
       command: etcdctl endpoint status --cluster -w table
@@ -111,39 +140,75 @@ advice:
     - text: Set `--initial-cluster-state=existing` on all nodes, so that this can't happen again.
   empty-disk: &lost-data
     - &is-back {text: "{?back}Check if {node} is healthy now. If it is, skip the next steps.", command: etcdctl endpoint health --cluster}
-    - &majority
-      text: "{?too_few}Get a majority back: start the nodes that still have good data. If they are too few, restore a snapshot."
-      reason: "Without a majority, you can't remove a node. After a restore, skip the removal. Risk: a restore loses newer changes."
-    - &replace
-      text: "Remove {node}, then add it again with an empty directory."
-      command: |-
-        etcdctl member remove {id}
-        etcdctl member add {name} --peer-urls={url}
-      reason: >-
-        First check that all other nodes are healthy, and save a snapshot. Move `{directory}` away, and start {node} with
-        `--initial-cluster-state=existing`. Risk: until then, fewer failures are enough to stop the cluster.
+    - &repair
+      - text: "{?too_few}{?several}Get a majority back: start the nodes that still have good data."
+        reason: "Without a majority, you can't remove or add a node."
+      - text: "{?too_few}If they are too few, stop all nodes and copy the data of {running}. Start one good node with `--force-new-cluster`."
+        reason: "Then remove the flag, and add the other nodes with empty directories. Risk: changes that this node lacks are lost."
+      - text: "{?none_runs}If too little good data is left, restore the cluster from a backup."
+        command: *restore
+        reason: *from-copy
+      - text: "{?too_few}{?several}If the old cluster has a majority again, remove {node}. Add it again with an empty directory."
+      - text: "{?enough}{?several}Remove {node}, then add it again with an empty directory."
+        command: |-
+          etcdctl member remove {id}
+          etcdctl member add {name} --peer-urls={url}
+        reason: >-
+          First check that all other nodes are healthy, and save a snapshot. Move `{directory}` away, and start {node} with
+          `--initial-cluster-state=existing`. Risk: until then, fewer failures are enough to stop the cluster.
     - text: "Find out why the data was gone: a new machine, a wrong volume, or an old backup."
   old-data: *lost-data
   wiped: *lost-data
   damaged-files:
     - &copy {text: "Copy the data directory of {node} to a safe place.", command: "cp -a {directory} BACKUP_DIR"}
-    - *majority
-    - *replace
-    - text: If the other nodes are not a majority, restore a snapshot instead. Also check the disk with `journalctl -k`.
+    - *repair
+    - text: Check the disk with `journalctl -k`.
+  files-gone:
+    - {text: "Look for {node}'s data. If it was only moved or unmounted, put it back and skip the repair.", command: "ls -lR {directory}; findmnt"}
+    - *repair
+  inconsistent-data:
+    - *copy
+    - text: If other nodes stop with the same error, skip the repair and look for this error in etcd's changelog.
+    - *repair
+  damaged-snapshot:
+    - {text: "Check that {node} is healthy.", command: etcdctl endpoint health --cluster, reason: etcd tries an older snapshot or its log instead.}
+    - text: Find out what changed the files in `member/snap`, and check the disk.
+  certificate-files:
+    - text: "Check that {node}'s flags name a certificate, its key and a CA file. Correct them, and start {node}."
+      command: openssl x509 -noout -pubkey -in CERT; openssl pkey -pubout -in KEY
+      reason: Both commands must print the same key. Don't delete any data.
+  name-not-allowed:
+    - text: "Compare {node}'s `--peer-cert-allowed-cn` and `--…-allowed-hostname` with the names in the refused certificates."
+      command: openssl x509 -noout -subject -ext subjectAltName -in PEER.crt
+  nobody-to-join:
+    - text: If the cluster exists, check that its nodes run and answer at the addresses in `--initial-cluster`.
+      reason: If a node had data before, also check its `--data-dir` and its mount.
+    - text: Only if the cluster has never run, start all nodes with `--initial-cluster-state=new`.
+  proxy-directory: [{text: "Move `proxy` out of the data directory, and start {node}.", reason: Keep `member`. It has the data.}]
+  aborted:
+    - {text: "Find out where the signal came from: a person, a watchdog, or a fault of the program."}
+    - text: "{?not_back}Start {node} with its old data."
+  short-timeout: &timers
+    - text: Give all nodes the same `--heartbeat-interval` and `--election-timeout`. Restart one node after the other.
+      reason: The defaults are 100 and 1000 ms. The timeout should be at least 10 times as long as a round trip.
+  rare-heartbeats: *timers
+  access-denied:
+    - text: Check the user, the password and the roles of the client. Ask if somebody has turned on authentication.
+      command: etcdctl --user root user get USER --detail
+  request-failed: [{text: "Read the request in these lines, and find the client that sends it."}]
+  cleanup-fails: [{text: "Read the error in this line. Check {node}'s free disk space, and the size of its database.", command: df -h; etcdctl endpoint status -w table}]
   memory-fault:
     - text: Look for `bolt` in the lines after the error. If it isn't there, check the machine's memory and skip the next steps.
       reason: etcd reads its database file as memory, so a file that is too short causes this error.
     - *is-back
     - *copy
-    - *majority
-    - *replace
-  unknown-peer-removal: [*copy, *majority, *replace]
+    - *repair
+  unknown-peer-removal: [*copy, *repair]
   already-bootstrapped:
     - text: "Look for {node}'s data. If it is there, correct `--data-dir` or the mount, and you are done."
       command: "ls -la {directory}/member/wal; findmnt -T {directory}"
       reason: "`--initial-cluster-state=existing` alone doesn't help: without its data, the node panics."
-    - *majority
-    - *replace
+    - *repair
   corrupt-alarm:
     - text: Save a snapshot of each node, and find the node whose hash differs.
       command: etcdctl endpoint hashkv --cluster -w table
@@ -172,7 +237,9 @@ advice:
     - text: Compare the data of both sides before you delete any.
       command: etcdctl --endpoints=EACH_NODE endpoint status -w json
       reason: Look at `cluster_id` and `revision`. Perhaps only the smaller side has the data that you need.
-    - text: Stop the wrong node and keep a copy of its data. Remove it, and add it again with an empty directory.
+    - text: "{?no_leader_yet}If the cluster is new and has no data, give all nodes the same `--initial-cluster` and `--initial-cluster-token`."
+      reason: Then start them with empty directories.
+    - text: Stop the wrong node and keep a copy of its data. If the others have a leader, remove it, and add it again with an empty directory.
       reason: Start it with `--initial-cluster-state=existing`.
   stranger: *two-clusters
   forced-new-cluster:
@@ -214,6 +281,7 @@ advice:
     - text: "Keep the data of {nodes}, although etcd tells you to remove it."
     - text: Look for `--force-new-cluster` on the other nodes, and add their log files.
   other-address:
+    - text: "{?too_few}Get a majority back: start {node} at {tried}, and start the nodes that are down."
     - text: "If {address} is right, tell the cluster. Otherwise start {node} at {tried}."
       command: "etcdctl member update {id} --peer-urls={url}"
       reason: This command needs a majority. Don't delete any data.
@@ -239,6 +307,7 @@ advice:
       reason: Also check the mount. Don't delete any data.
   no-memory: [{text: "Check {node}'s free memory and its limits.", command: free -m; cat /sys/fs/cgroup/memory.max, reason: Don't delete any data.}]
   new-voter-missing:
+    - text: "Get {also} back. Then there is a majority, and you can remove {new} and skip the other steps."
     - text: "If {new} doesn't run, start it with `--initial-cluster-state=existing`, at the address that you added."
       reason: Without a majority, you can't remove it or change its address.
     - text: "If that is impossible, stop all nodes and copy {node}'s data. Start {node} once with `--force-new-cluster`."

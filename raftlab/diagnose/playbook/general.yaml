@@ -15,7 +15,10 @@ advice:
     - text: Open this step with `raftlab debug`, and follow its causes.
       reason: A node must save its vote before it answers. A late answer from an older term must not count.
   two-leaders: *bug
-  fatal: [{text: "Read the lines before this error. Copy {node}'s data before you change it."}]
+  fatal:
+    - text: "Read the lines before this error. Check what changed on {node}: settings, version, files or disk."
+      reason: raftlab doesn't know this error, so it can't name the cause.
+    - text: "Copy {node}'s data before you change it. Don't restart the nodes that still work."
   disk-error:
     - {text: "Check {node}'s disk.", command: df -h; dmesg | tail, reason: Don't delete files in the data directory.}
     - text: "{?ends}{?not_back}When the disk works and has free space, start {node} with its old data."
@@ -36,7 +39,8 @@ advice:
   majority-lost:
     - text: "{?back}Find out why {nodes} stopped."
       command: &killed journalctl -k | grep -i -E 'oom|killed process'
-    - text: Start each node that is still down with its old data.
+    - text: "{?not_back}Repair what stopped {failed}."
+    - text: Start each node that is still down, if its data is good.
       reason: With a majority, the cluster works again by itself. Restore a backup only if the disks are lost for ever.
   leaders-killed:
     - text: "Find out on the machines of {nodes} what ended the processes."
@@ -53,6 +57,7 @@ advice:
     - text: "Find out what paused {node}'s process or machine at {time}."
       command: journalctl -k
       reason: Look for a migration or a snapshot of the virtual machine, for swapping, and for the signal STOP.
+  silent-leader: [{text: "Check that {node}'s machine and process run.", command: "ps -eo pid,stat,comm", reason: "The state `T` means paused, and `D` usually means waiting for a disk."}]
   paused-leader: *paused
   paused-follower: *paused
   returning-node: [{text: "Read {node}'s log file: why did it hear no leader?"}, {text: "Turn on PreVote, if your system has it."}]

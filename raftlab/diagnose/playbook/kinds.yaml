@@ -6,6 +6,8 @@
 # least:    so many signs are needed.
 # when:     functions of conditions.py. All must be true.
 # unless:   an earlier case at the same time explains the sign: of these kinds, about the same `node`, or `any`.
+# together: the headline for several nodes. Cases for which it is the same become one finding.
+# minor:    unless the leader changes, the case comes last, and explains no serious trouble of other nodes.
 # steps:    for each mark of the case (see case.py) its sentence, the most important one first. At most 4 are shown.
 #
 # Of a list of sentences, the first one whose {values} are all known is used. {?value} must be known, but isn't shown.
@@ -49,6 +51,7 @@ empty-disk:
   when: [log_is_empty]
   unless: [swapped, wrong-id]
   headline: "{node} lost its data and [can't|could not] start."
+  together: "{nodes} lost their data and could not start."
   effect: &start-fails
     - "{node} fails at {first.time}. It starts again at {back.time}."
     - "{?no_reserve}{node} fails at {first.time}. If one more node fails, nobody can write."
@@ -62,6 +65,7 @@ old-data:
   sign: entries-missing
   unless: [node]
   headline: "{node} lost entries that it had confirmed, and [can't|could not] start."
+  together: "{nodes} lost entries that they had confirmed, and could not start."
   effect: "{node} fails at {first.time}. Its data is an old copy, or its disk lost the last writes."
   steps:
     first: ["{node} had confirmed entry {had}. Now its log ends at entry {has}, and it stops.", "{node} logs `{text}`."]
@@ -71,17 +75,30 @@ old-data:
 voter-lost-data:
   headline: "{node} sees older data than before. A voter has probably lost data."
   steps: {first: "{node} logs `{text}`."}
+files-gone:
+  headline: "{node} stopped: a part of its data directory is gone."
+  together: "{nodes} stopped: parts of their data directories are gone."
+  effect: *start-fails
+  steps: {first: "{node} stops with `{text}`.", back: *works}
 damaged-files:
   headline: "{node} [can't|could not] start: one of its data files is damaged or missing."
+  together: "{nodes} could not start: some of their data files are damaged or missing."
   effect: *start-fails
   steps: &fatal-steps
     first: ["{node} stops with `{error}`.", "{node} stops with `{text}`."]
     stop: *stops
     last: "{node} has logged this error {times}."
     back: *works
+inconsistent-data:
+  unless: [node]
+  headline: "{node} stopped, because its stored data failed a check: `{error}`."
+  together: "{nodes} stopped, because their stored data failed a check: `{error}`."
+  effect: *start-fails
+  steps: *fatal-steps
 already-bootstrapped:
   unless: [node]
   headline: "{node} [can't|could not] start: its data is lost or in another place."
+  together: "{nodes} could not start: their data is lost or in another place."
   effect: *start-fails
   steps:
     <<: *fatal-steps
@@ -104,6 +121,7 @@ no-space:
     last: ["{?removed}The alarm is back.", "{last} has the alarm, and refuses writes."]
 disk-error:
   headline: "{node} could not write to its disk."
+  together: "{nodes} could not write to their disks."
   effect: &can-be-fatal "{?ends}The first sign is at {time}. {node} stops at {ends.time}."
   steps: {first: *logs, last: &again "{last} logs this problem again. There are {count} such lines.", new_leader: &leads ["{new_leader} leads term {new_leader.term}.", "{new_leader} leads."]}
 
@@ -145,21 +163,25 @@ cluster-id-mismatch:
   headline:
     - "{?unsure}{first} and {peer} have different cluster IDs. raftlab can't tell which one is wrong."
     - "{node} has a different cluster ID from the nodes that it talks to."
+  together: "{nodes} talk to nodes that have a different cluster ID."
   effect: *mismatch
   steps: {<<: *mismatch-steps, start: *restarts}
 stranger:
   unless: [restore-mistake, new-instead-of-join, cluster-id-mismatch]
   headline: "{node} and another node have different cluster IDs."
+  together: "{nodes} talk to nodes of another cluster."
   effect: *mismatch
   steps: &line-steps {first: *logs, last: *again}
 forced-new-cluster:
   when: [name_all_who_stop]
   headline: "{node} was started with `--force-new-cluster`, and left the other nodes."
+  together: "{nodes} were started with `--force-new-cluster`. Each one left the other nodes."
   effect: ["From {time} on, {node} is a cluster of its own. {gone} stopped because of this.", "From {time} on, {node} is a cluster of its own."]
   steps: {first: "{node} removes all other nodes from its list.", told: "{told} learns that it was removed, and stops.", stop: *stops}
 certificate-expired:
   about: peer
   headline: "{node}'s certificate expired on {date}."
+  together: "{nodes} have certificates that expired on {date}."
   effect: &refuse "The first connection fails at {time}. Connections that are already open can still work."
   steps: &tls-steps
     first: "{first} refuses {peer}'s certificate: `{error}`."
@@ -169,6 +191,7 @@ certificate-expired:
 certificate-early:
   about: peer
   headline: "{node}'s certificate is not valid before {date}."
+  together: "{nodes} have certificates that are not valid before {date}."
   effect: *refuse
   steps: *tls-steps
 trusts-nobody:
@@ -176,6 +199,7 @@ trusts-nobody:
   about: odd-one
   when: [is_the_writer]
   headline: "{node} refused the certificates of {others}."
+  together: "{nodes} refused the certificates of other nodes: `{error}`."
   effect: "This begins at {time}. {node}'s own CA file or clock can be the reason."
   steps: *tls-steps
 tls-rejected:
@@ -183,6 +207,7 @@ tls-rejected:
   each: error
   unless: [trusts-nobody]
   headline: "{others} refused {node}'s certificate: `{error}`."
+  together: "{nodes} have certificates that other nodes refused: `{error}`."
   effect: *refuse
   steps: *tls-steps
 key-usage:
@@ -191,9 +216,15 @@ key-usage:
   headline: "The certificate from {address} doesn't allow client authentication."
   effect: *refuse
   steps: {first: "{first} refuses the certificate: `incompatible key usage`.", last: "The nodes have logged this {times}."}
+name-not-allowed:
+  headline: "{node} refused certificates whose name it doesn't allow."
+  together: "{nodes} refused certificates whose name they don't allow."
+  effect: *refuse
+  steps: {<<: *line-steps, stop: *stops}
 own-certificate:
-  unless: [certificate-expired, certificate-early, trusts-nobody, tls-rejected, key-usage]
+  unless: [certificate-expired, certificate-early, trusts-nobody, tls-rejected, key-usage, name-not-allowed]
   headline: "{others} refused {node}'s certificate."
+  together: "{nodes} have certificates that other nodes refused."
   effect: "This begins at {time}. The reason is in the log file of {peer}."
   steps: {first: "{node} connects to {peer}, and gets `{error}`.", start: *restarts, stop: *stops}
 plain-http:
@@ -254,24 +285,44 @@ not-a-member:
 # -- a start fails -----------------------------------------------------------------------------------------------
 discovery:
   headline: "{node} can't use the discovery service."
+  together: "{nodes} can't use the discovery service."
   steps: &error-steps {first: ["{first} gets the error `{error}`.", *logs], last: *again}
 dns:
   headline: ["{node} can't find `{host}` in DNS.", "{node} can't find a name in DNS."]
+  together: "{nodes} can't find `{host}` in DNS."
   steps: *error-steps
 wrong-flags:
   each: error
   headline: "{node} [can't|could not] start because of a setting: `{error}`."
+  together: "{nodes} could not start because of a setting: `{error}`."
+  effect: *start-fails
+  steps: *fatal-steps
+certificate-files:
+  headline: "{node} [can't|could not] load a certificate or its key: `{error}`."
+  together: "{nodes} could not load a certificate or its key: `{error}`."
+  effect: *start-fails
+  steps: *fatal-steps
+nobody-to-join:
+  headline: "{node} started without data and tried to join a cluster, but got no list of its nodes."
+  together: "{nodes} started without data and tried to join a cluster, but got no list of its nodes."
+  effect: *start-fails
+  steps: *fatal-steps
+proxy-directory:
+  headline: "{node} [can't|could not] start: its data directory has both `member` and `proxy`."
   effect: *start-fails
   steps: *fatal-steps
 peer-url-mismatch:
   headline: "{node} [can't|could not] start: its flags don't match the list of the cluster's nodes."
+  together: "{nodes} could not start: their flags don't match the list of the cluster's nodes."
   effect: *start-fails
   steps: *fatal-steps
 already-running:
   headline: ["A start of {node} failed: another process uses {address}.", "{node} waits for its database file. Perhaps another process has locked it."]
+  together: "{nodes} could not start: another process uses {address}."
   steps: {<<: *line-steps, stop: *stops}
 version-skew:
   headline: "{node}'s version of etcd doesn't fit the cluster."
+  together: "{nodes} report versions of etcd that don't fit together."
   steps: {<<: *line-steps, stop: *stops}
 unknown-peer-removal:
   headline: "{node} stopped at the removal of a node that it doesn't know. This is a bug of etcd."
@@ -279,10 +330,12 @@ unknown-peer-removal:
   steps: *fatal-steps
 file-limit:
   headline: "{node} can't open enough files and connections."
+  together: "{nodes} can't open enough files and connections."
   effect: *can-be-fatal
   steps: *line-steps
 no-memory:
   headline: "{node} could not get enough memory."
+  together: "{nodes} could not get enough memory."
   effect: *can-be-fatal
   steps: *line-steps
 memory-fault:
@@ -291,13 +344,38 @@ memory-fault:
   steps: *fatal-steps
 no-access:
   headline: "{node} [can't|could not] use its data directory."
+  together: "{nodes} could not use their data directories."
   effect: *start-fails
   steps: *fatal-steps
+aborted:
+  when: [until_restarted]
+  headline: "{node} ended with the signal {signal}."
+  effect: "This happens at {time} or later."
+  steps: {first: *logs, new_leader: *leads, back: *restarts}
 fatal:
   unless: [node]
   headline: "{node} stopped with a fatal error: `{error}`."
+  together: "{nodes} stopped with a fatal error: `{error}`."
   effect: *start-fails
   steps: *fatal-steps
+damaged-snapshot:
+  unless: [node]
+  headline: "{node} could not read a snapshot file."
+  together: "{nodes} could not read a snapshot file."
+  steps: {<<: *line-steps, stop: *stops}
+short-timeout:
+  when: [doubts_running_leaders]
+  headline: "{node} started with an election timeout of only {setting}, and asked for votes {tries}."
+  together: "{nodes} started with an election timeout of only {setting}, and asked for votes again and again."
+  steps:
+    first: "{node} starts with this timeout."
+    asks: "{node} asks for votes."
+    ignored: "{ignored} still hears a leader or leads itself, so it ignores {node}'s request."
+    stop: *stops
+rare-heartbeats:
+  when: [followers_lose_patience]
+  headline: "Leader {node} sent a heartbeat only every {setting}, and {asks} started an election."
+  steps: {first: "{node} starts with this setting.", leads: "{node} becomes the leader.", asks: "{asks} asks for votes.", new_leader: *leads, stop: *stops}
 wiped:
   when: [had_data]
   unless: [node]
@@ -345,11 +423,14 @@ majority-lost:
   each: sign
   when: [too_few_run]
   unless: [majority-lost, all-ended, empty-majority, wrong-id]
-  headline: "{nodes} <nodes:was|were> down, so the cluster of {size} nodes lost its majority."
+  headline:
+    - "{removed} was removed and {nodes} <nodes:was|were> down, so the cluster of {size} nodes lost its majority."
+    - "{nodes} <nodes:was|were> down, so the cluster of {size} nodes lost its majority."
   effect: ["From {time} on, nobody could write for at least {length}.{?back}", "From {time} on, nobody can write."]
   steps:
     first: "{node} stops. Now too few nodes run."
     stop: "{stop} stops."
+    removed: "Somebody removes {removed} from the cluster."
     alone: "{alone} finds no majority."
     back: "{back} restarts."
 slow-disk:
@@ -409,8 +490,9 @@ not-listening:
   when: [should_answer, peer_runs]
   unless: [node]
   headline: "{node} runs, but its address refuses connections."
-  effect: "From {time} on, {others} can't connect to {node}."
-  steps: {first: &no-connection ["{first} can't connect to {node}: `{error}`.", "{first} gets no answer from {node}."], runs: "{node} still writes to its log file."}
+  together: "{nodes} run, but their addresses refuse connections."
+  effect: "From {first.time} on, {others} can't connect to {node}."
+  steps: {first: &no-connection ["{first} can't connect to {node}: `{error}`.", "{first} gets no answer from {node}."], runs: "{node} still writes to its log file.", stop: *stops}
 crashed:
   sign: down
   each: sign
@@ -534,7 +616,9 @@ new-voter-missing:
   each: sign
   when: [few_answer, needs_the_new_voter, name_all_who_search]
   unless: [node, cut, pause]
-  headline: "Somebody added {new}, but it didn't answer. So leader {node} lost its majority."
+  headline:
+    - "Somebody added {new}, but it didn't answer. Without {also}, leader {node} then lost its majority."
+    - "Somebody added {new}, but it didn't answer. So leader {node} lost its majority."
   effect: *no-leader
   steps:
     added: "{new} becomes a voter. From now on, it counts for the majority."
@@ -616,6 +700,7 @@ never-joined:
 
 # -- load, and effects whose cause is not in the files -----------------------------------------------------------
 overloaded:
+  minor: true
   sign: heartbeat-late
   least: 5
   when: [delay_matters]
@@ -624,6 +709,7 @@ overloaded:
   effect: "From {time} to {end}, {node} sent {count} heartbeats late."
   steps: &late-steps {worst: ["{node} sends a heartbeat {took} late.", *logs], first: "{node} sends the first late heartbeat.", new_leader: *leads}
 heartbeat-late:
+  minor: true
   when: [delay_matters]
   unless: [any]
   headline: "{node} was too busy to send a heartbeat on time."
@@ -632,6 +718,22 @@ heartbeat-late:
 send-buffer-full:
   unless: [any]
   headline: "{node} dropped messages, because {peer} didn't take them in time."
+  steps: *line-steps
+access-denied:
+  about: cluster
+  least: 3
+  headline: "etcd refused clients because of their login or their permissions."
+  steps: &refusals {first: ["{first} refuses a request: `{error}`.", *logs], last: ["{last} refuses another one: `{last.error}`.", *again]}
+request-failed:
+  about: cluster
+  each: error
+  least: 3
+  unless: [no-space, corrupt-alarm]
+  headline: "Requests failed with `{error}`."
+  steps: *refusals
+cleanup-fails:
+  unless: [node]
+  headline: "A compaction or a defragmentation failed on {node}."
   steps: *line-steps
 request-too-large:
   headline: "A client sent a request that is too large."
@@ -647,7 +749,7 @@ snapshot-slow:
   steps: *line-steps
 connection-rejected:
   least: 3
-  unless: [certificate-expired, certificate-early, trusts-nobody, tls-rejected, key-usage, plain-http, expects-tls]
+  unless: [certificate-expired, certificate-early, trusts-nobody, tls-rejected, key-usage, name-not-allowed, plain-http, expects-tls]
   headline: "TLS connections from {address} to {node} failed: `{error}`."
   steps: *error-steps
 connections-rejected:  # chains.py makes it from several cases of `connection-rejected`
@@ -671,6 +773,15 @@ many-elections:
   headline: "{nodes} started several elections without success."
   effect: *no-leader
   steps: *search-steps
+silent-leader:
+  sign: new-leader
+  about: peer
+  each: sign
+  when: [was_not_planned, old_leader_stays_silent]
+  unless: [any]
+  headline: "Leader {node} went silent, and {first} replaced it."
+  effect: "{node}'s log file shows nothing after {time}. Perhaps its process or machine hangs, or the file is incomplete."
+  steps: {<<: *takeover, failed: "{failed} can't reach {node}."}
 leader-lost:
   sign: new-leader
   about: peer
@@ -691,19 +802,26 @@ leader-missing:
   headline: "{node} has no leader."
   steps: *line-steps
 slow-requests:
+  minor: true
   least: 3
   unless: [any]
   headline: "{node} answered slowly: it logs {count} slow requests."
+  together: "{nodes} answered slowly."
   effect: "This lasts from {time} to {end}. The lines don't show the reason."
   steps: {worst: "The slowest request takes {took}.", first: "{node} logs the first slow request.", last: "{node} logs the last slow request."}
 clock-difference:
+  minor: true
   least: 2
   headline: "{node}'s clock differs from the clock of {others} by more than 1 s."
+  together: "{nodes} report that clocks differ by more than 1 s."
   effect: "This begins at {time}. Raft doesn't compare clocks, so this causes no elections."
   steps: *line-steps
 error:
+  minor: true
   each: start
   least: 3
   unless: [any]
-  headline: "{node} logs the same problem {times}. raftlab doesn't know its cause."
+  headline: "{node} logs `{text}`."
+  together: "{nodes} log many lines that begin with `{start}`."
+  effect: "From {time} on, {node} logs such a line {times}. raftlab doesn't know the cause."
   steps: *line-steps

@@ -26,6 +26,8 @@ def process_started(builder: Builder, member: Member, fact: Fact) -> str | None:
     member.booting = True
     if member.introduced and len(fact.args) > 1:
         member.emit(e.SourceNoted, text=fact.args[1])
+    for text in fact.args[2:]:
+        builder.trace.emit(e.SourceNoted, member.name, text=text)
     return "a process starts (Raft reports its start in another line)"
 
 
@@ -156,7 +158,7 @@ def election_due(builder: Builder, member: Member, fact: Fact) -> str | None:
 def quorum_not_active(builder: Builder, member: Member, fact: Fact) -> None:
     """A leader that hears of no majority steps down: its next line says so."""
     text = "no majority has answered it for an election timeout, so it steps down"
-    member.triggered(member.emit(e.SourceNoted, text=text), fact)
+    member.triggered(member.emit(e.SourceNoted, text=text, rule="check_quorum"), fact)
 
 
 def removed(builder: Builder, member: Member, fact: Fact) -> str | None:

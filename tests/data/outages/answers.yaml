@@ -110,7 +110,7 @@ port-34:
 removed-35:
 - n1 was removed from the cluster, but somebody started it again.
 - n2 was removed from the cluster, but somebody started it again.
-- n2 was down, so the cluster of 2 nodes lost its majority.
+- n1 was removed and n2 was down, so the cluster of 2 nodes lost its majority.
 restore-35:
 - n3 was restored from a snapshot without the others, so they ignored it.
 - n1, n2 and n3 started from a restored snapshot.
@@ -132,7 +132,7 @@ tls-35:
 - n3 speaks plain HTTP, but n1 expects TLS.
 - 'n3 could not start because of a setting: `open /var/lib/etcd.crt: no such file or directory`.'
 toolarge-35:
-- Nothing went wrong in these files. n2 leads term 2. At the very end, n3 loses its connection to n1.
+- raftlab found no trouble in these files. They can't show every pause or failed request. n2 leads term 2. At the very end, n3 loses its connection to n1.
 torn-35:
 - 'n2 can''t start: one of its data files is damaged or missing.'
 - 'n1 can''t start: its data is lost or in another place.'
@@ -154,3 +154,40 @@ shortdb-35:
 swap-34:
 - n2 and n3 have each other's data directory or address.
 - n2 and n3 were down, so the cluster of 3 nodes lost its majority.
+waltwo-35:
+- 'n2 and n3 could not start: some of their data files are damaged or missing.'
+- n2 and n3 were down, so the cluster of 3 nodes lost its majority.
+- n2 was too busy to send a heartbeat on time.
+emptycert-34:
+- 'n1 and n2 could not load a certificate or its key: `tls: failed to find any PEM data in certificate input`.'
+- n1 and n2 were down, so the cluster of 3 nodes lost its majority.
+stopall-34:
+- n1, n2 and n3 were down, so the cluster of 3 nodes lost its majority.
+jwt-35:
+- 'n2 can''t start because of a setting: `auth: invalid auth options`.'
+- 'n1 was overloaded. The log file doesn''t show which was slow: the CPU or the disk.'
+slowbeat-35:
+- Leader n2 sent a heartbeat only every 5s, and n1 started an election.
+- 'n1 was overloaded. The log file doesn''t show which was slow: the CPU or the disk.'
+timeout-34:
+- n3 started with an election timeout of only 25ms, and asked for votes 241 times.
+- n3 had a higher term and made the leader step down.
+login-34:
+- etcd refused clients because of their login or their permissions.
+httpclient-35:
+- 'TLS connections from 127.0.0.1 to n1 failed: `tls: first record does not look like a TLS handshake`.'
+- n1, n2 and n3 were restarted, one after the other.
+twice-34:
+- n2 waits for its database file. Perhaps another process has locked it.
+emptywal-34:
+- 'n1 can''t start: one of its data files is damaged or missing.'
+silent-35:
+- Leader n1 went silent, and n2 replaced it.
+- n3 was stopped with a signal.
+addstop-35:
+- Somebody added faba8cadbe63476e, but it didn't answer. Without n3, leader n1 then lost its majority.
+- n3 was stopped with a signal.
+- n1, n2 and n3 could not reach faba8cadbe63476e.
+porttwo-35:
+- 'n1 and n2 could not start: another process uses 127.0.0.1:27773.'
+- n1 and n2 were down, so the cluster of 3 nodes lost its majority.

@@ -69,10 +69,14 @@ class Text(NamedTuple):
 
 _ID: Final = r"([0-9a-f]+)"
 
+RISKY_TIMER: Final = r"(election = [12]?\d?\dms|heartbeat = (?:\d{4,}ms|[\d.]+s))"
+"""An election timeout below 300 ms, or heartbeats that are too rare for the default timeout of 1 s."""
+
 TEXTS: Final = (
     Text("process_started", r"name = (\S.*)"),
+    Text("note", RISKY_TIMER, "{0}"),
     Text("initial_cluster", r"initial cluster = (.*)"),
-    Text("local", rf"(?:re)?starting member {_ID} in cluster {_ID}.*"),
+    Text("local", rf"(?:re)?starting member (?!0 ){_ID} in cluster {_ID}.*"),
     Text("named", r"published \{Name:(.*?) ClientURLs:.*"),
     Text("lives_at", rf"added member {_ID} \[(.*?)\] to cluster .*"),
     Text("removed", rf"removed member {_ID} from cluster .*"),

@@ -20,6 +20,7 @@ _LEVELS: Final = {b"W": "warning", b"E": "error"}
 _DEADLY: Final = frozenset({"PANI", "FATA", "PANIC", "FATAL"})
 _GO_STOPS: Final = re.compile(
     rb'panic: |fatal error: |flag (?:provided but not defined|needs an argument): |invalid (?:boolean )?value ".*" for '
+    rb"|SIG[A-Z]+: "
 )
 """Go itself prints these lines, and then ends the process."""
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from typing import TYPE_CHECKING, Any, Final
 
-from raftlab.importers.etcd.log.server_texts import NOISE, UNIMPORTANT_FIELDS, ZAP_NOTES
+from raftlab.importers.etcd.log.server_texts import NOISE, RISKY_TIMER, UNIMPORTANT_FIELDS, ZAP_NOTES
 from raftlab.importers.etcd.raft_lines import form_of
 from raftlab.importers.text_log import NAMES_ONLY, NOT_RAFT
 
@@ -70,7 +70,9 @@ def _server(say: _ZapLine, text: str) -> str | None:
         case "starting an etcd server":
             names.initial_cluster(say.text("initial-cluster"))
             flags = {key: say.text(key).strip("[']") for key in ("data-dir", "initial-advertise-peer-urls")}
-            return say("process_started", (say.text("name"), _with_fields(text, flags)))
+            timers = f"heartbeat = {say.text('heartbeat-interval')}", f"election = {say.text('election-timeout')}"
+            risky = (it for it in timers if re.fullmatch(RISKY_TIMER, it))
+            return say("process_started", (say.text("name"), _with_fields(text, flags), *risky))
         case "starting local member" | "restarting local member":
             names.belongs(say.facts.report.file, say.text("cluster-id"))
             return say("local", ())

@@ -1,0 +1,44 @@
+"""The state of the cluster at the end of the files: who is down, who has no leader, and who leads."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, Any, Final
+
+from raftlab.diagnose.signs import SECOND
+
+if TYPE_CHECKING:
+    from raftlab.diagnose.history import History
+
+_NO_LONGER_LEADS: Final = ("down", "search", "follower", "removed")
+SENTENCES: Final = (
+    "{?too_few}{at_the_end}, nobody can write: {down} <down:is|are> down.",
+    "{?too_few}{at_the_end}, nobody can write: {searching} <searching:has|have> no leader.",
+    "{at_the_end}, {searching} <searching:has|have> no leader. The last known leader is {leader}.",
+    "{at_the_end}, {searching} <searching:has|have> no leader.",
+    "{at_the_end}, {down} <down:is|are> down. The last known leader is {leader}.",
+    "{at_the_end}, {down} <down:is|are> down.",
+    "The last known leader is {leader}.",
+    "These files don't show if the cluster has a leader at the end.",
+)
+
+
+def state_at_the_end(history: History) -> dict[str, Any]:
+    """Return the values for SENTENCES. `too_few` means that the voters without known trouble are no majority."""
+    leader = history.last("new-leader")
+    voters = set(history.voters(leader.node if leader else ""))
+    nodes = [name for name in history.files if not history.first("removed", name)]
+    down = [name for name in nodes if (it := history.last("down", name)) and "back" not in it.marks]
+    searches = (history.period("search", name, history.end_us, 3 * SECOND) for name in nodes if name not in down)
+    searching = [it.node for it in searches if it and "back" not in it.marks and it.values["tries"] > 2]
+    if leader and any(history.first(it, leader.node, leader.at_us + 1) for it in _NO_LONGER_LEADS):
+        leader = None
+    if history.first("wrong-id"):  # two processes can write lines with the same id
+        down, leader = [], None
+    too_few = bool(voters) and 2 * len(voters.difference(down, searching)) <= len(voters)
+    return {
+        "at_the_end": "Before the shutdown at the end" if history.shutdown else "At the end of these files",
+        "too_few": too_few,
+        "down": [] if too_few and 2 * len(voters.difference(down)) > len(voters) else down,
+        "searching": searching,
+        "leader": leader.node if leader and (leader.node in history.files or not searching) else "",
+    }
