@@ -79,7 +79,7 @@ def _matters_more(other: Case, case: Case) -> bool:
         return True
     if "back" not in case.marks and "took" not in case.values:
         return False
-    if case.kind in _RESTARTS and _lasts(other):
+    if _lasts(other) and (case.kind in _RESTARTS or ("ends" in case.marks and "ends" in other.marks)):
         return True
     if case.kind in ("stopped", "rolling-restart"):
         return other.end_us > case.start_us - _MINUTE
