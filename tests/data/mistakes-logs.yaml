@@ -84,8 +84,8 @@
   old: 'if looks_torn and not self.unread:'
   new: 'if looks_torn:'
 - file: raftlab/diagnose/conditions.py
-  old: (len(case.voters) + 1) // 2]
-  new: len(case.voters) // 2]
+  old: needed = min(downs,
+  new: needed = max(downs,
 - file: raftlab/diagnose/conditions.py
   old: 'not in error or "dial tcp" in error:'
   new: 'not in error:'
