@@ -19,7 +19,8 @@ test: $(VENV)/.installed-dev
 	$(BIN)/lint-imports
 	$(BIN)/pytest -n 2 --dist worksteal
 
-site: $(VENV)/.installed-dev
+site: $(VENV)/.installed
+	@$(BIN)/python -c 'import playwright' 2>/dev/null || $(BIN)/python -m pip install --quiet --disable-pip-version-check --editable '.[site]'
 	$(BIN)/python -m raftlab.web.build site
 
 soak: $(VENV)/.installed-dev
@@ -29,7 +30,7 @@ soak: $(VENV)/.installed-dev
 	$(BIN)/raftlab soak --runs 100000 --jobs 2
 
 bench: $(VENV)/.installed
-	@$(BIN)/python -c 'import pysyncobj' 2>/dev/null || $(BIN)/python -m pip install --quiet --disable-pip-version-check --editable '.[bench]'
+	@$(BIN)/python -c 'import pysyncobj, playwright' 2>/dev/null || $(BIN)/python -m pip install --quiet --disable-pip-version-check --editable '.[bench,site]'
 	$(BIN)/raftlab bench
 
 format: $(VENV)/.installed-dev
@@ -37,7 +38,7 @@ format: $(VENV)/.installed-dev
 	$(BIN)/ruff format .
 
 clean:
-	rm -rf $(VENV) build dist .pytest_cache .mypy_cache .ruff_cache .hypothesis .import_linter_cache .benchmarks
+	rm -rf $(VENV) build dist site .pytest_cache .mypy_cache .ruff_cache .hypothesis .import_linter_cache .benchmarks
 	find raftlab tests -name __pycache__ -type d -prune -exec rm -rf {} +
 
 # The stamps: what is installed is installed again only after pyproject.toml changed.

@@ -9,7 +9,7 @@ that the same seed gives the same bytes. Lines are encoded in blocks: a line at 
 
 from __future__ import annotations
 
-from functools import reduce
+from functools import cache, reduce
 from operator import or_
 from typing import TYPE_CHECKING
 
@@ -70,8 +70,13 @@ class _WithOrigin(Struct, frozen=True):
 _MOST_EVENTS = 10**12
 _encoder = msgspec.json.Encoder()
 _header = msgspec.json.Decoder(TraceHeader)
-_event: msgspec.json.Decoder[Event] = msgspec.json.Decoder(reduce(or_, KINDS))
 _origin = msgspec.json.Decoder(_WithOrigin)
+
+
+@cache
+def _event_decoder() -> msgspec.json.Decoder[Event]:
+    """Return the decoder. It is made only when needed, because that would delay the site's start by 60 ms."""
+    return msgspec.json.Decoder(reduce(or_, KINDS))
 
 
 def encode_header(header: TraceHeader, events: int | None = None) -> bytes:
@@ -126,12 +131,12 @@ def decode_block(lines: bytes) -> list[Event]:
     Raises:
         msgspec.MsgspecError: a line isn't an event; the store says which.
     """
-    return _event.decode_lines(lines)
+    return _event_decoder().decode_lines(lines)
 
 
 def decode_event(line: bytes) -> Event:
     """One event from one line."""
-    return _event.decode(line)
+    return _event_decoder().decode(line)
 
 
 def decode_origin(line: bytes) -> Origin | None:

@@ -50,7 +50,7 @@ def build(out: Path) -> None:
     Raises:
         RaftlabError: the folder has other files, or a part can't be loaded.
     """
-    if out.is_file() or (any(out.glob("*")) and not any(out.glob("*/pyodide.asm.*js"))):
+    if out.is_file() or (any(out.glob("*")) and not any(out.glob("*/pyodide.*js"))):
         raise RaftlabError(f"{out} has other files. Name an empty folder.")
     with tempfile.TemporaryDirectory() as folder:
         parts = Path(folder) / "parts"
@@ -98,16 +98,16 @@ def _write_python(parts: Path, library: Path) -> None:
         shutil.copytree(package, library / package.name, ignore=skipped)
     shutil.copytree(parts / "lessons", library / "lessons")
     subprocess.run([_node(), _HERE / "packing.mjs", parts, library, _CACHE / PYODIDE[1][:12]], check=True)
-    for name in ("pyodide.asm.wasm", "python_stdlib.zip", "pyodide-lock.json"):
+    for name in ("pyodide.asm.mjs", "pyodide.asm.wasm", "python_stdlib.zip", "pyodide-lock.json"):
         (parts / name).unlink()
     # Many web hosts don't compress. The name doesn't end in .gz, because other hosts would unpack such a file.
-    (parts / "python.bin").write_bytes(gzip.compress(pyodide["pyodide.asm.wasm"], 6, mtime=0))
+    for packed, name in (("python.bin", "pyodide.asm.wasm"), ("runtime.bin", "pyodide.asm.mjs")):
+        (parts / packed).write_bytes(gzip.compress(pyodide[name], 6, mtime=0))
     later = {
         name: len(it) for name, it in _files(parts).items() if name.startswith("lessons/") or name.endswith(".bin")
     }
     (parts / "files.json").write_text(json.dumps({"lock": lock, "later": later}))
-    for name in ("pyodide", "pyodide.asm"):  # some web hosts don't know the type of .mjs
-        (parts / f"{name}.mjs").rename(parts / f"{name}.js")
+    (parts / "pyodide.mjs").rename(parts / "pyodide.js")  # some web hosts don't know the type of .mjs
 
 
 def _node() -> str:

@@ -33,15 +33,19 @@ _FOR_LOGS: Final = ("raftlab/importers/", "raftlab/diagnose/", "raftlab/dialect/
 _UNUSED: Final = """antigravity bdb cProfile ctypes dbm doctest ensurepip ftplib http idlelib imaplib mailbox
 modulefinder multiprocessing optparse pdb pickletools plistlib poplib profile pstats pty pydoc pydoc_data sched shelve
 smtplib socketserver sqlite3 this tomllib trace turtle unittest venv wave webbrowser wsgiref xml xmlrpc zipapp
-_pyrepl _pydecimal"""
+_pyrepl _pydecimal asyncio ssl"""
 """These modules of Python's library stay out of the site."""
 _HIDDEN_IMPORTS: Final = """_strptime encodings.ascii encodings.cp437 encodings.latin_1 encodings.utf_8_sig
 encodings.utf_16 importlib.readers importlib.resources._adapters"""
 """Python imports these modules only when it needs them."""
 _HEADER: Final = MAGIC_NUMBER + b"\1" + bytes(11)
 _BOOT: Final = """
-import gc, packs
+import gc, sys, types
 gc.disable()  # worker.js turns it on again: the start makes many objects, but little garbage
+# Pyodide would start an event loop. That takes time, and raftlab needs none.
+sys.modules["asyncio"] = sys.modules["pyodide.webloop"] = empty = types.ModuleType("empty")
+empty._initialize_event_loop = lambda: None
+import packs
 packs.install({})
 """
 

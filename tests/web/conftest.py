@@ -2,14 +2,10 @@
 
 from __future__ import annotations
 
-import shutil
-
 import pytest
 
 from raftlab.web.build import build
-from raftlab.web.serve import serving
-
-CHROMIUM = shutil.which("chromium") or shutil.which("chromium-browser") or shutil.which("google-chrome")
+from raftlab.web.serve import CHROMIUM, serving
 
 
 @pytest.fixture(scope="session")

@@ -18,6 +18,7 @@ MODULES = {
     "import": "raftlab.cli.bench.importing",
     "projector": "raftlab.cli.bench.projecting",
     "tui": "raftlab.cli.bench.terminal",
+    "site": "raftlab.cli.bench.site",
 }
 """The first word of a figure's name -> the module whose `measure()` gives (name, value, unit, params) of all of that
 word."""

@@ -2,13 +2,15 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable
 from functools import partial
 from typing import Final
 
 from raftlab.content import data_path
 from raftlab.core.commands import Crash, Propose, Restart
-from raftlab.core.model import UP
+from raftlab.core.model import UP, Cluster
 from raftlab.core.scenario import Scenario, Scheduled
+from raftlab.scene.picture import Row
 from raftlab.scene.scene import AFTER_A_KEY_MS, Show
 from raftlab.session.lane import Lane
 from raftlab.session.player import Player
@@ -50,7 +52,7 @@ class Home(Page):
         all_run = all(row.status == "up" for row in scene.after.rows)
         hint = "Click a node to crash it." if all_run else "Click a crashed node to restart it."
         pause = button("Pause" if self._is_playing else "Play", self._play_or_pause)
-        stage = self._stage.view(self._player.scene, self._crash_or_restart)
+        stage = self._stage.view(self._player.scene, node=partial(self._click, self._player.state()))
         hero = tag(
             "div.home-hero",
             tag("h1", "Learn Raft by breaking a cluster."),
@@ -93,8 +95,13 @@ class Home(Page):
     def _play_or_pause(self) -> None:
         self._is_playing, self._alone = not self._is_playing, 0
 
-    def _crash_or_restart(self, name: str) -> None:
-        self._player.act(Crash(name) if self._player.state().nodes[name].status is UP else Restart(name))
+    def _click(self, cluster: Cluster, row: Row) -> tuple[str, Callable[[], None]]:
+        if cluster.nodes[row.name].status is UP:
+            return f"Crash {row.name}", partial(self._act, Crash(row.name))
+        return f"Restart {row.name}", partial(self._act, Restart(row.name))
+
+    def _act(self, command: Crash | Restart) -> None:
+        self._player.act(command)
         self._is_playing, self._is_waiting, self._has_clicked, self._alone = True, False, True, 0
 
 

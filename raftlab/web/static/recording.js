@@ -21,7 +21,7 @@ export class Recording {
       if (this.#isStopped) return true;
       if (atMs && !this.playedMs) performance.mark("motion");
       this.playedMs = atMs;
-      show({ ...changes, moving: false });
+      if (Object.keys(changes).length) show({ ...changes, moving: false });
     }
     return lines.length === 1;
   }

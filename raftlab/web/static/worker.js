@@ -60,7 +60,7 @@ async function start(address) {
     unpacked("boot.bin").then((it) => it.arrayBuffer()),
     load("files.json").then((it) => it.json()),
     import("./pyodide.js"),
-    import("./pyodide.asm.js"),
+    unpacked("runtime.bin", "text/javascript").then(async (it) => import(URL.createObjectURL(await it.blob()))),
     loadAhead("start.bin"),
     isHome || loadAhead("pages.bin"),
   ]).catch(cannotLoad);

@@ -1,0 +1,92 @@
+"""How large the site is, how soon it starts, and how smoothly it runs. The web server is local and doesn't compress."""
+
+from __future__ import annotations
+
+import os
+import tempfile
+from collections.abc import Iterator
+from contextlib import contextmanager
+from importlib.util import find_spec
+from pathlib import Path
+from statistics import median
+from typing import TYPE_CHECKING, Final
+
+from raftlab.cli.bench.figure import Figure
+from raftlab.cli.output import say
+from raftlab.web.build import build
+from raftlab.web.serve import CHROMIUM, serving
+
+if TYPE_CHECKING:
+    from playwright.sync_api import Page
+
+_LATER_VISITS: Final = 3
+_MARK: Final = """name => new Promise((done, fail) => {
+  setTimeout(() => fail(new Error(`no mark ${name}`)), 120000);
+  new PerformanceObserver(marks => marks.getEntriesByName(name).forEach(it => done(it.startTime)))
+    .observe({type: "mark", buffered: true});
+})"""
+_BYTES: Final = """until => performance.getEntries().filter(it => performance.timeOrigin + it.startTime < until)
+  .reduce((sum, it) => sum + (it.encodedBodySize ?? 0), 0)"""
+# The page sends a tick only after it has painted the answer to the last one.
+_FRAMES_PER_S: Final = """async () => {
+  let frames = 0;
+  const post = Worker.prototype.postMessage, begin = performance.now();
+  Worker.prototype.postMessage = function (message) { frames += "tick" in message; post.call(this, message); };
+  await new Promise(done => setTimeout(done, 10000));
+  return frames * 1000 / (performance.now() - begin);
+}"""
+
+
+def measure() -> Iterator[Figure]:
+    """Yield the figures of the home page."""
+    if CHROMIUM is None or find_spec("playwright") is None:
+        say("To measure the site, install Chromium, and run `pip install playwright`.", err=True)
+        return
+    with tempfile.TemporaryDirectory() as folder, serving(Path(folder)) as address:
+        build(Path(folder, "site"))
+        with _browser() as page:
+            yield "site.live_ms.cold", _visit(page, f"{address}site/"), "ms", {"limit": 2500}
+            yield "site.first_motion_ms", page.evaluate(_MARK, "motion"), "ms", {"limit": 500}
+            yield "site.bytes", bytes_until_live(page), "bytes", {"limit": 8_500_000}
+            later_ms = [_visit(page, f"{address}site/") for _ in range(_LATER_VISITS)]
+            yield "site.live_ms.warm", median(later_ms), "ms", {"limit": 1000, "median of": _LATER_VISITS}
+        with _one_core() as cores, _browser() as page:
+            _visit(page, f"{address}site/")
+            yield "site.frames_per_s", page.evaluate(_FRAMES_PER_S), "frames/s", {"nodes": 5, "cores": cores}
+
+
+def bytes_until_live(page: Page) -> int:
+    """Return how much a page and its worker have loaded before Python's first answer."""
+    until = page.evaluate(_MARK, "live") + page.evaluate("performance.timeOrigin")
+    return int(page.evaluate(_BYTES, until) + page.workers[0].evaluate(_BYTES, until))
+
+
+def _visit(page: Page, address: str) -> float:
+    """Return the milliseconds until the page is live."""
+    page.goto("about:blank")
+    page.wait_for_timeout(2000)  # the browser is still busy with its own start, or with the last visit
+    page.goto(address)
+    return float(page.evaluate(_MARK, "live"))
+
+
+@contextmanager
+def _browser() -> Iterator[Page]:
+    """Yield a page of a new browser. Its cache is on the disk, like a reader's."""
+    from playwright.sync_api import sync_playwright
+
+    with sync_playwright() as it, it.chromium.launch_persistent_context("", executable_path=CHROMIUM) as browser:
+        yield browser.pages[0]
+
+
+@contextmanager
+def _one_core() -> Iterator[int | None]:
+    """Give new processes only one core, if the system can do that. Yield their number of cores."""
+    if not hasattr(os, "sched_setaffinity"):
+        yield os.cpu_count()
+        return
+    cores = os.sched_getaffinity(0)
+    os.sched_setaffinity(0, {max(cores)})
+    try:
+        yield 1
+    finally:
+        os.sched_setaffinity(0, cores)

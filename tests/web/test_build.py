@@ -1,0 +1,23 @@
+"""What the build refuses. test_in_chromium.py tests its result."""
+
+from __future__ import annotations
+
+import pytest
+
+from raftlab.core.errors import RaftlabError
+from raftlab.web import build
+
+
+def test_a_folder_with_other_files_is_not_replaced(tmp_path):
+    (tmp_path / "thesis.tex").touch()
+
+    with pytest.raises(RaftlabError, match="has other files"):
+        build.build(tmp_path)
+
+
+def test_a_part_with_the_wrong_checksum_is_refused(tmp_path, monkeypatch):
+    (tmp_path / "part").write_text("changed")
+    monkeypatch.setattr(build, "PYODIDE", ((tmp_path / "part").as_uri(), "0" * 64))
+
+    with pytest.raises(RaftlabError, match="wrong checksum"):
+        build.build(tmp_path / "site")

@@ -1,0 +1,66 @@
+"""The home page, and its recorded start."""
+
+from __future__ import annotations
+
+import pytest
+
+from raftlab.web.page import Problem
+from tests.web.reader import Reader
+
+
+def sentences(reader, seconds):
+    found = []
+    for _ in range(seconds):
+        reader.send({"tick": 1000})
+        found += [it.text for it in reader.view.walk() if it.attributes.get("class") == "sentence"]
+    return " ".join(dict.fromkeys(found))
+
+
+def test_after_a_click_on_the_leader_a_new_leader_commits_the_next_command():
+    reader = Reader("")
+
+    reader.use("Crash n4")
+
+    told = sentences(reader, 40)
+    assert told.index("Leader n4 crashes") < told.index("becomes the leader") < told.index("commits x=5")
+
+
+def test_without_a_majority_the_cluster_waits_for_a_restart():
+    reader = Reader("")
+    for name in ("n1", "n2", "n3"):
+        reader.use(f"Crash {name}")
+
+    assert "x=5" not in sentences(reader, 30)
+    assert not reader.now["moving"]
+
+    reader.use("Restart n2")
+
+    assert "commits x=5" in sentences(reader, 40)
+
+
+def test_one_long_tick_catches_up_with_many_short_ones():
+    recorded, live = Reader(""), Reader("")
+
+    for _ in range(60):
+        recorded.send({"tick": 110})
+    live.send({"tick": 6600})
+
+    assert live.now == recorded.now != Reader("").now
+
+
+def test_with_reduced_motion_the_cluster_waits_for_play_and_later_pauses_by_itself():
+    reader = Reader("", is_calm=True)
+    assert not reader.now["moving"]
+
+    reader.use("Play")
+    reader.send({"tick": 600_000})
+
+    assert "commits x=24" in reader.view.text
+    assert not reader.now["moving"]
+
+
+@pytest.mark.parametrize("label", ["Start the first lesson", "25 lessons", "scenarios", "Debug"])
+def test_each_link_opens_a_page(label):
+    link = next(it for it in Reader("").view.walk() if it.tag == "a" and label in it.text)
+
+    assert not isinstance(Reader(link.attributes["href"]).host.page, Problem)
