@@ -40,6 +40,10 @@ class TraceError(Located):
     """A trace, or a foreign log, can't be read."""
 
 
+class UnknownFormatError(TraceError):
+    """A file has none of the formats that raftlab reads."""
+
+
 class SeveralClustersError(TraceError):
     """Log files name different clusters. `clusters` has the files of each cluster ID."""
 

@@ -72,6 +72,8 @@ class Diagnosis(Struct, frozen=True):
     headline: str
     findings: tuple[Finding, ...] = ()
     remarks: str = ""
+    missing: tuple[str, ...] = ()
+    """The voters that have no lines in the files."""
 
     @property
     def is_broken(self) -> bool:
@@ -79,18 +81,26 @@ class Diagnosis(Struct, frozen=True):
         return any(it.kind in ("broken-rule", "two-leaders") for it in self.findings)
 
 
-def diagnose(timeline: Timeline, name: str = "trace", broken: Sequence[Broken] = ()) -> Diagnosis:
+def history_of(timeline: Timeline, broken: Sequence[Broken] = ()) -> History:
+    """Return the signs of a whole trace."""
+    simulated = len(timeline) > 1 and timeline.header.unit == "us" and timeline.origin(1) is None
+    system = system_of("simulator" if simulated else timeline.header.source)
+    return History(timeline, read_signs(timeline, system, broken), simulated=simulated)
+
+
+def diagnose(
+    timeline: Timeline, name: str = "trace", broken: Sequence[Broken] = (), history: History | None = None
+) -> Diagnosis:
     """Say what went wrong in a trace.
 
     Args:
         timeline: the whole trace.
         name: the file of the trace, for events that come from no log file.
         broken: the broken rules that the checker found.
+        history: the result of `history_of`, if the caller has it already.
     """
-    simulated = len(timeline) > 1 and timeline.header.unit == "us" and timeline.origin(1) is None
-    system = system_of("simulator" if simulated else timeline.header.source)
-    history = History(timeline, read_signs(timeline, system, broken), simulated=simulated)
-    writer = _Writer(timeline, name, history, system)
+    history = history or history_of(timeline, broken)
+    writer = _Writer(timeline, name, history, system_of("simulator" if history.simulated else timeline.header.source))
     repeated: dict[tuple[object, ...], list[Case]] = {}
     for case in find_cases(history):
         repeated.setdefault((case.kind, *case.nodes, case.values.get(kinds()[case.kind].each)), []).append(case)
@@ -103,7 +113,9 @@ def diagnose(timeline: Timeline, name: str = "trace", broken: Sequence[Broken] =
     findings = tuple(writer.joined(groups) for groups in alike.values())
     if findings:
         remarks = writer.last_state(findings), writer.remarks(), writer.zone(findings)
-        return Diagnosis(False, findings[0].headline, findings, " ".join(filter(None, remarks)))
+        return Diagnosis(
+            False, findings[0].headline, findings, " ".join(filter(None, remarks)), writer.surely_missing()
+        )
     return writer.without_findings()
 
 
@@ -244,7 +256,7 @@ class _Writer:
             said.append(f"At the very end, {broke.node} loses its connection to {broke.peer}.")
         if history.shutdown:
             said.append(f"A shutdown begins at {self._time(history.shutdown.at_us)}.")
-        return Diagnosis(healthy, " ".join(filter(None, [*said, self.remarks()])))
+        return Diagnosis(healthy, " ".join(filter(None, [*said, self.remarks()])), missing=self.surely_missing())
 
     def last_state(self, findings: Sequence[Finding]) -> str:
         """Say if the cluster works at the end, and name removed nodes that no finding is about."""
@@ -256,12 +268,16 @@ class _Writer:
         removal = fill("{nodes} <nodes:was|were> removed from the cluster.", {"nodes": sorted(removed)})
         return f"{fill(SENTENCES, self.ending)} {removal}".strip()
 
-    def remarks(self) -> str:
-        """Return the sentences about missing files and corrected clocks."""
-        missing = fill("raftlab found no log lines from {nodes}.", {"nodes": self.missing})
+    def surely_missing(self) -> tuple[str, ...]:
+        """Return the voters that have no lines in the files."""
         # A node without a name, or with only an address, can be one of the missing voters.
         if any(it.startswith(UNNAMED) or (":" in it and it not in self.history.voters()) for it in self.history.files):
-            missing = ""
+            return ()
+        return tuple(self.missing)
+
+    def remarks(self) -> str:
+        """Return the sentences about missing files and corrected clocks."""
+        missing = fill("raftlab found no log lines from {nodes}.", {"nodes": list(self.surely_missing())})
         return " ".join([missing, *(f"{it}." for it in clock_sentences(self.timeline.header.clocks))]).strip()
 
     def zone(self, findings: Sequence[Finding]) -> str:

@@ -60,7 +60,7 @@ class History:
         self._lists: dict[tuple[str, str], list[Sign]] = defaultdict(list)
         wiped = _wiped(signs)
         signs = sorted(_without_removed(signs) + wiped, key=attrgetter("position"))
-        signs = _renamed(timeline, signs)
+        self.signs = signs = _renamed(timeline, signs)
         self.files = sorted({it.node for it in signs if it.node and it.name not in _NO_PROOF_OF_LIFE})
         self.shutdown = _shutdown(signs)
         self.end_us = self.shutdown.at_us if self.shutdown else timeline.end_us

@@ -12,7 +12,7 @@ from functools import cache
 from pathlib import Path
 from typing import TYPE_CHECKING, Final, Protocol, cast
 
-from raftlab.core.errors import SeveralClustersError, TraceError
+from raftlab.core.errors import SeveralClustersError, TraceError, UnknownFormatError
 from raftlab.importers import shiviz
 from raftlab.importers.etcd import log as etcd_log
 from raftlab.importers.etcd import script as etcd_script
@@ -131,15 +131,20 @@ def without_collector() -> Iterator[None]:
 
 
 @without_collector()
-def read(paths: Sequence[Path | str], kind: str | None = None, progress: Progress | None = None) -> Imported:
+def read(
+    paths: Sequence[Path | str], kind: str | None = None, progress: Progress | None = None, skip: float = 0
+) -> Imported:
     """Read the files and folders of one cluster into one trace.
 
     `kind` is one of KINDS or a format file. Without it, the format of each file is detected. Raise TraceError if a file
     can't be read, if the formats can't be mixed, or if no line is about Raft.
+    `skip` leaves out this part (0 to 1) at the beginning of each text file.
     """
     if not paths:
         raise TraceError("name at least one log file")
     sources, unread = gather_sources(paths)
+    for source in sources:
+        source.skip_bytes = int(source.size * skip)
     if kind is not None and kind.endswith((".yaml", ".yml")):
         own = read_format(kind)
         check_samples(own)
@@ -169,6 +174,8 @@ def _accounted(imported: Imported, sources: Sequence[Source], unread: list[Unrea
             report.lines += 1
             report.skip(source.cut_short)
             imported.cut_short = f"{source.name} is damaged after line {source.line_count}. Copy the file again"
+        elif source.skip_bytes:
+            imported.cut_short = "raftlab has read only the end of each file"
         elif (count := report.skipped.get(INCOMPLETE, 0)) > 1:  # a running node can be in the middle of one line
             imported.cut_short = f"{count} lines of {source.name} are incomplete, so events can be missing"
     imported.files.extend(FileReport(it.file, "unknown", 1, skipped={it.reason: 1}) for it in unread)
@@ -193,7 +200,7 @@ def _read_all(chosen: list[tuple[Source, Importer | Part]], progress: Progress |
 def _no_kind(source: Source) -> TraceError:
     if source.binary:
         return TraceError("raftlab doesn't know this kind of binary file. Name a text file", file=source.name)
-    return TraceError(f"raftlab doesn't know the format of this log. {_KNOWN}", file=source.name, line=1)
+    return UnknownFormatError(f"raftlab doesn't know the format of this log. {_KNOWN}", file=source.name, line=1)
 
 
 def _nothing_in(unread: list[Unread]) -> str:

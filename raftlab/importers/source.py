@@ -9,7 +9,9 @@ import gzip
 import io
 import re
 import zlib
+from contextlib import suppress
 from filecmp import cmp
+from importlib import import_module
 from itertools import chain
 from pathlib import Path
 from typing import TYPE_CHECKING, Any, Final, NamedTuple, cast
@@ -34,7 +36,7 @@ LINE_BYTES: Final = 1 << 20
 _PIECE: Final = 1 << 12
 """So much of a zstd file is unpacked at once: 4 hostile kB become 128 MB."""
 
-_EVERY: Final = 65_536
+_EVERY: Final = 8192
 """How many lines pass between two calls of progress."""
 
 _DAMAGES: Final = (gzip.BadGzipFile, zlib.error, EOFError, OSError)
@@ -51,14 +53,13 @@ class Source:
         TraceError: it can't be read, or is empty.
     """
 
-    __slots__ = ("binary", "cut_short", "found_in_directory", "head", "line_count", "name", "path", "segments", "size")
-
     def __init__(self, path: Path | str, *, found_in_directory: bool = False, segments: Sequence[Path] = ()) -> None:
         self.name = str(path)
         self.path = Path(path)
         self.segments = tuple(segments) or (self.path,)
         self.found_in_directory = found_in_directory
         self.cut_short = ""
+        self.skip_bytes = 0  # lines before this place are only counted
         self.line_count = 0  # known after the lines are read
         try:
             self.size = sum(segment.stat().st_size for segment in self.segments)
@@ -82,18 +83,19 @@ class Source:
         Of a line longer than LINE_BYTES the beginning is handed out, without an end of line. Where a packed file breaks
         off, the lines end, and `cut_short` says so.
         """
-        return enumerate(chain.from_iterable(self._blocks(progress)), 1)
+        return chain.from_iterable(self._blocks(progress))
 
-    def _blocks(self, progress: Progress | None) -> Iterator[list[bytes]]:
+    def _blocks(self, progress: Progress | None) -> Iterator[Iterator[tuple[int, bytes]]]:
         number = 0
         with self.path.open("rb") as raw:
             file = unpacked(raw)
             try:
                 for lines in _split_lines(file):
+                    if raw.tell() >= self.skip_bytes:
+                        yield enumerate(lines, number + 1)
                     number += len(lines)
-                    yield lines
                     if progress is not None and number % _EVERY < len(lines):
-                        progress(raw.tell(), self.size)
+                        progress(min(raw.tell(), self.size - 1), self.size)
             except _DAMAGES as error:
                 self.cut_short = f"the packed file breaks off here, after line {number} ({error}): copy it again"
         self.line_count = number
@@ -145,14 +147,23 @@ class _Counted(io.RawIOBase):
         return len(piece)
 
 
+def _zstd() -> tuple[Callable[[], Any], type[Exception]]:
+    """Return what makes an unpacker, and its error. A browser has only the module of Python 3.14."""
+    with suppress(ImportError):
+        import zstandard
+
+        return zstandard.ZstdDecompressor().decompressobj, zstandard.ZstdError
+    with suppress(ImportError):
+        zstd = import_module("compression.zstd")
+        return zstd.ZstdDecompressor, zstd.ZstdError
+    raise TraceError("this Python can't unpack zstd. Unpack the file with `unzstd` first")
+
+
 class _Zstd(io.RawIOBase):
     """Unpacks a zstd file. Damage raises EOFError, as it does with gzip."""
 
     def __init__(self, raw: BinaryIO) -> None:
-        import zstandard
-
-        self._damage: type[Exception] = zstandard.ZstdError
-        self._new = zstandard.ZstdDecompressor().decompressobj
+        self._new, self._damage = _zstd()
         self._raw, self._frame = raw, self._new()
         self._started = False
         self._ready = memoryview(b"")

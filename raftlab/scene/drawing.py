@@ -10,7 +10,7 @@ from msgspec.structs import replace
 
 from raftlab.scene.colours import mix, term_colour, term_line, text_on_term
 from raftlab.scene.measure import size_to_fit, two_lines, width_of
-from raftlab.scene.picture import COLUMNS, short_name, snapshot_text
+from raftlab.scene.picture import COLUMNS, UNTOLD, short_name, snapshot_text
 from raftlab.scene.places import PILL, Places, wide
 from raftlab.scene.shapes import DASHED, DOTTED, SOLID, Box, Circle, Path, Shape, Text, between, faded, moved
 from raftlab.scene.story.beat import LETTERS
@@ -306,7 +306,8 @@ class Painting:
         elif self.columns and self.columns[0] > 1 and (row.log or row.snapshot):
             found += self._older(row, y)
         if row.last or row.never_ran:
-            words, x = "not started" if row.never_ran else f"last entry {row.last}", self.places.log_x
+            last = UNTOLD if row.last == UNTOLD else f"last entry {row.last}"
+            words, x = "not started" if row.never_ran else last, self.places.log_x
             size = size_to_fit(words, 36, self.places.right - x)
             found.append(Text(f"{row.name} last", 1, x, y + 13, words, size, self.theme.muted))
         if self.picture.faint_logs:

@@ -14,7 +14,7 @@ from raftlab.core import messages as m
 from raftlab.core.log import UNKNOWN
 from raftlab.core.model import CANDIDATE, LEADER, PRE_CANDIDATE, UP
 from raftlab.scene.acts import Flight
-from raftlab.scene.picture import Bar, Picture, Row, Stage, side_by_side
+from raftlab.scene.picture import UNTOLD, Bar, Picture, Row, Stage, side_by_side
 from raftlab.scene.reach import config_of, sides
 from raftlab.scene.scene import Flying, Scene
 from raftlab.view.quorum import committed_index, voters_of
@@ -31,8 +31,6 @@ ON_THE_WAY: Final = 0.5
 """Where a message is drawn that has been sent."""
 PARTITIONS: Final = 8
 """So many partitions are looked at to find the order of the nodes."""
-UNTOLD: Final = "log not known"
-"""What stands in place of a node's log if the files don't tell of it."""
 
 
 class Known:
@@ -59,6 +57,8 @@ class Moments:
         self._known = Known()
         ends = (timeline.index_at(timeline.time_of(position)) for position in partitions[:PARTITIONS])
         names = list(timeline.state(len(timeline) - 1).nodes) or list(timeline.header.nodes)
+        if timeline.header.unit == "clock":  # in log files, the nodes appear in any order
+            names.sort()
         order = side_by_side(names, [sides(timeline.state(position)) for position in ends])
         self._stage = Stage(timeline, self._known, order)
 

@@ -34,6 +34,8 @@ LONGEST: Final = 8
 MEMBERS: Final = "nodes"
 JOINT: Final = "old+new"
 """The texts of membership entries: one group, or two that must both agree."""
+UNTOLD: Final = "log not known"
+"""What stands in place of a node's log if the files don't tell of it."""
 
 
 class Cell(Struct, frozen=True):

@@ -58,11 +58,13 @@ def open_traces(
     progress: Callable[[float], bool | None] | None = None,
     *,
     whole: bool = True,
+    skip: float = 0,
 ) -> Opened:
     """Open a trace of ours (one file), or foreign files as the nodes of one cluster ("-": standard input).
 
     Args:
         whole: False returns as soon as the first events of a trace of ours are there; the caller loads the rest.
+        skip: this part (0 to 1) at the beginning of each log file is left out.
 
     Raises:
         TraceError: a file isn't there, or can't be understood.
@@ -87,7 +89,7 @@ def open_traces(
     from raftlab.core.invariants import Checker
     from raftlab.importers import read
 
-    imported = read(paths, kind, None if progress is None else _parts(progress))
+    imported = read(paths, kind, None if progress is None else _parts(progress), skip)
     skipped: dict[str, int] = {}
     for report in imported.files:
         for reason, count in report.skipped.items():

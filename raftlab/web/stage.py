@@ -10,7 +10,7 @@ from typing import Final
 from msgspec.structs import replace
 
 from raftlab.scene.drawing import Drawing, Frame, Painting
-from raftlab.scene.picture import Picture, Row
+from raftlab.scene.picture import UNTOLD, Picture, Row
 from raftlab.scene.places import narrow, wide
 from raftlab.scene.scene import Scene
 from raftlab.scene.sheet import Sheet
@@ -144,7 +144,7 @@ def _row_in_words(row: Row, shown: Picture) -> Iterator[str]:
         yield "One of its links is cut."
     if row.snapshot:
         yield f"A snapshot replaces its log up to entry {row.snapshot}."
-    if row.last:
+    if row.last and row.last != UNTOLD:
         yield f"Its last entry is {row.last}."
     for cell in row.log:
         text = cell.command or cell.text

@@ -42,6 +42,12 @@ function setAttributes(node, attributes) {
     // An answer can be older than the last letter that was typed.
     if (name === "value" && !(node === document.activeElement && attributes["on-input"])) node.value = value;
     if (name === "data-focus") queueMicrotask(() => (node.focus(), node.select?.()));
+    if (name === "data-centre") queueMicrotask(() => centre(node));
     if (name === "data-reveal") queueMicrotask(() => node.scrollIntoView({ block: "nearest" }));
   }
+}
+
+function centre(node) {
+  const row = node.getBoundingClientRect(), list = node.parentNode.getBoundingClientRect();
+  if (row.top < list.top || row.bottom > list.bottom) node.parentNode.scrollTop += row.top - list.top - (list.height - row.height) * 0.7;
 }

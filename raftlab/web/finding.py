@@ -1,0 +1,85 @@
+"""The top of a page about a finding: what went wrong, the steps that prove it, and what to do first."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Callable
+from functools import partial
+
+from raftlab.core.screen_text import screen_text
+from raftlab.diagnose.answer import Diagnosis, Finding, Step
+from raftlab.diagnose.playbook import Action
+from raftlab.web.elements import Child, Element, marked, tag
+
+
+class Findings:
+    """Shows one finding of a diagnosis in full, and the headlines of the others.
+
+    Args:
+        place: returns the file and the line of a step.
+        go: goes to an event. Without it, the steps are only text.
+    """
+
+    def __init__(self, diagnosis: Diagnosis, place: Callable[[Step], str], go: Callable[[int], None] | None) -> None:
+        self.diagnosis, self._place, self._go = diagnosis, place, go
+        self.chosen = next(iter(diagnosis.findings), None)
+
+    def view(self, position: int = -1) -> Element:
+        """Return the finding. The step at this event is lit."""
+        finding, diagnosis = self.chosen, self.diagnosis
+        if finding is None:
+            first, stop, rest = diagnosis.headline.partition(". ")
+            return tag("section.finding", tag("div", headline(first + stop.strip()), tag("p.effect", _words(rest))))
+        steps = (tag("li", self._step(number, it, position)) for number, it in enumerate(finding.steps, 1))
+        others = [
+            tag("li", tag("button", _words(it.headline), on_click=partial(self._choose, it)))
+            for it in diagnosis.findings
+            if it is not finding
+        ]
+        story = (
+            headline(finding.headline),
+            tag("p.effect", _words(finding.effect)),
+            tag("p.remarks", _words(diagnosis.remarks)),
+            tag("ol", steps),
+            bool(others) and tag("div.also", tag("b", "Also found"), tag("ul", others)),
+        )
+        return tag("section.finding", tag("div", story), bool(finding.do_first) and _advice(*finding.do_first))
+
+    def _choose(self, finding: Finding) -> None:
+        self.chosen = finding
+        if self._go:
+            self._go(finding.main)
+
+    def _step(self, number: int, step: Step, position: int) -> Element:
+        words = tag("time", step.when), " ", tag("span", _words(step.text)), " ", tag("cite", self._place(step))
+        return tag(
+            "button.proof" if self._go else "div.proof", tag("i", str(number)), " ", words, data_keys=str(number),
+            on_click=self._go and partial(self._go, step.event), aria_current=step.event == position and "step",
+        )  # fmt: skip
+
+
+def headline(text: str) -> Element:
+    """Return a headline. A new one gets the focus, so a screen reader reads it."""
+    return tag("h1", _words(text), tabindex=-1, data_focus=text)
+
+
+def command(text: str) -> Element:
+    """Return a command for a shell, with a button that copies it."""
+    words = (it if it.isspace() else tag("span", it) for it in re.split(r"(\s+)", text))  # no line ends at a hyphen
+    return tag("div.command", tag("pre", words), tag("button", "Copy", data_copy=text))
+
+
+def _advice(first: Action, *later: Action) -> Element:
+    def how(action: Action) -> Child:
+        return bool(action.command) and command(action.command), tag("p.muted", _words(action.reason))
+
+    def then(action: Action) -> Element:
+        words = tag("b", "Then:"), " ", _words(action.text)
+        has_more = action.command or action.reason
+        return tag("details", tag("summary", words), how(action)) if has_more else tag("p", words)
+
+    return tag("aside", tag("p.muted", "Do this first"), tag("h2", _words(first.text)), how(first), map(then, later))
+
+
+def _words(text: str) -> Child:
+    return marked(screen_text(text))

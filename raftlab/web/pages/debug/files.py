@@ -1,0 +1,219 @@
+"""Takes files and reads them. Until there is an answer, the page says what happens and what you can do."""
+
+from __future__ import annotations
+
+import shlex
+from collections import Counter
+from collections.abc import Callable, Sequence
+from functools import partial
+from pathlib import Path
+from time import monotonic
+from typing import TYPE_CHECKING, Final
+
+from raftlab.content import data_path
+from raftlab.core.errors import RaftlabError, SeveralClustersError, TraceError, UnknownFormatError
+from raftlab.core.screen_text import screen_text
+from raftlab.diagnose import diagnose_clusters
+from raftlab.session.notes import ENDING
+from raftlab.session.opening import Opened, open_scenario, open_traces, scenario_names
+from raftlab.web.elements import Child, Element, button, header, marked, menu, tag
+from raftlab.web.finding import Findings, command, headline
+from raftlab.web.page import Browser, Page
+
+if TYPE_CHECKING:
+    from raftlab.web.pages.debug.run import Run
+
+EXAMPLE: Final = "example"
+LARGE_BYTES: Final = 50_000_000
+QUIET_S: Final = 0.5
+"""Progress is shown after this time, and then renewed this often."""
+_BYTES_A_MINUTE: Final = 100_000_000
+_MOST_NAMES: Final = 5
+_SYSTEMS: Final = "raftlab reads the log files of etcd, Consul, Nomad, Vault, TiKV, RabbitMQ, Kafka and Dragonboat."
+_OWN_RAFT: Final = (
+    "Describe your log lines in a YAML file, and drop it here together with your log files. "
+    "The guide `docs/patterns.md` explains how."
+)
+
+
+class Debug(Page):
+    """The page shows a run, or else a notice."""
+
+    title = "Debug with raftlab"
+
+    def __init__(self, browser: Browser, name: str) -> None:
+        self._browser, self._name = browser, name
+        self._names: dict[str, str] = {}
+        self._run: Run | None = None
+        self._notice = self._empty()
+        self._files_read, self._shown_s = 0, 0.0
+
+    def view(self) -> Element:
+        if self._run is None:
+            return tag("div.debug", header(menu("debug")), tag("main", self._notice, id="notice"))
+        # Dropped files go to the first of these two.
+        add = self._run.lacks_files and _chooser("label", "Add a log file", self._add)
+        actions = tag("nav", add, _chooser("label", "Open other files", self.take_files))
+        top = header(_chips(*self._names.values()), tag("span.muted", self._run.about), actions)
+        return tag("div.debug", top, tag("main", self._run.view(), id="run"))
+
+    def address(self) -> str:
+        return f"#/debug/{self._name}".rstrip("/")
+
+    def is_moving(self) -> bool:
+        return self._run is not None and self._run.stepper.is_busy
+
+    def tick(self, elapsed_ms: float) -> None:
+        if self._run is not None:
+            self._run.stepper.work()
+
+    # -- opening ------------------------------------------------------------------------------------------------------
+
+    def open_example(self) -> None:
+        """Open the log files of a real outage."""
+        paths = sorted(data_path("lessons", "lecture", "etcd", "part_leader3-zap").glob("*.gz"))
+        self._names = {str(path): path.stem for path in paths}
+        self._read()
+
+    def open_scenario(self, name: str) -> None:
+        """Run one of our scenarios. The name comes from a link, so it can't be a path."""
+        from raftlab.session.parts import recorded
+
+        if name not in scenario_names():
+            raise RaftlabError("raftlab has no scenario with this name.")
+        lane = recorded(open_scenario(name))
+        self._show(Opened(lane.timeline, [], []), lane.title)
+
+    def take_files(self, paths: Sequence[str]) -> None:
+        if not paths:
+            return
+        self._name, self._names, self._run = "", _names(paths), None
+        # A packed log file has about a tenth of its real size.
+        size = sum(Path(it).stat().st_size * (10 if it.endswith((".gz", ".zst")) else 1) for it in paths)
+        if size < LARGE_BYTES:
+            self._read()
+        else:
+            self._notice = self._large(round(size / _BYTES_A_MINUTE))
+
+    def _add(self, paths: Sequence[str]) -> None:
+        self.take_files([*self._names, *paths])
+
+    def _read(self, skip: float = 0) -> None:
+        kind = next((it for it in self._names if it.endswith((".yaml", ".yml")) and not it.endswith(ENDING)), None)
+        logs = [it for it in self._names if it != kind]
+        self._files_read, self._shown_s = 0, monotonic()
+        try:
+            try:
+                opened = open_traces(logs or [*self._names], kind if logs else None, self._progress, skip=skip)
+                self._show(opened)
+            except SeveralClustersError as error:
+                self._notice = self._clusters(error.clusters, skip)
+        except TraceError as error:
+            self._notice = self._refused(error)
+        except OSError:
+            self._notice = self._refused(TraceError("Choose files, not a folder. They must not change while they open"))
+        except MemoryError:
+            self._notice = self._refused(TraceError("The browser has too little memory. Use `raftlab debug`"))
+
+    def _show(self, opened: Opened, title: str = "") -> None:
+        from raftlab.web.pages.debug.run import Run  # the empty page comes sooner without it
+
+        if not len(opened.timeline):
+            raise TraceError("This trace has no events")
+        self._run = Run(self._browser, opened, self._place, title)
+
+    def _place(self, file: str, line: int) -> str:
+        return f"{self._names.get(file) or screen_text(Path(file).name)}:{line}"
+
+    def _progress(self, part: float) -> None:
+        """Show how much of the current file is read."""
+        done = self._files_read + part
+        self._files_read += part >= 1
+        is_last = done >= len(self._names) and self._notice.attributes.get("id") == "loading"
+        if is_last or monotonic() - self._shown_s >= QUIET_S:
+            self._notice, self._shown_s = self._loading(done), monotonic()
+            self._browser.show_now()
+
+    # -- notices ------------------------------------------------------------------------------------------------------
+
+    def _empty(self) -> Element:
+        example = tag("a.button", "Open an example", href=f"#/debug/{EXAMPLE}")
+        return tag(
+            "div.file-notice.empty",
+            _chips("n1.log", "n2.log", "n3.log"),
+            headline("Drop your log files here"),
+            tag("p", "Take one file from each node. raftlab says what went wrong. The files stay on this computer."),
+            tag("div.row", _chooser("label.button.main", "Choose files", self.take_files), example),
+            tag("p", _SYSTEMS),
+        )
+
+    def _loading(self, done: float) -> Element:
+        def bar(name: str, part: float) -> Child:
+            words = "ready" if part >= 1 else f"{part:.0%}" if part >= 0 else "waits"
+            return _chips(name), tag("progress", value=max(0, part), aria_label=name), tag("span.muted", words)
+
+        names = list(self._names.values())
+        return tag(
+            "div.file-notice",
+            tag("div.bars", (bar(name, done - place) for place, name in enumerate(names))),
+            tag(
+                "h1", f"Reading {names[int(done)]}" if done < len(names) else "Looking for problems", aria_live="polite"
+            ),
+            tag("p", "raftlab reads all lines first. Then it puts the events in order and looks for problems."),
+            button("Stop", None, data_restart=True, data_keys="escape", data_focus=True),
+            id="loading",
+        )
+
+    def _large(self, minutes: int) -> Element:
+        def read(skip: float) -> None:
+            self._notice = self._loading(0)
+            self._browser.show_now()
+            self._read(skip)
+
+        choices = button("Read all", partial(read, 0), main=True), button("Only the last tenth", partial(read, 0.9))
+        return self._about_files(
+            f"This can take about {minutes} minutes here." if minutes > 1 else "This can take about 1 minute here.",
+            tag("p", "There is a lot to read. raftlab is faster in a terminal:"),
+            command(shlex.join(["raftlab", "debug", *self._names.values()])),
+            tag("div.row", choices, _chooser("label.button", "Choose other files", self.take_files)),
+        )
+
+    def _refused(self, error: TraceError) -> Element:
+        name, rest = self._names.get(error.file or ""), [it for it in self._names if it != error.file]
+        go_on = bool(name and rest) and button(f"Continue without {name}", partial(self.take_files, rest))
+        choices = tag("div.row", _chooser("label.button.main", "Choose other files", self.take_files), go_on)
+        if isinstance(error, UnknownFormatError):
+            own = tag("details", tag("summary", "It is my own Raft"), tag("p", marked(_OWN_RAFT)))
+            return self._about_files(f"raftlab finds no Raft in {name}.", tag("p", _SYSTEMS), choices, own)
+        why = str(error) if error.line else error.message[:1].upper() + error.message[1:]
+        for path, short in self._names.items():
+            why = why.replace(path, short)
+        title = f"raftlab can't read {name}." if name else "raftlab can't read these files."
+        return self._about_files(title, tag("p", marked(f"{screen_text(why).rstrip('.')}.")), choices)
+
+    def _about_files(self, title: str, *more: Child) -> Element:
+        return tag("div.file-notice", _chips(*self._names.values()), headline(title), more)
+
+    def _clusters(self, clusters: dict[str, list[str]], skip: float) -> Element:
+        found = diagnose_clusters({name: open_traces(it, skip=skip).timeline for name, it in clusters.items()})
+        each = (button(f"Open cluster {name}", partial(self.take_files, it)) for name, it in clusters.items())
+        choices = tag("div.row", each, _chooser("label.button", "Choose other files", self.take_files))
+        return tag("div", Findings(found, lambda it: self._place(it.file, it.line), None).view(), choices)
+
+
+def _names(paths: Sequence[str]) -> dict[str, str]:
+    """Return a short name for each path. Files with the same name get numbers."""
+    names, seen = {}, Counter[str]()
+    for path in paths:
+        seen[name := screen_text(Path(path).name)] += 1
+        names[path] = name if seen[name] == 1 else f"{name} ({seen[name]})"
+    return names
+
+
+def _chips(*names: str) -> Element:
+    more = len(names) - _MOST_NAMES
+    return tag("div.file-names", (tag("b", it) for it in names[:_MOST_NAMES]), more > 0 and f"and {more} more")
+
+
+def _chooser(look: str, label: str, take: Callable[[Sequence[str]], None]) -> Element:
+    return tag(look, label, tag("input.unseen", type="file", multiple=True, on_files=take, aria_label=label))

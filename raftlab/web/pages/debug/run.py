@@ -1,0 +1,137 @@
+"""One run on the page: the finding, the time scale, and the events. All three point to the same moment."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from functools import partial
+from pathlib import PurePath
+from typing import Final
+
+from msgspec.structs import replace
+
+from raftlab.core.commands import AnyCommand
+from raftlab.diagnose.answer import Finding, Step, diagnose, history_of
+from raftlab.diagnose.periods import periods
+from raftlab.session import Lane, Opened
+from raftlab.session.clock import short_time
+from raftlab.session.debug_view import words_of
+from raftlab.session.what_if import compared, course, instead, without
+from raftlab.view.clock_words import span
+from raftlab.view.modified import modified_label, variants_of
+from raftlab.web.acting import Acting, switch
+from raftlab.web.elements import Child, button, marked, tag
+from raftlab.web.finding import Findings
+from raftlab.web.page import Browser
+from raftlab.web.pages.debug.stepper import Stepper, table
+from raftlab.web.pages.debug.time_scale import TimeScale
+
+_MOST_COMMANDS: Final = 40
+
+
+class Run:
+    """Shows what happened. After a "what if?", it can also show what would have happened.
+
+    Args:
+        place: returns the words for a line of a file.
+    """
+
+    def __init__(self, browser: Browser, opened: Opened, place: Callable[[str, int], str], title: str) -> None:
+        self._browser, self._opened, self._place = browser, opened, place
+        self._real = Lane(opened.timeline)
+        self._other: Lane | None = None
+        self._table: list[tuple[str, str, str]] = []
+        self._acting = Acting(lambda: self.stepper.lane.state(), self._give)
+        self.stepper = Stepper(browser, self._real, opened, place)
+        if self._real.can_fork:
+            self.stepper.panels["what-if"] = "What if?", self._what_if
+        timeline = opened.timeline
+        length = f"{span(timeline.end_us - timeline.time_of(0))} recorded" if timeline.header.unit != "step" else ""
+        modified = modified_label(variants_of(timeline, timeline.state(0)))
+        cut_short = timeline.cut_short
+        for report in opened.files:
+            cut_short = cut_short.replace(report.file, PurePath(report.file).name)
+        self.about = " · ".join(filter(None, (title, length, modified, cut_short)))
+        self._diagnose()
+        leaders = timeline.postings("BecameLeader")
+        self._go(self._findings.chosen.main if self._findings.chosen else leaders[0] if leaders else 0)
+
+    def _diagnose(self) -> None:
+        timeline = self.stepper.lane.timeline
+        history = history_of(timeline, self._opened.broken)
+        found = diagnose(timeline, history=history)
+        self.lacks_files = bool(self._opened.files) and (bool(found.missing) or len(history.files) == 1)
+        lanes = dict.fromkeys(history.files, True) | dict.fromkeys(found.missing, False)
+        if history.simulated:
+            lanes = dict.fromkeys(self.stepper.nodes, True)
+            found = replace(found, findings=tuple(map(_simulated, found.findings)))
+        self._findings = Findings(found, self._proof, self._go)
+        self._scale = TimeScale(self._browser, timeline, lanes, periods(history, found.findings, timeline.end_us))
+
+    def _proof(self, step: Step) -> str:
+        return self.stepper.place(step.event)
+
+    def _go(self, position: int) -> None:
+        self.stepper.seek(position)
+        if finding := self._findings.chosen:
+            self._scale.show([it.at_us for it in finding.steps])
+
+    def view(self) -> Child:
+        """Return all parts."""
+        stepper, finding = self.stepper, self._findings.chosen
+        is_acting = stepper.front == "what-if"
+        return (
+            self._runs(),
+            self._findings.view(stepper.lane.position),
+            self._scale.view(finding.steps if finding else (), stepper.lane.position, stepper.seek),
+            stepper.view(self._acting.picture if is_acting else None),
+        )
+
+    # -- what if? -----------------------------------------------------------------------------------------------------
+
+    def _runs(self) -> Child:
+        if self._other is None:
+            return None
+        runs = ("What happened", self._real), ("What would have happened", self._other)
+        switches = (switch(label, lane is self.stepper.lane, partial(self._turn_to, lane)) for label, lane in runs)
+        return tag("div.row.runs", switches, tag("span.muted", marked(self._other.title)), id="runs")
+
+    def _what_if(self) -> Child:
+        lane = self.stepper.lane
+
+        def leave_out(position: int) -> Child:
+            event = lane.timeline.event(position)
+            when, words = short_time(event.at_us, "us"), words_of(event)
+            label = f"Leave out: {words} ({when})"
+            undo = button("Leave out", lambda: self._compare(without(lane, position)), aria_label=label)
+            return tag("li", tag("time", when), tag("span", words), undo)
+
+        commands = sorted(lane.timeline.postings("CommandGiven"), key=lambda it: abs(it - lane.position))
+        return tag(
+            "div.scrolls",
+            tag("div", bool(self._table) and table(self._table), data_centre=self._other and self._other.title),
+            tag("p.muted", "Do something at this event, or leave out a command. raftlab runs the cluster again."),
+            self._acting.view(),
+            tag("ul.items", map(leave_out, sorted(commands[:_MOST_COMMANDS]))),
+        )
+
+    def _give(self, command: AnyCommand) -> None:
+        lane = self.stepper.lane
+        self._compare(instead(lane, lane.position, command))
+
+    def _compare(self, other: Lane) -> None:
+        before = self.stepper.lane.title
+        self._other = Lane(other.timeline, title=f"{before} · {other.title}" if before else other.title)
+        self._table = compared(course(self._real.timeline), course(other.timeline))
+        self._turn_to(self._other)
+
+    def _turn_to(self, lane: Lane) -> None:
+        self._acting.close()
+        lane.move_to(self.stepper.lane.now_us)
+        self.stepper.turn_to(lane)
+        self._diagnose()
+
+
+def _simulated(finding: Finding) -> Finding:
+    """Return a finding with short times and without advice: a simulation has no machines to repair."""
+    steps = tuple(replace(it, when=short_time(it.at_us, "us")) for it in finding.steps)
+    return replace(finding, steps=steps, do_first=())

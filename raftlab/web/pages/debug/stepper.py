@@ -1,0 +1,273 @@
+"""Step through events: the picture of one event, and beside it the causes, all events, the nodes or breakpoints."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Callable, Sequence
+from functools import partial
+from math import inf
+from typing import Final
+
+from raftlab.core.events import ALARM, TURN
+from raftlab.core.screen_text import screen_text
+from raftlab.scene.colours import term_line
+from raftlab.scene.moment import Moments
+from raftlab.scene.scene import Scene
+from raftlab.session import Lane, Opened
+from raftlab.session.breakpoints import Breakpoint
+from raftlab.session.clock import parse_place, row_time, short_time
+from raftlab.session.debug_view import FILTERS, line_of, look, words_of
+from raftlab.session.hunt import Hunt
+from raftlab.session.scan import Scan
+from raftlab.session.search import Search
+from raftlab.session.workbench import Workbench
+from raftlab.view.node_words import log_words, node_facts
+from raftlab.web.elements import Child, Element, button, marked, tag
+from raftlab.web.page import Browser
+from raftlab.web.stage import Stage, caption
+
+_ROWS: Final = 40
+"""The list has three times so many rows, around the chosen event."""
+_LONGEST_LINE: Final = 4000
+_TIME: Final = re.compile(r"\d\d?:\d\d(:[\d.]+)?|[\d.]+m?s")
+
+
+class Stepper:
+    """`panels` has the title and the content of each panel. `front` is the one that is open."""
+
+    def __init__(self, browser: Browser, lane: Lane, opened: Opened, place: Callable[[str, int], str]) -> None:
+        self._browser, self._place, self._stage = browser, place, Stage(browser)
+        self._has_lines = bool(opened.files)
+        self._bench = Workbench(lane.timeline, broken={it.position for it in opened.broken})
+        self._search: Hunt | Search | None = None
+        self._level = 0
+        self._typed = {"find": "", "break": ""}
+        self.front = "why"
+        self.panels: dict[str, tuple[str, Callable[[], Child]]] = {
+            "why": ("Why?", self._why),
+            "events": ("All events", self._events),
+            "nodes": ("Nodes", self._nodes),
+            "breaks": ("Breakpoints", self._breakpoints),
+        }
+        self.turn_to(lane)
+
+    def turn_to(self, lane: Lane) -> None:
+        """Show another run. The breakpoints stay."""
+        self.lane, self._scan = lane, Scan(lane.timeline)
+        self._scan.catch_up(inf)
+        tape = self._scan.tape
+        self.nodes = tuple(dict.fromkeys((*lane.timeline.header.nodes, *tape.nodes)))
+        self._bench.move_to(lane.timeline, self.nodes)
+        self._moments = Moments(lane.timeline, [it.position for it in tape.marks if it.kind == "partition"])
+        self.seek(lane.position)
+
+    def seek(self, position: int) -> None:
+        """Go to an event, and explain it."""
+        self._visit(position)
+        self._explained, self._asked = self._now, self.lane.position
+        # A log file seldom shows why a message was sent. But the causes of its effect can show it.
+        if len(self._now.causes) == 1 and (effects := self._now.effects):
+            lane = Lane(self.lane.timeline)
+            lane.position = effects[-1]
+            later = look(lane, self._scan, self._bench)
+            if min(later.causes) < self._asked and self._asked in later.causes:
+                self._explained = later
+
+    def _visit(self, position: int) -> None:
+        """Go to an event. The list of causes stays as it is."""
+        timeline = self.lane.timeline
+        self.lane.position = position = max(0, min(position, len(timeline) - 1))
+        self._search, self._said = None, ""
+        self._now = look(self.lane, self._scan, self._bench, level=self._level)
+        when = short_time(self._now.now_us, timeline.header.unit)
+        reason = f"{when} · event {position:,} of {len(timeline):,}"
+        self._scene = self._moments.scene(position, screen_text(self._now.sentence), reason)
+
+    def _step(self, way: int) -> None:
+        here, there = self.lane.position, self._now.step(way)
+        if there is not None and (max(0, there) - here) * way > 0:
+            self.seek(there)
+        else:
+            self._said = "The list has no later event." if way > 0 else "The list has no earlier event."
+
+    def place(self, position: int) -> str:
+        """Return the file and the line of an event, or ""."""
+        origin = self.lane.timeline.origin(position)
+        return self._place(origin.file, origin.line) if origin else ""
+
+    # -- searching ----------------------------------------------------------------------------------------------------
+
+    @property
+    def is_busy(self) -> bool:
+        """Whether `work` has something to do."""
+        return self._search is not None or self._bench.tracks.behind
+
+    def work(self) -> None:
+        """Search for a moment."""
+        search, self._search = self._search, None  # an error ends the search
+        if search is None:
+            self._bench.tracks.catch_up(0.02, self.lane.position)
+            return
+        search.step()
+        if not search.over:
+            self._search, self._said = search, search.words
+        elif search.found is None:
+            self._said = "No later event matches." if search.way > 0 else "No earlier event matches."
+        else:
+            self.seek(search.found)
+            self._said = self._bench.breakpoints.hit_words(search.found)
+
+    def _find(self, way: int) -> None:
+        text = self._typed["find"].strip()
+        if _TIME.fullmatch(text):
+            self.seek(parse_place(text, self.lane.timeline))
+        elif text:
+            self._search = Hunt(self.lane.timeline, text, self.lane.position, way)
+
+    def _run(self, way: int) -> None:
+        self._search = self._bench.breakpoints.search(self.lane.position, way)
+
+    # -- what the reader sees -----------------------------------------------------------------------------------------
+
+    def view(self, draw: Callable[[Stage, Callable[[], Scene]], Element] | None = None) -> Element:
+        """Return the picture and the panel. With `draw`, the caller makes the picture."""
+        steps = (
+            button("‹", partial(self._step, -1), aria_label="Previous event", data_keys="left", title="←"),
+            button("›", partial(self._step, 1), aria_label="Next event", data_keys="right", title="→"),
+        )
+        picture = (draw or Stage.view)(self._stage, lambda: self._scene)
+        tabs = (
+            tag("button", title, on_click=partial(self._bring, name), aria_current=name == self.front and "true")
+            for name, (title, _) in self.panels.items()
+        )
+        stop = self._search is not None and button("Stop", lambda: self._visit(self.lane.position), data_keys="escape")
+        panel = (
+            tag("div.panel-names", tabs),
+            tag("div.panel", self.panels[self.front][1](), id=f"panel-{self.front}"),
+            tag("div.row", tag("b", self._said, role="status"), stop),
+            self._line(),
+        )
+        moment = tag("div.card", tag("div.moment", caption(self._scene), steps), picture)
+        return tag("section.stepper", moment, tag("div.panels", panel), aria_label="The events")
+
+    def _bring(self, name: str) -> None:
+        self.front, self._said = name, ""
+
+    def _line(self) -> Child:
+        origin = self.lane.timeline.origin(self.lane.position)
+        if origin is None or not self._has_lines:  # a trace can name any file
+            return None
+        text = screen_text(line_of(origin.file, origin.line)[:_LONGEST_LINE])
+        return tag("p.raw", tag("b", self.place(self.lane.position)), " ", text, tabindex=0)
+
+    def _row(self, position: int, go: Callable[[int], None], note: str = "", **attributes: object) -> Element:
+        timeline, is_here = self.lane.timeline, position == self.lane.position
+        event = timeline.event(position)
+        looks = {
+            "cause": position in self._explained.causes, "routine": event.importance() < TURN,
+            "alarm": event.importance() >= ALARM, "hit": self._bench.breakpoints.at(position),
+        }  # fmt: skip
+        return tag(
+            ".".join(["button.event", *(name for name, is_so in looks.items() if is_so)]),
+            tag("time", row_time(event.at_us, timeline.header.unit)), " ",
+            tag("span", screen_text(words_of(event)), " ", tag("small", note)), " ", tag("cite", self.place(position)),
+            on_click=partial(go, position), aria_current=is_here and "true", data_centre=is_here and str(position),
+            **attributes,
+        )  # fmt: skip
+
+    def _list(self, *rows: Child) -> Element:
+        return tag("div.scrolls", rows, style=f"--term:{term_line(self._explained.term, self._browser.theme)}")
+
+    def _why(self) -> Child:
+        explained, here = self._explained, self.lane.position
+        effects = [self._row(it, self._visit) for it in explained.effects]
+        rows = self._list(
+            len(explained.causes) == 1 and tag("p.muted", "No cause of this event is known."),
+            (self._row(position, self._visit, words) for position, words in explained.causes.items()),
+            bool(effects) and tag("p.muted", "It led to"),
+            effects,
+        )
+        return rows, here != self._asked and tag("div", button("Explain this event", partial(self.seek, here)))
+
+    def _events(self) -> Child:
+        def choose(level: str) -> None:
+            self._level = int(level)
+            self._visit(self.lane.position)
+
+        levels = (tag("option", it, value=level, selected=level == self._level) for level, it in enumerate(FILTERS))
+        tools = (
+            self._field("find", "Find a text or a time", partial(self._find, 1)),
+            button("↑", partial(self._find, -1), aria_label="Find the previous match"),
+            button("↓", partial(self._find, 1), aria_label="Find the next match"),
+            tag("select", levels, on_input=choose, aria_label="What the list shows"),
+        )
+        listed, row = self._now.listed, self._now.row_of(self.lane.position)
+        start = max(0, row // _ROWS - 1) * _ROWS
+        stop = start + 3 * _ROWS
+        return tag("div.tools", tools), self._list(
+            start > 0 and button("Earlier events", partial(self.seek, listed[start - 1])),
+            # The arrow keys move through the rows, so the tab key skips them.
+            (self._row(position, self.seek, tabindex=-1) for position in listed[start:stop]),
+            stop < len(listed) and button("Later events", partial(self.seek, listed[stop])),
+        )
+
+    def _field(self, name: str, label: str, enter: Callable[[], object]) -> Element:
+        def entered(text: str) -> None:
+            self._typed[name] = text
+            enter()
+
+        return tag(
+            "input", value=self._typed[name], placeholder=label, aria_label=label, on_enter=entered, data_keys="/",
+            on_input=partial(self._typed.__setitem__, name), autocapitalize="off", spellcheck="false", maxlength=200,
+        )  # fmt: skip
+
+    def _nodes(self) -> Child:
+        now, before = self._now, self.lane.timeline.state(self.lane.position - 1).nodes
+        nodes = dict(sorted(now.cluster.nodes.items()))
+        if not nodes:
+            return tag("p.muted", "There is no node yet.")
+        facts = {name: node_facts(it, now.now_us) for name, it in nodes.items()}
+        old = {name: node_facts(it, now.now_us) for name, it in before.items()}
+
+        def cell(name: str, field: str) -> Child:
+            value, was = facts[name].get(field, ""), old.get(name, {}).get(field, "")
+            return value if value == was else (tag("del", was), " ", tag("ins", value))
+
+        fields = sorted(dict.fromkeys(field for it in facts.values() for field in it), key=lambda it: it == "id")
+        rows = [[field, *(cell(name, field) for name in nodes)] for field in fields]
+        if any(logs := [log_words(it) for it in nodes.values()]):
+            rows.append(["log, newest first", *([tag("p", line) for line in log] for log in logs)])
+        return tag("div.scrolls", table([["", *nodes], *rows]), tabindex=0)
+
+    def _breakpoints(self) -> Child:
+        breakpoints = self._bench.breakpoints
+
+        def add() -> None:
+            breakpoints.add(self._typed["break"])
+
+        def item(it: Breakpoint) -> Element:
+            box = tag("input", type="checkbox", checked=it.enabled, on_click=switch(it), aria_label=it.words)
+            count = it.condition.problem or f"matches: {it.track.count:,}"
+            delete = button("×", partial(breakpoints.remove, it), aria_label=f"Delete {it.words}")
+            return tag("li", tag("label", box, " ", tag("code", it.words)), tag("span.muted", count), delete)
+
+        def switch(it: Breakpoint) -> Callable[[], None]:
+            return partial(setattr, it, "enabled", not it.enabled)
+
+        kind, is_off = type(self._now.event).__name__, not breakpoints.enabled
+        hint = f"Type `kind {kind}` to stop at events like this one. Or type a condition, such as `term > 2`."
+        runs = (
+            button("Run back", partial(self._run, -1), disabled=is_off, data_keys="R"),
+            button("Run to the next breakpoint", partial(self._run, 1), main=True, disabled=is_off, data_keys="r"),
+        )
+        return (
+            tag("div.tools", self._field("break", "Where do you want to stop?", add), button("Add", add)),
+            tag("div.scrolls", tag("p.muted", marked(hint)), tag("ul.items", map(item, breakpoints.all))),
+            tag("div.row", runs),
+        )
+
+
+def table(rows: Sequence[Sequence[Child]]) -> Element:
+    """Return a table. Its first row and its first column are headings."""
+    body = (tag("tr", tag("th", name, scope="row"), (tag("td", it) for it in cells)) for name, *cells in rows[1:])
+    return tag("table", tag("tr", (tag("th", it, scope="col") for it in rows[0])), body)

@@ -1,0 +1,167 @@
+"""The true time of a run, with one lane for each node. Sizes are in pixels."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator, Sequence
+from functools import partial
+from typing import Final
+
+from raftlab.diagnose.answer import Step
+from raftlab.diagnose.periods import Period
+from raftlab.scene.colours import term_colour, term_line, text_on_term
+from raftlab.session.clock import round_times, scale_time, short_time
+from raftlab.trace import Timeline
+from raftlab.web.elements import Child, Element, button, tag
+from raftlab.web.page import Browser
+
+_TOP: Final = 32
+_LANE: Final = 32
+_LETTER: Final = 9
+_PIN: Final = 30
+_ZOOM: Final = 3
+_MOST_LANES: Final = 15
+_KINDS: Final = {
+    "leads": "leader", "old": "old leader", "cut": "cut off", "paused": "paused", "stopped": "stopped",
+    "crashed": "crashed", "gap": "no leader", "lost": "lost an election",
+}  # fmt: skip
+"""The kinds of periods in the order of drawing, and their words."""
+
+
+class TimeScale:
+    """`lanes` says for each node if its log file is there."""
+
+    def __init__(self, browser: Browser, timeline: Timeline, lanes: dict[str, bool], periods: list[Period]) -> None:
+        self._browser, self._timeline = browser, timeline
+        self._lanes = dict(list(lanes.items())[:_MOST_LANES])
+        self._y = {name: _TOP + _LANE * place + _LANE // 2 for place, name in enumerate(self._lanes)}
+        self._bottom = _TOP + _LANE * len(self._lanes)
+        self._periods = [it for kind in _KINDS for it in periods if it.kind == kind and it.node in ("", *self._y)]
+        self._words = _KINDS if all(lanes.values()) else _KINDS | {"gap": "no known leader"}
+        self._start_us = self._first_us = timeline.time_of(0)
+        self._length_us = self._whole_us = max(1, timeline.end_us - self._first_us)
+        self._drawn: tuple[object, list[Period]] = None, []
+
+    def show(self, times: Sequence[int]) -> None:
+        """Zoom in on these times, if they are too close to tell them apart."""
+        if times and 10 * (length_us := max(max(times) - min(times), 5_000_000)) < self._length_us:
+            self._zoom((min(times) + max(times)) // 2, 3 * length_us)
+
+    def _zoom(self, middle_us: int, length_us: int) -> None:
+        least_us = 10 if self._timeline.header.unit == "step" else 10_000
+        self._length_us = min(max(length_us, least_us), self._whole_us)
+        latest_us = self._first_us + self._whole_us - self._length_us
+        self._start_us = max(self._first_us, min(middle_us - self._length_us // 2, latest_us))
+
+    @property
+    def _left(self) -> int:
+        return 28 + _LETTER * min(max(map(len, self._lanes), default=0), 6 if self._browser.is_phone else 18)
+
+    @property
+    def _width(self) -> int:
+        return max(260, self._browser.width - (60 if self._browser.is_phone else 120))
+
+    def _x(self, time_us: int) -> int:
+        part = min(1, max(0, (time_us - self._start_us) / self._length_us))
+        return round(self._left + part * (self._width - self._left - 14))
+
+    def _has(self, from_us: int, to_us: int) -> bool:
+        return self._start_us <= to_us and from_us <= self._start_us + self._length_us
+
+    def view(self, steps: Sequence[Step], position: int, go: Callable[[int], None]) -> Element:
+        """Return the scale. It follows the event at `position`, and a click goes to another one."""
+        now_us = self._timeline.time_of(position)
+        if not self._has(now_us, now_us):
+            self._zoom(now_us, self._length_us)
+
+        def point(x: float, y: float) -> None:
+            part = (x * self._width - self._left) / (self._width - self._left - 14)
+            time_us = self._start_us + round(max(0, part) * self._length_us)
+            before = max(0, self._timeline.index_at(time_us))
+            near = before, min(before + 1, len(self._timeline) - 1)
+            go(min(near, key=lambda it: abs(self._timeline.time_of(it) - time_us)))
+
+        shown = self._shown()
+        drawing = tag(
+            "svg", self._names(), self._times(), self._pins(steps, position, go), map(self._period, shown),
+            tag("path.now", d=f"M{self._x(now_us)} {_TOP - 4}V{self._bottom + 2}"),
+            viewBox=f"0 0 {self._width} {self._bottom + 22}", on_point=point, role="img", aria_label="Time scale",
+        )  # fmt: skip
+        kinds = dict.fromkeys(it.kind for it in shown)
+        signs = (tag(f"span.is-{it}", self._words[it]) for it in kinds if it != "leads")
+        legend = tag("div.legend", signs, not all(self._lanes.values()) and tag("span.is-missing", "no log file"))
+        zooms = (
+            button(label, partial(self._zoom, now_us, length_us), data_keys=keys)
+            for label, length_us, keys in (
+                ("Zoom in", self._length_us // _ZOOM, "+ ="),
+                ("Zoom out", self._length_us * _ZOOM, "-"),
+                ("Show all", self._whole_us, "0"),
+            )
+        )
+        return tag("section.card.time-scale", drawing, tag("div.row", legend, zooms))
+
+    def _shown(self) -> list[Period]:
+        """Return the periods in sight. Of many in the same place, only one is drawn."""
+        key = self._start_us, self._length_us, self._width
+        if self._drawn[0] != key:
+            places = {
+                (it.kind, it.node, self._x(it.from_us) // 8, self._x(it.to_us) // 8): it
+                for it in self._periods
+                if self._has(it.from_us, it.to_us)
+            }
+            self._drawn = key, list(places.values())
+        return self._drawn[1]
+
+    def _names(self) -> Iterator[Child]:
+        letters = (self._left - 28) // _LETTER
+        for name, y in self._y.items():
+            yield tag("text", name if len(name) <= letters else f"…{name[1 - letters :]}", y=y)
+            yield tag("path" if self._lanes[name] else "path.no-file", d=f"M{self._left} {y}H{self._width - 14}")
+
+    def _times(self) -> Iterator[Child]:
+        unit, least_us = self._timeline.header.unit, self._length_us * 120 // (self._width - self._left)
+        least_us = max(least_us, 1 if unit == "step" else 1000)
+        times = round_times(self._start_us, self._start_us + self._length_us, least_us)
+        for time_us in times:
+            words = scale_time(time_us, unit, times.step)
+            if unit == "clock":
+                words = short_time(time_us, unit)[: 8 if times.step >= 1_000_000 else None]
+            if self._x(time_us) + len(words) * _LETTER / 2 < self._width + 14:
+                yield tag("text.tick", words, x=self._x(time_us), y=self._bottom + 14)
+
+    def _period(self, period: Period) -> Element:
+        kind, term = period.kind, period.term
+        x, y = self._x(period.from_us), self._y.get(period.node, 0)
+        width = max(2, self._x(period.to_us) - x)
+        line, bar = tag("path", d=f"M{x} {y}h{width}"), tag("rect", x=x, y=y - 13, width=width, height=26, rx=6)
+        begins = period.from_us >= self._start_us
+        shapes: Child = line
+        match kind:
+            case "gap":
+                shapes = tag("rect", x=x, y=_TOP, width=width, height=self._bottom - _TOP, rx=5)
+            case "leads":
+                texts = (f"{period.node} leads term {term}", f"term {term}", str(term)) if term else ("leader",)
+                words = next((it for it in texts if len(it) * _LETTER + 12 < width), "")
+                shapes = bar, tag("text", words, x=x + 8, y=y)
+            case "old":
+                shapes = bar
+            case "lost":
+                shapes = tag("circle", cx=x, cy=y, r=11), tag("text", str(term) if 0 < term < 100 else "", x=x, y=y)
+            case "crashed" if begins:
+                shapes = line, tag("circle", cx=x, cy=y, r=10), tag("path.sign", d=f"M{x - 4} {y - 4}l8 8m0 -8l-8 8")
+            case "stopped" if begins:
+                shapes = line, tag("path.sign", d=f"M{x} {y - 8}v16")
+        style = f"--fill:{term_colour(term)};--on:{text_on_term(term)};--line:{term_line(term, self._browser.theme)}"
+        return tag(f"g.is-{kind}", tag("title", self._words[kind]), shapes, style=style)
+
+    def _pins(self, steps: Sequence[Step], position: int, go: Callable[[int], None]) -> Iterator[Child]:
+        """Yield the numbers of the steps. If two would touch, they move apart and their lines stay."""
+        middle = self._width + _PIN
+        for number, step in reversed(list(enumerate(steps, 1))):
+            if self._has(step.at_us, step.at_us):
+                x = self._x(step.at_us)
+                middle = max(min(x, middle - _PIN), number * _PIN - 16)
+                yield tag(
+                    "g.pin", tag("path", d=f"M{middle} 25L{x} {_TOP}V{self._bottom}"),
+                    tag("circle", cx=middle, cy=13, r=12), tag("text", str(number), x=middle, y=13),
+                    on_click=partial(go, step.event), aria_current=step.event == position and "step",
+                )  # fmt: skip

@@ -1,0 +1,160 @@
+"""The debug page, from the dropped files to single events."""
+
+from __future__ import annotations
+
+import gzip
+import json
+
+import pytest
+
+from raftlab.content import data_path
+from raftlab.diagnose.answer import history_of
+from raftlab.diagnose.periods import periods
+from raftlab.session.opening import open_traces
+from raftlab.web.pages.debug import files
+from tests.web.reader import Reader
+
+LOGS = sorted(data_path("lessons", "22-a-real-outage", "outage").glob("*.gz"))
+HEADLINE = "n1 came back and made the leader step down."
+
+
+def dropped(*paths):
+    reader = Reader("#/debug")
+    reader.use("Choose files", "files", [str(it) for it in paths])
+    return reader
+
+
+def texts(reader, name):
+    return [it.text for it in reader.view.walk() if name in (it.tag, *it.attributes.get("class", "").split())]
+
+
+def test_a_step_of_the_diagnosis_leads_to_its_line():
+    reader = dropped(*LOGS)
+    assert texts(reader, "h1") == [HEADLINE]
+    assert texts(reader, "pre") == ["--pre-vote=true"]
+    assert "this election raised the term to 6" in "".join(texts(reader, "cause"))
+
+    reader.use("n2 leads term 8.")
+
+    assert texts(reader, "raw")[0].startswith("n2.log.gz:187")
+    assert "became leader at term 8" in texts(reader, "raw")[0]
+
+
+def test_the_causes_stay_while_you_visit_them():
+    reader = Reader("#/debug/example")
+    reader.use("n2 leads term 8.")
+    causes, sentence = texts(reader, "cause"), texts(reader, "sentence")
+
+    reader.use(causes[0])
+
+    assert texts(reader, "cause") == causes
+    assert texts(reader, "sentence") != sentence
+
+
+def test_the_time_scale_agrees_with_the_diagnosis():
+    timeline = open_traces([str(it) for it in LOGS]).timeline
+
+    found = periods(history_of(timeline), (), timeline.end_us)
+
+    assert [(it.node, it.term) for it in found if it.kind == "leads"] == [("n1", 2), ("n3", 3), ("n2", 8)]
+    assert [round(it.to_us - it.from_us, -5) for it in found if it.kind == "gap"] == [2_100_000]
+    assert [it.term for it in found if (it.kind, it.node) == ("lost", "n1")] == [3, 4, 5, 6, 7]
+    assert {it.kind for it in found} == {"leads", "old", "gap", "lost", "stopped"}
+
+
+def test_after_a_zoom_a_click_stays_near_the_chosen_event():
+    reader = Reader("#/debug/example")
+    for _ in range(20):
+        reader.use("Zoom in")
+
+    reader.use("Time scale", "point", 0.9, 0.5)
+
+    assert "19:50:40.2" in texts(reader, "caption")[0]
+
+
+def test_a_search_and_a_breakpoint_find_their_events():
+    reader = Reader("#/debug/example")
+    reader.use("All events")
+    reader.use("Find", "enter", "becomes the leader")
+    reader.wait()
+    assert "became leader at term 8" in texts(reader, "raw")[0]
+
+    reader.use("Breakpoints")
+    reader.use("Where", "enter", "kind BecameLeader")
+    reader.use("Run back")
+    reader.wait()
+    reader.use("Nodes")
+
+    assert "became leader at term 3" in texts(reader, "raw")[0]
+    assert "leader" in texts(reader, "ins")
+
+
+def test_without_the_crash_nothing_goes_wrong():
+    reader = Reader("#/debug/leader-crash")
+    real = texts(reader, "h1")
+    reader.use("What if?")
+
+    reader.use(next(it.label for it in reader.view.walk() if it.text == "Leave out" and "crash" in it.label.lower()))
+
+    assert texts(reader, "h1") == ["Nothing went wrong."]
+    assert texts(reader, "aside") == []
+    reader.use("What happened")
+    assert texts(reader, "h1") == real
+
+
+def test_a_wrong_clock_is_named_under_the_headline(tmp_path):
+    (tmp_path / "n3.log").write_bytes(gzip.decompress(LOGS[2].read_bytes()).replace(b"T19:50:", b"T19:51:"))
+
+    assert "n3's clock" in texts(dropped(*LOGS[:2], tmp_path / "n3.log"), "remarks")[0]
+
+
+def test_you_can_add_a_missing_file():
+    reader = dropped(*LOGS[:2])
+    assert len(texts(reader, "no-file")) == 1
+
+    reader.use("Add a log file", "files", [str(LOGS[2])])
+
+    assert (texts(reader, "h1"), texts(reader, "no-file")) == ([HEADLINE], [])
+
+
+@pytest.mark.parametrize("content", [b"status installed vim\n", b"", b"\0\1", b"\x1f\x8bxx"])
+def test_you_can_continue_without_a_wrong_file(tmp_path, content):
+    (tmp_path / "dpkg.log").write_bytes(content)
+    reader = dropped(tmp_path / "dpkg.log", *LOGS)
+    assert "dpkg.log" in texts(reader, "h1")[0]
+
+    reader.use("Continue without dpkg.log")
+
+    assert texts(reader, "h1") == [HEADLINE]
+
+
+def test_the_end_of_a_large_file_keeps_its_line_numbers(tmp_path, monkeypatch):
+    monkeypatch.setattr(files, "LARGE_BYTES", 1000)
+    lines = gzip.decompress(LOGS[1].read_bytes()).splitlines(keepends=True)
+    (tmp_path / "n2.log").write_bytes(b"".join([*lines[:186], *[b"x" * 999 + b"\n"] * 3000, *lines[186:]]))
+    reader = dropped(tmp_path / "n2.log")
+
+    reader.use("Only the last tenth")
+    reader.use("All events")
+
+    assert next(filter(None, texts(reader, "cite")[len(texts(reader, "proof")) :])) == "n2.log:3187"
+    assert "only the end" in texts(reader, "header")[0]
+
+
+def test_another_page_hands_files_over_and_they_show_their_progress(monkeypatch):
+    monkeypatch.setattr(files, "QUIET_S", 0)
+    reader, answers = Reader("#/nowhere"), []
+    reader.host._send = answers.append
+
+    reader.host.browser.go("#/debug", [str(it) for it in LOGS])
+
+    assert json.loads(answers[0]) == {"went": "#/debug"}
+    assert "Reading n2.log.gz" in answers[1]
+    assert "data-restart" in answers[1]
+    assert HEADLINE in reader.host.page.view().text
+
+
+def test_a_link_cannot_name_a_file():
+    reader = Reader(f"#/debug/{data_path('lessons', 'scenarios', 'leader-crash.yaml')}")
+
+    assert texts(reader, "h1") == ["This link doesn't work."]
