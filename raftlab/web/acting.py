@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Final
 
 from raftlab.core.commands import AnyCommand, Crash, Propose, Restart, Resume, SetLink, SetTimer
 from raftlab.core.errors import CommandError
-from raftlab.core.model import Cluster
+from raftlab.core.model import PAUSED, Cluster
 from raftlab.scene.picture import Row
 from raftlab.scene.scene import Scene
 from raftlab.session.deeds import DEEDS, present
@@ -25,7 +25,6 @@ _BUTTONS: Final = (
     ("restart", "r", "Restart a node", Menus.restart),
     ("partition", "/", "Cut the network", Menus.cut),
     ("heal", "x", "Repair the network", Menus.heal),
-    ("pause", "z", "Pause or continue", Menus.pause),
 )
 """The word of a command, its key in the terminal, its button, and its questions."""
 _KEYS: Final = {"timer": "e", "link": "l", "set": "o"}
@@ -118,9 +117,12 @@ class Acting:
         return tag("div.acting", row, self._dialog())
 
     def _buttons(self) -> Iterator[tuple[str | None, str, Callable[[Menus], None]]]:
+        yield from (it[1:] for it in _BUTTONS if self.offers(it[0]))
         if self.offers("propose"):
             yield "p", "Write a value", partial(Menus.write, offer=self._step().offer if self._step else ())
-        yield from (it[1:] for it in _BUTTONS if self.offers(it[0]))
+        if self.offers("pause") or self.offers("resume"):
+            is_paused = any(node.status is PAUSED for node in self.cluster().nodes.values())
+            yield "z", "End a pause" if is_paused else "Pause a node", Menus.pause
         deeds = [name for name, deed in DEEDS.items() if self.offers(deed.word)]
         # The text of a lesson names the keys of the terminal. There, all deeds without a key share `m`.
         others = [it for it in deeds if it not in _KEYS or self._step is None]

@@ -83,7 +83,7 @@ def test_playing_stops_at_a_question_until_the_reader_answers():
 def test_another_run_has_its_own_address_and_none_of_the_authors_sentences():
     reader = Reader(LED)
     assert "a new leader replaced it" in reader.view.text
-    reader.use("Seed")
+    reader.use("Change the seed")
     reader.use("seed", "enter", "3")
     reader.send({"key": "end"})
     assert "a new leader replaced it" not in reader.view.text

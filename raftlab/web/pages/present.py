@@ -24,7 +24,7 @@ from raftlab.web.page import Address, Browser, Page, Problem
 from raftlab.web.stage import calm, description, picture, placed
 
 _AREA = (0, 0, WIDTH, HEIGHT)
-_SPOKEN = ("sentence", "reason", "message", "text", "table", "option", "rule", "key", "side")
+_SPOKEN = ("sentence", "reason", "message", "text", "title", "field", "option", "rule", "key", "side")
 """A screen reader reads the shapes whose keys begin like this."""
 
 

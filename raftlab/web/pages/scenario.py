@@ -204,7 +204,7 @@ class ScenarioPage(Page):
         else:
             note, rule = "", button("Break a rule", self._ask_rule)
             if run.setup():
-                note = "With this seed, the run can differ from its title."
+                note = f"With seed {run.seed}, the run can differ from its title."
             elif any(it.scenario == self._name for it in VARIANTS.values()):
                 note = "Break a rule to see why Raft needs it."
         again = button("Start again", lambda: self._begin(run.setup()))
@@ -212,10 +212,8 @@ class ScenarioPage(Page):
         present = tag("a.button", "Present", href=hall, data_fullscreen=True)
         return tag(
             "div.levers",
-            _section(
-                "Change what happens", "Click a node to crash it, or a link to cut it.", self._acting.view(self._undo())
-            ),
-            _section("Try another run", note, tag("div.row", again, button(f"Seed {run.seed}", self._ask_seed), rule)),
+            _section("Change what happens", "Click a node or a link in the picture.", self._acting.view(self._undo())),
+            _section("Try another run", note, tag("div.row", rule, button("Change the seed", self._ask_seed), again)),
             _section(
                 "Show it to others", "", tag("div.row", button("Share or embed", self._closing(self._share)), present)
             ),
