@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import gzip
 import json
+from pathlib import Path
 
 import pytest
 
@@ -106,6 +107,14 @@ def test_a_wrong_clock_is_named_under_the_headline(tmp_path):
     (tmp_path / "n3.log").write_bytes(gzip.decompress(LOGS[2].read_bytes()).replace(b"T19:50:", b"T19:51:"))
 
     assert "n3's clock" in texts(dropped(*LOGS[:2], tmp_path / "n3.log"), "remarks")[0]
+
+
+def test_you_can_choose_one_of_two_clusters():
+    reader = dropped(*LOGS, *(Path(__file__).parents[1] / "data" / "outages" / "wipe-34").iterdir())
+
+    reader.use("Open cluster")
+
+    assert texts(reader, "stepper")
 
 
 def test_you_can_add_a_missing_file():

@@ -13,6 +13,7 @@ let recording, held; // until Python has caught up with the recording, its answe
 // -- Python ---------------------------------------------------------------------------------------------------------
 
 function start() {
+  if (worker) worker.onerror = (event) => event.preventDefault(); // Python fails when it is stopped in the middle of its work
   worker?.terminate();
   worker = new Worker(new URL("worker.js", import.meta.url), { type: "module" });
   worker.onerror = (event) => fail(event.message ?? "", event.message ? "browser" : "network");
