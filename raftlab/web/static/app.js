@@ -180,9 +180,14 @@ addEventListener("input", ({ target }) => {
 addEventListener("dragover", (event) => event.preventDefault());
 addEventListener("drop", (event) => {
   event.preventDefault();
-  const files = [...event.dataTransfer.files], taker = $("[on-files]");
-  if (files.length && taker) send({ action: taker.given["on-files"], files });
+  drop([...event.dataTransfer.files]);
 });
+
+function drop(files) {
+  const taker = $("[on-files]");
+  if (files.length && taker) send({ action: taker.given["on-files"], files });
+  else if (held) setTimeout(drop, 100, files); // the page isn't there yet
+}
 
 addEventListener("keydown", (event) => {
   if (event.ctrlKey || event.metaKey || event.altKey || event.isComposing) return;
