@@ -10,11 +10,9 @@ from pathlib import Path
 from typing import Any, Final
 
 from raftlab.web.host import Host
-from raftlab.web.pages import MENU, PAGES
+from raftlab.web.pages import MENU
 
-RECORDED: Final = {"home": "#/"} | {
-    name: f"#/{name}" for name in MENU if (Path(__file__).parent / "pages" / f"{PAGES[name]}.py").exists()
-}
+RECORDED: Final = {"home": "#/"} | {name: f"#/{name}" for name in MENU}
 _FRAME_MS: Final = 33
 _HOME_MS: Final = 7_000
 
