@@ -3,10 +3,17 @@
 from __future__ import annotations
 
 import gzip
+import json
+import re
+from contextlib import contextmanager
+from pathlib import Path
 
+import pytest
 import zstandard
 
+from raftlab.cli.bench.site import bytes_until_live
 from raftlab.content import data_path
+from tests.web import runs
 
 
 def test_three_etcd_logs_that_are_dropped_on_the_home_page_get_their_diagnosis(visit, tmp_path):
@@ -25,3 +32,57 @@ def test_three_etcd_logs_that_are_dropped_on_the_home_page_get_their_diagnosis(v
     assert page.url.endswith("#/debug")
     page.keyboard.press("4")
     assert "became leader at term 8" in page.inner_text(".raw:has-text('n2.log.zst:187')")
+
+
+@contextmanager
+def python_is_late(page, site):
+    """Open the home page. Python arrives only at the end of the block."""
+    held = []
+    page.set_default_timeout(120_000)
+    page.context.route("**/python.bin", lambda route: held.append(route))
+    page.goto(site)
+    page.wait_for_selector("canvas")
+    yield
+    while not held:
+        page.evaluate("new Promise(requestAnimationFrame)")
+    held[0].continue_()
+    page.wait_for_selector("body[data-state=still], body[data-state=moving]")
+
+
+def test_on_a_bad_network_the_home_page_moves_keeps_an_early_click_and_says_what_is_wrong(chromium, site):
+    with chromium.new_page() as page:
+        page.context.route(re.compile(r"(pages|logs|rest)\.bin"), lambda route: route.abort())
+        with python_is_late(page, site):
+            page.get_by_text("n4 commits x=4").wait_for()
+            page.get_by_label("Crash n4").dblclick()
+
+        page.get_by_label("Restart n4").wait_for()
+        assert "Entry 4 (x=4, term 1) is committed." in page.text_content(".picture")
+        assert 4_000_000 < bytes_until_live(page) <= 8_500_000
+
+        page.get_by_text("Start the first lesson").click()
+
+        page.get_by_text("Check your network").wait_for()
+
+
+@pytest.fixture(scope="module")
+def with_early_files(chromium, site):
+    logs = Path(__file__).parent.parent / "data" / "etcd" / "part_leader3-zap"
+    with chromium.new_page() as page:
+        with python_is_late(page, site):
+            page.set_input_files("input[type=file]", sorted(logs.glob("*.log")))
+        yield page
+
+
+def test_files_that_come_before_python_are_diagnosed(with_early_files):
+    assert with_early_files.url.endswith("#/debug")
+    with_early_files.get_by_text("Do this first").wait_for()
+
+
+def test_each_lesson_and_scenario_gives_the_same_events_as_in_python(with_early_files):
+    script = Path(runs.__file__).read_text("utf-8") + "import json; json.dumps(all_runs())"
+
+    in_browser = json.loads(with_early_files.workers[0].evaluate("script => python.runPython(script)", script))
+
+    assert sum(name.startswith("lesson") for name in in_browser) == 25
+    assert in_browser == runs.all_runs()
