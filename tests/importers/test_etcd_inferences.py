@@ -9,20 +9,21 @@ import pytest
 
 from raftlab.core import events as e
 from raftlab.core.messages import Heartbeat
+from raftlab.core.model import Config
 from raftlab.importers import read
 from tests.importers.lines import A, B, write, zap34
 from tests.importers.looking import of, state_of
-from tests.importers.wals import Writer
+from tests.importers.wals import Writer, number
 from tests.importers.wires import message, paired, poll
 
 
 @pytest.mark.parametrize(
-    ("term", "index", "reason"), [(2, 9, "log"), (3, 4, "log"), (3, 5, "voted"), (3, 6, "voted"), (4, 1, "voted")]
+    ("term", "index", "reason"), [(2, 9, "log"), (3, 4, "log"), (3, 5, "voted"), (3, 10, "voted"), (10, 1, "voted")]
 )
 def test_the_log_is_the_reason_for_a_refusal_only_if_it_is_behind(
     term: int, index: int, reason: str, tmp_path: Path
 ) -> None:
-    line = f"b [logterm: 3, index: 5, vote: c] rejected MsgVote from a [logterm: {term}, index: {index}] at term 5"
+    line = f"b [logterm: 3, index: 5, vote: c] rejected MsgVote from a [logterm: {term}, index: {index}] at term 11"
 
     imported = read([write(tmp_path / "b.log", zap34(0, line))])
 
@@ -161,8 +162,70 @@ def test_a_poll_lowers_an_index_only_without_other_files(beside: tuple[str, ...]
 def test_a_rotated_file_needs_one_clear_owner(writers: tuple[str, str], owners: list[str], tmp_path: Path) -> None:
     folder = tmp_path / ".hidden"  # only hidden folders inside the named one are skipped
     folder.mkdir()
-    for number, node in enumerate(writers, 1):
-        write(folder / f"etcd.log.{number}", zap34(number, f"{node} became follower at term 2"))
+    for place, node in enumerate(writers, 1):
+        write(folder / f"etcd.log.{place}", zap34(place, f"{node} became follower at term 2"))
     write(folder / "etcd.log", zap34(9, "slow fdatasync", level="warn", took="2s"))
 
     assert [it.node for it in of(read([folder]), e.SourceNoted)] == owners
+
+
+def test_a_pre_vote_does_not_hide_the_real_vote(tmp_path: Path) -> None:
+    line = "b [logterm: 1, index: 3, vote: c] {} a [logterm: 1, index: 3] at term 2"
+    lines = zap34(0, line.format("cast MsgPreVote for")), zap34(50, line.format("rejected MsgVote from"))
+
+    assert state_of(read([write(tmp_path / "b.log", *lines)])).nodes["b"].voted_for == "c"
+
+
+@pytest.mark.parametrize(("kind", "reason"), [("MsgVoteResp", "voted"), ("MsgPreVoteResp", "unknown")])
+def test_an_earlier_vote_explains_only_the_refusal_of_a_real_vote(kind: str, reason: str, tmp_path: Path) -> None:
+    lines = message(0, "n2 n1", "MsgVoteResp", 2), message(1, "n2 n3", kind, 2, reject=True)
+
+    imported = read([write(tmp_path / "msgs.jsonl", *lines)])
+
+    assert [it.reason for it in imported.events if isinstance(it, e.VoteRefused)] == [reason]
+
+
+@pytest.mark.parametrize("nodes", [(A, B), (B, A)])
+def test_without_clocks_all_nodes_store_an_entry_before_its_commit(nodes: tuple[str, str], tmp_path: Path) -> None:
+    imported = read([path for node in nodes for path in voter_of_b(node).write(tmp_path / node)])
+
+    kinds = [type(it) for it in imported.events if isinstance(it, e.EntryAppended | e.CommitAdvanced)]
+    assert kinds == [e.EntryAppended, e.EntryAppended, e.CommitAdvanced, e.CommitAdvanced]
+
+
+def test_an_overwritten_entry_adds_no_voter(tmp_path: Path) -> None:
+    wal = Writer()
+    wal.entry(1, 1, number(3, 0xA), kind=1)
+    wal.entry(2, 1, number(3, 0xB), kind=1)
+    wal.state(2, 0, 1)
+    wal.put(2, 2, b"key")
+    wal.state(2, 0, 2)
+
+    assert state_of(read(wal.write(tmp_path))).nodes["a"].config == Config(("a",))
+
+
+def test_a_snapshot_has_all_parts_of_a_joint_configuration(tmp_path: Path) -> None:
+    wal = Writer()
+    wal.state(2, 0, 0)
+    wal.snapshot(
+        9, 2, number(1, 0xA) + number(2, 0xB) + number(3, 0xC) + number(3, 0xD) + number(4, 0xD) + number(5, 1)
+    )
+
+    assert state_of(read(wal.write(tmp_path))).nodes["a"].config == Config(("a",), ("c", "d"), ("b",), ("d",), True)
+
+
+@pytest.mark.parametrize("count", [1, 2])
+def test_one_incomplete_line_is_normal_but_two_are_damage(count: int, tmp_path: Path) -> None:
+    line = zap34(0, "a became follower at term 2")
+
+    imported = read([write(tmp_path / "a.log", line, f"{line[:-6]}\n" * count)])
+
+    assert bool(imported.cut_short) == (count == 2)
+
+
+def test_a_line_without_a_time_gets_that_of_its_innermost_envelope(tmp_path: Path) -> None:
+    line = f"2026-11-23T19:50:09Z host etcd[1]: 2026-11-23T19:50:02Z stderr F {A} became leader at term 2\n"
+
+    (elected,) = of(read([write(tmp_path / "a.log", line)]), e.BecameLeader)
+
+    assert elected.at_us % 60_000_000 == 2_000_000

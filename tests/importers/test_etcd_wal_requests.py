@@ -47,6 +47,18 @@ def _put(key: bytes, value: bytes, *more: bytes) -> bytes:
             _request(6, octets(1, number(1, 3) + number(2, 3) + octets(3, b"a") + octets(7, b"old"))),
             "txn if value(a) != old then nothing",
         ),
+        (
+            _request(6, octets(1, number(1, 1) + number(2, 0) + octets(3, b"a") + number(4, 7))),
+            "txn if version(a) > 7 then nothing",
+        ),
+        (
+            _request(6, octets(1, number(1, 2) + number(2, 1) + octets(3, b"a") + number(5, 7))),
+            "txn if create(a) < 7 then nothing",
+        ),
+        (
+            _request(6, octets(1, number(1, 0) + number(2, 4) + octets(3, b"a") + number(8, 7))),
+            "txn if lease(a) == 7 then nothing",
+        ),
         (_request(7, number(1, 42)), "compact 42"),
         (_request(8, number(1, 60) + number(2, 0x77)), "lease grant 77 60 s"),
         (_request(9, number(1, 0x77)), "lease revoke 77"),

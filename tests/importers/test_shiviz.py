@@ -131,3 +131,10 @@ def test_a_bad_regular_expression_is_told_with_its_place(tmp_path: Path) -> None
 
     with pytest.raises(TraceError, match=r"log:1: .* isn't a regular expression"):
         read([path])
+
+
+def test_a_file_from_windows_gives_the_same_events(tmp_path: Path) -> None:
+    (tmp_path / "unix.log").write_text(GOVECTOR, "utf-8", newline="\n")
+    (tmp_path / "windows.log").write_text(GOVECTOR, "utf-8", newline="\r\n")
+
+    assert read([tmp_path / "windows.log"]).events == read([tmp_path / "unix.log"]).events
