@@ -16,7 +16,7 @@ from raftlab.core.screen_text import screen_text
 if TYPE_CHECKING:
     from collections.abc import Sequence
 
-    from raftlab.own_raft.answer import Answer
+    from raftlab.own_raft.answer import Answer, Finding
 
 _RED: Final[dict[str, Any]] = {"fg": "bright_red", "bold": True}
 
@@ -49,6 +49,8 @@ def print_answer(answer: Answer) -> None:
             start = "  " + _styled(place, dim=True) + "".join(map(screen_text, others))
             click.echo((start if fits else start.rstrip() + "\n    ") + _styled(step.text, bold=True))
         click.echo()
+        if first.votes and len(answer.nodes) <= 7:
+            _print_votes(first, len(answer.nodes))
         _paragraph(f"{rule.look_at} {rule.advice}")
         click.echo()
     for note in answer.notes:
@@ -71,6 +73,25 @@ def offer_debugger(answer: Answer) -> None:
             from raftlab.cli.debug import command
 
             click.get_current_context().invoke(command, traces=answer.files)
+
+
+def _print_votes(finding: Finding, size: int) -> None:
+    """Draw a majority bar for each of the two candidates. The second vote is red, and words say so, too."""
+    voter, need, width = finding.steps[-1].node, size // 2 + 1, 8 if size <= 3 else 6
+    empty = [_styled(f"{it[0]}{it[1] * (width - 2)}{it[2]}", dim=True) for it in ("┌─┐", "│ │", "└─┘")]
+    click.echo(" " * (need * (width + 1) - 2) + _styled("majority", dim=True))
+    for is_second, (candidate, voters) in enumerate(finding.votes.items()):
+        places = [empty] * size
+        for place, name in enumerate(voters):
+            fill, ink = (203, 16) if is_second and name == voter else (25, 231)
+            middle = _styled(name[-width:].center(width), fg=ink, bg=fill, bold=True)
+            places[place] = [_styled("▄" * width, fg=fill), middle, _styled("▀" * width, fg=fill)]
+        places.insert(need, [_styled("┃")] * 3)
+        places.append(["", _styled(f"  for {candidate}", bold=True), ""])
+        for parts in zip(*places, strict=True):
+            click.echo("  " + " ".join(parts).rstrip())
+    click.echo(_styled(f"  The second vote of {voter} must not count.", fg="bright_red"))
+    click.echo()
 
 
 def _styled(text: str, **style: Any) -> str:

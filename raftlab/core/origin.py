@@ -2,7 +2,12 @@
 
 from __future__ import annotations
 
+from typing import Final
+
 from msgspec import Struct
+
+OWN_RAFT: Final = "state-lines"
+"""The format of a recording of somebody's own Raft."""
 
 
 class Origin(Struct, frozen=True, gc=False):

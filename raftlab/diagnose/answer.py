@@ -10,6 +10,7 @@ from msgspec import Struct
 from msgspec.structs import replace
 
 from raftlab.core.model import UNKNOWN
+from raftlab.core.origin import OWN_RAFT
 from raftlab.core.times import format_us
 from raftlab.diagnose.chains import find_cases
 from raftlab.diagnose.ending import SENTENCES, state_at_the_end
@@ -99,6 +100,10 @@ def diagnose(
         broken: the broken rules that the checker found.
         history: the result of `history_of`, if the caller has it already.
     """
+    if timeline.header.source == OWN_RAFT:
+        from raftlab.diagnose.own_raft import diagnose_recording
+
+        return diagnose_recording(timeline, name)
     history = history or history_of(timeline, broken)
     writer = _Writer(timeline, name, history, system_of("simulator" if history.simulated else timeline.header.source))
     repeated: dict[tuple[object, ...], list[Case]] = {}

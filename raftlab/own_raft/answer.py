@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+from itertools import takewhile
 from typing import TYPE_CHECKING, Any, Final
 
 from msgspec import Struct
@@ -11,6 +12,7 @@ from raftlab.core.events import InvariantBroken
 from raftlab.core.invariants.recorded import Claim, Proof, Violation
 from raftlab.importers.registry import without_collector
 from raftlab.importers.source import Source
+from raftlab.own_raft import timers
 from raftlab.own_raft.reader import trace_of
 from raftlab.own_raft.recording import Recording, read_recording
 from raftlab.own_raft.rules import RULES, Rule
@@ -44,7 +46,10 @@ class Step(Struct, frozen=True):
 
 
 class Finding(Struct, frozen=True):
-    """A broken rule. `text` is the headline, and `event` the position of its InvariantBroken in the trace."""
+    """A broken rule. `text` is the headline, and `event` the position of its InvariantBroken in the trace.
+
+    If a node votes twice, `votes` has the voters of both candidates.
+    """
 
     invariant: str
     event: int
@@ -52,6 +57,7 @@ class Finding(Struct, frozen=True):
     text: str
     rule: Rule
     steps: tuple[Step, ...]
+    votes: dict[str, tuple[str, ...]] = {}
 
 
 class Answer(Struct, frozen=True):
@@ -85,10 +91,10 @@ def check(*paths: Path | str) -> Answer:
     """Check one cluster: one file, or one file for each node. Raise TraceError if a file is not a recording."""
     recording = read_recording([Source(it) for it in paths])
     trace = trace_of(recording)
-    positions = (at for at, it in enumerate(trace.events) if type(it) is InvariantBroken)
-    broken = tuple(_finding(it, next(positions), recording, trace) for it in recording.violations)
+    positions = ((at, it) for at, it in enumerate(trace.events) if type(it) is InvariantBroken)
+    broken = tuple(_finding(it, *next(positions), recording) for it in recording.violations)
     lines = sum(it.lines for it in recording.files)
-    return Answer(tuple(recording.texts), lines, len(trace.events), recording.nodes, broken, _notes(recording))
+    return Answer(tuple(recording.texts), lines, len(trace.events), recording.nodes, broken, _notes(recording, trace))
 
 
 def check_all(paths: Sequence[Path | str]) -> list[Answer]:
@@ -99,20 +105,30 @@ def check_all(paths: Sequence[Path | str]) -> list[Answer]:
     return answers
 
 
-def _notes(recording: Recording) -> tuple[str, ...]:
+def _notes(recording: Recording, trace: Imported) -> tuple[str, ...]:
     notes = [text for claim, text in _UNCHECKED.items() if claim not in recording.claims][:1]
+    if len(recording.nodes) == 1:
+        notes = ["The recording has only one node. If your cluster has more, check the files of all nodes together."]
+    empty = {it.node for it in recording.states if it.term == 0 < it.previous.term and not it.dead}
+    if 2 * len(empty) > len(recording.nodes):
+        notes.insert(0, "Most nodes start again in term 0. If a second test begins there, give each test its own file.")
+    if recording.has_clock and not recording.violations and (unrest := timers.find_unrest(trace.events)):
+        notes += [f"{timers.HEADLINE} {unrest.effect}", f"{timers.LOOK_AT} {timers.ADVICE}"]
     return tuple(filter(None, (recording.cut_short, *notes)))
 
 
-def _finding(violation: Violation, event: int, recording: Recording, trace: Imported) -> Finding:
-    steps = tuple(_step(it, event, recording, trace) for it in violation.proofs)
-    return Finding(violation.invariant, event, violation.state.line, violation.text, RULES[violation.invariant], steps)
+def _finding(violation: Violation, position: int, event: InvariantBroken, recording: Recording) -> Finding:
+    steps = tuple(_step(it, at, recording) for it, (at, _) in zip(violation.proofs, event.proofs, strict=True))
+    state, votes = violation.state, dict[str, tuple[str, ...]]()
+    if violation.invariant == "Vote Once":
+        earlier = [it for it in takewhile(lambda it: it is not state, recording.states) if it.term == state.term]
+        for vote in (it.state.vote for it in violation.proofs):
+            votes[str(vote)] = tuple(dict.fromkeys(it.node for it in (*earlier, state) if it.vote == vote))
+    return Finding(event.invariant, position, state.line, violation.text, RULES[event.invariant], steps, votes)
 
 
-def _step(proof: Proof, event: int, recording: Recording, trace: Imported) -> Step:
+def _step(proof: Proof, event: int, recording: Recording) -> Step:
     state = proof.state
-    while (origin := trace.origins[event]) and (origin.file != state.file or origin.line > state.line):
-        event -= 1
     line = json.loads(
         recording.texts[state.file][state.line - 1].decode(errors="replace").lstrip("\ufeff"),
         parse_int=lambda it: int(it[:99]),

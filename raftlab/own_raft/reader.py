@@ -41,14 +41,18 @@ def trace_of(recording: Recording) -> Imported:
     trace = _Trace(recording)
     events, reports = trace.events, {it.file: it for it in recording.files}
     origins: list[Origin | None] = [None]
-    broken = {id(it.state) for it in recording.violations}
+    proving = {id(proof.state) for it in recording.violations for proof in it.proofs}
+    positions: dict[int, int] = {}  # of the last event of each state that proves something
     for state in recording.states:
         trace.add(state)
-        if id(state) in broken:
-            cause = len(events) - 1
+        if id(state) in proving:
+            if len(events) == len(origins):
+                trace.emit(e.NodeObserved, None, term=state.term)
+            cause = positions[id(state)] = len(events) - 1
             for it in recording.violations:
                 if it.state is state:
-                    trace.emit(e.InvariantBroken, cause, it.invariant, it.text.removesuffix("."))
+                    proofs = tuple((positions.get(id(proof.state), cause), proof.text) for proof in it.proofs)
+                    trace.emit(e.InvariantBroken, cause, it.invariant, it.text.removesuffix("."), proofs, it.index)
         report, count = reports[state.file], len(events) - len(origins)
         if count:
             origins += [Origin(state.file, state.line)] * count

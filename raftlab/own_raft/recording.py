@@ -15,6 +15,7 @@ from raftlab.core.invariants.recorded import Claim, State, Violation, check_stat
 from raftlab.core.invariants.recorded.logs import commands_differ
 from raftlab.core.log import UNKNOWN, Entry, Log
 from raftlab.core.model import FOLLOWER, LEADER, Role
+from raftlab.core.origin import OWN_RAFT
 from raftlab.importers.imported import FileReport
 from raftlab.importers.printable import printable
 from raftlab.importers.source import LINE_BYTES
@@ -25,7 +26,7 @@ if TYPE_CHECKING:
 
     from raftlab.importers.source import Progress, Source
 
-KIND: Final = "state-lines"
+KIND: Final = OWN_RAFT
 MOST_NODES: Final = 100
 _Number = Annotated[int, Meta(ge=0, le=1 << 53)]
 _ROLES: Final = {it.value.replace("_", ""): it for it in Role}

@@ -14,6 +14,7 @@ from msgspec.structs import replace
 from raftlab.core import events as e
 from raftlab.core import messages as m
 from raftlab.core.log import UNKNOWN
+from raftlab.scene.evidence import evidence
 from raftlab.scene.picture import LONGEST, Bar, Client, Picture, Row, shortened, snapshot_text
 from raftlab.scene.reach import config_of, enough, groups, reached, runs
 from raftlab.view.quorum import is_quorum, voters_of
@@ -128,6 +129,16 @@ class Director:
                 bars += _bars(cluster, row.name, yes, row.term or 0, "votes")
         picture = replace(picture, bars=tuple(bars))
         return Act(picture, picture)
+
+    def proof(self, beat: Beat) -> Act:
+        """A line of a recording shows that a rule breaks. A second vote flies to its candidate."""
+        end = evidence(self.stage, beat.facts["broken"], beat.position)
+        bar = end.bars[-1] if end.bars else None
+        if bar is None or bar.twice in ("", bar.node) or beat.kind != "proof" or end.row(bar.node) is None:
+            return Act(end, end)
+        yes = bar.counted[:-1]
+        before = replace(bar, counted=yes, coming=1, label=f"{len(yes)} of {len(bar.voters)} votes")
+        return Act(replace(end, bars=(*end.bars[:-1], before)), end, _answers([bar.twice], bar.node, bar.term))
 
     def author(self, beat: Beat) -> Act:
         """An author's own beat or question: the picture of a moment, or of another beat."""
@@ -650,6 +661,7 @@ _ACTS: Final[dict[str, Callable[[Director, Beat], Act]]] = {
     "read.proof": Director.prove,
     **dict.fromkeys(("own", "ask"), Director.author),
     "message": Director.message,
+    **dict.fromkeys(("proof", "proven"), Director.proof),
     "fault": Director.deed,
     "stays": Director.stays,
 }

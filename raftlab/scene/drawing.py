@@ -524,13 +524,15 @@ class Painting:
             if place < len(bar.counted):
                 name = bar.counted[place]
                 found += self._voice(f"{key} {name}", x, top, width, height, bar, name)
+                if name == bar.twice:
+                    found.append(Box(f"{key} ring", 1, *_inside(x, top, width, height, -4), 15, "", theme.bad, 7))
             elif place < len(bar.counted) + len(coming):
                 # A vote lands from the node's disc. Until then it is invisible there.
                 name = coming[place - len(bar.counted)]
                 start = self._voice(f"{key} {name}", x, top, width, height, bar, name)
                 found += [faded(shape, 0) for shape in moved(start, places.forward_x - 110 - x - width / 2, 0)]
         line_x = places.margin + need * width + (need - 1) * gap + line_gap / 2
-        full = len(bar.counted) >= need and not bar.blocked and not bar.is_open
+        full = len(bar.counted) >= need and not (bar.blocked or bar.is_open or bar.twice)
         blocked = bool(bar.blocked) and not bar.is_open
         colour = theme.gold if full else term_line(bar.blocked, theme) if blocked else theme.ink
         over = height * 0.2

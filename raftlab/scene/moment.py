@@ -13,7 +13,9 @@ from raftlab.core import events as e
 from raftlab.core import messages as m
 from raftlab.core.log import UNKNOWN
 from raftlab.core.model import CANDIDATE, LEADER, PRE_CANDIDATE, UP
+from raftlab.core.origin import OWN_RAFT
 from raftlab.scene.acts import Flight
+from raftlab.scene.evidence import evidence, first_proven
 from raftlab.scene.picture import UNTOLD, Bar, Picture, Row, Stage, side_by_side
 from raftlab.scene.reach import config_of, sides
 from raftlab.scene.scene import Flying, Scene
@@ -55,6 +57,7 @@ class Moments:
     def __init__(self, timeline: Timeline, partitions: Sequence[int] = ()) -> None:
         self.timeline = timeline
         self._known = Known()
+        self._first = first_proven(timeline) if timeline.header.source == OWN_RAFT else None
         ends = (timeline.index_at(timeline.time_of(position)) for position in partitions[:PARTITIONS])
         names = list(timeline.state(len(timeline) - 1).nodes) or list(timeline.header.nodes)
         if timeline.header.unit == "clock":  # in log files, the nodes appear in any order
@@ -70,7 +73,12 @@ class Moments:
         cluster = self.timeline.state(position)
         event = self.timeline.event(position)
         self._known.look(cluster)
-        bars = _votes(cluster, event) or _confirmations(cluster, event)
+        broken = self._proven_by(position, event)
+        if broken is not None:
+            picture = evidence(self._stage, broken, position)
+            return Scene(sentence, reason, picture, picture, 1.0, (), (), 0, 0)
+        is_recording = self.timeline.header.source == OWN_RAFT
+        bars = _votes(cluster, event, given=is_recording) or _confirmations(cluster, event)
         columns = self._stage.columns(cluster)
         rows = tuple(
             replace(row, last=UNTOLD) if cluster.nodes[row.name].log.last_index is UNKNOWN else row
@@ -86,14 +94,23 @@ class Moments:
         picture = Picture(rows, bars, columns, _entry_of(event), self._stage.cuts(cluster))
         return Scene(sentence, reason, picture, picture, 1.0, _flying(event, picture), (), 0, 0)
 
+    def _proven_by(self, position: int, event: Event) -> e.InvariantBroken | None:
+        """Return the broken rule of a recording that this event shows."""
+        if isinstance(event, e.InvariantBroken):
+            return event if event.proofs else None
+        return self._first[1] if self._first and position in dict(self._first[1].proofs) else None
 
-def _votes(cluster: Cluster, event: Event) -> tuple[Bar, ...]:
-    """Return a bar for each candidate that can still win, and for each one that the event is about."""
+
+def _votes(cluster: Cluster, event: Event, *, given: bool) -> tuple[Bar, ...]:
+    """Return a bar for each candidate that can still win, and for each one that the event is about.
+
+    With `given`, a bar has all votes that were given, and not only the counted ones.
+    """
     won = event.node if isinstance(event, e.BecameLeader) else None
     top = max((node.current_term for node in cluster.leaders()), default=0)
     parties = _parties(event)
     return tuple(
-        _vote_bar(cluster, node)
+        _vote_bar(cluster, node, given=given)
         for node in cluster.nodes.values()
         if UNKNOWN not in (node.votes, node.current_term) and node.status is UP
         if node.name == won
@@ -101,9 +118,13 @@ def _votes(cluster: Cluster, event: Event) -> tuple[Bar, ...]:
     )
 
 
-def _vote_bar(cluster: Cluster, node: Node) -> Bar:
+def _vote_bar(cluster: Cluster, node: Node, *, given: bool) -> Bar:
     voters = tuple(voters_of(config_of(cluster, node.name)))
     yes = tuple(name for name, granted in node.votes.items() if granted and name in voters)
+    if given and node.role is CANDIDATE:
+        vote = (node.current_term, node.name)
+        nodes = sorted(cluster.nodes.values(), key=lambda it: it is not node)
+        yes = tuple(it.name for it in nodes if (it.current_term, it.voted_for) == vote)
     kind = "pre-votes" if node.role is PRE_CANDIDATE else "votes"
     return Bar(node.name, voters, yes, node.current_term, f"{len(yes)} of {len(voters)} {kind}")
 

@@ -78,7 +78,7 @@ class Bar(Struct, frozen=True):
 
     `coming` answers are on their way. `blocked` is the leader's term if the answers don't count (5.4.2). `title` stands
     above the line that the majority must reach. `is_open`: somebody is asked if this is enough, so the bar doesn't
-    tell.
+    tell. `twice` is a voter that also counts in another bar: it is marked red.
     """
 
     node: str
@@ -90,6 +90,7 @@ class Bar(Struct, frozen=True):
     blocked: int = 0
     title: str = "majority"
     is_open: bool = False
+    twice: str = ""
 
 
 class Client(Struct, frozen=True):

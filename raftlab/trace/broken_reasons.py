@@ -26,6 +26,8 @@ _STORING: Final = (e.EntryAppended, e.EntriesAppended, e.CommitAdvanced, e.Entry
 
 def broken(past: Past, event: e.InvariantBroken) -> list[Reason]:
     """For each node that the sentence names, its events that it means."""
+    if event.proofs:
+        return [Reason(at, "this is part of the problem", True) for at, _ in event.proofs if at != event.cause]
     named = [name for name in past.timeline.header.nodes if re.search(rf"(?<!\w){re.escape(name)}(?!\w)", event.text)]
     terms = [int(number) for number in re.findall(r"\bterm (\d+)", event.text)]
     indices = [int(number) for number in re.findall(r"\bentry (\d+)", event.text)]

@@ -16,6 +16,7 @@ MODULES = {
     "soak": "raftlab.cli.bench.soaking",
     "timeline": "raftlab.cli.bench.timeline",
     "import": "raftlab.cli.bench.importing",
+    "check": "raftlab.cli.bench.checking",
     "projector": "raftlab.cli.bench.projecting",
     "tui": "raftlab.cli.bench.terminal",
     "site": "raftlab.cli.bench.site",

@@ -63,9 +63,15 @@ class SourceNoted(Event, frozen=True, gc=False):
 
 
 class InvariantBroken(Event, frozen=True, gc=False):
-    """The checker has found a broken invariant."""
+    """The checker has found a broken invariant.
+
+    In a recording, `proofs` are the positions of the events that show it, each with a sentence. `index` is the entry
+    that it is about, or 0.
+    """
 
     weight = ALARM
 
     invariant: str
     text: str
+    proofs: tuple[tuple[int, str], ...] = ()
+    index: int = 0

@@ -19,7 +19,7 @@ remembers the past. These are its invariants:
 and `checker` puts them together.
 
 An imported trace doesn't tell everything: its ClusterCreated names no nodes. There the checker looks only at the
-paper's five invariants and at Vote Once.
+paper's five invariants and at Vote Once. `recorded` has the rules for recordings of somebody's own Raft.
 """
 
 from __future__ import annotations

@@ -77,6 +77,10 @@ class Bars:
         for place, (x, end) in enumerate(pairwise(edges)):
             width = end - x - 1 - (2 if place == need - 1 and count > need - 1 else 0)
             name = short_name(bar.counted[place]) if place < len(bar.counted) else ""
+            if name and bar.counted[place] == bar.twice:
+                canvas.frame(x, y, width, palette.bad, high=high)
+                canvas.text(x + (width - len(name)) // 2, y, name, palette.bad, style=BOLD)
+                continue
             if name and not bar.blocked:
                 ballot(canvas, x, y, width, name, term, palette, high=high)
                 continue
@@ -84,7 +88,7 @@ class Bars:
             ink = palette.lines[term] if coming else palette.slot
             canvas.frame(x, y, width, ink, high=high, dashed=bool(name))
             canvas.text(x + (width - len(name)) // 2, y, name, palette.ink, style=BOLD)
-        full = len(bar.counted) >= need and not bar.blocked and not bar.is_open
+        full = len(bar.counted) >= need and not (bar.blocked or bar.is_open or bar.twice)
         colour = palette.gold if full else palette.lines[hue(bar.blocked)] if blocked else palette.ink
         x = edges[need] - 2
         for line in (y - 1, y, y + 1) if high else (y,):

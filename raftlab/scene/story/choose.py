@@ -10,6 +10,8 @@ from msgspec import Struct
 from raftlab.core import events as e
 from raftlab.core.commands import SetTimer
 from raftlab.core.log import UNKNOWN
+from raftlab.core.origin import OWN_RAFT
+from raftlab.scene.evidence import first_proven
 from raftlab.scene.reach import members, reached, runs
 from raftlab.scene.story.beat import Beat
 from raftlab.scene.story.elections import Elections
@@ -94,6 +96,12 @@ def tell(
         start: the first event of the part.
         stop: the event after its last one. None: the part goes to the end.
     """
+    if (
+        timeline.header.source == OWN_RAFT
+        and (proven := first_proven(timeline))
+        and start <= proven[0] < (len(timeline) if stop is None else stop)
+    ):
+        return _way_to_broken_rule(timeline, start, *proven)
     found, walk, cluster, end = _find(timeline, start, len(timeline) if stop is None else min(stop, len(timeline)))
     about = ABOUT.get(topic, ())
     first = timeline.event(start) if 0 < start < len(timeline) else None
@@ -105,6 +113,34 @@ def tell(
     if lines:
         found = add_lines(found, lines, timeline)
     return Story(_written(_best(found, most + 1), cluster), walk.commits)
+
+
+def _way_to_broken_rule(timeline: Timeline, start: int, position: int, broken: e.InvariantBroken) -> Story:
+    """Tell a recording up to its first broken rule: the last things that happened, and the proofs."""
+    found, walk, cluster, _ = _find(timeline, start, position)
+    # The proofs tell their own lines. The usual reasons can be false there.
+    told = {timeline.origin(at) for at, _ in broken.proofs}
+    kinds = (
+        "fault",
+        "elect.start",
+        "elect.win",
+        "elect.many",
+        "down.term",
+        "log.drop",
+        "snap.",
+        "entry.can",
+        "entry.commit",
+    )
+    beats = _written(
+        [it for it in found if it.is_about(*kinds) and timeline.origin(it.position) not in told][-5:], cluster
+    )
+    for at, text in broken.proofs:
+        origin = timeline.origin(at)
+        reason = f"This is line {origin.line} of the recording." if origin else ""
+        beats.append(Beat("proof", at, timeline.time_of(at), {"broken": broken}, 99 + len(beats), text, reason))
+    reason = f"This breaks the rule {broken.invariant}."
+    beats.append(Beat("proven", position, broken.at_us, {"broken": broken}, 99, f"{broken.text}.", reason))
+    return Story(sorted(beats, key=lambda it: it.position), walk.commits)
 
 
 def _find(timeline: Timeline, start: int, stop: int) -> tuple[list[Beat], Walk, Cluster, int]:

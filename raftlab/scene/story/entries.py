@@ -8,7 +8,8 @@ from raftlab.core import events as e
 from raftlab.core import messages as m
 from raftlab.core.log import UNKNOWN
 from raftlab.core.model import LEADER
-from raftlab.scene.reach import config_of, reached, runs, weakest
+from raftlab.core.origin import OWN_RAFT
+from raftlab.scene.reach import config_of, enough, reached, runs, weakest
 from raftlab.scene.story.words import entry_name, listed, subject
 from raftlab.view.quorum import count_words, is_quorum, need_words, voters_of
 
@@ -128,6 +129,9 @@ class Entries:
         have = [leader.name] if leader.name in voters and on_disk else []
         progress = leader.progress.items()
         have += [name for name, it in progress if name in voters and _matches(it.match_index, entry.index)]
+        if walk.timeline.header.source == OWN_RAFT:  # It shows the copies, but no answers.
+            logs = {name: it.log for name, it in walk.cluster.nodes.items() if name != leader.name}
+            have = [*enough(config, [*have, *(it for it in logs if logs[it].term_at(entry.index) == entry.term)])]
         others = [name for name in have if name != leader.name]
         facts: dict[str, Any] = {
             "start": stored_at, "node": leader.name, "what": entry_name(entry), "index": entry.index, "voters": have,
@@ -146,13 +150,13 @@ class Entries:
             walk.note("entry.commit", **facts, because=because)
             self._told_in, self._more = walk.situation, None
         elif self._told_in != walk.situation and is_own:
-            enough = f"{facts['needs']} nodes are enough to commit {facts['what']}."
+            because = f"{facts['needs']} nodes are enough to commit {facts['what']}."
             if config.outgoing:
-                enough = "A majority of the old voters and a majority of the new voters have it."
+                because = "A majority of the old voters and a majority of the new voters have it."
             # A recording does not always say who has confirmed an entry.
             to = listed(others or ["A majority"])
             s = "" if len(others) > 1 else "s"
-            walk.note("entry.can", **facts, nodes=others, to=to, s=s, because=enough)
+            walk.note("entry.can", **facts, nodes=others, to=to, s=s, because=because)
             self._told_in, self._more = walk.situation, None
         elif self._more is not None:
             count = self._more.facts["count"] + 1

@@ -17,23 +17,16 @@ if TYPE_CHECKING:
 def check_states(states: Sequence[State], claims: set[Claim]) -> list[Violation]:
     """Return the first violation of each rule, the earliest first. Remove the claims that the states disprove."""
     found = Findings(claims)
-    elections = Elections(found, len({it.node for it in states}))
-    logs = Logs(found, elections)
+    elections = Elections(found, states)
+    logs = Logs(found, elections, states)
     disks = Disks(found, elections, logs)
-    if Claim.ORDER not in claims:  # A vote or a copy can seem to come too late.
-        for state in states:
-            elections.count(state)
-            logs.count(state)
     for state in states:
         old = state.previous
-        if state.added:
-            logs.count(state)
-        if state.dead:  # The process can still answer, so its votes and copies count.
-            elections.count(state)
+        if state.dead:
             if old.line:
                 disks.killed_us.setdefault(state.node, state.at_us)
             continue
-        if not old.line and logs.commits:
+        if not old.line and logs.commits and Claim.ORDER in claims:
             claims.discard(Claim.VOTERS)  # This can be a membership change.
         if state.restarted:
             disks.restarted(state)

@@ -86,7 +86,7 @@ class Disks:
         """Return whether the node is back in an earlier state, and no node has relied on the changes since then."""
         old, lost = state.previous, []
         while _saved(old) != _saved(state):
-            if not old.line or old.restarted or not self._can_be_lost(old, 0 < killed_us - old.at_us < _KILL_US):
+            if not old.line or old.restarted or not self._can_be_lost(old, state, 0 < killed_us - old.at_us < _KILL_US):
                 return False
             if old.has_new_vote:
                 lost.append(old.term)
@@ -95,10 +95,12 @@ class Disks:
             self._elections.votes.pop((term, state.node), None)
         return True
 
-    def _can_be_lost(self, state: State, while_killed: bool) -> bool:
-        if state.added and state.added[0].index <= self._logs.highest_commit:
-            first = state.added[0]
-            if 2 * len(self._logs.copies[first.index, first.term]) > self._elections.size:
+    def _can_be_lost(self, state: State, restart: State, while_killed: bool) -> bool:
+        for entry in state.added[:1]:
+            if (
+                entry.index <= self._logs.highest_commit
+                and 2 * self._logs.copies(entry, restart) > self._elections.size
+            ):
                 return False
         if state.has_new_vote:
             leader = self._elections.leaders.get(state.term)

@@ -3,11 +3,14 @@
 from __future__ import annotations
 
 from collections import defaultdict
-from typing import Final
+from typing import TYPE_CHECKING, Final
 
 from raftlab.core.invariants.recorded.state import Claim, Findings, Proof, State
 from raftlab.core.log import UNKNOWN
 from raftlab.core.model import CANDIDATE, FOLLOWER, LEADER
+
+if TYPE_CHECKING:
+    from collections.abc import Sequence
 
 _LATE_US: Final = 100_000
 """A vote that comes so long after the end of an election probably answers a heartbeat."""
@@ -16,24 +19,19 @@ _LATE_US: Final = 100_000
 class Elections:
     """Remembers votes and leaders. The keys are a term, or a term and a node."""
 
-    def __init__(self, found: Findings, size: int) -> None:
-        self.size = size
+    def __init__(self, found: Findings, states: Sequence[State]) -> None:
+        self.size = len({it.node for it in states})
         self.leaders: dict[int, State] = {}
         self.votes: dict[tuple[int, str], State] = {}
-        self.voters: defaultdict[tuple[int, str], set[str]] = defaultdict(set)
+        self.voters: defaultdict[tuple[int, str], dict[str, State]] = defaultdict(dict)  # also those that come later
         self._found = found
-        self._terms: dict[str, int] = {}  # the highest term of each node
-
-    def count(self, state: State) -> None:
-        """Count a vote for its candidate."""
-        self._terms[state.node] = max(state.term, self._terms.get(state.node, 0))
-        if state.vote is not None:
-            self.voters[state.term, state.vote].add(state.node)
+        for state in states:  # A killed process can still answer, so its votes count, too.
+            if state.vote is not None and (state.vote != state.previous.vote or state.term != state.previous.term):
+                self.voters[state.term, state.vote].setdefault(state.node, state)
 
     def changed(self, state: State) -> None:
         """Check a new term, vote or role."""
         old, node, term = state.previous, state.node, state.term
-        self.count(state)
         if term < old.term and not state.restarted:
             self._found.add(
                 "Monotonic Term",
@@ -48,8 +46,9 @@ class Elections:
 
     def _voted(self, state: State) -> None:
         old, node, term, vote = state.previous, state.node, state.term, str(state.vote)
-        if self._terms.get(vote, 0) < term and vote != old.vote:
-            self._found.claims.discard(Claim.EVERY_CHANGE)  # The candidate's line is missing.
+        skips_term = vote == node and term > old.term + 1 and old.line
+        if skips_term or (vote not in self.voters[term, vote] and vote != old.vote):
+            self._found.claims.discard(Claim.EVERY_CHANGE)  # A line of the candidate is missing.
         leader = self.leaders.get(term)
         needs: tuple[Claim, ...] = ()
         if vote != node and state.added:
@@ -86,8 +85,8 @@ class Elections:
             )
 
     def _compare_logs(self, state: State, vote: str, needs: tuple[Claim, ...]) -> None:
-        candidate = self.votes.get((state.term, vote))
-        if candidate is None or candidate.vote != vote or candidate.role is not CANDIDATE:
+        candidate = self.votes.get((state.term, vote)) or self.voters[state.term, vote].get(vote)
+        if candidate is None or candidate.dead or candidate.vote != vote or candidate.role is not CANDIDATE:
             return
         mine, theirs = state.log, candidate.log
         if mine is not state.previous.log or UNKNOWN in (mine.last_term, theirs.last_term):
@@ -109,7 +108,7 @@ class Elections:
 
     def _leads(self, state: State) -> None:
         node, term, old = state.node, state.term, state.previous
-        votes = len(self.voters[term, node] | {node})
+        votes = len(self._found.nodes_until(state, self.voters[term, node]) | {node})
         if 2 * votes <= self.size:
             self._found.add(
                 "Election Quorum",

@@ -10,6 +10,8 @@ from raftlab.core.invariants.recorded.state import Claim, Findings, Proof, State
 from raftlab.core.model import FOLLOWER, LEADER
 
 if TYPE_CHECKING:
+    from collections.abc import Sequence
+
     from raftlab.core.invariants.recorded.elections import Elections
     from raftlab.core.log import Entry
 
@@ -20,18 +22,20 @@ _CUT_AT: Final = 60
 class Logs:
     """Remembers all entries, by index and term. `commits` are the states that committed more than all before them."""
 
-    def __init__(self, found: Findings, elections: Elections) -> None:
-        self.copies: defaultdict[tuple[int, int], set[str]] = defaultdict(set)
+    def __init__(self, found: Findings, elections: Elections, states: Sequence[State]) -> None:
+        self._copies: defaultdict[tuple[int, int], dict[str, State]] = defaultdict(dict)
         self.commits: list[State] = []
         self.highest_commit = 0
         self._found, self._elections = found, elections
         self._stored: dict[tuple[int, int], tuple[Entry, int | None, State]] = {}  # with the term of the entry before
         self._committed: dict[int, tuple[Entry, State]] = {}
+        for state in states:  # A killed process can still answer, so its copies count, too.
+            for entry in state.added:
+                self._copies[entry.index, entry.term].setdefault(state.node, state)
 
-    def count(self, state: State) -> None:
-        """Count the node's copies of its new entries."""
-        for entry in state.added:
-            self.copies[entry.index, entry.term].add(state.node)
+    def copies(self, entry: Entry, now: State) -> int:
+        """Return how many nodes have stored an entry until now."""
+        return len(self._found.nodes_until(now, self._copies[entry.index, entry.term]))
 
     def leader_has(self, term: int, entry: Entry) -> bool:
         """Return whether it is sure that the leader of a term has an entry."""
@@ -47,14 +51,7 @@ class Logs:
         before = state.log.term_at(state.added[0].index - 1) if state.added else None
         for entry in state.added:
             other, other_before, first = self._stored.setdefault((entry.index, entry.term), (entry, before, state))
-            if first is state:
-                if (
-                    state.role is FOLLOWER
-                    and len(self.copies[entry.index, entry.term]) == 1
-                    and not self._found.proven()
-                ):
-                    self._found.claims.discard(Claim.EVERY_CHANGE)  # The leader's line is missing.
-            elif before != other_before and before and other_before:
+            if before != other_before and before and other_before:
                 self._found.add(
                     "Log Matching",
                     f"Two logs have entry {entry.index} from term {entry.term}, but they differ before it.",
@@ -129,9 +126,10 @@ class Logs:
         old, node, commit, log = state.previous, state.node, state.commit, state.log
         if commit < old.commit:
             # Figure 2's min(leaderCommit, index of last new entry) can lower it, but only if the leader is ahead.
-            if not state.restarted and (state.role is LEADER or self.highest_commit <= old.commit):
+            if not state.restarted and (state.role is old.role is LEADER or self.highest_commit <= old.commit):
                 text = f"{node} lowers its commit index from {old.commit} to {commit}."
-                self._found.add("Monotonic Commit", text, _commit_index(old), _commit_index(state))
+                needs = () if state.role is old.role is LEADER else (Claim.EVERY_CHANGE, Claim.ORDER)
+                self._found.add("Monotonic Commit", text, _commit_index(old), _commit_index(state), needs=needs)
             return
         if commit > log.last_index:
             text = f"{node} commits entry {commit}, but its log ends at index {log.last_index}."
@@ -171,9 +169,10 @@ class Logs:
                 f"Leader {node} commits entry {index} from an older term too early.",
                 Proof(state.since(entry), "log", f"{node} stores entry {index} from term {entry.term}."),
                 Proof(state, "commit", f"{node} commits this entry, but no entry from its own term {state.term}."),
+                needs=(Claim.VOTERS,),  # The only voter can commit each entry.
                 index=index,
             )
-        copies = len(self.copies[index, entry.term])
+        copies = self.copies(entry, state)
         if 2 * copies <= size and index > self.highest_commit:
             self._found.add(
                 "Quorum Commit",

@@ -3,11 +3,14 @@
 from __future__ import annotations
 
 from enum import Enum, auto
+from typing import Final
 
 from msgspec import Struct
 
 from raftlab.core.log import Entry, Log
 from raftlab.core.model import FOLLOWER, Role
+
+_WRITING_US: Final = 900
 
 
 class Claim(Enum):
@@ -98,6 +101,19 @@ class Findings:
     def has(self, invariant: str) -> bool:
         """Return whether a rule about entries is broken already. Then nobody needs to search for another proof."""
         return (invariant, (Claim.ENTRIES,)) in self._found
+
+    def nodes_until(self, now: State, states: dict[str, State]) -> set[str]:
+        """Return the nodes whose state can have come before another one.
+
+        A node can send its answer a moment before it writes its line.
+        """
+        if Claim.ORDER not in self.claims:
+            return set(states)
+        return {
+            node
+            for node, it in states.items()
+            if it.line <= now.line or (it.previous.line < now.line and 0 < it.at_us - now.at_us < _WRITING_US)
+        }
 
     def proven(self) -> list[Violation]:
         """Return the first violation of each rule, among those whose claims are true."""

@@ -1,0 +1,49 @@
+"""The diagnosis of somebody's own Raft. Tests crash nodes and cut links on purpose, so only bugs are findings."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from raftlab.core.events import InvariantBroken
+from raftlab.core.times import format_us
+from raftlab.diagnose.answer import Diagnosis, Finding, Step
+from raftlab.diagnose.playbook import Action
+from raftlab.own_raft import timers
+from raftlab.own_raft.rules import RULES
+
+if TYPE_CHECKING:
+    from collections.abc import Sequence
+
+    from raftlab.trace import Timeline
+
+
+def diagnose_recording(timeline: Timeline, name: str) -> Diagnosis:
+    """Name the first broken rule, or else a timer that is not reset."""
+
+    def found(
+        kind: str, headline: str, effect: str, proofs: Sequence[tuple[int, str]], main: int, action: Action
+    ) -> Diagnosis:
+        steps = tuple(_step(timeline, name, *it) for it in proofs)
+        nodes = tuple(sorted({str(timeline.event(it.event).node) for it in steps}))
+        finding = Finding(kind, headline, effect, nodes, steps[0].at_us, steps[-1].at_us, steps, main, (action,))
+        return Diagnosis(False, headline, (finding,))
+
+    for position in timeline.postings("InvariantBroken"):
+        event = timeline.event(position)
+        if isinstance(event, InvariantBroken) and event.proofs and (rule := RULES.get(event.invariant)):
+            effect = f"This breaks the rule {event.invariant}: {rule.sentence}"
+            action = Action(rule.look_at, reason=rule.advice)
+            return found("broken-rule", f"{event.text}.", effect, event.proofs, position, action)
+    if timeline.header.unit == "clock" and (unrest := timers.find_unrest(timeline.events(0, len(timeline)))):
+        action = Action(timers.LOOK_AT, reason=timers.ADVICE)
+        return found("timer-not-reset", timers.HEADLINE, unrest.effect, unrest.steps, unrest.steps[1][0], action)
+    if not timeline.postings("BecameLeader"):
+        return Diagnosis(None, "raftlab finds no broken rule in this recording, but no node becomes the leader.")
+    return Diagnosis(True, "raftlab finds no broken rule in this recording.")
+
+
+def _step(timeline: Timeline, name: str, position: int, text: str) -> Step:
+    at_us, origin = timeline.time_of(position), timeline.origin(position)
+    when = format_us(at_us - timeline.time_of(0)) if timeline.header.unit == "clock" else f"step {at_us}"
+    file, line = (origin.file, origin.line) if origin else (name, position + 2)
+    return Step(text, position, at_us, when, file, line)

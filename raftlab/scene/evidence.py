@@ -1,0 +1,61 @@
+"""The picture of a rule that breaks in a recording: only the nodes, the votes and the entry that prove it."""
+
+from __future__ import annotations
+
+from bisect import bisect_right
+from typing import TYPE_CHECKING
+
+from msgspec.structs import replace
+
+from raftlab.core import events as e
+from raftlab.scene.picture import Bar, Picture
+
+if TYPE_CHECKING:
+    from raftlab.scene.picture import Stage
+    from raftlab.trace import Timeline
+
+
+def first_proven(timeline: Timeline) -> tuple[int, e.InvariantBroken] | None:
+    """Return the first broken rule and its position, if it has proofs."""
+    for position in timeline.postings("InvariantBroken")[:1]:
+        event = timeline.event(position)
+        if isinstance(event, e.InvariantBroken) and event.proofs:
+            return position, event
+    return None
+
+
+def evidence(stage: Stage, broken: e.InvariantBroken, position: int) -> Picture:
+    """Return the picture at one of the proofs, or at the broken rule itself."""
+    timeline = stage.timeline
+    cluster, node = timeline.state(position), str(timeline.event(position).node)
+    term, voters = cluster.nodes[node].current_term, timeline.header.nodes
+    bars: list[Bar] = []
+    if broken.invariant in ("Vote Once", "Election Quorum", "Election Safety"):
+        votes = _votes(timeline, position, term)
+        mine = [candidate for candidate, yes in votes.items() if node in yes]
+        twice = node if len(mine) > 1 else ""
+        leaders = [it.name for it in cluster.leaders() if it.current_term == term and it.name in votes]
+        for name in mine if broken.invariant == "Vote Once" else leaders:
+            yes = tuple(votes[name])
+            bars.append(Bar(name, voters, yes, term, f"{len(yes)} of {len(voters)} votes", twice=twice))
+    elif broken.invariant == "Quorum Commit" and (entry := cluster.nodes[node].log.entry(broken.index)):
+        have = tuple(it.name for it in cluster.nodes.values() if it.log.term_at(entry.index) == entry.term)
+        bars.append(Bar(node, voters, have, entry.term, f"{len(have)} of {len(voters)} have entry {entry.index}"))
+    about = {timeline.event(at).node for at, _ in broken.proofs} | {it for bar in bars for it in bar.counted}
+    columns, rows = stage.columns(cluster, broken.index), []
+    for row in stage.rows(cluster, position, columns):
+        role = row.role
+        if bars and role in ("follower", "candidate"):  # A bar needs its node next to it.
+            role = "candidate" if any(bar.node == row.name for bar in bars) else "follower"
+        rows.append(replace(row, role=role, is_dim=row.name not in about))
+    return Picture(tuple(rows), tuple(bars), columns, broken.index, longest=stage.longest)
+
+
+def _votes(timeline: Timeline, position: int, term: int) -> dict[str, dict[str, None]]:
+    """Return the voters of each candidate in a term so far, in their order."""
+    votes: dict[str, dict[str, None]] = {}
+    postings = timeline.postings("VoteGranted")
+    for event in map(timeline.event, postings[: bisect_right(postings, position)]):
+        if isinstance(event, e.VoteGranted) and event.term == term:
+            votes.setdefault(event.candidate, {})[str(event.node)] = None
+    return votes

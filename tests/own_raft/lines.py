@@ -1,0 +1,26 @@
+"""Write small recordings by hand."""
+
+import json
+
+ELECTED = "a term=1 role=candidate vote=a; b term=1 vote=a; a role=leader"
+STORED = f"{ELECTED}; a log=1; b log=1"
+SECOND = f"{STORED}; b term=2 role=candidate vote=b; c term=2 vote=b; b role=leader"
+DOUBLE_VOTE = "a term=1 role=candidate vote=a; b term=1 role=candidate vote=b; a role=follower vote=b"
+
+
+def recording(changes):
+    """Return a line for each of the nodes a, b and c, and then one for each change. `log=112` lists terms.
+
+    The lines are 10 ms apart, or as many as `ms` says.
+    """
+    nodes = {it: {"node": it, "term": 0, "role": "follower", "commit": 0, "log": ""} for it in "abc"}
+    lines, ms = [], 0
+    for change in f"a; b; c; {changes}".split(";"):
+        name, *fields = change.split()
+        state = nodes[name]
+        for key, value in (it.split("=") for it in fields):
+            state[key] = value if key in ("role", "vote", "log", "command") else json.loads(value)
+        ms += state.pop("ms", 10)
+        log = [[index, int(term), state.get("command", "x")] for index, term in enumerate(state["log"], 1)]
+        lines.append(json.dumps({"t": ms / 1000, "last": len(log), **state, "log": log}) + "\n")
+    return "".join(lines)

@@ -1,0 +1,129 @@
+"""What `raftlab check` and the other commands say about a recording."""
+
+import json
+import random
+
+import pytest
+from click.testing import CliRunner
+
+from raftlab.cli import main
+from raftlab.core.errors import TraceError
+from raftlab.own_raft.answer import check
+from raftlab.scene.moment import Moments
+from raftlab.scene.scene import Show
+from raftlab.session import open_traces
+from tests.own_raft.lines import DOUBLE_VOTE, SECOND, STORED, recording
+from tests.own_raft.recordings import by_timer, from_engine, write
+
+
+@pytest.fixture
+def path(tmp_path):
+    return tmp_path / "run.jsonl"
+
+
+def run(*words):
+    return CliRunner().invoke(main, list(map(str, words)))
+
+
+def test_check_shows_both_votes(path):
+    path.write_text(recording(DOUBLE_VOTE))
+
+    text, (document,) = run("check", path), json.loads(run("check", path, "--format", "json").stdout)
+
+    assert text.exit_code == 1
+    for part in ("a votes twice in term 1.", "run.jsonl:4", "run.jsonl:6", "second vote of a", "raftlab debug"):
+        assert part in text.stdout
+    assert document["broken"] == [
+        {"invariant": "Vote Once", "event": 12, "line": 6, "text": "a votes twice in term 1."}
+    ]
+
+
+def test_a_saved_trace_marks_the_voter_in_both_bars(path):
+    path.write_text(recording(DOUBLE_VOTE))
+    run("import", path, "-o", f"{path}.trace")
+
+    bars = Moments(open_traces([f"{path}.trace"]).timeline).scene(12, "").after.bars
+
+    assert [(it.node, it.counted, it.twice) for it in bars] == [("a", ("a",), "a"), ("b", ("b", "a"), "a")]
+
+
+@pytest.mark.parametrize(("late_ms", "is_found"), [(1, True), (500, False)])
+def test_elections_against_a_connected_leader_point_to_the_timer(path, late_ms, is_found):
+    elections = (
+        f"{new} term={term} role=candidate vote={new} ms=300; {old} term={term} role=follower vote={new} ms={late_ms};"
+        f"{new} role=leader"
+        for term, (new, old) in enumerate(["ab", "ba"] * 3, 1)
+    )
+    path.write_text(recording(";".join(elections)))
+
+    for result in (run("check", path), run("diagnose", path)):
+        assert (result.exit_code, "timer is not reset" in " ".join(result.stdout.split())) == (0, is_found)
+
+
+@pytest.mark.parametrize(
+    ("old", "new", "message"),
+    [
+        ('"role": "leader"', '"role": "2"', ":6: `role` must be"),
+        ('"commit": 0', '"commit": -1', ":1: `commit` must be"),
+        ('"last": 1,', "", ":7: this line has no `last`"),
+        ('[[1, 1, "x"]]', '[[2, 1, "x"]]', ":7: `log` must list"),
+        ("}\n", "}", ":1: this line is not one JSON object"),
+        ('"', "", "this file is not a recording"),
+    ],
+)
+def test_a_wrong_line_gets_advice(path, old, new, message):
+    path.write_text(recording(STORED).replace(old, new))
+
+    result = run("check", path)
+
+    assert result.exit_code == 2
+    assert message in result.stderr
+
+
+def test_other_output_and_half_a_last_line_are_left_out(path):
+    path.write_text(f'=== RUN Test\n{recording(DOUBLE_VOTE)}{{"t": 1, "no')
+
+    answer = check(path)
+
+    assert answer.first.line == 7
+    assert "incomplete" in answer.notes[0]
+
+
+def test_an_empty_restart_of_all_nodes_can_be_a_second_test(path):
+    path.write_text(recording(STORED) + recording(STORED).replace('"node"', '"boot": 2, "node"'))
+
+    assert "own file" in check(path).notes[0]
+
+
+@pytest.mark.parametrize("seed", range(4))
+def test_the_events_lead_to_the_recorded_states(path, seed):
+    states = from_engine(seed)
+    states = by_timer(states, 0.3) if seed % 2 else states
+    timeline = open_traces([str(write(path, states))]).timeline
+
+    for line, position in {timeline.origin(at).line: at for at in range(1, len(timeline))}.items():
+        state = states[line - 1]
+        node = timeline.state(position).nodes[state["node"]]
+        log = [[it.index, it.term, it.text] for it in node.log]
+        found = [node.current_term, node.role.value, node.voted_for, node.commit_index, log]
+        assert state["down"] or found == [state[it] for it in ("term", "role", "vote", "commit", "log")]
+
+
+def test_no_values_end_in_a_traceback(path):
+    values = {"role": ["leader", "candidate"], "vote": "abc", "node": "abcd", "down": [True], "unsaved": [True]}
+    values |= dict.fromkeys(["term", "commit", "last", "first", "before", "boot", "t"], (0, 1, 2, 3, 10**11))
+    values["log"] = [[], [[1, 0, None]], [[2, 5, "\x1b"]]]
+    for chance in map(random.Random, range(150)):
+        text = recording(f"{SECOND}; b log=12; c log=12; b commit=2; b first=2; b boot=1 role=follower")
+        lines = list(map(json.loads, text.splitlines()))
+        for key in chance.sample(list(values), 3):
+            chance.choice(lines)[key] = chance.choice(values[key])
+        path.write_text("\n".join(map(json.dumps, lines)))
+        try:
+            check(path)
+        except TraceError:
+            continue
+        show = Show(open_traces([str(path)]).timeline)
+        for number, beat in enumerate(show.beats):
+            show.scene(number, 9_000)
+            Moments(show.timeline).scene(beat.position, "")

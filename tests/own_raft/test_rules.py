@@ -1,0 +1,95 @@
+"""Each bug breaks its rule, and correct code breaks none."""
+
+import pytest
+
+from raftlab.diagnose import diagnose
+from raftlab.own_raft.answer import check
+from raftlab.own_raft.rules import RULES
+from raftlab.scene.scene import Show
+from raftlab.session import open_traces
+from tests.own_raft.lines import DOUBLE_VOTE, ELECTED, SECOND, STORED, recording
+from tests.own_raft.recordings import CASES, SHARED, false_alarms, from_engine, from_shared
+
+RIVAL = f"{ELECTED}; a log=1; c term=2 role=candidate vote=c; b term=2 vote=c; c role=leader log=2"
+BUGS = [
+    ("Vote Once", DOUBLE_VOTE),
+    ("Vote Once", f"{ELECTED}; c term=1 role=candidate vote=c; b vote=none; b vote=c"),
+    ("Vote Up To Date", f"{STORED}; c term=1; c term=2 role=candidate vote=c; b term=2 vote=c"),
+    ("Monotonic Term", "a term=2; a term=1"),
+    ("Candidate Term", f"{STORED}; c term=1 log=1; c role=candidate vote=c"),
+    ("Election Quorum", f"{ELECTED}; c term=1 role=candidate vote=c; c role=leader"),
+    ("Election Safety", "a term=1 role=leader; b term=1 role=leader"),
+    ("Leader Append-Only", f"{STORED}; a log="),
+    ("Needless Truncation", f"{STORED}; a commit=1; b commit=1; b log="),
+    ("Commit Is Final", f"{STORED}; b commit=1; b term=2 vote=none log=2"),
+    ("Log Matching", f"{RIVAL}; c log=22; a term=2 role=follower vote=none log=12"),
+    ("Log Matching", f"{STORED}; c term=1 log=1 command=y"),
+    ("Leader Completeness", "a term=1 role=leader log=1; b term=1 log=1; a commit=1; c term=2 role=leader"),
+    ("Own Term", f"{SECOND}; b commit=1"),
+    ("Quorum Commit", f"{ELECTED}; a log=1; a commit=1"),
+    ("State Machine Safety", f"{RIVAL}; b log=2; c commit=1; a term=2 role=follower vote=none commit=1"),
+    ("Commit Within Log", f"{STORED}; a commit=1; c term=1 commit=1"),
+    ("Monotonic Commit", f"{STORED}; a commit=1; b commit=1; b commit=0"),
+    ("Snapshot Term", f"{STORED}; a commit=1; a first=2 before=7"),
+    ("Saved Before Seen", f"{ELECTED}; c term=1 vote=a unsaved=true"),
+    ("Persistent State", f"{ELECTED}; b boot=1 term=0"),
+    ("Persistent State", f"{ELECTED}; b boot=1 vote=none"),
+    ("Persistent State", f"{STORED}; b boot=1 log="),
+]
+CORRECT = {
+    "a candidate raises its term a moment later": f"{STORED}; b role=candidate; b term=2 vote=b",
+    "a leader saves the term before it steps down": f"{SECOND}; a term=2 vote=none; a role=follower",
+    "a voter answers before it writes": "a term=1 role=candidate vote=a; a role=leader; b term=1 vote=a ms=0.1",
+    "a killed node still confirms": f"{ELECTED}; a log=1; b down=true; b log=1; a commit=1",
+    "a killed node asks for votes": f"{ELECTED}; b term=2 role=candidate vote=b; b boot=1 term=1 vote=a role=follower",
+    "the test takes the disk before the kill": f"{STORED}; b down=true ms=1; b boot=1 down=false log=",
+    "a leader saves its entry later": f"{ELECTED}; a log=1; a boot=1 role=follower log=",
+    "the leader is stored as the vote": f"c term=1 role=candidate vote=c; {STORED}; c role=follower vote=a log=1",
+    "a command has an address": f"{ELECTED}; a log=1 command=0xc000123456; b log=1 command=0xc000abcdef",
+    "Figure 2 lowers the commit index": f"{ELECTED}; a log=111; b log=111; a commit=3; b commit=2; b commit=1",
+    "other code saves the snapshot": f"{STORED}; a commit=1; a first=2 unsaved=true",
+    "roles have other names": "a term=1 role=StateCandidate vote=a; b role=Role.PRE_CANDIDATE; c role=Dead",
+}
+
+
+@pytest.mark.parametrize(("rule", "changes"), BUGS)
+def test_a_bug_breaks_its_rule_first_and_all_faces_agree(tmp_path, rule, changes):
+    path = tmp_path / "run.jsonl"
+    path.write_text(recording(changes))
+
+    answer, timeline = check(path), open_traces([str(path)]).timeline
+
+    first = answer.first
+    assert (first.invariant, first.line, len(first.steps)) == (rule, answer.lines, 2)
+    assert [timeline.origin(it.event).line for it in first.steps] == [it.line for it in first.steps]
+    (finding,) = diagnose(timeline).findings
+    assert (finding.headline, finding.main, finding.do_first[0].text) == (first.text, first.event, first.rule.look_at)
+    show = Show(timeline)
+    assert [show.scene(it, 9_000) for it in range(len(show.beats))][-1].sentence == first.text
+
+
+def test_each_rule_has_a_bug_here():
+    assert {rule for rule, _ in BUGS} == set(RULES)
+
+
+@pytest.mark.parametrize("habit", CORRECT)
+def test_a_habit_of_correct_code_breaks_no_rule(tmp_path, habit):
+    (tmp_path / "run.jsonl").write_text(recording(CORRECT[habit]))
+
+    assert check(tmp_path / "run.jsonl").broken == ()
+
+
+@pytest.mark.parametrize("seed", range(8))
+def test_a_random_run_of_our_engine_breaks_no_rule(tmp_path, seed):
+    assert false_alarms(from_engine(seed), tmp_path) == []
+
+
+@pytest.mark.skipif(not CASES, reason="needs the recordings in ../shared")
+def test_real_recordings_break_the_right_rule_or_none(tmp_path):
+    for case in CASES:
+        answer = check(SHARED / f"{case['name']}.jsonl.gz")
+        found = (answer.first.invariant, answer.first.line) if answer.first else (None, None)
+        assert found == (case["rule"], case["line"]), case["name"]
+        assert "timer" not in "".join(answer.notes), case["name"]
+    for case in [it for it in CASES if not it["rule"]][::20]:
+        assert false_alarms(from_shared(case["name"]), tmp_path) == []
