@@ -82,17 +82,19 @@ def write_packs(booted: Iterable[str]) -> None:
 def _needed(sources: dict[str, bytes]) -> dict[str, str]:
     """Return the pack of each module that raftlab uses."""
     sys.path.insert(0, str(_LIBRARY))
+    tried: list[str] = []  # an import that fails needs its pack, too
+    sys.addaudithook(lambda event, values: tried.append(values[0]) if event == "import" else None)
     host = import_module("raftlab.web.host").Host()
     for message in ('{"open": ""}', '{"tick": 10000}'):
         host.hear(message)
-    start = dict.fromkeys(sys.modules, "start")
+    start = dict.fromkeys([*sys.modules, *tried], "start")
     ours = [name for name in sources if name.startswith("raftlab/")]
     imported = re.findall(r"(?m)^ *(?:from|import) (\w[\w.]*)", b"".join(sources[name] for name in ours).decode())
     for name in {*imported, *_HIDDEN_IMPORTS.split()}:
         if not name.startswith("raftlab"):
             with suppress(ImportError):  # such as numpy
                 import_module(name)
-    return dict.fromkeys([*sys.modules, *map(_module, ours)], "pages") | start
+    return dict.fromkeys([*sys.modules, *tried, *map(_module, ours)], "pages") | start
 
 
 def _pack_of_data(name: str) -> str | None:

@@ -20,7 +20,7 @@ _HOME_MS: Final = 7_000
 def write_recordings(folder: Path) -> None:
     """Write one file for each main page and each kind of browser."""
     folder.mkdir()
-    for name, is_phone, is_dark, is_calm in product(RECORDED, *[(False, True)] * 3):
+    for name, (is_phone, is_dark, is_calm) in product(RECORDED, product((False, True), repeat=3)):
         width, height = (390, 844) if is_phone else (1440, 900)
         browser = {"width": width, "height": height, "is_dark": is_dark, "is_calm": is_calm}
         text = "\n".join(_lines(RECORDED[name], browser, _HOME_MS if name == "home" else 0))

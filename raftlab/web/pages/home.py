@@ -7,9 +7,9 @@ from functools import partial
 from typing import Final
 
 from raftlab.content import data_path
-from raftlab.core.commands import Crash, Propose, Restart
+from raftlab.core.commands import Crash, Propose, Restart, Scheduled
 from raftlab.core.model import UP, Cluster
-from raftlab.core.scenario import Scenario, Scheduled
+from raftlab.core.scenario import Scenario
 from raftlab.scene.picture import Row
 from raftlab.scene.scene import AFTER_A_KEY_MS, Show
 from raftlab.session.lane import Lane
