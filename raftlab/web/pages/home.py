@@ -7,8 +7,8 @@ from functools import partial
 from typing import Final
 
 from raftlab.content import data_path
-from raftlab.core.commands import Crash, Propose, Restart, Scheduled
-from raftlab.core.model import UP, Cluster
+from raftlab.core.commands import Crash, Propose, Restart
+from raftlab.core.model import UP, Cluster, Scheduled
 from raftlab.core.scenario import Scenario
 from raftlab.scene.picture import Row
 from raftlab.scene.scene import AFTER_A_KEY_MS, Show
