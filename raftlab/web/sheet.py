@@ -24,12 +24,12 @@ def table(sheet: Sheet, browser: Browser, on_move: Callable[[str], object] | Non
             "tr",
             _cells(row, columns, browser),
             aria_current=number == sheet.cursor and "true",
-            data_reveal=number == sheet.cursor and on_move is not None,
+            data_reveal=number == sheet.cursor and bool(sheet.moves),
             on_click=partial(on_move, sheet.moves[number]) if on_move and sheet.moves else None,
         )
         for number, row in enumerate(sheet.rows)
     )
-    name = "div.sheet" if sheet.cursor is None else "div.sheet.lines"
+    name = "div.sheet.lines" if sheet.moves else "div.sheet"
     return columns > 0 and tag(name, tag("table", tag("tbody", rows)), tabindex=0, role="group", aria_label="Table")
 
 

@@ -21,6 +21,7 @@ Area = tuple[float, float, float, float]
 """Left, top, width and height, in the units of a picture."""
 _WIDE: Final = (30, 190, 1860, 790)
 _NARROW: Final = (0, 10, 820, 960)
+_NARROW_ROWS: Final = (0, 390, 820, 580)
 _STATES: Final = {
     "follower": "{name} is a follower.",
     "candidate": "{name} is a candidate.",
@@ -61,6 +62,8 @@ class Stage:
 
     def __init__(self, browser: Browser) -> None:
         self._browser = browser
+        self.is_wide = False  # True: even a phone gets the wide picture
+        self.is_still = False  # True: a narrow picture keeps no room for bars that can come later
         self._drawings: dict[tuple[bool, bool], Drawing] = {}
 
     def view(
@@ -80,10 +83,12 @@ class Stage:
             link: gets both ends of a clicked link, and whether the link is cut.
         """
         browser = self._browser
-        is_narrow = is_narrow or browser.is_phone
+        is_narrow = (is_narrow or browser.is_phone) and not self.is_wide
         new = Drawing(browser.theme, narrow if is_narrow else wide)
         drawing = self._drawings.setdefault((browser.is_dark, is_narrow), new)
         area, shown = _NARROW if is_narrow else _WIDE, calm(scene()).after
+        if is_narrow and self.is_still and not (shown.bars or shown.client):
+            area = _NARROW_ROWS
         painting, buttons = drawing.painting(shown), []
         for row in shown.rows:
             if click := (row.name, partial(on_node, row.name)) if on_node else node(row):

@@ -52,6 +52,7 @@ class LessonPage(Page):
         self._answers = answers_of(self._controls)
         self._acting.close()
         self._begun += 1
+        self._wants_wide = self._has_moved = False
 
     def _end(self) -> None:
         self._browser.go(f"#/learn/{self._following.name}" if self._following else "#/learn", ())
@@ -77,12 +78,13 @@ class LessonPage(Page):
     def view(self) -> Element:
         """Return the page. The focus goes to what is new: the text, the moving picture, the reply, the next button."""
         play, controls = self.play, self._controls
-        text = tag("div.text", prose(play.text), tabindex=-1, data_focus=self._begun)
+        goal = bool(controls.goal) and tag("h2", inline(controls.goal), id="goal")
+        text = tag("div.text", prose(play.text), not play.step.answer and goal, tabindex=-1, data_focus=self._begun)
         reply, is_new = tag("div", self._reply()), play.kind != "read" and not self._show.telling
         reply = tag("div.reply", reply.children, tabindex=-1, data_focus=is_new and (reply.text or None))
         task = tag(
             "div.task",
-            bool(controls.goal) and tag("h2" if play.step.answer else "h2.goal", inline(controls.goal), id="goal"),
+            bool(play.step.answer) and goal,
             tag("div.answers", self._answers.view(), role="group", aria_labelledby="goal"),
             reply,
             storage_warning(self._browser),
@@ -90,7 +92,7 @@ class LessonPage(Page):
         card = tag(
             "section.card",
             tag("p.label", play.label),
-            tag("div.figures", self._figures()),
+            tag("div.figures.wide" if self._is_wide else "div.figures", self._figures()),
             tag("div.tables", table(Sheet(rows=self._show.tables(headings=True)), self._browser)),
             self._acting.view(self._picture_buttons()),
             aria_label="Picture", tabindex=-1, data_focus=self._show.telling and len(play.boards),
@@ -150,16 +152,22 @@ class LessonPage(Page):
                 "t",
                 "Watch again" if play.kind == "watch" else "Try again",
                 controls.reset,
-                controls.can_reset and not controls.has_failed,
+                controls.can_reset and not controls.has_failed and not (telling and play.kind == "watch"),
             ),
             ("e", "Save a report for your teacher", self._ask_name, play.lesson.exam and controls.is_over),
             ("b", "Back", controls.back, play.index),
         )
-        yield from (button(label, it, data_keys=key, id=f"key-{key}") for key, label, it, shown in others if shown)
+        for key, label, action, is_shown in others:
+            if is_shown:
+                yield button(label, partial(self._do, action), data_keys=key, id=f"key-{key}")
+
+    def _do(self, action: Callable[[], None]) -> None:
+        """Do something that can change the cluster. An open question would be about its old state."""
+        self._acting.close()
+        action()
 
     def _enter(self) -> None:
-        self._acting.close()
-        (self._answers.check if self._controls.asks else self._controls.enter)()
+        self._do(self._answers.check if self._controls.asks else self._controls.enter)
 
     def _ask_name(self) -> None:
         self._acting.ask(Field("Your name for the report", "", "", str, self._save_report))
@@ -172,6 +180,15 @@ class LessonPage(Page):
 
     # -- the pictures -------------------------------------------------------------------------------------------------
 
+    @property
+    def _lacks_room(self) -> bool:
+        stages = len(self._show.players) + bool(self._show.board and self._show.board.sheet.act)
+        return stages >= (1 if self._browser.is_phone else 2)
+
+    @property
+    def _is_wide(self) -> bool:
+        return self._wants_wide or not self._lacks_room
+
     def _figures(self) -> Iterator[Element]:
         step, show = self.play.step, self._show
         are_two = len(step.show) + bool(step.board) > 1
@@ -181,27 +198,39 @@ class LessonPage(Page):
             return tag("figure", title, parts, data_reveal=are_two and is_told)
 
         if show.board is not None:
-            yield figure(step.board, show.board_tells, self._board(show.board, is_narrow=are_two))
+            yield figure(step.board, show.board_tells, self._board(show.board))
         for number, name in enumerate(step.show):
-            stage, scene = self._stages[name], partial(self._scene, number)
+            stage, scene = self._stage(name), partial(self._scene, number)
             view = partial(self._acting.picture, stage) if number == self.play.session.focus else stage.view
             is_told = show.telling and not show.board_tells and number == show.front
-            yield figure(name, is_told, caption(scene()), tag("div.room", view(scene, is_narrow=are_two)))
+            yield figure(name, is_told, caption(scene()), tag("div.room", view(scene, is_narrow=self._lacks_room)))
+
+    def _stage(self, name: str) -> Stage:
+        self._has_moved |= self._show.telling
+        stage = self._stages[name]
+        stage.is_wide, stage.is_still = self._is_wide, not self._has_moved
+        return stage
 
     def _scene(self, number: int) -> Scene:
         return self._show.players[number].scene()
 
-    def _board(self, board: BoardShow, *, is_narrow: bool) -> Iterator[Child]:
+    def _board(self, board: BoardShow) -> Iterator[Child]:
         yield caption(board.sheet)
         if scene := board.scene():
-            stage = self._stages[self.play.step.board]
-            yield tag("div.room", stage.view(lambda: board.scene() or scene, is_narrow=is_narrow))
+            stage = self._stage(self.play.step.board)
+            yield tag("div.room", stage.view(lambda: board.scene() or scene, is_narrow=self._lacks_room))
         yield table(board.sheet, self._browser, self._move)
 
     def _picture_buttons(self) -> Iterator[Element]:
         yield from (self._board_button(key) for key in self._controls.board_keys().values() if key.key != "enter")
         if self._controls.allowed:
-            yield button("Let time pass", self._controls.space, data_keys="space", disabled=self._show.telling)
+            yield button(
+                "Let time pass", partial(self._do, self._controls.space), data_keys="space", disabled=self._show.telling
+            )
+        if self._lacks_room and self._show.players:
+            # A narrow picture has two entries and no client, but the text can speak of more.
+            change = partial(setattr, self, "_wants_wide", not self._is_wide)
+            yield button("Smaller picture" if self._is_wide else "Full picture", change, id="width")
 
     def _board_button(self, key: Key) -> Element:
         return button(key.button or key.label, partial(self._use, key), main=key.key == "enter", data_keys=key.key)

@@ -1,0 +1,109 @@
+"""The course and its lessons on the site. `make soak` plays all lessons."""
+
+from __future__ import annotations
+
+import msgspec
+import pytest
+
+from raftlab.tutor import course
+from raftlab.tutor.library import lesson_folders
+from raftlab.tutor.progress import LessonRecord, Progress, read_records, write_records
+from raftlab.web.prose import prose
+from tests.web.learner import Learner
+from tests.web.reader import Reader
+
+
+def at(name, step, **browser):
+    return Learner(name, storage={f"progress {name}": write_records({name: LessonRecord(at=step)}).decode()}, **browser)
+
+
+@pytest.mark.parametrize("name", ["reads", "a-real-outage", "raft-and-paxos", "etcd-from-zero"])
+def test_the_buttons_lead_through_a_lesson_and_to_the_next_one(name):
+    learner, names = Learner(name), list(lesson_folders())
+    learner.finish_lesson()
+    learner.use("Next lesson")
+    assert learner.host.page.play.lesson.name == names[names.index(name) + 1]
+
+
+def test_the_exam_ends_with_a_report():
+    learner = Learner("final-exam")
+    learner.finish_lesson()
+    learner.press("e")
+    learner.write("Ada")
+    assert "Ada" in learner.now["downloads"]["raftlab-report.html"]
+    assert "13 of 13" in learner.view.text
+
+
+def test_a_second_click_takes_a_sentence_out_of_the_order():
+    learner = at("final-exam", "proof")
+    learner.press("3", "enter", "3")
+    learner.solve()
+    assert learner.play.tries == 0
+
+
+def test_empty_fields_and_words_are_no_try():
+    learner = at("final-exam", "lock")
+    for field in [it for it in learner.view.walk() if it.tag == "input"]:
+        learner.use(field.label, "input", "two")
+        learner.press("enter")
+    assert "whole number" in learner.view.text
+    assert learner.play.tries == 0
+
+
+def test_a_lost_task_takes_no_commands_until_the_next_try():
+    learner = at("quorum-math", "stop-it")
+    learner.use("Crash n2")
+    learner.use("Crash n3")
+    learner.see_all()
+    assert "c" not in learner.buttons()
+    learner.press("t")
+    learner.solve()
+
+
+def test_a_phone_can_show_the_full_picture():
+    phone, desk = Learner("commit", width=390), Learner("commit")
+    phone.use("Full picture")
+    assert (
+        len({it.attributes["data-area"] for one in (phone, desk) for it in one.view.walk() if it.tag == "canvas"}) == 1
+    )
+
+
+def test_a_tab_keeps_what_another_tab_has_done():
+    slow, fast = Learner("commit"), Learner("commit")
+    fast.finish_lesson()
+    slow.send({"browser": {"storage": fast.now["store"]}})
+    slow.solve()
+    slow.press("enter")
+    record = read_records(slow.now["store"]["progress commit"], "")["commit"]
+    assert (record.done, len(record.steps), record.at) == (True, slow.play.steps, slow.play.step.id)
+
+
+def test_progress_goes_to_the_site_and_back(tmp_path):
+    before, after, file = Progress(), Progress(), tmp_path / "mine.json"
+    before.finish_lesson("why-logs")
+    before.export(file)
+    reader = Reader("#/learn", storage={"progress why-logs": "damaged"})
+    reader.use("Import", "files", [str(file), __file__])
+    assert "Lesson 2" in reader.view.text
+    assert "can't read any progress in test_learn.py" in reader.view.text
+    assert "damaged" in reader.host.browser.storage.values()
+    reader.use("Export")
+    file.write_text(reader.now["downloads"]["raftlab-progress.json"])
+    after.add(file)
+    assert after.lessons == before.lessons
+
+
+def test_a_link_cannot_name_a_folder():
+    assert "no lesson with this name" in Reader(f"#/learn/{lesson_folders()['commit']}").view.text
+
+
+def test_markdown_becomes_elements():
+    found = prose("**One `x`**\ntwo\n\n- a\n- b\n\n1. c\n\n```\n*d*\ne\n```")
+    assert [(it.tag, it.text) for it in found] == [("p", "One x two"), ("ul", "ab"), ("ol", "c"), ("pre", "*d*\ne")]
+
+
+def test_the_index_of_the_site_replaces_all_lessons(tmp_path, monkeypatch):
+    groups = (course.Group("Start", (course.Entry(1, "one", "One"),)),)
+    (tmp_path / course.INDEX).write_bytes(msgspec.json.encode(groups))
+    monkeypatch.setattr(course, "course_folder", lambda: tmp_path)
+    assert course._our_course.__wrapped__() == groups
