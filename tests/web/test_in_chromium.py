@@ -86,3 +86,25 @@ def test_each_lesson_and_scenario_gives_the_same_events_as_in_python(with_early_
 
     assert sum(name.startswith("lesson") for name in in_browser) == 25
     assert in_browser == runs.all_runs()
+
+
+def test_the_keyboard_alone_plays_a_whole_lesson_on_a_phone(visit):
+    page = visit("#/learn", 390, 844)
+
+    def press(key):
+        page.keyboard.press(key)
+        page.wait_for_selector("body:not([data-state=busy])")
+        assert page.evaluate("document.activeElement != document.body && document.body.scrollWidth <= 390"), key
+
+    while page.evaluate("document.activeElement.hash") != "#/learn/quorum-math":
+        press("Tab")
+    page.keyboard.press("Enter")
+    task = "/ 1 2 Tab Tab Tab Tab Tab Enter c 3 p"
+    for number, keys in enumerate(["", "2", "ArrowDown", task, "1", "6 Enter 7", "3"], 1):
+        page.get_by_text(f"step {number} of 8").wait_for()
+        for key in [*keys.split(), "Enter", "n"]:
+            press(key)
+    page.get_by_text("This lesson is done.").wait_for()
+    page.go_back()
+    page.get_by_text("1 of 3 done").wait_for()
+    assert page.evaluate("JSON.parse(localStorage['raftlab progress quorum-math']).lessons['quorum-math'].done")

@@ -41,7 +41,7 @@ function setAttributes(node, attributes) {
     else node.setAttribute(name, value);
     // An answer can be older than the last letter that was typed.
     if (name === "value" && !(node === document.activeElement && attributes["on-input"])) node.value = value;
-    if (name === "data-focus") queueMicrotask(() => (node.focus(), node.select?.()));
+    if (name === "data-focus") queueMicrotask(() => queueMicrotask(() => (node.focus(), node.select?.()))); // after all scrolling
     if (name === "data-centre") queueMicrotask(() => centre(node));
     if (name === "data-reveal") queueMicrotask(() => node.scrollIntoView({ block: "nearest" }));
   }
