@@ -4,7 +4,7 @@ The script tries out who needs a module, so nobody has to keep a list:
 
     boot    Python needs it to start. This pack is a zip file.
     start   The home page needs it.
-    pages   Other pages need it. The texts of lessons and scenarios are here, too: a list of them reads them all.
+    pages   Other pages need it. The scenarios are here, too: a list of them reads them all.
     logs    Only the readers of log files need it.
     rest    The rest of Python's library.
 """
@@ -99,7 +99,7 @@ def _needed(sources: dict[str, bytes]) -> dict[str, str]:
 
 def _pack_of_data(name: str) -> str | None:
     if name.startswith("lessons/"):
-        return "pages" if name.endswith((".yaml", ".en.md")) else None
+        return "pages" if name.startswith(("lessons/scenarios/", "lessons/lecture/", "lessons/course.")) else None
     if name.startswith("msgspec"):
         return "start" if name.endswith(".so") else None
     return "logs" if name.startswith(_FOR_LOGS) else "pages"

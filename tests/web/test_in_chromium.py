@@ -108,3 +108,5 @@ def test_the_keyboard_alone_plays_a_whole_lesson_on_a_phone(visit):
     page.go_back()
     page.get_by_text("1 of 3 done").wait_for()
     assert page.evaluate("JSON.parse(localStorage['raftlab progress quorum-math']).lessons['quorum-math'].done")
+    loaded = page.workers[0].evaluate("performance.getEntriesByType('resource').map((it) => it.name)")
+    assert [it.split("/")[-2] for it in loaded if it.endswith("/lesson.yaml")] == ["02-quorum-math"]
