@@ -10,6 +10,9 @@ from pathlib import Path
 _PACKAGE = Path(__file__).resolve().parent
 _SHIPPED = _PACKAGE / "_data"  # where a wheel puts them; a checkout has no such folder
 
+RECORDERS = {"go": "raftlab.go", "python": "raftlab_recorder.py", "rust": "raftlab.rs", "java": "Raftlab.java"}
+"""The file in assets/recorders for each language."""
+
 
 def data_path(*parts: str) -> Path:
     """The path of something that ships with raftlab; it may not exist.

@@ -4,17 +4,14 @@ from __future__ import annotations
 
 import re
 from pathlib import Path
-from typing import Final
 
 import click
 
-from raftlab.content import data_path
-
-FILES: Final = {"go": "raftlab.go", "python": "raftlab_recorder.py", "rust": "raftlab.rs", "java": "Raftlab.java"}
+from raftlab.content import RECORDERS, data_path
 
 
 @click.command()
-@click.argument("language", type=click.Choice(list(FILES), case_sensitive=False))
+@click.argument("language", type=click.Choice(list(RECORDERS), case_sensitive=False))
 @click.option("--example", is_flag=True, help="Print a small Raft with a bug, to try `raftlab check` (Python only).")
 def command(language: str, example: bool) -> None:
     """Print the recorder that lets `raftlab check` see your own Raft.
@@ -30,7 +27,9 @@ def command(language: str, example: bool) -> None:
     """
     if example and language != "python":
         raise click.UsageError("the example is in Python. Type `raftlab adapter python --example`")
-    text = data_path("assets", "recorders", "tiny_raft.py" if example else FILES[language]).read_text(encoding="utf-8")
+    text = data_path("assets", "recorders", "tiny_raft.py" if example else RECORDERS[language]).read_text(
+        encoding="utf-8"
+    )
     if language in ("go", "java") and (package := _package_line(language)):
         text = package + "\n\n" + text.removeprefix("package raft\n\n")
     click.echo(text, nl=False)

@@ -99,9 +99,13 @@ def check(*paths: Path | str) -> Answer:
 
 def check_all(paths: Sequence[Path | str]) -> list[Answer]:
     """Check each file alone. But if each file has only one node, and all nodes differ, check them as one cluster."""
-    answers = [check(it) for it in paths]
+    return join_nodes([check(it) for it in paths])
+
+
+def join_nodes(answers: list[Answer]) -> list[Answer]:
+    """Return one answer for the whole cluster, if these are the answers for its single nodes."""
     if len(answers) > 1 and len({it.nodes for it in answers if len(it.nodes) == 1}) == len(answers):
-        return [check(*paths)]
+        return [check(*(it.file for it in answers))]
     return answers
 
 

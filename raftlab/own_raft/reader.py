@@ -25,7 +25,9 @@ _BECAME: Final = {FOLLOWER: e.BecameFollower, PRE_CANDIDATE: e.BecamePreCandidat
 
 def recognises(head: bytes) -> bool:
     """Return whether a file that begins with these bytes is a recording."""
-    return b'"role"' in head and any(
+    if b'"role"' not in head or b'"raftlab_trace"' in head:
+        return False
+    return any(
         b'"node"' in line and b'"role"' in line and b'"term"' in line and (b'"commit"' in line or b'"last"' in line)
         for line in head.split(b"\n", 100)[:100]
     )

@@ -97,6 +97,7 @@ def _write_python(parts: Path, library: Path) -> None:
         skipped = shutil.ignore_patterns("__pycache__", "*.so", "*.pyd", *_LEFT_OUT)
         shutil.copytree(package, library / package.name, ignore=skipped)
     shutil.copytree(parts / "lessons", library / "lessons")
+    shutil.copytree(data_path("assets", "recorders"), library / "assets" / "recorders", ignore=skipped)
     subprocess.run([_node(), _HERE / "packing.mjs", parts, library, _CACHE / PYODIDE[1][:12]], check=True)
     for name in ("pyodide.asm.mjs", "pyodide.asm.wasm", "python_stdlib.zip", "pyodide-lock.json"):
         (parts / name).unlink()

@@ -56,6 +56,8 @@ class Host:
         match message:
             case {"open": address}:
                 self.page, self._sent = self._open(Address.read(address)), {}
+            case {"dropped": True, "with": [paths]}:  # on a page that takes no files
+                self._go("#/debug", paths)
             case {"key": key}:
                 self.page.press(key)
             case {"action": name, "with": values} if name in self._actions:  # its button can be gone by now

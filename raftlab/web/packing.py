@@ -29,7 +29,7 @@ from pathlib import Path
 from typing import Final
 
 _LIBRARY, _PARTS, _CACHE = Path("/library"), Path("/parts"), Path("/cache")
-_FOR_LOGS: Final = ("raftlab/importers/", "raftlab/diagnose/", "raftlab/dialect/")
+_FOR_LOGS: Final = ("raftlab/importers/", "raftlab/diagnose/", "raftlab/dialect/", "raftlab/own_raft/", "assets/")
 _UNUSED: Final = """antigravity bdb cProfile ctypes dbm doctest ensurepip ftplib http idlelib imaplib mailbox
 modulefinder multiprocessing optparse pdb pickletools plistlib poplib profile pstats pty pydoc pydoc_data sched shelve
 smtplib socketserver sqlite3 this tomllib trace turtle unittest venv wave webbrowser wsgiref xml xmlrpc zipapp
@@ -57,7 +57,7 @@ def write_packs(booted: Iterable[str]) -> None:
     with zipfile.ZipFile(next(Path("/lib").glob("*.zip"))) as python:
         names = [name for name in python.namelist() if re.split("[/.]", name)[0] not in _UNUSED.split()]
         sources = {name: python.read(name) for name in names if name.endswith(".py")}
-    sources |= {name: files.pop(name) for name in list(files) if name.endswith(".py")}
+    sources |= {it: files.pop(it) for it in list(files) if it.endswith(".py") and not it.startswith("assets/")}
     code = {name: _compiled(name, source) for name, source in sources.items()}
     for name in code.keys() - names:
         (_LIBRARY / name).unlink()

@@ -11,7 +11,7 @@ import pytest
 from click.testing import CliRunner
 
 from raftlab.cli import main
-from raftlab.cli.adapter import FILES
+from raftlab.content import RECORDERS
 
 PROGRAMS = Path(__file__).parents[1] / "data" / "recorders"
 BUILD_AND_RUN = {
@@ -22,14 +22,14 @@ BUILD_AND_RUN = {
 }
 
 
-@pytest.mark.parametrize("language", FILES)
+@pytest.mark.parametrize("language", RECORDERS)
 def test_a_recorder_writes_only_changes_and_only_when_it_is_on(language, tmp_path, monkeypatch) -> None:
     build, run = BUILD_AND_RUN[language]
     version = [build[0], "version" if language == "go" else "--version"]
     if not shutil.which(build[0]) or subprocess.run(version, capture_output=True).returncode:
         pytest.skip(f"{build[0]} is not installed")
     monkeypatch.chdir(shutil.copytree(PROGRAMS, tmp_path / "code"))
-    Path(FILES[language]).write_text(CliRunner().invoke(main, ["adapter", language]).stdout)
+    Path(RECORDERS[language]).write_text(CliRunner().invoke(main, ["adapter", language]).stdout)
     subprocess.run(build, check=True)
 
     subprocess.run(run, check=True)

@@ -8,7 +8,8 @@ PAGES: Final = {
     "watch": "watch",
     "present": "present",
     "debug": "debug",
+    "check": "check",
 }
 """The first part of an address, and its module. A module is loaded when somebody opens its page."""
 
-MENU: Final = {"learn": "Learn", "watch": "Watch", "debug": "Debug"}
+MENU: Final = {"learn": "Learn", "watch": "Watch", "debug": "Debug", "check": "Your own Raft"}

@@ -136,7 +136,15 @@ def _cards(browser: Browser) -> Element:
         tag("b", "Choose files"),
         tag("input.unseen", type="file", multiple=True, on_files=partial(browser.go, "#/debug")),
     )
-    return tag("div.home-cards", learn, watch, debug)
+    check = tag(
+        "a.card",
+        _icon("twice", "", "", ""),
+        tag("h2", "Your own Raft"),
+        tag("p.muted", "Record a test of your code. See the first rule of Raft that it breaks."),
+        tag("b", "Go, Python, Rust or Java"),
+        href="#/check",
+    )
+    return tag("div.home-cards", learn, watch, check, debug)
 
 
 def _icon(name: str, *labels: str) -> Element:

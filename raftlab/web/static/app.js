@@ -185,7 +185,7 @@ addEventListener("drop", (event) => {
 
 function drop(files) {
   const taker = $("[on-files]");
-  if (files.length && taker) send({ action: taker.given["on-files"], files });
+  if (files.length) send(taker ? { action: taker.given["on-files"], files } : { dropped: true, files });
   else if (held) setTimeout(drop, 100, files); // the page isn't there yet
 }
 

@@ -31,7 +31,7 @@ _BYTES_A_MINUTE: Final = 100_000_000
 _MOST_NAMES: Final = 5
 _SYSTEMS: Final = "raftlab reads the log files of etcd, Consul, Nomad, Vault, TiKV, RabbitMQ, Kafka and Dragonboat."
 _OWN_RAFT: Final = (
-    "Describe your log lines in a YAML file, and drop it here together with your log files. "
+    "Or describe your log lines in a YAML file, and drop it here together with your log files. "
     "The guide `docs/patterns.md` explains how."
 )
 
@@ -52,9 +52,9 @@ class Debug(Page):
         if self._run is None:
             return tag("div.debug", header(menu("debug")), tag("main", self._notice, id="notice"))
         # Dropped files go to the first of these two.
-        add = self._run.lacks_files and _chooser("label", "Add a log file", self._add)
-        actions = tag("nav", add, _chooser("label", "Open other files", self.take_files))
-        top = header(_chips(*self._names.values()), tag("span.muted", self._run.about), actions)
+        add = self._run.lacks_files and chooser("label", "Add a log file", self._add)
+        actions = tag("nav", add, chooser("label", "Open other files", self.take_files))
+        top = header(chips(*self._names.values()), tag("span.muted", self._run.about), actions)
         return tag("div.debug", top, tag("main", self._run.view(), id="run"))
 
     def address(self) -> str:
@@ -86,6 +86,9 @@ class Debug(Page):
 
     def take_files(self, paths: Sequence[str]) -> None:
         if not paths:
+            return
+        if any(map(_is_recording, paths)):
+            self._browser.go("#/check", paths)
             return
         self._name, self._names, self._run = "", _names(paths), None
         # A packed log file has about a tenth of its real size.
@@ -140,17 +143,17 @@ class Debug(Page):
         example = tag("a.button", "Open an example", href=f"#/debug/{EXAMPLE}")
         return tag(
             "div.file-notice.empty",
-            _chips("n1.log", "n2.log", "n3.log"),
+            chips("n1.log", "n2.log", "n3.log"),
             headline("Drop your log files here"),
             tag("p", "Take one file from each node. raftlab says what went wrong. The files stay on this computer."),
-            tag("div.row", _chooser("label.button.main", "Choose files", self.take_files), example),
+            tag("div.row", chooser("label.button.main", "Choose files", self.take_files), example),
             tag("p", _SYSTEMS),
         )
 
     def _loading(self, done: float) -> Element:
         def bar(name: str, part: float) -> Child:
             words = "ready" if part >= 1 else f"{part:.0%}" if part >= 0 else "waits"
-            return _chips(name), tag("progress", value=max(0, part), aria_label=name), tag("span.muted", words)
+            return chips(name), tag("progress", value=max(0, part), aria_label=name), tag("span.muted", words)
 
         names = list(self._names.values())
         return tag(
@@ -175,15 +178,16 @@ class Debug(Page):
             f"This can take about {minutes} minutes here." if minutes > 1 else "This can take about 1 minute here.",
             tag("p", "There is a lot to read. raftlab is faster in a terminal:"),
             command(shlex.join(["raftlab", "debug", *self._names.values()])),
-            tag("div.row", choices, _chooser("label.button", "Choose other files", self.take_files)),
+            tag("div.row", choices, chooser("label.button", "Choose other files", self.take_files)),
         )
 
     def _refused(self, error: TraceError) -> Element:
         name, rest = self._names.get(error.file or ""), [it for it in self._names if it != error.file]
         go_on = bool(name and rest) and button(f"Continue without {name}", partial(self.take_files, rest))
-        choices = tag("div.row", _chooser("label.button.main", "Choose other files", self.take_files), go_on)
+        choices = tag("div.row", chooser("label.button.main", "Choose other files", self.take_files), go_on)
         if isinstance(error, UnknownFormatError):
-            own = tag("details", tag("summary", "It is my own Raft"), tag("p", marked(_OWN_RAFT)))
+            record = tag("p", tag("a", "Add a recorder to your code, and raftlab checks the rules.", href="#/check"))
+            own = tag("details", tag("summary", "It is my own Raft"), record, tag("p", marked(_OWN_RAFT)))
             return self._about_files(f"raftlab finds no Raft in {name}.", tag("p", _SYSTEMS), choices, own)
         why = str(error) if error.line else error.message[:1].upper() + error.message[1:]
         for path, short in self._names.items():
@@ -192,13 +196,23 @@ class Debug(Page):
         return self._about_files(title, tag("p", marked(f"{screen_text(why).rstrip('.')}.")), choices)
 
     def _about_files(self, title: str, *more: Child) -> Element:
-        return tag("div.file-notice", _chips(*self._names.values()), headline(title), more)
+        return tag("div.file-notice", chips(*self._names.values()), headline(title), more)
 
     def _clusters(self, clusters: dict[str, list[str]], skip: float) -> Element:
         found = diagnose_clusters({name: open_traces(it, skip=skip).timeline for name, it in clusters.items()})
         each = (button(f"Open cluster {name}", partial(self.take_files, it)) for name, it in clusters.items())
-        choices = tag("div.row", each, _chooser("label.button", "Choose other files", self.take_files))
+        choices = tag("div.row", each, chooser("label.button", "Choose other files", self.take_files))
         return tag("div", Findings(found, lambda it: self._place(it.file, it.line), None).view(), choices)
+
+
+def _is_recording(path: str) -> bool:
+    from raftlab.importers.source import Source  # the empty page comes sooner without them
+    from raftlab.own_raft.reader import recognises
+
+    try:
+        return recognises(Source(path).head)
+    except TraceError:  # reading the file will say why
+        return False
 
 
 def _names(paths: Sequence[str]) -> dict[str, str]:
@@ -210,10 +224,12 @@ def _names(paths: Sequence[str]) -> dict[str, str]:
     return names
 
 
-def _chips(*names: str) -> Element:
+def chips(*names: str) -> Element:
+    """Return the names of files, as small sheets of paper."""
     more = len(names) - _MOST_NAMES
     return tag("div.file-names", (tag("b", it) for it in names[:_MOST_NAMES]), more > 0 and f"and {more} more")
 
 
-def _chooser(look: str, label: str, take: Callable[[Sequence[str]], None]) -> Element:
+def chooser(look: str, label: str, take: Callable[[Sequence[str]], None]) -> Element:
+    """Return an element that lets the reader choose files."""
     return tag(look, label, tag("input.unseen", type="file", multiple=True, on_files=take, aria_label=label))

@@ -1,0 +1,189 @@
+"""Your own Raft: get a recorder, drop recordings, and see the first rule that breaks."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Sequence
+from functools import partial
+from pathlib import Path
+from time import monotonic
+from typing import Final
+
+from raftlab.content import RECORDERS, data_path
+from raftlab.core.errors import TraceError
+from raftlab.core.origin import OWN_RAFT
+from raftlab.core.screen_text import screen_text
+from raftlab.own_raft.answer import Answer, Finding, Step, check, join_nodes
+from raftlab.session import Lane, open_traces
+from raftlab.web.elements import Child, Element, button, header, marked, menu, tag
+from raftlab.web.finding import command, headline
+from raftlab.web.page import Address, Browser, Page
+from raftlab.web.pages.debug.files import EXAMPLE, QUIET_S, chips, chooser
+from raftlab.web.pages.debug.stepper import Stepper
+
+_LEAST_LINES_FOR_PROGRESS: Final = 5_000
+
+
+def open_page(browser: Browser, address: Address) -> Page:
+    """Return the page that waits for recordings, or the page of the example."""
+    page = Check(browser)
+    if address.name == EXAMPLE:
+        page.take_files([str(data_path("assets", "recorders", "double-vote.jsonl"))])
+        page.link = f"#/check/{EXAMPLE}"
+    return page
+
+
+class Check(Page):
+    """Shows one recording in full, and a list of all."""
+
+    title = "Check your own Raft with raftlab"
+
+    def __init__(self, browser: Browser) -> None:
+        self.link = "#/check"
+        self._browser, self._reading = browser, ""
+        self._answers: list[Answer] = []
+        self._errors: list[str] = []
+        self._chosen: tuple[Answer, Stepper] | None = None
+
+    def address(self) -> str:
+        return self.link
+
+    def is_moving(self) -> bool:
+        return self._chosen is not None and self._chosen[1].is_busy
+
+    def tick(self, elapsed_ms: float) -> None:
+        if self._chosen is not None:
+            self._chosen[1].work()
+
+    def take_files(self, paths: Sequence[str]) -> None:
+        if not paths:
+            return
+        self.link, self._errors, self._chosen = "#/check", [], None
+        answers, shown_s = [], -QUIET_S
+        for path in paths:
+            if monotonic() - shown_s >= QUIET_S:
+                shown_s = monotonic()
+                self._show_progress(path)
+            try:
+                answers.append(check(path))
+            except TraceError as error:
+                self._errors.append(screen_text(f"{str(error).replace(path, Path(path).name)}."))
+            except MemoryError:
+                self._errors.append(f"The browser has too little memory for {_name(path)}. Use `raftlab check`.")
+        self._answers = sorted(join_nodes(answers), key=lambda it: (not it.broken, not it.notes, it.lines))
+        if self._answers:
+            self._choose(self._answers[0])
+
+    def _show_progress(self, path: str) -> None:
+        self._reading = path
+        self._browser.show_now()
+        self._reading = ""
+
+    def _choose(self, answer: Answer) -> None:
+        if answer.lines >= _LEAST_LINES_FOR_PROGRESS:
+            self._show_progress(answer.file)
+        opened = open_traces(answer.files, OWN_RAFT)
+        stepper = Stepper(self._browser, Lane(opened.timeline), opened, partial(_place, answer))
+        if len(self._answers) > 1:
+            stepper.panels, stepper.front = {"all": ("Recordings", self._list), **stepper.panels}, "all"
+        elif not answer.first:
+            stepper.front = "events"
+        leaders = opened.timeline.postings("BecameLeader")
+        stepper.seek(answer.first.event if answer.first else leaders[0] if leaders else answer.events - 1)
+        self._chosen = answer, stepper
+
+    def view(self) -> Element:
+        errors = [tag("p.remarks", marked(it)) for it in self._errors[:3]]
+        if self._reading or self._chosen is None:
+            return tag("div.debug.check", header(menu("check")), tag("main", self._notice(errors), id="notice"))
+        answer, stepper = self._chosen
+        size = len(answer.nodes) > 1 and tag("span.muted", f"{len(answer.nodes)} nodes, {answer.lines:,} lines")
+        other = tag("nav", chooser("label", "Open other files", self.take_files))
+        notes = (screen_text(it.replace(answer.file, Path(answer.file).name)) for it in answer.notes)
+        remarks = [tag("p.remarks", marked(it)) for it in notes] + errors
+        if first := answer.first:
+            steps = tag("ol", (_step(answer, stepper, *it) for it in enumerate(first.steps, 1)))
+            story: Child = headline(first.text), tag("p.effect", first.rule.effect), remarks, steps
+        else:
+            more = "Many bugs appear only in some runs. Run your tests many times, and check each recording."
+            story = headline("raftlab finds no broken rule."), tag("p.effect", more), remarks
+        finding = tag("section.finding", tag("div", story), _rule(first) if first else None)
+        top = header(chips(*map(_name, answer.files)), size, other)
+        return tag("div.debug.check", top, tag("main", finding, stepper.view(), id="run"))
+
+    def _notice(self, errors: list[Element]) -> Element:
+        if self._reading:
+            stop = button("Stop", None, data_restart=True, data_keys="escape", data_focus=True)
+            return tag("div.file-notice", tag("h1", f"Checking {_name(self._reading)}", aria_live="polite"), stop)
+        choose = chooser("label.button.main", "Choose recordings", self.take_files)
+        recorders = (
+            button(it.title(), partial(self._download, file), aria_label=f"Download the recorder for {it.title()}")
+            for it, file in RECORDERS.items()
+        )
+        steps = (
+            (
+                "Download a recorder",
+                "The recorder is one small file. Its first lines say how to add it to your code.",
+                tag("div.row", recorders),
+            ),
+            (
+                "Run one test",
+                "The variable `RAFTLAB` names the recording. Use a new file for each run.",
+                command("RAFTLAB=run1.jsonl go test -run ReElection"),
+            ),
+            ("Drop the recording here", "You can drop many at once. Your files stay on this computer.", choose),
+        )
+        promise = "Your tests can pass although your code breaks a rule of Raft. raftlab shows the rule and the moment."
+        return tag(
+            "div.check-start",
+            headline("raftlab can't read this recording." if errors else "Find the bug in your own Raft."),
+            errors or tag("p.muted", promise),
+            tag("a.button", "Open an example", href=f"#/check/{EXAMPLE}"),
+            tag("ol", (tag("li.card", tag("h2", it), tag("p.muted", marked(how)), tool) for it, how, tool in steps)),
+        )
+
+    def _download(self, file: str) -> None:
+        self._browser.downloads[file] = data_path("assets", "recorders", file).read_text("utf-8")
+
+    def _list(self) -> Child:
+        broken, count = sum(bool(it.broken) for it in self._answers), len(self._answers)
+        rows = (
+            tag(
+                "button.recording",
+                tag("span", re.sub(r"\.jsonl(\.gz)?$", "", _name(it.file))), " ",
+                tag("b", it.first.invariant) if it.first else tag("span.muted", "no rule broken"),
+                on_click=partial(self._choose, it),
+                aria_current=self._chosen is not None and it is self._chosen[0] and "true",
+            )
+            for it in self._answers
+        )  # fmt: skip
+        return tag("h2", f"A rule breaks in {broken} of {count} recordings."), tag("div.scrolls", rows)
+
+
+def _name(path: str) -> str:
+    return screen_text(Path(path).name)
+
+
+def _place(answer: Answer, file: str, line: int) -> str:
+    return f"{_name(file)}:{line}" if len(answer.files) > 1 else f"line {line}"
+
+
+def _step(answer: Answer, stepper: Stepper, number: int, step: Step) -> Element:
+    line = tag("cite", _place(answer, step.file, step.line), "  ", step.fields, " ", tag("mark", step.marked))
+    proof = tag(
+        "button.proof", tag("i", str(number)), " ", tag("span", marked(step.text)), " ", line, data_keys=str(number),
+        on_click=partial(stepper.seek, step.event), aria_current=step.event == stepper.lane.position and "step",
+    )  # fmt: skip
+    return tag("li", proof)
+
+
+def _rule(finding: Finding) -> Element:
+    rule = finding.rule
+    return tag(
+        "aside",
+        tag("p.muted", f"Broken rule: {finding.invariant}"),
+        tag("h2", rule.sentence),
+        tag("b", rule.look_at),
+        tag("p.muted", marked(rule.advice)),
+        tag("p.muted", f"Raft paper, section {rule.section}"),
+    )

@@ -1,0 +1,47 @@
+"""The page for your own Raft."""
+
+import pytest
+
+from tests.own_raft.lines import DOUBLE_VOTE, STORED, recording
+from tests.web.reader import Reader
+
+
+@pytest.fixture
+def files(tmp_path):
+    texts = {"good.jsonl": recording(STORED), "bad.jsonl": recording(DOUBLE_VOTE), "notes.txt": "hello\n"}
+    for name, text in texts.items():
+        (tmp_path / name).write_text(text)
+    return [str(tmp_path / it) for it in texts]
+
+
+@pytest.mark.parametrize("address", ["#/", "#/debug", "#/watch"])
+def test_a_recording_can_be_dropped_on_any_page(address, files):
+    reader = Reader(address)
+
+    reader.send({"dropped": True, "with": [files]})
+
+    for words in ("a votes twice in term 1.", "1 of 2 recordings", "notes.txt: this file is not a recording"):
+        assert words in reader.view.text
+
+
+def test_each_recording_of_the_list_opens(files):
+    reader = Reader("#/check")
+    reader.use("Choose recordings", "files", files)
+
+    reader.use("good")
+
+    assert "raftlab finds no broken rule." in reader.view.text
+
+
+def test_the_example_marks_both_votes():
+    marks = [it.text for it in Reader("#/check/example").view.walk() if it.tag == "mark"]
+
+    assert marks == ['"vote":"S1"', '"vote":"S2"']
+
+
+def test_a_recorder_can_be_downloaded():
+    reader = Reader("#/check")
+
+    reader.use("recorder for Go")
+
+    assert "RaftlabMutex" in reader.now["downloads"]["raftlab.go"]
