@@ -18,7 +18,7 @@ if TYPE_CHECKING:
 
     from raftlab.own_raft.answer import Answer, Finding
 
-_RED: Final[dict[str, Any]] = {"fg": "bright_red", "bold": True}
+_RED: Final[dict[str, Any]] = {"fg": 203, "bold": True}
 
 
 def print_table(rows: Sequence[tuple[str, str, Answer]]) -> None:
@@ -90,8 +90,7 @@ def _print_votes(finding: Finding, size: int) -> None:
         places.append(["", _styled(f"  for {candidate}", bold=True), ""])
         for parts in zip(*places, strict=True):
             click.echo("  " + " ".join(parts).rstrip())
-    click.echo(_styled(f"  The second vote of {voter} must not count.", fg="bright_red"))
-    click.echo()
+    click.echo(_styled(f"  The second vote of {voter} must not count.", **_RED))
 
 
 def _styled(text: str, **style: Any) -> str:

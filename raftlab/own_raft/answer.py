@@ -122,7 +122,9 @@ def _notes(recording: Recording, trace: Imported) -> tuple[str, ...]:
 
 
 def _finding(violation: Violation, position: int, event: InvariantBroken, recording: Recording) -> Finding:
-    steps = tuple(_step(it, at, recording) for it, (at, _) in zip(violation.proofs, event.proofs, strict=True))
+    steps = tuple(
+        _step(it, at, event.index, recording) for it, (at, _) in zip(violation.proofs, event.proofs, strict=True)
+    )
     state, votes = violation.state, dict[str, tuple[str, ...]]()
     if violation.invariant == "Vote Once":
         earlier = [it for it in takewhile(lambda it: it is not state, recording.states) if it.term == state.term]
@@ -131,7 +133,7 @@ def _finding(violation: Violation, position: int, event: InvariantBroken, record
     return Finding(event.invariant, position, state.line, violation.text, RULES[event.invariant], steps, votes)
 
 
-def _step(proof: Proof, event: int, recording: Recording) -> Step:
+def _step(proof: Proof, event: int, index: int, recording: Recording) -> Step:
     state = proof.state
     line = json.loads(
         recording.texts[state.file][state.line - 1].decode(errors="replace").lstrip("\ufeff"),
@@ -139,9 +141,16 @@ def _step(proof: Proof, event: int, recording: Recording) -> Step:
     )
     fields = " ".join(_field(line, it) for it in ("node", "term", "role") if it != proof.field)
     marked = _field(line, proof.field) if proof.field in line else ""
+    if proof.field == "log" and (entries := [it for it in state.added if it.index >= index]):
+        shown = [f"[{it.index},{it.term},{json.dumps(_cut(it.text, 8), ensure_ascii=False)}]" for it in entries[:2]]
+        marked = f'"log":[{"…" * (len(line["log"]) > len(entries))}{",".join(shown)}{"…" * (len(entries) > 2)}]'
     return Step(proof.text, state.file, state.line, event, state.node, state.term, state.role.value, fields, marked)
 
 
 def _field(line: dict[str, Any], name: str) -> str:
     text = f'"{name}":{json.dumps(line[name], separators=(",", ":"))}'
-    return text if len(text) <= 40 else f"{text[:39]}…"
+    return _cut(text, 40)
+
+
+def _cut(text: str, most: int) -> str:
+    return text if len(text) <= most else f"{text[: most - 1]}…"

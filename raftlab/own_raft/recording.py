@@ -47,7 +47,10 @@ _HINTS: Final = {
 
 
 class Line(Struct, gc=False):
-    """One line, as the recorder wrote it."""
+    """One line, as the recorder wrote it.
+
+    The first line can say `"every":"timer"` (lines are missing) or `"members":"change"` (the voters change).
+    """
 
     node: str | int
     term: _Number

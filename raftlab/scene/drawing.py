@@ -525,7 +525,8 @@ class Painting:
                 name = bar.counted[place]
                 found += self._voice(f"{key} {name}", x, top, width, height, bar, name)
                 if name == bar.twice:
-                    found.append(Box(f"{key} ring", 1, *_inside(x, top, width, height, -4), 15, "", theme.bad, 7))
+                    found.append(Box(f"{key} gap", 1, *_inside(x, top, width, height, 4), 9, "", theme.lane, 7))
+                    found.append(Box(f"{key} ring", 1, *_inside(x, top, width, height, -1), 13, "", theme.bad, 7))
             elif place < len(bar.counted) + len(coming):
                 # A vote lands from the node's disc. Until then it is invisible there.
                 name = coming[place - len(bar.counted)]

@@ -20,6 +20,7 @@ from raftlab.web.page import Browser
 Area = tuple[float, float, float, float]
 """Left, top, width and height, in the units of a picture."""
 _WIDE: Final = (30, 190, 1860, 790)
+_WIDE_WITHOUT_LOGS: Final = (30, 210, 1160, 810)
 _NARROW: Final = (0, 10, 820, 960)
 _NARROW_ROWS: Final = (0, 390, 820, 580)
 _STATES: Final = {
@@ -63,7 +64,7 @@ class Stage:
     def __init__(self, browser: Browser) -> None:
         self._browser = browser
         self.is_wide = False  # True: even a phone gets the wide picture
-        self.is_still = False  # True: a narrow picture keeps no room for bars that can come later
+        self.is_still = False  # True: a picture keeps no room for bars or entries that can come later
         self._drawings: dict[tuple[bool, bool], Drawing] = {}
 
     def view(
@@ -89,6 +90,8 @@ class Stage:
         area, shown = _NARROW if is_narrow else _WIDE, calm(scene()).after
         if is_narrow and self.is_still and not (shown.bars or shown.client):
             area = _NARROW_ROWS
+        elif self.is_still and not is_narrow and not any(it.log or it.last or it.snapshot for it in shown.rows):
+            area = _WIDE_WITHOUT_LOGS
         painting, buttons = drawing.painting(shown), []
         for row in shown.rows:
             if click := (row.name, partial(on_node, row.name)) if on_node else node(row):

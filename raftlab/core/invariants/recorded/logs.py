@@ -52,9 +52,12 @@ class Logs:
         for entry in state.added:
             other, other_before, first = self._stored.setdefault((entry.index, entry.term), (entry, before, state))
             if before != other_before and before and other_before:
+                text = f"Two logs have entry {entry.index} from term {entry.term}, but they differ before it."
+                if first.node == state.node:
+                    text = f"{state.node} replaces entry {entry.index - 1}, but still has its old entry {entry.index}."
                 self._found.add(
                     "Log Matching",
-                    f"Two logs have entry {entry.index} from term {entry.term}, but they differ before it.",
+                    text,
                     Proof(
                         first,
                         "log",
