@@ -1,0 +1,71 @@
+"""Asks one etcd node over HTTP. It follows no redirect and uses no web proxy, so it calls only the given address."""
+
+from __future__ import annotations
+
+import base64
+import http.client
+import json
+import ssl
+from dataclasses import dataclass
+from typing import Any
+from urllib.parse import urlsplit
+
+from raftlab.core.errors import CommandError
+
+
+class EtcdError(CommandError):
+    """etcd didn't start, didn't answer, or refused a request."""
+
+
+def encode(text: str) -> str:
+    """Return a key or a value as etcd's JSON wants it."""
+    return base64.b64encode(text.encode()).decode()
+
+
+@dataclass(frozen=True)
+class Endpoint:
+    """The address where a node answers clients. All methods but `status` raise EtcdError."""
+
+    url: str
+    tls: ssl.SSLContext | None = None
+
+    def call(self, path: str, body: dict[str, Any] | None = None, timeout_s: float = 10) -> dict[str, Any]:
+        """Return the JSON answer. With a body, the request is a POST."""
+        try:
+            url = urlsplit(self.url)
+            connection = (
+                http.client.HTTPSConnection(url.netloc, timeout=timeout_s, context=self.tls)
+                if url.scheme == "https"
+                else http.client.HTTPConnection(url.netloc, timeout=timeout_s)
+            )
+            try:
+                connection.request("GET" if body is None else "POST", path, None if body is None else json.dumps(body))
+                response = connection.getresponse()
+                data = response.read()
+            finally:
+                connection.close()
+        except (OSError, ValueError, http.client.HTTPException) as error:
+            raise EtcdError(f"{self.url} doesn't answer: {error}") from None
+        try:
+            answer = dict(json.loads(data))
+        except (ValueError, TypeError):
+            raise EtcdError(f"{self.url}{path} doesn't answer like etcd (HTTP status {response.status}).") from None
+        if response.status != 200:
+            raise EtcdError(str(answer.get("message", answer)))
+        return answer
+
+    def status(self, timeout_s: float = 2) -> dict[str, Any] | None:
+        """Return `raft.status` of /debug/vars: id, term, vote, commit, lead, raftState... None means no answer."""
+        try:
+            return self.call("/debug/vars", timeout_s=timeout_s).get("raft.status")
+        except EtcdError:
+            return None
+
+    def put(self, key: str, value: str, timeout_s: float = 10) -> None:
+        """Write a key."""
+        self.call("/v3/kv/put", {"key": encode(key), "value": encode(value)}, timeout_s)
+
+    def get(self, key: str, *, serializable: bool = False, timeout_s: float = 10) -> str | None:
+        """Return the value of a key, or None if there is no such key."""
+        found = self.call("/v3/kv/range", {"key": encode(key), "serializable": serializable}, timeout_s).get("kvs")
+        return base64.b64decode(found[0].get("value", "")).decode(errors="replace") if found else None
