@@ -36,7 +36,7 @@ smtplib socketserver sqlite3 this tomllib trace turtle unittest venv wave webbro
 _pyrepl _pydecimal asyncio ssl"""
 """These modules of Python's library stay out of the site."""
 _HIDDEN_IMPORTS: Final = """_strptime encodings.ascii encodings.cp437 encodings.latin_1 encodings.utf_8_sig
-encodings.utf_16 importlib.readers importlib.resources._adapters"""
+encodings.utf_16 _ast_unparse importlib.readers importlib.resources._adapters"""
 """Python imports these modules only when it needs them."""
 _HEADER: Final = MAGIC_NUMBER + b"\1" + bytes(11)
 _BOOT: Final = """
