@@ -129,6 +129,8 @@ class Simulation:
                 simulation._create(first)
             elif type(first) is CommandGiven and not first.scripted:
                 simulation.give(first.command, first.at_us)
+            elif type(first) is CommandGiven and not scripted:  # the script is not in the queue
+                simulation._carry_out(first.command, first.at_us, scripted=True)
             else:
                 simulation.take_next()
         return simulation

@@ -254,6 +254,8 @@ class Elections:
                 f"{listed(it.yes[1:])} {one_or_more(it.yes[1:], 'votes', 'vote')} for {it.node}." for it in with_votes
             )
             self._note("elect.pair", end, first, text=text, candidates=counted)
+        if end + 1 == len(self.walk.timeline):
+            return  # the run ends here, so nobody knows the result yet
         if len({weakest(it.config, it.yes) for it in group}) == 1:
             wait = "After a timeout, the candidates can ask again in a new term."
             if self._is_random:
