@@ -110,3 +110,26 @@ def test_the_keyboard_alone_plays_a_whole_lesson_on_a_phone(visit):
     assert page.evaluate("JSON.parse(localStorage['raftlab progress quorum-math']).lessons['quorum-math'].done")
     loaded = page.workers[0].evaluate("performance.getEntriesByType('resource').map((it) => it.name)")
     assert [it.split("/")[-2] for it in loaded if it.endswith("/lesson.yaml")] == ["02-quorum-math"]
+
+
+def test_a_shared_moment_appears_in_another_page_and_a_clicker_presents(visit):
+    page = visit("#/watch/figure-8?seed=3&step=99", permissions=["clipboard-read"])
+    page.get_by_text("Let time pass").press("c")
+    page.get_by_role("dialog").wait_for()
+    page.keyboard.press("Enter")
+    page.wait_for_selector("#next:focus")
+    page.keyboard.press("End")
+    page.get_by_text("Share or embed").press("Enter")
+    page.get_by_text("Copy the code").press("Enter")
+    page.get_by_text("You copied the code.").wait_for()
+    code, seen = page.evaluate("navigator.clipboard.readText()"), page.locator(".picture").text_content()
+    assert "s5 has crashed." in seen
+
+    page.get_by_role("link", name="Present").press("Enter")
+    page.locator(":fullscreen #screen:focus").press("b")
+    page.wait_for_selector("[data-black]")
+
+    slides = page.url.partition("#")[0] + "slides.html"
+    page.route(slides, lambda it: it.fulfill(body=f'<link rel="icon" href="data:,">{code}', content_type="text/html"))
+    page.goto(slides)
+    assert page.frame_locator("iframe").locator(".embedded .picture").text_content() == seen

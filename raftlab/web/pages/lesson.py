@@ -112,7 +112,9 @@ class LessonPage(Page):
             for at in range(play.steps)
         )  # fmt: skip
         title = tag("h1", self.title, " ", tag("span.muted", f"step {play.index + 1} of {play.steps}"))
-        return header(tag("div.steps", title, tag("div", marks)), tag("a.muted", "All lessons", href="#/learn"))
+        hall = tag("a", "Present", href=f"#/present/lesson/{play.lesson.name}?scene={play.index + 1}")
+        links = tag("nav.muted", not self._browser.is_phone and hall, tag("a", "All lessons", href="#/learn"))
+        return header(tag("div.steps", title, tag("div", marks)), links)
 
     def _reply(self) -> Iterator[Child]:
         controls = self._controls

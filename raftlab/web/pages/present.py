@@ -112,7 +112,7 @@ class Lecture(Page):
         off = self._presenter.player.lane.timeline.header.modified if view.scene and not view.rules else ()
         screen = tag(
             "main", picture(self._draw, _AREA, self.title, tag("p.modified", modified_label(off)), scenes),
-            self._words(view), view.scene and description(view.scene.after), id="screen", tabindex=-1,
+            self._words(view), description(view.scene.after) if view.scene else None, id="screen", tabindex=-1,
             data_focus=str(self._clicks), on_click=partial(self.press, "pagedown"),
         )  # fmt: skip
         colours = "".join(f"--{name}:{it};" for name, it in asdict(self._hall.theme).items() if it[0] == "#")

@@ -153,7 +153,11 @@ class ScenarioPage(Page):
         scene = self._player.scene()
         picture = tag("div.room", self._acting.picture(self._stage, lambda: self._player.scene()))
         label = tag("p.modified", self._run.off and modified_label((self._run.off,)))
-        return tag("div.card", label, caption(scene), picture, self._options(scene), self._controls(scene))
+        # On a phone, the buttons are below the card. After each action, the reader must see the picture again.
+        run = not self._is_embedded and f"{self._run.setup()} {len(self._run.actions)}"
+        return tag(
+            "div.card", label, caption(scene), picture, self._options(scene), self._controls(scene), data_reveal=run
+        )
 
     def _options(self, scene: Scene) -> Element:
         found, verdict = [], ""
@@ -186,7 +190,7 @@ class ScenarioPage(Page):
             button("←", closing(self._back), data_keys="left pageup", aria_label="Back"),
             button(
                 label, closing(self._next), main=True, id="next", data_keys="right pagedown enter",
-                data_focus=not self._is_embedded and not self._browser.is_phone,
+                data_focus=not self._is_embedded,
             ),
             button("Stop" if player.playing else "Play", closing(self._play), id="play", data_keys="space s"),
             self._is_embedded and self._undo(),
@@ -200,7 +204,8 @@ class ScenarioPage(Page):
     def _tools(self) -> Element:
         run = self._run
         if run.off:
-            note, rule = VARIANTS[run.off].sentence, button("Follow all rules", partial(self._change, "off", ""))
+            note = f"The mistake: {VARIANTS[run.off].sentence}"
+            rule = button("Follow all rules", partial(self._change, "off", ""))
         else:
             note, rule = "", button("Break a rule", self._ask_rule)
             if run.setup():
