@@ -113,6 +113,8 @@ def _notes(recording: Recording, trace: Imported) -> tuple[str, ...]:
     notes = [text for claim, text in _UNCHECKED.items() if claim not in recording.claims][:1]
     if len(recording.nodes) == 1:
         notes = ["The recording has only one node. If your cluster has more, check the files of all nodes together."]
+    if recording.violations and recording.violations[0].invariant in ("Election Quorum", "Quorum Commit"):
+        notes.append('This rule needs a line for each change. If lines are missing, add `"every":"timer"` to line 1.')
     empty = {it.node for it in recording.states if it.term == 0 < it.previous.term and not it.dead}
     if 2 * len(empty) > len(recording.nodes):
         notes.insert(0, "Most nodes start again in term 0. If a second test begins there, give each test its own file.")

@@ -220,8 +220,13 @@ def _states(lines: _Lines, names: dict[str, str], claims: set[Claim]) -> list[St
 def _entries(line: Line) -> tuple[Entry, ...]:
     first = line.first or 1
     return tuple(
-        [Entry(index, term, "normal", printable(str(text))) for index, term, text in line.log or () if index >= first]
+        [Entry(index, term, "normal", _command(str(text))) for index, term, text in line.log or () if index >= first]
     )
+
+
+def _command(text: str) -> str:
+    is_padded = len(text) == 60 and text.isdecimal()  # Go's `%.60v` fills a number with zeros.
+    return str(int(text)) if is_padded else printable(text)
 
 
 def _change_log(state: State, line: Line, claims: set[Claim]) -> None:

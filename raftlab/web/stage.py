@@ -64,7 +64,8 @@ class Stage:
     def __init__(self, browser: Browser) -> None:
         self._browser = browser
         self.is_wide = False  # True: even a phone gets the wide picture
-        self.is_still = False  # True: a picture keeps no room for bars or entries that can come later
+        self.is_still = False  # True: a narrow picture keeps no room for bars that can come later
+        self.zooms = False  # True: a wide picture is larger while all logs are empty
         self._drawings: dict[tuple[bool, bool], Drawing] = {}
 
     def view(
@@ -90,7 +91,7 @@ class Stage:
         area, shown = _NARROW if is_narrow else _WIDE, calm(scene()).after
         if is_narrow and self.is_still and not (shown.bars or shown.client):
             area = _NARROW_ROWS
-        elif self.is_still and not is_narrow and not any(it.log or it.last or it.snapshot for it in shown.rows):
+        elif self.zooms and not is_narrow and not any(it.log or it.last or it.snapshot for it in shown.rows):
             area = _WIDE_WITHOUT_LOGS
         painting, buttons = drawing.painting(shown), []
         for row in shown.rows:

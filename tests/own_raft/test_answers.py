@@ -89,6 +89,24 @@ def test_other_output_and_half_a_last_line_are_left_out(path):
     assert "incomplete" in answer.notes[0]
 
 
+def test_a_recording_can_begin_in_the_middle_of_a_run(path):
+    lines = recording(f"{STORED}; a commit=1; b commit=1; c term=1").splitlines()
+    path.write_text("\n".join(lines[-3:]))
+
+    answer = check(path)
+
+    assert not answer.broken
+    assert "every change" in answer.notes[0]
+
+
+def test_a_story_does_not_call_too_few_recorded_votes_a_majority(path):
+    path.write_text(recording("a term=1 role=candidate vote=a; a role=leader").replace("{", '{"every":"timer",', 1))
+
+    beats = Show(open_traces([str(path)]).timeline).beats
+
+    assert [it.reason for it in beats if it.kind == "elect.win"] == [""]
+
+
 def test_an_empty_restart_of_all_nodes_can_be_a_second_test(path):
     path.write_text(recording(STORED) + recording(STORED).replace('"node"', '"boot": 2, "node"'))
 

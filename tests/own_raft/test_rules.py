@@ -90,6 +90,6 @@ def test_real_recordings_break_the_right_rule_or_none(tmp_path):
         answer = check(SHARED / f"{case['name']}.jsonl.gz")
         found = (answer.first.invariant, answer.first.line) if answer.first else (None, None)
         assert found == (case["rule"], case["line"]), case["name"]
-        assert "timer" not in "".join(answer.notes), case["name"]
+        assert "election timer" not in "".join(answer.notes), case["name"]
     for case in [it for it in CASES if not it["rule"]][::20]:
         assert false_alarms(from_shared(case["name"]), tmp_path) == []

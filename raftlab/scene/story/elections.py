@@ -10,9 +10,10 @@ from msgspec import Struct
 from raftlab.core import events as e
 from raftlab.core.log import UNKNOWN
 from raftlab.core.model import LEADER
+from raftlab.core.origin import OWN_RAFT
 from raftlab.scene.reach import config_of, enough, weakest
 from raftlab.scene.story.words import VOTE_REFUSED, listed, one_or_more, subject
-from raftlab.view.quorum import count_words, majority, need_words, voters_of
+from raftlab.view.quorum import count_words, is_quorum, majority, need_words, voters_of
 
 if TYPE_CHECKING:
     from raftlab.core.model import Config, Node
@@ -273,7 +274,10 @@ class Elections:
         names = [rival.node for rival in rivals]
         no = [it for it in election.no if it.node not in names and (it.reason != "voted" or it.position > won)]
         self._refusals(election, no)
-        if election.won:
+        is_recording = self.walk.timeline.header.source == OWN_RAFT
+        if election.won and is_recording and not is_quorum(election.config, election.yes):  # some lines are missing
+            self._note("elect.win", election.won, election, yes=UNKNOWN, voters=[election.node])
+        elif election.won:
             yes = enough(election.config, election.yes)
             count = count_words(election.config, yes)
             if yes[1:]:

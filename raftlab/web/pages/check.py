@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 from functools import partial
 from pathlib import Path
 from time import monotonic
@@ -14,12 +14,14 @@ from raftlab.core.errors import TraceError
 from raftlab.core.origin import OWN_RAFT
 from raftlab.core.screen_text import screen_text
 from raftlab.own_raft.answer import Answer, Finding, Step, check, join_nodes
+from raftlab.scene.scene import Scene
 from raftlab.session import Lane, open_traces
 from raftlab.web.elements import Child, Element, button, header, marked, menu, tag
 from raftlab.web.finding import command, headline
 from raftlab.web.page import Address, Browser, Page
 from raftlab.web.pages.debug.files import EXAMPLE, QUIET_S, chips, chooser
 from raftlab.web.pages.debug.stepper import Stepper
+from raftlab.web.stage import Stage
 
 _LEAST_LINES_FOR_PROGRESS: Final = 5_000
 
@@ -109,7 +111,7 @@ class Check(Page):
             story = headline("raftlab finds no broken rule."), tag("p.effect", more), remarks
         finding = tag("section.finding", tag("div", story), _rule(first) if first else None)
         top = header(chips(*map(_name, answer.files)), size, other)
-        return tag("div.debug.check", top, tag("main", finding, stepper.view(), id="run"))
+        return tag("div.debug.check", top, tag("main", finding, stepper.view(_zoomed), id="run"))
 
     def _notice(self, errors: list[Element]) -> Element:
         if self._reading:
@@ -158,6 +160,11 @@ class Check(Page):
             for it in self._answers
         )  # fmt: skip
         return tag("h2", f"A rule breaks in {broken} of {count} recordings."), tag("div.scrolls", rows)
+
+
+def _zoomed(stage: Stage, scene: Callable[[], Scene]) -> Element:
+    stage.zooms = True
+    return stage.view(scene)
 
 
 def _name(path: str) -> str:

@@ -28,6 +28,8 @@ def check_states(states: Sequence[State], claims: set[Claim]) -> list[Violation]
             continue
         if not old.line and logs.commits and Claim.ORDER in claims:
             claims.discard(Claim.VOTERS)  # This can be a membership change.
+        if not old.line and state.commit and not logs.commits:
+            claims.discard(Claim.EVERY_CHANGE)  # The recording begins in the middle of a run.
         if state.restarted:
             disks.restarted(state)
         if state.unsaved and not old.unsaved:

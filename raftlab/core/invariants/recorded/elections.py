@@ -71,7 +71,7 @@ class Elections:
             )
         if vote != node:
             self._compare_logs(state, vote, needs)
-        elif state.role is CANDIDATE and first is state and (state.log.last_term or 0) >= term:
+        elif state.role is CANDIDATE and first is state and not state.added and (state.log.last_term or 0) >= term:
             index = state.log.last_index
             self._found.add(
                 "Candidate Term",
