@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from itertools import groupby
 from typing import TYPE_CHECKING, Final
 
 from msgspec import Struct
@@ -30,34 +31,36 @@ class Unrest(Struct, frozen=True):
 
 def find_unrest(events: Iterable[e.Event]) -> Unrest | None:
     """Return the longest row of leaders that a connected follower has disturbed, if it is too long for chance."""
-    row: list[tuple[tuple[int, str], ...]] = []
-    longest, leaders = row, 0
-    leader: e.BecameLeader | None = None
-    rival: e.BecameCandidate | None = None
-    won = asked = 0
+    leads: dict[str | None, tuple[int, e.BecameLeader]] = {}
+    rivals: dict[int, tuple[int, e.BecameCandidate]] = {}  # the first candidate of each term
+    ends: dict[int, tuple[tuple[int, str], ...]] = {}  # by the term of each leader: the steps, if it was disturbed
+    committed = 0
     for position, event in enumerate(events):
-        if type(event) is e.BecameLeader:
-            row = row if leader is None else []
-            leader, won, rival, leaders = event, position, None, leaders + 1
-        elif leader is None:
-            continue
-        elif type(event) is e.BecameCandidate and rival is None and event.term == leader.term + 1:
-            rival, asked = event, position
+        if type(event) is e.CommitAdvanced:
+            committed = position
+        elif type(event) is e.BecameLeader:
+            leads[event.node], ends[event.term] = (position, event), ()
+        elif type(event) is e.BecameCandidate:
+            rivals.setdefault(event.term, (position, event))
         elif type(event) is e.NodeRestarted:
-            leader, row = None, []
-        elif type(event) is e.TermAdvanced and event.node == leader.node:
-            if rival is not None and event.term == rival.term and event.at_us - rival.at_us <= _CONNECTED_US:
-                steps = (
+            leads.clear()
+        elif type(event) is e.TermAdvanced and (led := leads.pop(event.node, None)) and event.term in rivals:
+            (won, leader), (asked, rival) = led, rivals[event.term]
+            led_us = rival.at_us - leader.at_us
+            # A test with simulated time runs so fast that only the order of the lines says something.
+            is_soon = event.at_us - rival.at_us <= (
+                min(_CONNECTED_US, led_us / 10) if rival.term in ends else _CONNECTED_US
+            )
+            if is_soon and rival.term == leader.term + 1 and asked > max(won, committed):
+                ends[leader.term] = (
                     (won, f"{leader.node} becomes the leader of term {leader.term}."),
-                    (asked, f"{(rival.at_us - leader.at_us) // 1000:,} ms later, {rival.node} starts an election."),
+                    (asked, f"{led_us // 1000:,} ms later, {rival.node} starts an election."),
                     (position, f"{leader.node} hears of term {rival.term} at once, so it is connected."),
                 )
-                row.append(steps)
-                longest = max(longest, row, key=len)
-            else:
-                row = []
-            leader = None
-    if len(longest) < max(_IN_A_ROW, min(10, 0.6 * leaders)):
+    longest = max(
+        (list(row) for is_disturbed, row in groupby(ends.values(), bool) if is_disturbed), key=len, default=[]
+    )
+    if len(longest) < max(_IN_A_ROW, min(10, 0.6 * len(ends))):
         return None
     effect = f"This happens to {len(longest)} leaders in a row. Probably an election timer is not reset."
     return Unrest(effect, longest[0])
