@@ -27,6 +27,7 @@ BUGS = [
     ("Leader Completeness", "a term=1 role=leader log=1; b term=1 log=1; a commit=1; c term=2 role=leader"),
     ("Own Term", f"{SECOND}; b commit=1"),
     ("Quorum Commit", f"{ELECTED}; a log=1; a commit=1"),
+    ("Quorum Commit", f"{RIVAL}; b log=2; c commit=1; a commit=1"),
     ("State Machine Safety", f"{RIVAL}; b log=2; c commit=1; a term=2 role=follower vote=none commit=1"),
     ("Commit Within Log", f"{STORED}; a commit=1; c term=1 commit=1"),
     ("Monotonic Commit", f"{STORED}; a commit=1; b commit=1; b commit=0"),

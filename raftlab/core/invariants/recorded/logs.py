@@ -176,7 +176,7 @@ class Logs:
                 index=index,
             )
         copies = self.copies(entry, state)
-        if 2 * copies <= size and index > self.highest_commit:
+        if 2 * copies <= size and (index > self.highest_commit or self._differs(state, index)):
             self._found.add(
                 "Quorum Commit",
                 f"{node} commits entry {index}, but it is on only {copies} of {size} nodes.",
