@@ -158,7 +158,7 @@ def _explains(cause: Case, kind: Kind, node: str, sign: Sign) -> bool:
         return True
     after_us = _AFTER_EFFECTS.get(sign.name, 3 * SECOND)
     # A period that began long before the cause has another reason.
-    before_us = OLD_NEWS if sign.name in ("own-certificate", "connection-rejected") else 2 * SECOND
+    before_us = OLD_NEWS if sign.name in ("own-certificate", "client-expired", "connection-rejected") else 2 * SECOND
     return cause.start_us - before_us <= sign.at_us and sign.start_us <= cause.end_us + after_us
 
 

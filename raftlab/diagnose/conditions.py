@@ -106,6 +106,26 @@ def count_both_sides(case: Case) -> bool:
     return not any(case.others == [it.peer] for it in own)
 
 
+def find_certificate_owner(case: Case) -> bool:
+    """Mark the only node whose certificate is refused at this moment, unless other lines can be the reason."""
+    history, first = case.history, case.first
+    span = first.at_us - SECOND, first.at_us + SECOND
+    refused = [it for it in history.all("own-certificate", "", *span) if it.peer == first.node]
+    names = ("key-usage", "client-expired", "name-not-allowed", "connection-rejected")
+    reasons = {(name, it.values.get("address")) for name in names for it in history.all(name, first.node, *span)}
+    if len(reasons) == len({it.node for it in refused}) == 1:
+        case.mark("owner", refused[0])
+    return True
+
+
+def is_rejected_often(case: Case) -> bool:
+    """There are at least 3 such lines. A client tries one node after the other, so its lines on all nodes count."""
+    near = case.history.all(case.first.name, "", case.start_us - OLD_NEWS, case.end_us + OLD_NEWS)
+    same = [it for it in near if all(it.values.get(key) == case.values.get(key) for key in ("address", "error"))]
+    # A port scan also visits all nodes, but it shows no certificate.
+    return len(case.signs) >= 3 or (len(same) >= 3 and "x509" in case.values.get("error", ""))
+
+
 def some_were_restored(case: Case) -> bool:
     """Some of these starts were from a restored snapshot."""
     restored = [it for it in case.signs if it.values.get("restored")]

@@ -125,6 +125,17 @@ def test_one_bad_client_is_one_finding(address: str, error: str, sizes: list[int
     assert [len(it["nodes"]) for it in found["findings"]] == sizes
 
 
+@pytest.mark.parametrize(("error", "sizes"), [("x509: unknown authority", [3]), ("tls: unsupported versions", [])])
+def test_refused_certificates_count_on_all_nodes_together(error: str, sizes: list[int], tmp_path: Path) -> None:
+    line = {"msg": "rejected connection", "remote-addr": "10.0.0.9:5000", "error": error}
+    for node in "abc":
+        write_log(tmp_path / f"{node}.log", start(node, "c1"), line)
+
+    found = json.loads(raftlab("diagnose", str(tmp_path), "--format", "json").stdout)
+
+    assert [len(it["nodes"]) for it in found["findings"]] == sizes
+
+
 def test_standard_input_has_no_temporary_path() -> None:
     result = CliRunner().invoke(main, ["diagnose", "-", "--format", "json"], input=Path(LOGS[2]).read_bytes())
 

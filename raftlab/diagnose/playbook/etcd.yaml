@@ -85,6 +85,7 @@ signs:
   own-certificate: ['(-id:|for peer|of member|to dial) {peer}…remote error: (?P<error>tls: [\w ]+)']
   plain-http: ['(-id:|for peer|of member|to dial) {peer}…(HTTP response to HTTPS|not look like a TLS)']
   key-usage: ['rejected connection…(addr: |from "){address}:\d+…incompatible key usage']
+  client-expired: ['rejected connection…(addr: |from "){address}:\d+…certificate has expired…is after (?P<date>[\d-]+)']
   connection-rejected: ['rejected connection…(addr: |from "){address}:\d+…(?P<error>(x509|tls): [^"()]+)']
   removed-still-running: ['data-dir used by this member must be removed']
   member-change-refused: ['rejecting (member|remove member)|unhealthy cluster|not enough started members']
@@ -257,7 +258,14 @@ advice:  # a list inside a list is a group of actions that several kinds share
   certificate-early: *certificates
   trusts-nobody: *certificates
   tls-rejected: *certificates
-  key-usage: *certificates
+  key-usage:
+    - text: Replace this certificate with one that allows client authentication.
+      command: openssl x509 -noout -ext extendedKeyUsage -in CERT
+      reason: A node also connects to other nodes, so it needs both `serverAuth` and `clientAuth`.
+  client-expired:
+    - text: "Check {first}'s clock. If it is right, renew the certificate of the program at {address}."
+      command: openssl x509 -noout -subject -dates -in CERT
+      reason: Check the dates of the CA file, too. With kubeadm, `kubeadm certs check-expiration` shows all dates.
   own-certificate: *certificates
   connection-rejected: &find-client [{text: "Find the client or node at {address}. Check its certificate, its CA file, and that it uses `https`."}]
   connections-rejected: *find-client
@@ -299,7 +307,7 @@ advice:  # a list inside a list is a group of actions that several kinds share
     - text: Copy the names and addresses of this list to `--initial-cluster` and `--initial-advertise-peer-urls`.
       command: etcdctl member list -w table
       reason: "If {node} isn't in the list, run `etcdctl member add` first."
-  already-running: [{text: Find the other process., command: ss -ltnp; pgrep -a etcd, reason: Don't stop it before you know if it is the working node.}]
+  already-running: [{text: Find the other process., command: ss -ltnp; lslocks; pgrep -a etcd, reason: Don't stop it before you know if it is the working node.}]
   version-skew: [{text: "Start {node} with the version that the cluster uses.", reason: Upgrade only one minor version at a time.}]
   no-access:
     - text: Check that the directory and its files belong to the user who runs etcd.
@@ -322,8 +330,8 @@ advice:  # a list inside a list is a group of actions that several kinds share
     - {text: Find the client with the most connections., command: "ss -tn 'sport = :2379'"}
     - text: Raise the limit with `LimitNOFILE=65536` in the service.
   restored: &watchers
-    - text: After a restore, restart all programs that watch keys, such as kube-apiserver.
-      reason: The revision went back, so they can miss changes. Next time, restore with `--bump-revision` and `--mark-compacted`.
+    - text: If the cluster now uses restored data, restart all programs that watch keys, such as kube-apiserver.
+      reason: If the revision went back, they can miss changes. Next time, restore with `--bump-revision` and `--mark-compacted`.
   revision-back: *watchers
   slow-disk:
     - &fsync

@@ -64,9 +64,13 @@ empty-disk:
 old-data:
   sign: entries-missing
   unless: [node]
-  headline: "{node} lost entries that it had confirmed, and [can't|could not] start."
+  headline:
+    - "{?start.restored}{node} was restored from a snapshot in a running cluster, and [can't|could not] start."
+    - "{node} lost entries that it had confirmed, and [can't|could not] start."
   together: "{nodes} lost entries that they had confirmed, and could not start."
-  effect: "{node} fails at {first.time}. Its data is an old copy, or its disk lost the last writes."
+  effect:
+    - "{?start.restored}{node} fails at {first.time}. A restore is for a whole cluster, and can't repair one node."
+    - "{node} fails at {first.time}. Its data is an old copy, or its disk lost the last writes."
   steps:
     first: ["{node} had confirmed entry {had}. Now its log ends at entry {has}, and it stops.", "{node} logs `{text}`."]
     start: &restarts "{node} restarts."
@@ -87,7 +91,7 @@ damaged-files:
   steps: &fatal-steps
     first: ["{node} stops with `{error}`.", "{node} stops with `{text}`."]
     stop: *stops
-    last: "{node} has logged this error {times}."
+    last: "{node} has logged this error in {count} lines."
     back: *works
 inconsistent-data:
   unless: [node]
@@ -213,9 +217,13 @@ tls-rejected:
 key-usage:
   about: cluster
   each: address
-  headline: "The certificate from {address} doesn't allow client authentication."
+  when: [find_certificate_owner]
+  headline: ["{owner}'s certificate doesn't allow client authentication.", "The certificate from {address} doesn't allow client authentication."]
   effect: *refuse
-  steps: {first: "{first} refuses the certificate: `incompatible key usage`.", last: "The nodes have logged this {times}."}
+  steps:
+    first: "{first} refuses the certificate: `incompatible key usage`."
+    owner: "{owner} connects to {owner.peer}, and gets `{owner.error}`."
+    last: "The nodes have logged this {times}."
 name-not-allowed:
   headline: "{node} refused certificates whose name it doesn't allow."
   together: "{nodes} refused certificates whose name they don't allow."
@@ -747,9 +755,16 @@ revision-back:
 snapshot-slow:
   headline: "{node} needs a long time to send a copy of its database."
   steps: *line-steps
+client-expired:  # a port scan doesn't cause this line, so one is enough
+  about: cluster
+  each: address
+  unless: &tls-causes [certificate-expired, certificate-early, trusts-nobody, tls-rejected, key-usage, name-not-allowed, plain-http, expects-tls]
+  headline: "The client certificate from {address} expired on {date}."
+  effect: *refuse
+  steps: {first: "{first} refuses the certificate: `certificate has expired`.", last: "The nodes have logged this {times}."}
 connection-rejected:
-  least: 3
-  unless: [certificate-expired, certificate-early, trusts-nobody, tls-rejected, key-usage, name-not-allowed, plain-http, expects-tls]
+  when: [is_rejected_often]
+  unless: *tls-causes
   headline: "TLS connections from {address} to {node} failed: `{error}`."
   steps: *error-steps
 connections-rejected:  # chains.py makes it from several cases of `connection-rejected`

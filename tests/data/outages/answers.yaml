@@ -191,3 +191,13 @@ addstop-35:
 porttwo-35:
 - 'n1 and n2 could not start: another process uses 127.0.0.1:27773.'
 - n1 and n2 were down, so the cluster of 3 nodes lost its majority.
+oldclient-35:
+- The client certificate from 127.0.0.1 expired on 2026-12-25.
+serveronly-35:
+- c's certificate doesn't allow client authentication.
+- c was stopped with a signal.
+restoreone-35:
+- c was restored from a snapshot in a running cluster, and can't start.
+- c started from a restored snapshot.
+dblock-35:
+- c waits for its database file. Perhaps another process has locked it.
