@@ -21,6 +21,7 @@ from typing import Any, Self, TypeVar
 
 from raftlab.lab.endpoint import Endpoint, EtcdError
 from raftlab.lab.processes import LOOPBACK, Processes
+from raftlab.lab.proxy import Proxy
 
 T = TypeVar("T")
 
@@ -48,7 +49,7 @@ def find_etcd() -> Path:
     raise EtcdError("etcd is not installed. Install it with `pip install 'raftlab[etcd]'`.")
 
 
-def wait_for(condition: Callable[[], T | None], timeout_s: float = 120) -> T:
+def wait_for(condition: Callable[[], T | None], timeout_s: float = 120, every_s: float = 0.03) -> T:
     """Return the first true result of `condition`. An EtcdError counts as "not yet" until the time is over."""
     deadline = time.monotonic() + timeout_s
     while True:
@@ -62,7 +63,7 @@ def wait_for(condition: Callable[[], T | None], timeout_s: float = 120) -> T:
             problem = error
         if time.monotonic() > deadline:
             raise problem
-        time.sleep(0.03)
+        time.sleep(every_s)
 
 
 class NodeExitedError(EtcdError):
@@ -94,19 +95,23 @@ class EtcdCluster:
     """Starts the nodes n1, n2 and so on in a `with` block. At the end, all processes and files are gone.
 
     Every node gets `flags`. To start nodes in another way, ask for 0 nodes and use `prepare` and `start`.
-    Methods raise EtcdError if etcd refuses.
+    With `proxy`, `self.proxy` can cut and delay links. Methods raise EtcdError if etcd refuses.
     """
 
-    def __init__(self, nodes: int = 3, *, etcd: Path | None = None, flags: Sequence[str] = ()) -> None:
+    def __init__(
+        self, nodes: int = 3, *, etcd: Path | None = None, flags: Sequence[str] = (), proxy: bool = False
+    ) -> None:
         self.etcd = etcd.resolve() if etcd else find_etcd()
         self.flags = list(flags)
         self.nodes: dict[str, EtcdNode] = {}
-        self._size = nodes
+        self.proxy: Proxy | None = None
+        self._size, self._has_proxy = nodes, proxy
 
     def __enter__(self) -> Self:
         self.processes = Processes()
         self.folder = self.processes.folder
         try:
+            self.proxy = Proxy(self.processes) if self._has_proxy else None
             for node in [self.prepare(f"n{number}") for number in range(1, self._size + 1)]:
                 node.bootstrap = self._static_bootstrap("new")
                 self.start(node.name)
@@ -123,11 +128,12 @@ class EtcdCluster:
     def prepare(self, name: str) -> EtcdNode:
         """Give a new node its ports and paths, but don't start it."""
         client_port, peer_port = self.processes.free_port(), self.processes.free_port()
-        public_port = peer_port
+        public_port = self.proxy.listen(name, peer_port) if self.proxy else peer_port
         client, listen, public = (f"http://{LOOPBACK}:{port}" for port in (client_port, peer_port, public_port))
         node = EtcdNode(
             name, Endpoint(client), listen, public, self.folder / f"{name}.etcd", self.folder / f"{name}.log"
         )
+        node.log_file.touch()
         self.nodes = {**self.nodes, name: node}  # Another thread can be reading the old dict.
         return node
 
@@ -213,7 +219,8 @@ class EtcdCluster:
             while other.running and time.monotonic() < deadline and not self._knows(other, node):
                 time.sleep(0.03)
         node.bootstrap = self._static_bootstrap("existing", [member["peerURLs"][0] for member in self._members()])
-        self.start(name)
+        if not node.running:
+            self.start(name)
         return node
 
     def promote(self, name: str) -> None:

@@ -82,7 +82,7 @@ def build_trace(streams: Sequence[Stream], names: Names, reports: list[FileRepor
     """
     joining.settle_names(streams, names)
     offsets = set_right(streams)
-    ordered = [_boot_first(stream.facts) for stream in streams if stream.clock is not None]
+    ordered = [boot_first(stream.facts) for stream in streams if stream.clock is not None]
     wals = placing.wals_of(streams, reports)
     logged = placing.logged(ordered)
     timed = placing.place(ordered, wals)
@@ -120,7 +120,7 @@ def _known(builder: Builder, logged: set[str], has_clock: bool, has_wal: bool) -
     return tuple(name for name, known in found.items() if known)
 
 
-def _boot_first(stream: list[Fact]) -> list[Fact]:
+def boot_first(stream: list[Fact]) -> list[Fact]:
     """Move each line `newRaft`, which marks a restart, before the first configuration and role of its process."""
     ordered: list[Fact] = []
     for fact in stream:

@@ -10,6 +10,7 @@ from __future__ import annotations
 import re
 import zlib
 from collections.abc import Iterator, Sequence
+from contextlib import suppress
 from pathlib import Path
 from typing import TYPE_CHECKING, BinaryIO, Final, NamedTuple
 
@@ -92,7 +93,17 @@ class Frames:
             )
         return Trouble("damaged from here on", f"{record} is damaged ({why}). raftlab ignores it and all later records")
 
-    def _segment(self, file: BinaryIO) -> Iterator[Record | Trouble]:
+    def new_records(self, segments: Sequence[Path]) -> Iterator[Record]:
+        """Yield the records that a running node has completed since the last call."""
+        with suppress(Trouble, FileNotFoundError):
+            for path in (it for it in segments if it.name >= self._name):
+                if path.name != self._name:
+                    self._name, self._offset = path.name, 0
+                with path.open("rb") as file:
+                    file.seek(self._offset)
+                    yield from self._frames(file)
+
+    def _frames(self, file: BinaryIO) -> Iterator[Record]:
         while any(word := file.read(8)):
             length, padding = int.from_bytes(word[:7], "little"), word[-1] & 7 if word[-1] & 128 else 0
             if not 0 < length <= _SEGMENT_BYTES:
@@ -103,6 +114,9 @@ class Frames:
             yield self._checked(frame[:length], file)
             self._number += 1
             self._offset += 8 + len(frame)
+
+    def _segment(self, file: BinaryIO) -> Iterator[Record | Trouble]:
+        yield from self._frames(file)
         if rest := sum(len(chunk) - chunk.count(0) for chunk in _chunks(file, 2 * _SEGMENT_BYTES)):
             text = f"{self._name}: after its end, at offset {self._offset}, there are {rest} bytes that aren't zero"
             yield Trouble("bytes after the end", text)

@@ -85,13 +85,13 @@ class Replicas:
         state = self.observer.state(member)
         now, commit = state.current_term, state.commit_index
         if now is UNKNOWN or now > wire.term:
-            self._keep_offer(member, leader, wire)
+            self.keep_offer(member, leader, wire)
             return
         if commit is not UNKNOWN and wire.index < commit:
             return  # etcd answers with its commit index, and looks at nothing
         fits = self._fits(member, wire)
         if fits is None:
-            self._keep_offer(member, leader, wire)
+            self.keep_offer(member, leader, wire)
         elif fits:
             self._store(member, wire, receipt)
 
@@ -116,7 +116,7 @@ class Replicas:
             return False
         return None
 
-    def _keep_offer(self, member: Member, leader: Member, wire: Wire) -> None:
+    def keep_offer(self, member: Member, leader: Member, wire: Wire) -> None:
         """Keep a message until the answer shows whether the follower accepted it."""
         offers = self.offers.setdefault((member.id, leader.id), [])
         if offers and offers[0].term != wire.term:
@@ -126,7 +126,7 @@ class Replicas:
     def offer_snapshot(self, member: Member, leader: Member, wire: Wire) -> None:
         """Keep a snapshot until the answer shows whether the follower installed it."""
         if member.id not in self.observer.logged and wire.snapshot is not None:
-            self._keep_offer(member, leader, wire)
+            self.keep_offer(member, leader, wire)
 
     def answers(self, member: Member, leader: Member, wire: Wire) -> None:
         """Store the offered entries that a follower confirms."""

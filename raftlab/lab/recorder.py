@@ -1,0 +1,231 @@
+"""Turns the journal of a running cluster into events, with the handlers that also read the files of etcd.
+
+Roles, terms and votes come from the log files. Entries come from the messages, or from a WAL if no message has them.
+Polls add the commit index, and check the rest. The journal has the true order, so no clock must be corrected.
+"""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from typing import Any, Final
+
+import msgspec
+from msgspec.structs import replace
+
+from raftlab.core import events as e
+from raftlab.core.log import UNKNOWN, Entry
+from raftlab.core.messages import AnyMessage, AppendEntries, Heartbeat, ReadIndex
+from raftlab.core.model import FOLLOWER, LEADER, PAUSED
+from raftlab.importers.etcd.cluster import Builder, Member
+from raftlab.importers.etcd.messages import ROLES
+from raftlab.importers.etcd.names import Names
+from raftlab.importers.etcd.status.events import poll
+from raftlab.importers.etcd.status.reader import Poll, RaftStatus
+from raftlab.importers.etcd.trace import HANDLERS, boot_first
+from raftlab.importers.etcd.wire.events import Observer
+from raftlab.importers.etcd.wire.reader import Wire, message_of
+from raftlab.importers.fact import Fact
+from raftlab.lab.cluster import EtcdCluster
+from raftlab.lab.journal import Record
+from raftlab.lab.node_files import NodeFiles
+from raftlab.lab.wire import decode
+
+_REQUESTS: Final = {"MsgAppResp": AppendEntries, "MsgHeartbeatResp": Heartbeat, "MsgReadIndexResp": ReadIndex}
+
+
+class Recorder(Builder):
+    """The events so far. `problems` has unreadable messages, and each of the `polls` that contradicts the events."""
+
+    observer: Observer
+    leaders: dict[str, Fact | str]
+
+    def __init__(self, cluster: EtcdCluster) -> None:
+        super().__init__(Names(), {}, [])
+        self.observer = Observer(self, [])
+        self.observer.is_wired = self.observer.is_polled = True
+        self.problems: list[str] = []
+        self.polls = 0
+        self._cluster = cluster
+        self._files: dict[str, NodeFiles] = {}
+        self._entries: dict[tuple[int, int], tuple[Entry, int]] = {}  # by index and term: see `new_entries`
+        self._early_lines: dict[str, list[Fact]] = defaultdict(list)
+        self._flights: dict[int, tuple[Wire, int]] = {}
+        self._waiting: dict[str, list[int]] = defaultdict(list)  # messages for paused nodes
+        # The keys are the id of a node, the id of the other node, and the class of the message (None: any).
+        self._arrivals: dict[tuple[str, str, type | None], int] = {}
+        self._causes: dict[tuple[str, str, type], int | None] = {}
+
+    def take(self, records: list[Record]) -> None:
+        """Add the events of these records."""
+        for name, node in self._cluster.nodes.items():
+            if name not in self._files:
+                self._files[name] = NodeFiles(node, len(self._files), self.names)
+            for entry, term_before in self._files[name].new_entries():
+                self._entries.setdefault((entry.index, entry.term), (entry, term_before))
+                self.observer.replicas.exact[entry.index, entry.term] = entry
+        for at_us, kind, arguments in records:
+            getattr(self, kind)(at_us, *arguments)
+
+    # --- the kinds of records ----------------------------------------------------------------------------------------
+
+    def logged(self, at_us: int, name: str, size: int) -> None:
+        """A node's log file has this size."""
+        files = self._files[name]
+        if facts := files.new_lines(size):
+            member = self.member(files.id)
+            self.observer.logged.add(member.id)
+            self.observer.peers.add(member.id)
+            self.speaking.add(member.id)
+            if not member.up:  # The first lines of a process make sense only after its line `newRaft`.
+                self._early_lines[name] += facts
+                has_started = any(fact.form == "new_raft" for fact in facts)
+                facts = boot_first(self._early_lines.pop(name)) if has_started else []
+            for fact in facts:
+                self.trace.add_line(files.report, fact, self._read_line)
+        self.trace.turn_to(at_us, None)
+
+    def sent(self, at_us: int, name: str, size: int, number: int, data: bytes, cut: bool, delay_us: int) -> None:
+        """The proxy has got a message from a node."""
+        self.logged(at_us, name, size)
+        try:
+            wire, entries = decode(data)
+        except ValueError as error:
+            self.unreadable(at_us, name, str(error))
+            return
+        wire = replace(wire, sender=self._files[name].id)  # A forwarded request names the node that got it first.
+        sender, to = self.member(wire.sender), self.member(wire.to)
+        self.observer.replicas.exact.update({(entry.index, entry.term): entry for entry in entries})
+        if wire.type == "MsgApp" and sender["role"] is LEADER and sender.term == wire.term:
+            self._extend_log(sender, wire.index, wire.log_term)
+        # The log file has told of a request for votes. By now, the sender's log can be longer.
+        is_news = sender.up and wire.type in ("MsgApp", "MsgAppResp")
+        cause = self.observer.show_sending(sender, to, wire) if is_news else None
+        message = message_of(wire, self.names, entries)
+        if cause is None and wire.type in _REQUESTS:
+            cause = self._arrivals.get((sender.id, to.id, _REQUESTS[wire.type]))
+        position = self.trace.emit(
+            e.MessageSent, name, self._causes.pop((sender.id, to.id, type(message)), cause), to=to.name,
+            message=message, due_us=self.trace.now_us + delay_us, fate="cut" if cut else "deliver",
+        )  # fmt: skip
+        if cut:
+            self.trace.emit(e.MessageDropped, to.name, position, sender=name, reason="cut")
+        else:
+            self._flights[number] = wire, position
+
+    def arrived(self, at_us: int, name: str, size: int, number: int, has_waited: bool = False) -> None:
+        """The proxy gives a message to a node."""
+        self.logged(at_us, name, size)
+        if number not in self._flights:
+            return
+        wire, position = self._flights[number]
+        sender, to = self.member(wire.sender), self.member(wire.to)
+        state = self.observer.state(to)
+        if state.status is PAUSED:
+            self._waiting[name].append(number)
+            return
+        del self._flights[number]
+        if not to.up:
+            self.trace.emit(e.MessageDropped, name, position, sender=sender.name, reason="down")
+            return
+        sent = self.trace.events[position]
+        assert isinstance(sent, e.MessageSent)
+        receipt = self.trace.emit(e.MessageReceived, name, position, sender=sender.name, message=sent.message)
+        self._arrivals[to.id, sender.id, type(sent.message)] = self._arrivals[to.id, sender.id, None] = receipt
+        if wire.type == "MsgApp":
+            self.observer.replicas.keep_offer(to, sender, wire)
+            self.observer.replicas.offers[to.id, sender.id].sort(key=lambda offer: offer.index)
+            if has_waited or state.role is not FOLLOWER or state.current_term != wire.term:
+                return  # Only its answer shows what the node does with these entries.
+        self.observer.show_receipt(to, sender, wire, receipt)
+
+    def polled(self, at_us: int, name: str, size: int, size_before: int, answer: dict[str, Any]) -> None:
+        """A node has answered /debug/vars. If it has written a line since the question, the answer can be old."""
+        self.logged(at_us, name, size)
+        member, status = self.member(self._files[name].id), msgspec.convert(answer, RaftStatus)
+        if not member.up or self._files[name].offset != size_before:
+            return
+        state = self.observer.state(member)
+        vote = self.name(status.vote)
+        said = (status.term, ROLES[status.role], self.name(status.lead), vote)
+        shown = (state.current_term, state.role, state.leader, vote if state.voted_for is UNKNOWN else state.voted_for)
+        self.polls += 1
+        if said != shown:
+            self.problems.append(f"{name} reports {said}, but event {len(self.trace.events) - 1} has {shown}.")
+        if own := (status.progress or {}).get(member.id):
+            self._extend_log(member, own.match, status.term)
+        # A poll can be faster than the proxy. Then its commit index must wait for the entries.
+        offers = self.observer.replicas.offers.get((member.id, status.lead), ())
+        is_early = any(offer.term == status.term and offer.index < status.commit for offer in offers)
+        if not is_early and status.commit <= self.observer.state(member).log.last_index:
+            # The progress comes first, because it is the reason for a commit.
+            for part in (replace(status, commit=0, applied=0), status):
+                poll(self, member, Fact(0, 0, at_us, "", member.id, "poll", payload=Poll(0, raft=part)))
+
+    def happened(self, at_us: int, *events: e.Event) -> None:
+        """raftlab has done or seen something. The first event is the cause of the others."""
+        self.trace.turn_to(at_us, None)
+        first = None
+        for event in events:
+            position = len(self.trace.events)
+            if not isinstance(event, e.NodeCrashed):
+                self.trace.events.append(event)
+                self.trace.origins.append(None)
+            elif identifier := self._files[str(event.node)].id:
+                self.crash(self.member(identifier))
+            if position < len(self.trace.events):
+                self.trace.events[position] = replace(event, at_us=self.trace.now_us, cause=first)
+                first = first or position
+            if isinstance(event, e.NodeCrashed | e.NodeResumed):
+                for number in self._waiting.pop(str(event.node), ()):
+                    self.arrived(at_us, str(event.node), 0, number, has_waited=True)
+
+    def unreadable(self, at_us: int, name: str, why: str) -> None:
+        """A node has sent bytes that raftlab doesn't understand."""
+        self.problems.append(f"raftlab can't read a message from {name}: {why}")
+        self.trace.emit(e.SourceNoted, name, text=self.problems[-1])
+
+    # --- lines of the log files --------------------------------------------------------------------------------------
+
+    def _read_line(self, fact: Fact) -> str:
+        member, handler = self.member(fact.node), HANDLERS[fact.form]
+        if fact.form == "became_leader":
+            self.leaders[fact.args[0]] = fact
+            self.observer.elected.add((member.id, int(fact.args[0])))
+        elif fact.form == "new_raft" and member.introduced:
+            self._extend_log(member, int(fact.args[4]), int(fact.args[5]))
+        if not isinstance(handler, str):
+            handler(self, member, fact)
+        if fact.form != "note":
+            member.previous = fact
+        return fact.form
+
+    def send(self, member: Member, to: str, message: AnyMessage, fact: Fact, cause: int | None) -> int:
+        """Keep the cause of a message that a line announces. The proxy will show the message itself."""
+        self._causes[member.id, to, type(message)] = cause
+        return len(self.trace.events) - 1
+
+    def arrive(self, member: Member, sender: str, message: AnyMessage | None, fact: Fact) -> int:
+        """Return the arrival that a line is about. The proxy has shown it already."""
+        found = self._arrivals.get((member.id, sender, type(message))) or self._arrivals.get((member.id, sender, None))
+        if found is None:
+            return super().arrive(member, sender, message, fact)
+        member.triggered(found, fact)
+        return found
+
+    def show_end(self, member: Member, term: int, index: int, vote: str | None = None) -> None:
+        self._extend_log(member, index, term)
+        super().show_end(member, term, index, vote)
+
+    def _extend_log(self, member: Member, index: int, term: int) -> None:
+        """Give a node this entry and those before it, from the WALs."""
+        log, missing = self.observer.state(member).log, []
+        while index > log.snapshot_index and log.term_at(index) != term:
+            if (index, term) not in self._entries:
+                return
+            entry, term = self._entries[index, term]
+            missing.append(entry)
+            index -= 1
+        if missing and index < log.last_index:
+            member.emit(e.LogTruncated, from_index=index + 1, last_index=log.last_index)
+        for entry in reversed(missing):
+            member.emit(e.EntryAppended, entry=entry)
