@@ -10,7 +10,7 @@ from raftlab.session import open_traces
 from tests.own_raft.lines import DOUBLE_VOTE, ELECTED, SECOND, STORED, recording
 from tests.own_raft.recordings import CASES, SHARED, false_alarms, from_engine, from_shared
 
-RIVAL = f"{ELECTED}; a log=1; c term=2 role=candidate vote=c; b term=2 vote=c; c role=leader log=2"
+RIVAL = f"{ELECTED}; a log=1; c term=1; c term=2 role=candidate vote=c; b term=2 vote=c; c role=leader log=2"
 BUGS = [
     ("Vote Once", DOUBLE_VOTE),
     ("Vote Once", f"{ELECTED}; c term=1 role=candidate vote=c; b vote=none; b vote=c"),
