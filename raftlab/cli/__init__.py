@@ -34,6 +34,7 @@ COMMANDS: Final[dict[str, str]] = {
     "why": "Print the chain of causes that led to an event.",
     "export": "Write a trace as a web page, SVG, Mermaid, ShiViz or JSON.",
     "rules": "Print the rules of Raft, and ways to break them.",
+    "explore": "Search all runs for the shortest one that breaks Raft.",
     "soak": "Run random clusters with random faults, and check every rule.",
     "bench": "Measure the speed of raftlab on this machine.",
 }

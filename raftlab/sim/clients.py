@@ -47,7 +47,7 @@ def ask(
     """Let a client ask a node (None: the leader, if there is one) to write `text`, or to read the key `text`."""
     known = simulation.cluster.clients.get(client)
     sequence = 1 if known is None else known.sequence + 1
-    _ask(simulation, client, sequence, text, name, now_us, cause, next_us, reads, retry_us)
+    send_request(simulation, client, sequence, text, name, now_us, cause, next_us, reads, retry_us)
 
 
 def retry(simulation: Simulation, client: str, now_us: int, cause: int) -> None:
@@ -56,7 +56,7 @@ def retry(simulation: Simulation, client: str, now_us: int, cause: int) -> None:
     for request in cluster.clients[client].outstanding:
         if request.retry_us is not None:
             target = _another(cluster, request)
-            _ask(
+            send_request(
                 simulation, client, request.sequence, request.text, target, now_us, cause, None, request.reads,
                 request.retry_us,
             )  # fmt: skip
@@ -71,7 +71,7 @@ def _another(cluster: Cluster, request: Request) -> str | None:
     return after[0] if after else running[0]
 
 
-def _ask(
+def send_request(
     simulation: Simulation,
     client: str,
     sequence: int,
@@ -83,6 +83,7 @@ def _ask(
     reads: str | None,
     retry_us: int | None,
 ) -> None:
+    """Let a client send the request with this sequence number, for the first time or again."""
     cluster, step = simulation.cluster, simulation.step
     leader = cluster.leader()
     target = name if name is not None else (None if leader is None else leader.name)

@@ -1,0 +1,208 @@
+"""A cluster with the engine's rules, as a model for the search.
+
+A state is one integer with a field for each part: the facts of the past, the messages on their way, and each node. A
+field has the number of its value. So a step only adds differences to the integer, and tables remember them.
+
+The messages are a set. A message stays there after it has arrived, so it can arrive again. A lost message is one that
+never arrives. If the set grows beyond its limit, the search tries each way to lose the extra messages.
+"""
+
+from __future__ import annotations
+
+from functools import partial
+from itertools import combinations
+from typing import TYPE_CHECKING, Final
+
+from raftlab.explore.actions import Action, Change, Receive, possible
+from raftlab.explore.guarantees import GUARANTEES, Fact, Past, Used, remember
+from raftlab.explore.nodes import NodeStates, Reaction
+from raftlab.explore.tables import Memo, Numbers
+
+if TYPE_CHECKING:
+    from collections.abc import Collection
+
+    from raftlab.core.model import Cluster
+    from raftlab.explore.limits import Limits
+    from raftlab.trace.query import Query
+
+BITS: Final = 26
+"""The size of a field. Python hashes an integer in pieces of 61 bits, and with this size the fields overlap least."""
+FIELD: Final = (1 << BITS) - 1
+NETWORK: Final = FIELD << BITS
+
+Differences = Memo[int, int] | None
+"""What to add to a state, for each value of one field (None: nothing)."""
+Effect = tuple[int, Differences, Differences]
+"""What to add to a state for the nodes, for the past, and for the network."""
+Exchange = tuple[int, Memo[int, Effect | None]]
+"""A message with its answer: the bits of both nodes, and the effect for each value of these bits (None: no effect)."""
+Move = tuple[Action, int, Differences, Differences, tuple[Exchange, ...]]
+"""An action, its effect, and the exchanges that can follow in the same round."""
+Counts = tuple[tuple[str, int], ...]
+
+
+class ClusterModel:
+    """All runs of a cluster within limits (see search.Model). With `reach`, a state that matches counts as broken."""
+
+    def __init__(
+        self, off: tuple[str, ...], limits: Limits, guarantees: Collection[str] = GUARANTEES, reach: Query | None = None
+    ) -> None:
+        self.limits, self.scenario, self._reach = limits, limits.scenario(off), reach
+        checked = {name for name in guarantees if limits.reads or name != "Linearizable Read"}
+        self.nodes = NodeStates(self.scenario, checked, with_leader=reach is not None)
+        self.pasts: Numbers[Past] = Numbers()
+        self.networks: Numbers[frozenset[Receive]] = Numbers()
+        self._shifts = {name: BITS * place for place, name in enumerate(self.scenario.nodes, 2)}
+        self.start = self.pasts[frozenset()] + (self.networks[frozenset()] << BITS)
+        self.start += sum(it << shift for it, shift in zip(self.nodes.first, self._shifts.values(), strict=True))
+        # All voters are the same at the start, so n1 can begin. But a condition can name another node.
+        self._n1_begins = reach is None or not any(name in reach.text for name in self._shifts)
+        self._texts: Memo[Receive, str] = Memo(repr)
+        self._remembering = Memo(lambda facts: Memo(partial(self._remember, facts)))
+        self._sending = Memo(lambda sent: Memo(partial(self._send, sent)))
+        self._exchanges = Memo(lambda it: (self._bits(it.node, it.sender), Memo(partial(self._exchange, it))))
+        self._arrivals = Memo(lambda it: (self._shifts[it.node], Memo(partial(self._moves_for, [it], ()))))
+        self._own_by_counts = Memo(lambda counts: Memo(partial(self._own_moves, counts)))
+        self._own = Memo(lambda past: self._own_by_counts[self._counts(past)])
+        self._on_the_way = Memo(lambda network: [self._arrivals[it] for it in self._messages(network)])
+        self._losses = Memo(self._lose)
+
+    def successors(self, state: int) -> list[int]:
+        """Return the state after each possible step."""
+        reached: list[int] = []
+        past, network = state & FIELD, state & NETWORK
+        for _, difference, remembering, sending, exchanges in self._moves(state):
+            if remembering is not None:
+                difference += remembering[past]
+            if sending is not None:
+                difference += sending[network]
+            if not exchanges:
+                reached.append(state + difference)
+                continue
+            ends = [state + difference]
+            for bits, effects in exchanges:  # each message arrives, or it doesn't
+                for end in ends[:]:
+                    effect = effects[end & bits]
+                    if effect is not None:
+                        difference, remembering, sending = effect
+                        if remembering is not None:
+                            difference += remembering[end & FIELD]
+                        if sending is not None:
+                            difference += sending[end & NETWORK]
+                        ends.append(end + difference)
+            reached += ends
+        if self.limits.messages:
+            losses = self._losses
+            return [end + loss for end in reached for loss in losses[end & NETWORK]]
+        return reached
+
+    def broken(self, state: int) -> str | None:
+        """Return the guarantee that the run to this state has broken, or the condition that it has reached."""
+        if self._reach is not None:
+            return self._reach.text if self._reach.holds(self.cluster(state)) else None
+        past = self.pasts.key[state & FIELD]
+        return past if type(past) is str else None
+
+    def cluster(self, state: int) -> Cluster:
+        """Return the nodes of a state. The cluster is valid until the next call of any method. Don't change it."""
+        return self.nodes.cluster([state >> shift & FIELD for shift in self._shifts.values()])
+
+    def after(self, state: int, action: Action) -> tuple[int, tuple[Receive, ...]]:
+        """Return the state after one action, with the same network, and the messages that the node sends."""
+        shift, past = self._shifts[action.node], state & FIELD
+        number = state >> shift & FIELD
+        reaction = self._react(number, action, self._counts(past))
+        return state + (reaction.node - number << shift) + self._remember(reaction.facts, past), reaction.sent
+
+    def actions(self, state: int, successor: int) -> list[Action]:
+        """Return the actions of a step, in their order."""
+        needed = set(self._messages(successor & NETWORK)).difference(self._messages(state & NETWORK))
+        for first, _, _, _, exchanges in self._moves(state):
+            begun, requests = self.after(state, first)
+            for size in range(len(exchanges) + 1):
+                for chosen in combinations(requests, size):
+                    end, sent, actions = begun, set(requests), [first]
+                    for request in chosen:
+                        for action in (request, *_answers(request, self.after(end, request)[1])):
+                            end, more = self.after(end, action)
+                            sent.update(more)
+                            actions.append(action)
+                    if end | NETWORK == successor | NETWORK and needed <= sent:
+                        return actions
+        raise AssertionError("no step leads to this state")
+
+    def _moves(self, state: int) -> list[Move]:
+        moves: list[Move] = []
+        for shift, arrivals in self._on_the_way[state & NETWORK]:
+            moves += arrivals[state >> shift & FIELD]
+        own = self._own[state & FIELD]
+        for shift in self._shifts.values():
+            moves += own[state >> shift & FIELD]
+        if state == self.start and self._n1_begins:
+            return moves[:1]
+        if self.limits.changes and len({move[0].node for move in moves if type(move[0]) is Change}):
+            newest = self.cluster(state).leaders()[0].name  # a simulation gives the command to this leader
+            return [move for move in moves if type(move[0]) is not Change or move[0].node == newest]
+        return moves
+
+    # -- what the tables compute, once for each key ---------------------------------------------------------------
+
+    def _own_moves(self, counts: Counts, number: int) -> list[Move]:
+        step = self.nodes.enter(self.nodes.nodes[number])
+        return self._moves_for(possible(step, self.limits, dict(counts)), counts, number)
+
+    def _moves_for(self, actions: list[Action], counts: Counts, number: int) -> list[Move]:
+        moves: list[Move] = []
+        for action in actions:
+            if self.nodes.reactions[number, action] != (number, (), ()):
+                new, sent, facts = self._react(number, action, counts)
+                exchanges = tuple([self._exchanges[it] for it in sent]) if self.limits.step == "round" else ()
+                moves.append((action, *self._effect(new - number << self._shifts[action.node], facts, sent), exchanges))
+        return moves
+
+    def _react(self, number: int, action: Action, counts: Counts) -> Reaction:
+        reaction = self.nodes.reactions[number, action]
+        if not action.limit:
+            return reaction
+        used = Used(action.limit, dict(counts).get(action.limit, 0) + 1)
+        return Reaction(reaction.node, reaction.sent, (*reaction.facts, used))
+
+    def _exchange(self, request: Receive, both: int) -> Effect | None:
+        here, there = self._shifts[request.sender], self._shifts[request.node]
+        sender = both >> here & FIELD
+        receiver, sent, facts = self.nodes.reactions[both >> there & FIELD, request]
+        for answer in _answers(request, sent):
+            sender, more_sent, more_facts = self.nodes.reactions[sender, answer]
+            sent, facts = sent + more_sent, facts + more_facts
+        effect = self._effect((sender << here) + (receiver << there) - both, facts, sent)
+        return None if effect == (0, None, None) else effect
+
+    def _effect(self, difference: int, facts: tuple[Fact, ...], sent: tuple[Receive, ...]) -> Effect:
+        sending = self._sending[sent] if sent and self.limits.messages else None
+        return difference, self._remembering[facts] if facts else None, sending
+
+    def _remember(self, facts: tuple[Fact, ...], past: int) -> int:
+        return self.pasts[remember(self.pasts.key[past], facts)] - past
+
+    def _send(self, sent: tuple[Receive, ...], network: int) -> int:
+        return (self.networks[self.networks.key[network >> BITS].union(sent)] << BITS) - network
+
+    def _lose(self, network: int) -> list[int]:
+        messages = self._messages(network)
+        choices = combinations(messages, min(len(messages), self.limits.messages))
+        return [(self.networks[frozenset(kept)] << BITS) - network for kept in choices]
+
+    def _messages(self, network: int) -> list[Receive]:
+        """Return the messages on their way, in an order that is the same in every process."""
+        return sorted(self.networks.key[network >> BITS], key=self._texts.__getitem__)
+
+    def _counts(self, past: int) -> Counts:
+        """Return the uses of limits, with the highest number of each limit last."""
+        return tuple(sorted((it.limit, it.number) for it in self.pasts.key[past] if type(it) is Used))
+
+    def _bits(self, *names: str) -> int:
+        return sum(FIELD << self._shifts[name] for name in names)
+
+
+def _answers(request: Receive, sent: tuple[Receive, ...]) -> list[Receive]:
+    return [it for it in sent if it.node == request.sender]

@@ -1,0 +1,54 @@
+"""The limits in which each broken variant breaks a guarantee. With any number one smaller, it breaks none."""
+
+from __future__ import annotations
+
+from typing import Any, Final
+
+from raftlab.explore.limits import Limits
+
+TRUE_RULES: Final = Limits(terms=3, commands=1, restarts=1)
+
+LIMITS: Final = {
+    "lead-on-in-higher-term": Limits(terms=2),
+    "stand-without-raising-term": Limits(terms=1),
+    "vote-twice": Limits(terms=1),
+    "forget-vote-at-restart": Limits(terms=1, restarts=1),
+    "vote-before-fsync": Limits(terms=1, restarts=1, disk="slow"),
+    "count-vote-twice": Limits(nodes=4, terms=1, messages=1),
+    "vote-without-comparing": Limits(terms=2, commands=1),
+    "vote-by-length": Limits(terms=3, commands=2),
+    "vote-by-commit-index": Limits(terms=2, commands=1),
+    "append-without-comparing": Limits(terms=3, commands=3),
+    "append-compacted-again": Limits(terms=1, commands=2, snapshots=1, messages=1),
+    "truncate-without-conflict": Limits(terms=2, commands=2, messages=1),
+    "commit-past-message": Limits(terms=2, commands=2),
+    "commit-on-rejection": Limits(terms=3, commands=2),
+    "acknowledge-past-message": Limits(terms=3, commands=2),
+    "match-on-rejection": Limits(terms=3, commands=3, window=2),
+    "commit-old-term-by-counting": Limits(terms=4, commands=2),
+    "no-sessions": Limits(terms=1, commands=1, retries=1),
+    "acknowledge-before-fsync": Limits(terms=2, commands=1, restarts=1, disk="slow"),
+    "start-from-torn-disk": Limits(terms=2, commands=1, torn=1),
+    "config-from-commit": Limits(terms=2, commands=2, changes=2, restarts=1),
+    "quorum-of-the-union": Limits(terms=2, changes=1, membership="joint"),
+    "change-while-pending": Limits(terms=2, commands=1, changes=2),
+    "several-at-once": Limits(terms=2, commands=1, changes=1),
+    "change-before-own-commit": Limits(nodes=4, terms=3, changes=2),
+    "read-at-once": Limits(terms=2, commands=2, reads=1),
+    "read-before-own-commit": Limits(terms=2, commands=1, reads=1),
+}
+
+
+def needs_clocks(variant: str) -> bool:
+    """Return whether only runs with real times show what this variant breaks. Then raftlab tries random runs."""
+    return variant not in LIMITS
+
+
+def default_limits(off: tuple[str, ...]) -> Limits:
+    """Return limits that are wide enough for each of these variants."""
+    needed, plain = [LIMITS[variant] for variant in off if variant in LIMITS] or [TRUE_RULES], Limits()
+    widest: dict[str, Any] = {}
+    for name in Limits.__struct_fields__:
+        values, usual = [getattr(limits, name) for limits in needed], getattr(plain, name)
+        widest[name] = max(values) if isinstance(usual, int) else next((it for it in values if it != usual), usual)
+    return Limits(**widest)

@@ -1,0 +1,132 @@
+"""Start the right search for a question, and say exactly what its answer proves."""
+
+from __future__ import annotations
+
+from itertools import pairwise
+from typing import TYPE_CHECKING, Final
+
+from msgspec.structs import asdict
+
+from raftlab.core.errors import RaftlabError
+from raftlab.explore.cluster import ClusterModel
+from raftlab.explore.defaults import default_limits, needs_clocks
+from raftlab.explore.guarantees import GUARANTEES
+from raftlab.explore.limits import STEPS, Limits
+from raftlab.explore.replay import replay
+from raftlab.explore.result import Exploration, Progress, Result
+from raftlab.explore.search import Search
+from raftlab.trace.query import Query
+
+if TYPE_CHECKING:
+    from collections.abc import Iterator
+
+    from raftlab.trace import Timeline
+
+EXAMPLES: Final = {"two leaders at once": "len(leaders) >= 2"}
+"""Conditions that have a name."""
+
+
+def explore(
+    off: tuple[str, ...] = (), limits: Limits | None = None, guarantee: str | None = None, reach: str | None = None
+) -> Exploration:
+    """Return a search that has not begun yet.
+
+    Args:
+        off: the broken variants.
+        limits: None takes the limits that these variants need.
+        guarantee: the only guarantee to check, such as "Log Matching" or "log-matching" (None: all).
+        reach: a condition (see trace.query). The search looks for it instead of a broken guarantee.
+
+    Raises:
+        RaftlabError: the guarantee or the condition is wrong.
+    """
+    return AllRuns(off, limits or default_limits(off), guarantee, reach)
+
+
+class AllRuns:
+    """Searches all runs within limits (see result.Exploration, and `explore` for the arguments)."""
+
+    def __init__(
+        self, off: tuple[str, ...], limits: Limits, guarantee: str | None = None, reach: str | None = None
+    ) -> None:
+        if guarantee is not None and reach is not None:
+            raise RaftlabError("a search looks for one thing. Use --property or --reach, but not both")
+        self.off, self.limits = off, limits
+        self.guarantee = None if guarantee is None else _guarantee(guarantee)
+        self.reach = None if reach is None else _condition(reach, limits)
+        checked = [] if self.reach else [self.guarantee] if self.guarantee else list(GUARANTEES)
+        self.model = ClusterModel(off, limits, checked, self.reach)
+        self.search = Search(self.model, limits.depth)
+
+    @property
+    def done(self) -> bool:
+        """Whether the search has found a run, or has seen all states."""
+        return self.search.done
+
+    def advance(self, count: int) -> None:
+        """Try all steps from the next `count` states."""
+        self.search.advance(count)
+
+    def progress(self) -> Progress:
+        """Return how far the search is."""
+        search = self.search
+        return Progress(search.generated, search.distinct, search.depth, None if self.done else search.estimate())
+
+    def result(self) -> Result:
+        """Return the answer so far. A found run is played in a simulation first."""
+        path = self.search.path()
+        name = self.model.broken(path[-1]) if path else None
+        timeline, sentences = self._found(path, name) if name else (None, list(self._not_found()))
+        sentences += [f"The limits are `{self.limits.text()}`.", STEPS[self.limits.step]]
+        return Result(bool(path), self.done, name, timeline, self.progress(), asdict(self.limits), tuple(sentences))
+
+    def _found(self, path: list[int], name: str) -> tuple[Timeline, list[str]]:
+        actions = [action for step in pairwise(path) for action in self.model.actions(*step)]
+        timeline, broken = replay(self.model, actions)
+        steps = len(path) - 1
+        shortest = f"The run has {steps} steps. No run within the limits needs fewer steps."
+        if steps == 1:
+            shortest = "The run has only one step."
+        if self.reach is not None:
+            assert self.reach.holds(timeline.state(len(timeline) - 1)), "the simulation doesn't reach the condition"
+            return timeline, [f"A run reaches `{name}`.", shortest]
+        texts = [it.text for it in broken if it.invariant == name]
+        assert texts, f"the checker doesn't confirm that the run breaks {name}"
+        return timeline, [f"A run breaks {name}: {texts[0]}.", shortest]
+
+    def _not_found(self) -> Iterator[str]:
+        if not self.done:
+            yield "The answer is partial: the search stopped early, and has found nothing so far."
+            yield f"The search has checked all runs up to step {len(self.search.levels) - 1}."
+        elif self.reach:
+            yield f"No run within the limits reaches `{self.reach.text}` at the end of a step."
+        elif self.guarantee:
+            yield f"No run within the limits breaks {self.guarantee}."
+        else:
+            yield "No run within the limits breaks a guarantee."
+        if self.model.nodes.stuck:
+            yield "In some runs, the broken rule gave a node an impossible state. The search left out these steps."
+        for variant in () if self.reach else self.off:
+            if needs_clocks(variant):
+                yield f"This search has no clocks, so it can't show what `{variant}` breaks."
+            else:
+                needed = default_limits((variant,)).text()
+                yield f"But `{variant}` is not safe: it breaks a guarantee with the limits `{needed}`."
+
+
+def _guarantee(text: str) -> str:
+    names = {name.lower().replace(" ", "-"): name for name in GUARANTEES}
+    name = names.get(text.lower().replace(" ", "-"))
+    if name is None:
+        raise RaftlabError(f"this search can't check {text!r}. Choose one of {', '.join(names)}")
+    return name
+
+
+def _condition(text: str, limits: Limits) -> Query:
+    query = Query(EXAMPLES.get(text, text))
+    unknown = query.unknown_names(limits.scenario(()).nodes) + query.unknown_fields()
+    if unknown:
+        raise RaftlabError(f"raftlab doesn't know {unknown[0]!r} in this cluster. Try a condition like `n1.term > 1`")
+    if not query.about_state_alone or "cut" in query.asks_for:
+        raise RaftlabError("a search knows no events, times or links. Ask about the nodes, as in `n1.term > 1`")
+    return query

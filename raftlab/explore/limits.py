@@ -1,0 +1,104 @@
+"""The limits of a search: what can happen in a run, and how often."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, Any, Final
+
+from msgspec import Struct
+from msgspec.structs import asdict, replace
+
+from raftlab.core.errors import RaftlabError
+from raftlab.core.scenario import Scenario
+from raftlab.core.settings import LinkModel, Parameters
+
+if TYPE_CHECKING:
+    from collections.abc import Iterable
+
+MEANINGS: Final = {
+    "step": "what one step is: a `round` or a `message`",
+    "nodes": "voters at the start",
+    "learners": "more nodes, which can become voters",
+    "terms": "the highest term",
+    "commands": "commands that clients send to a leader",
+    "retries": "how often a client repeats the first command",
+    "reads": "reads that clients send to a leader",
+    "restarts": "crashes, each with a restart at once",
+    "torn": "crashes in which the disk loses its last entry",
+    "snapshots": "snapshots that nodes take",
+    "changes": "membership changes, at the leader with the highest term",
+    "membership": "the kind of membership change: `single` or `joint`",
+    "messages": "messages that can be on their way between two steps",
+    "window": "messages with entries that a leader sends before an answer",
+    "disk": "`fast` saves at once, `slow` needs a step for each fsync",
+    "depth": "steps in a run",
+}
+"""What each limit means."""
+
+STEPS: Final = {
+    "round": "One step is a round: a node acts, some nodes get its messages, and their answers come back.",
+    "message": "In one step, one node acts or gets one message. Messages can be lost, late or repeated.",
+}
+_WORDS: Final = {"step": tuple(STEPS), "membership": ("single", "joint"), "disk": ("fast", "slow")}
+_RANGES: Final = {"nodes": range(1, 8), "learners": range(3), "messages": range(9)}
+
+
+class Limits(Struct, frozen=True, kw_only=True):
+    """The limits of a search (see MEANINGS). `depth` 0 means no limit, and `window` 0 means the paper's way to send."""
+
+    step: str = "round"
+    nodes: int = 3
+    learners: int = 0
+    terms: int = 2
+    commands: int = 0
+    retries: int = 0
+    reads: int = 0
+    restarts: int = 0
+    torn: int = 0
+    snapshots: int = 0
+    changes: int = 0
+    membership: str = "single"
+    messages: int = 0
+    window: int = 0
+    disk: str = "fast"
+    depth: int = 0
+
+    def changed(self, settings: Iterable[str]) -> Limits:
+        """Return these limits with settings such as "terms=3". Raise RaftlabError if a setting is wrong."""
+        values: dict[str, Any] = {}
+        for setting in settings:
+            name, _, value = setting.partition("=")
+            numbers = _RANGES.get(name, range(100))
+            if name not in MEANINGS:
+                raise RaftlabError(f"there is no limit {name!r}. The limits are {', '.join(MEANINGS)}")
+            if name in _WORDS and value not in _WORDS[name]:
+                raise RaftlabError(f"`{name}` must be `{_WORDS[name][0]}` or `{_WORDS[name][1]}`, not {value!r}")
+            if name not in _WORDS and value not in map(str, numbers):
+                raise RaftlabError(f"`{name}` must be a number from {numbers[0]} to {numbers[-1]}, not {value!r}")
+            values[name] = value if name in _WORDS else int(value)
+        if values.get("step", self.step) != self.step:
+            values = {"messages": self.messages + 1, "depth": 0, **values}  # a round has its own message on the way
+        limits = replace(self, **values)
+        if limits.step == "message" and not limits.messages:
+            raise RaftlabError("with `step=message` and `messages=0`, no message can arrive. Use `messages=1` or more")
+        return limits
+
+    def shown(self) -> dict[str, int | str]:
+        """Return the limits that allow something, by name."""
+        unused = {"membership": not self.changes, "disk": self.disk == "fast"}
+        return {name: value for name, value in asdict(self).items() if value and not unused.get(name)}
+
+    def text(self) -> str:
+        """Return the limits as a user types them: "step=round nodes=3 terms=2"."""
+        return " ".join(f"{name}={value}" for name, value in self.shown().items())
+
+    def scenario(self, off: tuple[str, ...]) -> Scenario:
+        """Return the cluster at the start of each run."""
+        names = tuple(f"n{number + 1}" for number in range(self.nodes + self.learners))
+        parameters = Parameters(
+            membership=self.membership,
+            catch_up_rounds=0,
+            max_inflight=self.window,
+            disk_fsync_us=5_000 if self.disk == "slow" else 0,
+        )
+        link = LinkModel(reorder=True)
+        return Scenario("explore", nodes=names, learners=names[self.nodes :], parameters=parameters, link=link, off=off)

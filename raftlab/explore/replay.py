@@ -1,0 +1,141 @@
+"""Play a found run in a real simulation, with the independent checker.
+
+A search knows only the order of actions. Here each action gets a time. Then the simulation runs as always, but this
+plan replaces chance: it says when a timer runs out, when an fsync ends, and when a message arrives. A timer can be late
+in such a run, but it is never early.
+"""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, Final
+
+from msgspec.structs import replace
+
+from raftlab.core import commands
+from raftlab.core.events import FsyncStarted, MessageSent, RetryDue, TimerSet
+from raftlab.core.invariants import Checker
+from raftlab.core.model import Cluster
+from raftlab.explore.actions import SESSION, Action, Keep, Propose, Receive, Restart, Retry, Save, TimeOut
+from raftlab.sim import Simulation, clients
+from raftlab.trace import Timeline, TraceHeader
+from raftlab.trace.codec import VERSION
+
+if TYPE_CHECKING:
+    from collections.abc import Callable
+
+    from raftlab.core.invariants import Broken
+    from raftlab.core.messages import Message
+    from raftlab.core.scenario import Scenario
+    from raftlab.engine import Step
+    from raftlab.explore.cluster import ClusterModel
+
+LATENCY_US: Final = 10_000
+PAUSE_US: Final = 20_000
+"""The time before a command. It is longer than a message needs, so a story shows one thing after the other."""
+
+
+def empty_timeline(scenario: Scenario) -> Timeline:
+    """Return a timeline for a scenario's events."""
+    return Timeline(
+        TraceHeader(VERSION, nodes=scenario.nodes, seed=scenario.seed, scenario=scenario.name, modified=scenario.off)
+    )
+
+
+def replay(model: ClusterModel, actions: list[Action]) -> tuple[Timeline, list[Broken]]:
+    """Return the trace of a run, and what the checker finds in it."""
+    timeline, checker = empty_timeline(model.scenario), Checker()
+    plan = Plan(model, actions)
+    simulation = Planned(plan, replace(model.scenario, end_us=plan.end_us), timeline, checker)
+    for at_us, action in plan.actions:
+        simulation.take(action, at_us)
+    return timeline, checker.broken
+
+
+class Plan:
+    """The actions with their times. `arrivals` says when a message arrives, by the time at which it is sent."""
+
+    def __init__(self, model: ClusterModel, actions: list[Action]) -> None:
+        parameters = model.scenario.parameters
+        timers_us = {"election": parameters.election_timeout_min_us, "heartbeat": parameters.heartbeat_interval_us}
+        self.actions: list[tuple[int, Action]] = []
+        self.arrivals: dict[tuple[int, Receive], list[int]] = {}
+        sent_us: dict[Receive, int] = {}
+        state, now_us = model.start, 0
+        for action in actions:
+            if isinstance(action, Receive):
+                now_us = max(now_us + 100, sent_us[action] + LATENCY_US)
+                self.arrivals.setdefault((sent_us[action], _without_clock(action)), []).append(now_us)
+            elif isinstance(action, TimeOut):
+                now_us += timers_us[action.timer]
+            else:
+                now_us += PAUSE_US * max(1, len(action.commands()))
+            self.actions.append((now_us, action))
+            state, sent = model.after(state, action)
+            sent_us.update(dict.fromkeys(sent, now_us))
+        self.end_us = now_us
+
+    def next_us(self, wanted: Action, now_us: int, after_us: int) -> int:
+        """Return when an action happens next. If it never does, return a time `after_us` after the end."""
+        return next((at_us for at_us, it in self.actions if at_us > now_us and it == wanted), self.end_us + after_us)
+
+
+class Planned(Simulation):
+    """A simulation that follows a plan instead of chance."""
+
+    def __init__(self, plan: Plan, scenario: Scenario, timeline: Timeline, checker: Checker) -> None:
+        self._plan = plan
+        cluster = Cluster.empty()
+        cluster.seed, cluster.off = scenario.seed, scenario.off
+        super().__init__(cluster, timeline.append, checker=checker)
+        self._create(scenario.created())
+
+    def take(self, action: Action, at_us: int) -> None:
+        """Run until an action has happened."""
+        if isinstance(action, Restart):
+            self.chance = Keep(action.keep)
+        if isinstance(action, Propose) and action.session:
+            self._ask(action, at_us)
+        else:
+            given = action.commands()
+            for number, command in enumerate(given, 1):
+                self.give(command, at_us - PAUSE_US * (len(given) - number))
+        self.run(at_us)
+        self.reschedule()  # the new messages, timers and fsyncs are only in the cluster so far
+
+    def _ask(self, action: Propose, at_us: int) -> None:
+        retries_us = [due_us for due_us, it in self._plan.actions if due_us > at_us and isinstance(it, Retry)]
+        wait_us = min(retries_us, default=self._plan.end_us + PAUSE_US) - at_us
+        if isinstance(action, Retry):
+            self.run(at_us - 1)
+            cause = self.emit(RetryDue(at_us, None, None, None, SESSION))
+            clients.send_request(self, SESSION, 1, action.text, action.node, at_us, cause, None, None, wait_us)
+        else:
+            self.give(commands.Propose(action.text, action.node, SESSION, wait_us), at_us)
+
+    def _sender(self) -> Callable[[Step, str, Message, str], None]:
+        def send(step: Step, to: str, message: Message, rule: str) -> None:
+            arrivals = self._plan.arrivals.pop((step.now_us, _without_clock(Receive(to, step.node.name, message))), [])
+            due_us = arrivals[0] if arrivals else step.now_us + LATENCY_US
+            fate = "deliver" if arrivals or due_us > self._plan.end_us else "lose"
+            sent = MessageSent(*step.stamp, rule, to, message, due_us, fate)  # type: ignore[arg-type]
+            position = self.emit(sent)
+            for again_us in arrivals[1:]:
+                self.duplicate(position, sent, step.now_us, again_us, position)
+
+        return send
+
+    def _timekeeper(self) -> Callable[[Step, str, int, str, bool], None]:
+        def set_timer(step: Step, timer: str, after_us: int, rule: str, drawn: bool) -> None:
+            due_us = self._plan.next_us(TimeOut(step.node.name, timer), step.now_us, after_us)
+            self.emit(TimerSet(*step.stamp, rule, timer, due_us, drawn))
+
+        return set_timer
+
+    def start_fsync(self, step: Step) -> None:
+        node = step.node
+        due_us = self._plan.next_us(Save(node.name), step.now_us, PAUSE_US)
+        self.emit(FsyncStarted(*step.stamp, "persist", due_us, node.log.last_index, node.current_term, node.voted_for))
+
+
+def _without_clock(it: Receive) -> Receive:
+    return replace(it, message=replace(it.message, clock_us=0)) if hasattr(it.message, "clock_us") else it
