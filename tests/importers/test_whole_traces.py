@@ -56,4 +56,5 @@ def test_each_rare_line_gives_the_events_below_it(path: Path, tmp_path: Path) ->
     for row, origin in zip(rows(imported), imported.origins, strict=True):
         if origin:
             lines[origin.line - 1] += f"\n{INDENT}{row}"
+    lines.append(f"{INDENT}knows {short(imported.knows)}, skips: {imported.files[0].reasons() or 'nothing'}")
     check_expected(f"lines/{path.stem}", "\n".join(lines))

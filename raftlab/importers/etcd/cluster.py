@@ -5,6 +5,7 @@ Each form of fact has a handler, and trace.py lists them. A handler emits events
 
 from __future__ import annotations
 
+import re
 from typing import TYPE_CHECKING, Any, Final
 
 from raftlab.core import events as e
@@ -244,7 +245,9 @@ class Builder:
     def readable(self, text: str) -> str:
         """Return a text with names instead of ids."""
         for identifier in self.names.identifiers():
-            text = text.replace(identifier, self.names.label(identifier))
+            label = self.names.label(identifier)
+            if identifier in text:  # a short id can also be a part of a word or a number
+                text = label.join(re.split(rf"\b{re.escape(identifier)}\b", text))
         return text
 
 

@@ -91,7 +91,7 @@ def _why_follower(builder: Builder, member: Member, fact: Fact, term: int) -> tu
 
 def _is_lost(member: Member, tally: Fact) -> bool:
     voters = len(member["config"].voters) if "config" in member.known else 0
-    return int(tally.args[1]) * 2 > voters
+    return int(tally.args[1]) * 2 >= max(1, voters)  # the other voters are no majority
 
 
 def became_candidate(builder: Builder, member: Member, fact: Fact) -> str:

@@ -78,14 +78,13 @@ def _turns(stamps: Sequence[Yearless]) -> list[int]:
 def _first_year(
     stamps: Sequence[tuple[int, Yearless]], turns: Sequence[int], dated_us: Sequence[tuple[int, int]], modified_us: int
 ) -> int:
-    place = len(stamps) - 1
     if not dated_us:
         year = _year(modified_us)
-        return year - turns[place] - (stamps[place][1].in_year(year) > modified_us + 86_400_000_000)
+        return year - turns[-1] - (stamps[-1][1].in_year(year) > modified_us + 86_400_000_000)
     line, stamp = stamps[0]
-    place, anchor_us = 0, min(dated_us, key=lambda dated: abs(dated[0] - line))[1]
+    anchor_us = min(dated_us, key=lambda dated: abs(dated[0] - line))[1]
     year = _year(anchor_us)
-    return min((year - 1, year, year + 1), key=lambda each: abs(stamp.in_year(each) - anchor_us)) - turns[place]
+    return min((year - 1, year, year + 1), key=lambda each: abs(stamp.in_year(each) - anchor_us))
 
 
 def _year(at_us: int) -> int:

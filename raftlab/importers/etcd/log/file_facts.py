@@ -85,7 +85,7 @@ class FileFacts:
         by_node: dict[str, list[FactLine]] = {}
         for each in said:
             by_node.setdefault(each.fact.node, []).append(each)
-        if by_node and "" in by_node and len(by_node) > 1:
+        if "" in by_node and len(by_node) > 1:
             several = len(by_node) > 2
             unowned = len(by_node.pop(""))
             self.report.skip(f"{NO_OWNER}, in a file with several nodes" if several else NO_OWNER, unowned)

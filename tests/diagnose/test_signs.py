@@ -1,0 +1,55 @@
+"""Each pattern of the playbook has samples in expected/signs: one for each alternative. `~` is any text."""
+
+from __future__ import annotations
+
+import pytest
+
+from raftlab.core.events import ClusterCreated, SourceNoted
+from raftlab.diagnose import diagnose
+from raftlab.diagnose.playbook import pattern_of, system_of
+from raftlab.diagnose.signs import SECOND, read_signs
+from raftlab.trace import Timeline, TraceHeader
+from raftlab.trace.codec import VERSION
+from tests.expected import check_table, inputs_of
+
+pytestmark = pytest.mark.parametrize(
+    "system", ["etcd", "hashicorp", "raft-rs", "kafka", "rabbitmq", "dragonboat", "general"]
+)
+
+
+def notes(system: str, texts: list[str]) -> Timeline:
+    timeline = Timeline(TraceHeader(VERSION, source=system, unit="clock"))
+    timeline.append(ClusterCreated(0, None, None, None))
+    for second, text in enumerate(texts, 100):
+        timeline.append(SourceNoted(second * SECOND, "n1", None, None, text))
+    return timeline
+
+
+def test_each_pattern_is_the_first_that_fits_a_sample(system: str) -> None:
+    patterns = {text: pattern_of(text) for texts in system_of(system).signs.values() for text in texts}
+    samples = inputs_of(f"signs/{system}")
+    used = {next((text for text, it in patterns.items() if it.search(sample)), "") for sample in samples}
+    shared = {text for texts in system_of("general").signs.values() for text in texts if system != "general"}
+
+    assert patterns.keys() - used - shared == set()
+
+
+def test_each_sample_gives_its_sign_and_each_sign_its_answer(system: str) -> None:
+    samples = inputs_of(f"signs/{system}")
+    signs = dict(zip(samples, read_signs(notes(system, samples), system_of(system), ())[1:], strict=True))
+    first = {sign.name: sign for sign in reversed(signs.values())}
+
+    def result(sample: str) -> list[str]:
+        sign = signs[sample]
+        values = {**sign.values, "text": "", "took_us": sign.at_us - sign.start_us}
+        rows = [", ".join([sign.name, *(f"{key}={value}" for key, value in values.items() if value)])]
+        answers = (diagnose(notes(system, [sample] * count)) for count in (1, 2, 3) if sign is first[sign.name])
+        for count, answer in enumerate(answers, 1):
+            for it in answer.findings:
+                rows.append(f"{count}x is {it.kind}: {it.headline} {it.effect} | {' '.join(at.text for at in it.steps)}")
+                rows.append(" | ".join(action.text for action in it.do_first))
+            if answer.findings:
+                break
+        return rows
+
+    check_table(f"signs/{system}", result)

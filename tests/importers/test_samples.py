@@ -1,0 +1,98 @@
+"""Samples for the tables and patterns of the readers, each with its whole result. `~` is any text."""
+
+from __future__ import annotations
+
+import re
+from ast import literal_eval
+
+import pytest
+
+from raftlab.importers import detect, registry
+from raftlab.importers.etcd import raft_lines
+from raftlab.importers.etcd.log.dates import Yearless, years_for
+from raftlab.importers.etcd.log.envelopes import peeled
+from raftlab.importers.etcd.log.server_texts import NOISE, TEXTS, server_text
+from raftlab.importers.etcd.wal.requests import describe
+from raftlab.importers.pasted import clean_head, read_prefix
+from raftlab.importers.stamps import micros
+from tests.expected import EXPECTED, check_table, inputs_of
+from tests.importers.corpus import FOLDER
+from tests.importers.wals import number, octets
+
+
+def test_each_text_of_etcd_gives_its_form() -> None:
+    check_table("etcd-texts", lambda it: [str("noise" if NOISE.match(it) else raft_lines.form_of(it) or server_text(it))])
+
+
+def test_each_pattern_for_etcd_has_a_sample() -> None:
+    samples = "\n".join(inputs_of("etcd-texts"))
+
+    assert [it for it in (*raft_lines._OF_A_NODE, *raft_lines._OTHERS, *TEXTS) if not re.search(it[1], samples)] == []
+
+
+@pytest.mark.parametrize("file", registry.FORMATS, ids=lambda file: file.KIND)
+def test_each_pattern_of_a_format_has_a_line_with_expected_events(file: registry.FormatFile) -> None:
+    paths = [*(EXPECTED / "lines").glob("*"), FOLDER / "ra-1.log", FOLDER / "dslogs.log", FOLDER / "node-braces.log"]
+    lines = [line for it in paths if file.recognises(it.read_bytes()) for line in it.read_text("utf-8").splitlines()]
+    texts = [found["text"] for line in lines for it in file.format().lines if (found := it.search(line))]
+
+    assert [it.match.pattern for it in file.format().rules if not any(map(it.match.search, texts))] == []
+
+
+def test_one_line_shows_the_format() -> None:
+    check_table("detected", lambda line: [str(detect(line.encode()))])
+
+
+def test_an_envelope_gives_the_writer_and_the_time() -> None:
+    check_table("envelopes", lambda line: [str(peeled(line.encode()))])
+
+
+def test_a_prefix_gives_the_writer_and_the_time() -> None:
+    check_table("prefixes", lambda line: [str(read_prefix(f"{line} "))])
+
+
+def encoded(fields: dict[int, object]) -> bytes:
+    """Return a protocol buffer. A list is a repeated field."""
+    return b"".join(
+        number(key, it % 2**64) if isinstance(it, int) else octets(key, encoded(it) if isinstance(it, dict) else it.encode())
+        for key, value in fields.items()
+        for it in (value if isinstance(value, list) else [value])
+    )
+
+
+def test_each_request_in_a_wal_has_its_words() -> None:
+    def result(line: str) -> list[str]:
+        entry_type, fields = literal_eval(line)
+        return [" | ".join(map(str, filter(None, describe(entry_type, encoded(fields)))))]
+
+    check_table("wal-requests", result)
+
+
+@pytest.mark.parametrize(
+    "pasted",
+    [b"\xef\xbb\xbf%b", b"\xff\xfe%b", b"\xfe\xff%b", b"\tLine  7: %b", b"17:%b", b"   7\t%b", b"> > %b", b" - %b",
+     b"* %b", b"``%b``\r", b"\x1b[1;3m%b\x1b[K", b"\0%b", b">\xc2\xa0%b"],
+)  # fmt: skip
+def test_a_margin_is_removed(pasted: bytes) -> None:
+    assert clean_head(pasted % b"text" + b"\n10:00:00 `a`\n") == b"text\n10:00:00 `a`\n"
+
+
+@pytest.mark.parametrize(
+    ("days", "dated", "modified", "expected"),
+    [
+        ("Dec 31,Jan  1,Dec 31,Jan 02", {}, "2024-01-01", "2023-12-31 2024-01-01 2023-12-31 2024-01-02"),
+        ("Jan 03", {}, "2024-01-01", "2023-01-03"),
+        ("Jun 20,Jan 01,Feb 29", {}, "2023-07-01", "2023-06-20 2023-01-01 2023-03-01"),
+        ("Dec 31,Mar 01 2019", {1: "2010-01-01", 12: "2021-01-01"}, "2024-01-01", "2020-12-31 2019-03-01"),
+        ("Jan 01", {9: "2020-12-31"}, "2024-01-01", "2021-01-01"),
+    ],
+)
+def test_a_day_gets_its_year(days: str, dated: dict[int, str], modified: str, expected: str) -> None:
+    def time_us(day: str) -> int:
+        return micros(f"{day}T01:02:03.123456")
+
+    stamps = [(line, Yearless.read(f"{day} 01:02:03.1234567")) for line, day in enumerate(days.split(","), 10)]
+
+    found = years_for(stamps, [(line, time_us(day)) for line, day in dated.items()], time_us(modified))
+
+    assert found == [time_us(day) for day in expected.split()]
