@@ -64,7 +64,7 @@ def name_all_who_stop(case: Case) -> bool:
 
 def had_data(case: Case) -> bool:
     """The node's own lines show that this id had a leader before."""
-    return bool(case.values["had_data"])
+    return bool(case.values.get("had_data", True))  # a sign from the playbook says so itself
 
 
 def log_is_empty(case: Case) -> bool:

@@ -27,10 +27,11 @@ def diagnosed(*paths: Path) -> Diagnosis:
 
 
 def facts(found: Diagnosis) -> str:
-    """Return the whole answer, but of the advice only the commands: its sentences are the same in many answers."""
+    """Return the whole answer, but of the advice only the commands and first words: many answers share the rest."""
     text = as_text(replace(found, findings=tuple(replace(it, do_first=()) for it in found.findings)), 500)
     commands = [f"$ {action.command}" for it in found.findings for action in it.do_first if action.command]
-    return "\n".join(filter(None, text.splitlines() + commands))
+    advice = [" | ".join(" ".join(action.text.split()[:4]) for action in it.do_first) for it in found.findings]
+    return "\n".join(filter(None, text.splitlines() + commands + advice))
 
 
 @pytest.mark.parametrize("name", ANSWERS)

@@ -6,16 +6,22 @@
 from __future__ import annotations
 
 from collections import defaultdict
+from collections.abc import Sequence
 from pathlib import Path
+from tempfile import mkdtemp
+
+import pytest
 
 from raftlab.core.events import ClusterCreated
-from raftlab.diagnose import diagnose
+from raftlab.core.invariants import Broken
+from raftlab.diagnose import Finding, diagnose
+from raftlab.diagnose.answer import history_of
+from raftlab.diagnose.periods import Period, periods
 from raftlab.diagnose.playbook import system_of
 from raftlab.diagnose.signs import read_signs
 from raftlab.session import open_traces
 from raftlab.trace import Timeline
-from tests.diagnose.test_outages import diagnosed
-from tests.expected import EXPECTED, check_expected
+from tests.expected import check_table
 
 HEALTHY = "0 abc voters 10 11 12; 1 a leads 2; 1 bc follows a 2"
 RAFT = "I | raft: {node} "
@@ -41,6 +47,19 @@ LINES = {
     "times-out": FAILS + "read tcp {0}:1: i/o timeout",
     "is-refused": FAILS + "dial tcp {0}:1: connection refused",
     "is-late": "W | etcdserver: failed to send out heartbeat on time (exceeded the 100ms timeout for {0})",
+    "is-slow": "W | wal: sync duration of {0}, expected less than 1s",
+    "ignores": RAFT + "[logterm: 2, index: 9, vote: 0] ignored MsgPreVote from {0} [logterm: 2, index: 9] at term 2: "
+    "lease is not expired",
+    "votes": RAFT + "[logterm: 2, index: 9, vote: 0] cast MsgVote for {0} [logterm: 2, index: 9] at term {1}",
+    "hands-over": RAFT + "[term 2] starts to transfer leadership to {0}",
+    "is-told-to-ask": RAFT + "[term 2] received MsgTimeoutNow from {0} and starts an election",
+    "gets-error": FAILS + "{all}",
+    "is-foreign-to": "E | rafthttp: request sent was ignored (cluster ID mismatch: peer[{0}]=1, local=2)",
+    "is-taken-for": "E | rafthttp: streaming request ignored (ID mismatch got {0} want {node})",
+    "is-out": "E | etcdserver: the data-dir used by this member must be removed",
+    "lacks-entries": "C | raft: tocommit(9) is out of range [lastIndex({0})]",
+    "rejects": 'I | embed: rejected connection from "{0}:1" (error "tls: does not look like a TLS handshake")',
+    "boots": "I | etcdserver: name = {node}",
     "warns": "W | etcdserver: {all}",
     "fails": "C | etcdmain: {all}",
 }
@@ -59,23 +78,34 @@ def write_logs(outage: str, folder: Path) -> None:
         (folder / f"{node}.log").write_text("".join(lines), "utf-8")
 
 
-def answer(folder: Path) -> list[str]:
-    """Return a row for each finding. Its steps are shown only as the places of their lines."""
-    found = diagnosed(folder)
-    rows = ["(a rule is broken)"] if found.is_broken else []
+def answer(timeline: Timeline, broken: Sequence[Broken] = ()) -> list[str]:
+    """Return all values of the answer, and the periods. Times are in seconds. Of each advice, 4 words are enough."""
+
+    def span(it: Finding | Period) -> str:
+        return "-".join(f"{at_us % 3_600_000_000 / 1_000_000:g}" for at_us in (it.from_us, it.to_us))
+
+    history = history_of(timeline, broken)
+    found = diagnose(timeline, "trace", broken, history)
+    rows = [] if found.findings else [f"healthy={found.healthy}: {found.headline}"]
     for it in found.findings:
-        rows.append(f"{it.headline} {it.effect} " + " ".join(f"{Path(at.file).stem}:{at.line}" for at in it.steps))
-    return rows or [found.headline]
+        steps = (f"{'*' * (at.event == it.main)}{Path(at.file).stem}:{at.line} {at.text}" for at in it.steps)
+        advice = (" ".join(action.text.split()[:4]) for action in it.do_first)
+        rows += [f"{it.kind} {'+'.join(it.nodes)} {span(it)}: {it.headline} {it.effect}"]
+        rows += [f"  {' '.join(steps)} | {' | '.join(advice)}"]
+    rows.append(" ".join([found.remarks, *found.missing, "(a rule is broken)" * found.is_broken]).strip())
+    times = periods(history, found.findings, timeline.end_us)
+    rows.append(", ".join(f"{it.node} {it.kind}{it.term or ''} {span(it)}".strip() for it in times))
+    return [row for row in rows if row]
 
 
-def test_each_outage_gets_the_answer_below_it(tmp_path: Path) -> None:
-    rows = []
-    for number, line in enumerate((EXPECTED / "short-outages.txt").read_text("utf-8").splitlines()):
-        if not line.startswith(" "):
-            write_logs(line, tmp_path / str(number))
-            rows += [line, *(f"    {row}" for row in answer(tmp_path / str(number)))]
+@pytest.mark.parametrize("name", ["short-outages", "borderline-outages"])
+def test_each_outage_gets_the_answer_below_it(name: str, tmp_path: Path) -> None:
+    def result(outage: str) -> list[str]:
+        write_logs(outage, folder := Path(mkdtemp(dir=tmp_path)) / "logs")
+        opened = open_traces([str(folder)])
+        return answer(opened.timeline, opened.broken)
 
-    check_expected("short-outages", "\n".join(rows))
+    check_table(name, result)
 
 
 def test_learners_are_not_part_of_the_majority() -> None:

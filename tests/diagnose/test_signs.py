@@ -46,7 +46,9 @@ def test_each_sample_gives_its_sign_and_each_sign_its_answer(system: str) -> Non
         answers = (diagnose(notes(system, [sample] * count)) for count in (1, 2, 3) if sign is first[sign.name])
         for count, answer in enumerate(answers, 1):
             for it in answer.findings:
-                rows.append(f"{count}x is {it.kind}: {it.headline} {it.effect} | {' '.join(at.text for at in it.steps)}")
+                rows.append(
+                    f"{count}x is {it.kind}: {it.headline} {it.effect} | {' '.join(at.text for at in it.steps)}"
+                )
                 rows.append(" | ".join(action.text for action in it.do_first))
             if answer.findings:
                 break

@@ -21,7 +21,9 @@ from tests.importers.wals import number, octets
 
 
 def test_each_text_of_etcd_gives_its_form() -> None:
-    check_table("etcd-texts", lambda it: [str("noise" if NOISE.match(it) else raft_lines.form_of(it) or server_text(it))])
+    check_table(
+        "etcd-texts", lambda it: [str("noise" if NOISE.match(it) else server_text(it) or raft_lines.form_of(it))]
+    )
 
 
 def test_each_pattern_for_etcd_has_a_sample() -> None:
@@ -54,7 +56,9 @@ def test_a_prefix_gives_the_writer_and_the_time() -> None:
 def encoded(fields: dict[int, object]) -> bytes:
     """Return a protocol buffer. A list is a repeated field."""
     return b"".join(
-        number(key, it % 2**64) if isinstance(it, int) else octets(key, encoded(it) if isinstance(it, dict) else it.encode())
+        number(key, it % 2**64)
+        if isinstance(it, int)
+        else octets(key, encoded(it) if isinstance(it, dict) else it.encode())
         for key, value in fields.items()
         for it in (value if isinstance(value, list) else [value])
     )

@@ -2,7 +2,7 @@
 signs:
   disk-error: ['no space left on device']
   fatal:
-    - '^(fatal|fatal error|panic):? {error…}'
+    - '^(fatal error|fatal|panic):? {error…}'
     - '^\[FATAL\] \S+ \["(?P<error>.+?)("\]|$)'
     - '(Encountered fatal fault:|thread \S+ panicked) {error…}'
   many-groups: ['^in another group \((?P<group>.+?)\): (?!.*term:? 1\b)(?P<news>.*(vote|leader).*)']

@@ -56,7 +56,7 @@ _TROUBLE: Final = re.compile(rb'\{\\?"level\\?":\\?"[wefp]')
 RAFT_MATTERS: Final = re.compile(LINE_STARTS)
 _SERVER: Final = b"|".join(text.pattern.encode() for text in TEXTS)
 CAPNSLOG_MATTERS: Final = re.compile(rb"raft: (?:" + LINE_STARTS + rb")|(?P<server>[\w/.-]+: (?:" + _SERVER + rb"))")
-BARE_MATTERS: Final = re.compile(rb"(?P<raft>" + LINE_STARTS + rb")|(?P<server>" + _SERVER + rb")")
+BARE_MATTERS: Final = re.compile(rb"(?P<server>" + _SERVER + rb")|" + LINE_STARTS)
 """The same of a text without a head, as capnslog hands it to journald."""
 
 _ETCDS: Final = re.compile(

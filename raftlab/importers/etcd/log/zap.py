@@ -27,7 +27,8 @@ def take(facts: FileFacts, number: int, fields: Fields, wrapping: Wrapping) -> s
     found = form_of(text)
     if fields.get("level") in ("fatal", "panic") or text == "failed to verify flags":
         return say("fatal", (_with_fields(text, fields),), found[1] if found is not None else "")
-    if found is not None:
+    # A warning of the server can begin with the same word as a text of Raft, such as "found".
+    if found is not None and (found[0] != "unknown" or fields.get("level") not in ("warn", "error")):
         form, node, args = found
         return say(form, args, node)
     return _server(say, text)

@@ -1,0 +1,91 @@
+"""Whole answers for simulated faults, for several clusters, and for rare times and values."""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+import pytest
+from msgspec.structs import replace
+
+from raftlab.core import events as e
+from raftlab.diagnose import as_markdown, as_text, diagnose, diagnose_clusters
+from raftlab.diagnose.answer import fill
+from raftlab.session import open_traces
+from raftlab.trace import Timeline
+from tests.diagnose.test_outages import diagnosed
+from tests.diagnose.test_short_outages import answer, write_logs
+from tests.expected import check_expected, check_table
+from tests.importers.test_whole_traces import short
+
+EVENTS = {
+    "leads": lambda head, term: e.BecameLeader(*head, term=int(term)),
+    "follows": lambda head, leader, term: e.NodeObserved(*head, leader=leader, term=int(term)),
+    "crashes": lambda head: e.NodeCrashed(*head),
+    "restarts": lambda head: e.NodeRestarted(*head),
+    "pauses": lambda head: e.NodePaused(*head),
+    "resumes": lambda head: e.NodeResumed(*head),
+    "leaves": lambda head: e.NodeRemoved(*head),
+    "cut": lambda head, to: e.LinkChanged(head[0], None, None, None, source=head[1], target=to, cut=True),
+    "healed": lambda head, to: e.LinkChanged(head[0], None, None, None, source=head[1], target=to, cut=False),
+    "stalls": lambda head, until: e.DiskChanged(*head, stalled_us=int(until) * 1_000_000),
+    "ticks": lambda head, percent: e.ClockChanged(*head, rate_ppm=int(percent) * 10_000),
+}
+
+
+def test_each_simulated_fault_gets_the_answer_below_it() -> None:
+    def result(steps: str) -> list[str]:
+        timeline = Timeline()
+        timeline.append(e.ClusterCreated(0, None, None, None, nodes=tuple("abcd")))
+        for second, nodes, verb, *words in map(str.split, steps.split("; ")):
+            for node in nodes:
+                timeline.append(EVENTS[verb]((int(second) * 1_000_000, node, None, None), *words))
+        return answer(timeline)
+
+    check_table("simulated-faults", result)
+
+
+def test_several_clusters_get_one_step_each(tmp_path: Path) -> None:
+    clusters = {
+        "1": "3 a leads 2; 8 a leads 3; 9 b follows a 3",
+        "2": "1 c starts 2; 5 c follows d 2",
+        "3": "2 e starts 0",
+    }
+    for name, outage in clusters.items():
+        write_logs(outage, tmp_path / name)
+
+    found = diagnose_clusters({name: open_traces([str(tmp_path / name)]).timeline for name in clusters})
+
+    values = short(replace(found.findings[0], steps=(), do_first=()))
+    check_expected("answers/several-clusters", f"{as_text(found)}\n{found.healthy} {values}")
+
+
+def test_many_findings_on_two_days_in_another_time_zone(tmp_path: Path) -> None:
+    texts = "out of memory", "too many open files", "failed to defragment", "lookup <a>*: no", "request is too large"
+    line = '{"level":"warn","ts":"2024-05-01T0%d:00:00+02:00","msg":"%s","local-member-id":"<a>*[b](c)"}\n'
+    (tmp_path / "a.log").write_text("".join(line % it for it in enumerate(texts)))
+
+    found = diagnosed(tmp_path)
+
+    check_expected("answers/many-findings", f"{as_text(found, 60)}\n\n{as_markdown(found)}")
+
+
+def test_incomplete_files_are_never_called_healthy(tmp_path: Path) -> None:
+    write_logs("healthy", tmp_path / "logs")
+    timeline = open_traces([str(tmp_path / "logs")]).timeline
+    timeline.cut_short = "damaged"
+
+    assert diagnose(timeline).healthy is None
+
+
+@pytest.mark.parametrize(
+    ("value", "text"),
+    [
+        ("a\n(b)))", "a (b)"),
+        ("a" * 160, "a" * 160),
+        ("a" * 100 + "b" * 11 + "c" * 50, "a" * 100 + " … " + "c" * 50),
+        ("From 10:00:00 to 10:00:00, from 10:00:01 to 10:00:01", "At 10:00:00, at 10:00:01"),
+        ("the node in a, the node in b. the node in c", "The node in a, the node in b. The node in c"),
+    ],
+)
+def test_a_value_is_made_to_fit_its_sentence(value: str, text: str) -> None:
+    assert fill(("{missing}", "{value}"), {"value": value}) == text
