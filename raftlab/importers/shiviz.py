@@ -87,8 +87,8 @@ def _records(source: Source, number: int, report: FileReport, progress: Progress
     if begin:
         report.skip("describes the format of the log", bisect_right(starts, begin) - 1)
     end = len(text)
-    delimiter = cut.search(text, begin) if cut is not None else None
-    if delimiter is not None and text[begin : delimiter.start()].strip():
+    opening = pattern.search(text, begin)  # the first run can have a delimiter before it, too
+    if cut and opening and (delimiter := cut.search(text, opening.end())):
         end = delimiter.start()
         report.skip("not from the first run in this file", report.lines - (bisect_right(starts, end) - 1))
     reached = bisect_right(starts, begin) - 1

@@ -97,6 +97,8 @@ class Log:
             values, start = {}, 0
         needs_prefix = format_.trouble or "time" not in values or "node" not in values
         writer, stamp = read_prefix(text[: start or _LONGEST_PREFIX]) if needs_prefix else ("", "")
+        if writer == text:  # a line of one word has no prefix
+            writer = ""
         if found:
             text = values.pop("text", "")
         elif stamp and not text.startswith("panic"):
