@@ -204,6 +204,20 @@ class EtcdCluster:
         """Wait until there is a leader, and return it."""
         return wait_for(lambda: self.leader(among))
 
+    def wait_until_ready(self) -> None:
+        """Wait until all running nodes answer linearizable reads."""
+
+        def all_answer() -> list[str | None]:
+            self.check()
+            return [node.endpoint.get("ready", timeout_s=2) for node in self.nodes.values() if node.running]
+
+        wait_for(all_answer)
+
+    def cut_off(self, name: str | None) -> None:
+        """Cut one node off, and repair all other links. The cluster needs a proxy."""
+        assert self.proxy
+        self.proxy.set_links([(a, b, name in (a, b), 0) for a in self.nodes for b in self.nodes if a != b])
+
     def transfer(self, name: str) -> None:
         """Make a node the leader."""
         self._ask_leader("/v3/maintenance/transfer-leadership", {"targetID": self._id(name)})

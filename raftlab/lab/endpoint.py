@@ -29,8 +29,8 @@ class Endpoint:
     url: str
     tls: ssl.SSLContext | None = None
 
-    def call(self, path: str, body: dict[str, Any] | None = None, timeout_s: float = 10) -> dict[str, Any]:
-        """Return the JSON answer. With a body, the request is a POST."""
+    def fetch(self, path: str, body: dict[str, Any] | None = None, timeout_s: float = 10) -> tuple[int, bytes]:
+        """Return the HTTP status and the answer. With a body, the request is a POST."""
         try:
             url = urlsplit(self.url)
             connection = (
@@ -41,16 +41,20 @@ class Endpoint:
             try:
                 connection.request("GET" if body is None else "POST", path, None if body is None else json.dumps(body))
                 response = connection.getresponse()
-                data = response.read()
+                return response.status, response.read()
             finally:
                 connection.close()
         except (OSError, ValueError, http.client.HTTPException) as error:
             raise EtcdError(f"{self.url} doesn't answer: {error}") from None
+
+    def call(self, path: str, body: dict[str, Any] | None = None, timeout_s: float = 10) -> dict[str, Any]:
+        """Return the JSON answer. With a body, the request is a POST."""
+        status, data = self.fetch(path, body, timeout_s)
         try:
             answer = dict(json.loads(data))
         except (ValueError, TypeError):
-            raise EtcdError(f"{self.url}{path} doesn't answer like etcd (HTTP status {response.status}).") from None
-        if response.status != 200:
+            raise EtcdError(f"{self.url}{path} doesn't answer like etcd (HTTP status {status}).") from None
+        if status != 200:
             raise EtcdError(str(answer.get("message", answer)))
         return answer
 
