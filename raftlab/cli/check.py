@@ -2,34 +2,156 @@
 
 from __future__ import annotations
 
+import os
+import shlex
 import sys
+from pathlib import Path
 
 import click
 
-from raftlab.cli.check_text import offer_debugger, print_answer, print_table
+from raftlab.cli.check_history import print_history
+from raftlab.cli.check_reports import print_groups, write_gradescope, write_pages
+from raftlab.cli.check_tests import NOTHING_RECORDED, print_failure, run_command
+from raftlab.cli.check_text import offer_debugger, print_answer
+from raftlab.cli.errors import INTERRUPTED, MISTAKE
 from raftlab.cli.options import format_option
-from raftlab.cli.output import print_json
+from raftlab.cli.output import print_json, say
+from raftlab.core.errors import RaftlabError, TraceError
+from raftlab.files import check_readable, refuse_input
+from raftlab.importers.source import Source
+from raftlab.own_raft import porcupine
+from raftlab.own_raft.answer import check_all
+from raftlab.own_raft.folders import check_class, cores
+from raftlab.own_raft.runs import PORCUPINE, Run, by_test
+
+_PATH = click.Path(path_type=Path)
+_COUNT = click.IntRange(min=1)
 
 
-@click.command(epilog="\b\nExample:\n  raftlab check TestReElection.jsonl")
-@click.argument("files", nargs=-1, metavar="FILE...")
+class _WithTestCommand(click.Command):
+    """A command that gets the words after `--` as `test_command`. click alone would mix them with the files."""
+
+    def parse_args(self, ctx: click.Context, args: list[str]) -> list[str]:
+        end = args.index("--") if "--" in args else len(args)
+        ctx.params["test_command"] = args[end + 1 :]
+        try:
+            return super().parse_args(ctx, args[:end])
+        except click.NoSuchOption as error:
+            ctx.fail(f"{error.format_message()}\nWrite `--` before the command of your tests.")
+
+
+@click.command(cls=_WithTestCommand)
+@click.argument("files", nargs=-1, metavar="FILE... | FOLDER | -- COMMAND...")
+@click.option("-n", "--times", type=_COUNT, metavar="N", help="Run each test N times.")
+@click.option("-j", "--jobs", type=_COUNT, metavar="N", help="Run N tests, or check N files, at the same time.")
+@click.option(
+    "--test",
+    "names",
+    multiple=True,
+    metavar="NAME",
+    help="Put NAME in place of {} in the command. Repeat this for each test.",
+)
+@click.option(
+    "--timeout",
+    type=click.IntRange(1, 10**6),
+    default=180,
+    metavar="SECONDS",
+    help="Stop a test after this time (default: 180).",
+)
+@click.option("-o", "--output", type=_PATH, metavar="FOLDER", help="Keep the runs here, not in raftlab-runs.")
+@click.option("--gradescope", type=_PATH, metavar="FILE", help="Write Gradescope's results: one point for each test.")
+@click.option(
+    "--strict", is_flag=True, help="In Gradescope's results, a broken rule or a missing recording costs the point."
+)
+@click.option("--html", type=_PATH, help="Write a page for each student into this folder, or one page NAME.html.")
 @format_option
-def command(files: tuple[str, ...], form: str) -> None:
-    """Check recordings of your own Raft, and show the first rule that breaks.
+def command(
+    files: tuple[str, ...],
+    test_command: list[str],
+    times: int | None,
+    jobs: int | None,
+    names: tuple[str, ...],
+    timeout: int,
+    output: Path | None,
+    gradescope: Path | None,
+    strict: bool,
+    html: Path | None,
+    form: str,
+) -> None:
+    """Check your own Raft, and show the first rule that breaks.
 
-    Exit code 1 means that a rule is broken.
+    First add a recorder to your code: see `raftlab adapter --help`. Exit code 1 means that a rule is broken or a test
+    has failed.
+
+    \b
+    Examples:
+      raftlab check -n 20 -- go test -run 3A
+      raftlab check TestReElection.jsonl
+      raftlab check TestBasic.jsonl porcupine-123.html
+      raftlab check class --html pages
     """
-    from raftlab.own_raft.answer import check_all
-
-    if not files:
-        raise click.UsageError("Name a recording, such as TestReElection.jsonl")
-    answers = check_all(files)
-    shown = min(answers, key=lambda it: (not it.broken, not it.broken and not it.notes, it.lines))
+    if bool(files) == bool(test_command) or (files and (times or names or output)):
+        raise click.UsageError("Name a recording, or write your command after `--`: raftlab check -n 20 -- go test")
+    for file in files:
+        check_readable(file, TraceError)
+    for report in (gradescope, html):
+        refuse_input(report, filter(os.path.isfile, files))
+    pages = [it for it in files if os.path.isfile(it) and porcupine.recognises(Source(it).head)]
+    files = tuple(it for it in files if it not in pages)
+    students, interrupted = None, False
+    try:
+        if test_command:
+            runs, interrupted = run_command(test_command, names, times or 1, jobs, timeout, output, bool(gradescope))
+        elif any(map(os.path.isdir, files)):
+            students = check_class(files, jobs or cores())
+            runs = [it for each in students.values() for it in each]
+        else:
+            runs = [Run(", ".join(it.files), it) for it in check_all(files)]
+    except RaftlabError as error:
+        if gradescope:
+            write_gradescope(gradescope, [], strict, str(error))
+        raise
+    if gradescope and not interrupted:
+        write_gradescope(gradescope, runs, strict)
+    if html and runs:
+        write_pages(html, students or {"report": runs}, jobs or cores())
+    wrong = {
+        page: [it.text for it in porcupine.read_history(Source(page), None).moments if it.is_wrong] for page in pages
+    }
     if form == "json":
-        print_json([it.as_json() for it in answers])
+        found = [it.as_json() for it in (sorted(runs, key=Run.rank) if test_command else runs)]
+        print_json(found + [Run(page).as_json() | {"unexplained": texts} for page, texts in wrong.items()])
     else:
-        print_table([(", ".join(it.files), "", it) for it in answers])
-        print_answer(shown)
-        offer_debugger(shown)
-    if shown.broken:
+        _print(students or by_test(runs), pages)
+    if interrupted:
+        sys.exit(INTERRUPTED)
+    if test_command and not any(it.answer or it.error for it in runs):
+        raise RaftlabError(NOTHING_RECORDED)
+    if any(it.first or it.failed for it in runs) or any(wrong.values()):
         sys.exit(1)
+    if any(it.error for it in runs):
+        sys.exit(MISTAKE)
+
+
+def _print(groups: dict[str, list[Run]], pages: list[str]) -> None:
+    """Print the table, and then the most helpful run."""
+    shown = min((it for runs in groups.values() for it in runs), key=Run.rank, default=Run(""))
+    if groups:
+        print_groups(groups)
+    for runs in groups.values():
+        for error in [it.error for it in runs if it.error][:1]:
+            say(error, err=True)
+    only_failed = shown.failed and not shown.first
+    if only_failed:
+        print_failure(shown)
+    if shown.answer:
+        print_answer(shown.answer)
+    files = shown.answer.files if shown.answer else ()
+    if only_failed and files:
+        say(f"To see it: {shlex.join(['raftlab', 'debug', *files])}")
+    if shown.stem and os.path.isfile(page := shown.stem + PORCUPINE):
+        say(f"To see what the test did: {shlex.join(['raftlab', 'check', *files, page])}")
+    for page in pages:
+        print_history(page, files)
+    if shown.answer:
+        offer_debugger(shown.answer)

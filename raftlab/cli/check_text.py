@@ -7,31 +7,14 @@ import shutil
 import sys
 import textwrap
 from pathlib import Path
-from typing import TYPE_CHECKING, Any, Final
+from typing import TYPE_CHECKING, Any
 
 import click
 
 from raftlab.core.screen_text import screen_text
 
 if TYPE_CHECKING:
-    from collections.abc import Sequence
-
     from raftlab.own_raft.answer import Answer, Finding
-
-_RED: Final[dict[str, Any]] = {"fg": 203, "bold": True}
-
-
-def print_table(rows: Sequence[tuple[str, str, Answer]]) -> None:
-    """Print one line for each recording: its name, the result of its test (or ""), and its first broken rule."""
-    names, results = max(len(it[0]) for it in rows), max(len(it[1]) for it in rows)
-    click.echo()
-    for name, result, answer in rows:
-        start = f"  {name:{names}}   {result:{results + 3}}" if results else f"  {name:{names}}   "
-        if answer.first:
-            click.echo(_styled(start) + _styled(f"{answer.first.invariant} broken", **_RED))
-        else:
-            click.echo(_styled(start, dim=True) + _styled("no rule broken", dim=True))
-    click.echo()
 
 
 def print_answer(answer: Answer) -> None:
@@ -90,7 +73,7 @@ def _print_votes(finding: Finding, size: int) -> None:
         places.append(["", _styled(f"  for {candidate}", bold=True), ""])
         for parts in zip(*places, strict=True):
             click.echo("  " + " ".join(parts).rstrip())
-    click.echo(_styled(f"  The second vote of {voter} must not count.", **_RED))
+    click.echo(_styled(f"  The second vote of {voter} must not count.", fg=203, bold=True))
 
 
 def _styled(text: str, **style: Any) -> str:

@@ -27,12 +27,15 @@ _LAYOUTS: Final = {"wide": (wide, 1920, 190, 790), "narrow": (narrow, 820, 10, 9
 """The places, and the width, the top and the height of the part that is shown. The page has its own words."""
 
 
-def page(show: Show, title: str, notes: Sequence[str] = (), when: Callable[[int], str] | None = None) -> str:
+def page(
+    show: Show, title: str, notes: Sequence[str] = (), when: Callable[[int], str] | None = None, report: str = ""
+) -> str:
     """Return the page.
 
     Args:
         notes: what a reader must know of this run, such as "modified Raft".
         when: returns a time of the timeline in words.
+        report: HTML that comes before the picture.
     """
     colours = _Colours()
     layouts = {name: _layout(show, colours, *size) for name, size in _LAYOUTS.items()}
@@ -46,6 +49,7 @@ def page(show: Show, title: str, notes: Sequence[str] = (), when: Callable[[int]
         "TITLE": escape(title),
         "STYLE": (_PAGE / "page.css").read_text("utf-8"),
         "NOTES": "".join(f'<p class="badge">{escape(note)}</p>' for note in notes if note),
+        "REPORT": report and f'<section class="report">{report}</section>',
         "BEATS": "\n".join(_item(show, number, clocks[number]) for number in range(len(show.beats))),
         # "</script>" inside a string would end the element that contains the data.
         "DATA": msgspec.json.encode(data).decode().replace("</", "<\\/").replace("<!--", "<\\u0021--"),
@@ -53,6 +57,13 @@ def page(show: Show, title: str, notes: Sequence[str] = (), when: Callable[[int]
     }
     text = (_PAGE / "page.html").read_text("utf-8")
     return re.sub(r"@@(\w+)@", lambda found: parts[found[1]], text)
+
+
+def text_page(title: str, report: str) -> str:
+    """Return a page with the same look, but only with the HTML of a report."""
+    head = (_PAGE / "page.html").read_text("utf-8").partition("<body>")[0]
+    head = head.replace("@@STYLE@", (_PAGE / "page.css").read_text("utf-8")).replace("@@TITLE@", escape(title))
+    return f'{head}<body><main><header>{escape(title)}</header><section class="report">{report}</section></main>'
 
 
 class _Colours:

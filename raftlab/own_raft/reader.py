@@ -10,6 +10,7 @@ from raftlab.core.log import UNKNOWN
 from raftlab.core.model import CANDIDATE, FOLLOWER, LEADER, PRE_CANDIDATE, UP, Config
 from raftlab.core.origin import Origin
 from raftlab.importers.imported import Imported
+from raftlab.own_raft import porcupine
 from raftlab.own_raft.recording import KIND, Recording, read_recording
 
 if TYPE_CHECKING:
@@ -24,7 +25,9 @@ _BECAME: Final = {FOLLOWER: e.BecameFollower, PRE_CANDIDATE: e.BecamePreCandidat
 
 
 def recognises(head: bytes) -> bool:
-    """Return whether a file that begins with these bytes is a recording."""
+    """Return whether a file that begins with these bytes is a recording, or a page that belongs to one."""
+    if porcupine.recognises(head):
+        return True
     if b'"role"' not in head or b'"raftlab_trace"' in head:
         return False
     return any(
@@ -35,7 +38,13 @@ def recognises(head: bytes) -> bool:
 
 def read(sources: Sequence[Source], progress: Progress | None = None) -> Imported:
     """Return the trace of one cluster."""
-    return trace_of(read_recording(sources, progress))
+    pages = [it for it in sources if porcupine.recognises(it.head)]
+    recordings = [it for it in sources if it not in pages]
+    trace = trace_of(read_recording(recordings, progress)) if recordings else porcupine.with_history(None, pages.pop())
+    for page in pages:
+        trace = porcupine.with_history(trace, page)
+    trace.files.sort(key=lambda report: [it.name for it in sources].index(report.file))
+    return trace
 
 
 def trace_of(recording: Recording) -> Imported:

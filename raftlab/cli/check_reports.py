@@ -1,0 +1,119 @@
+"""The results of many runs: as a table, for Gradescope, and as a page for each student."""
+
+from __future__ import annotations
+
+import json
+import re
+from html import escape
+from pathlib import Path
+from typing import Any, Final
+
+import click
+
+from raftlab.core.screen_text import screen_text
+from raftlab.files import whole_file
+from raftlab.own_raft.folders import on_all_cores
+from raftlab.own_raft.runs import Run, by_test
+
+_EVENTS_BEFORE: Final = 60
+"""A page shows this many events before the broken rule."""
+
+
+def _test_words(runs: list[Run]) -> str:
+    failed, total = sum(it.failed for it in runs), len(runs)
+    if not failed:
+        return "passed" if runs[0].result else ""
+    return f"failed in {failed} of {total} runs" if total > 1 else "failed"
+
+
+def _rule_words(runs: list[Run]) -> str:
+    if first := min(runs, key=Run.rank).first:
+        rule, total = first.invariant, len(runs)
+        count = sum(any(it.invariant == rule for it in run.answer.broken) for run in runs if run.answer)
+        return f"{rule} broken in {count} of {total} runs" if total > 1 else f"{rule} broken"
+    if any(it.error for it in runs):
+        return "can't read the recording"
+    return "no rule broken" if any(it.answer for it in runs) else "no recording"
+
+
+def print_groups(groups: dict[str, list[Run]]) -> None:
+    """Print one line for each test or student."""
+    names, results = max(map(len, groups)), max(len(_test_words(it)) for it in groups.values())
+    click.echo()
+    for name, runs in groups.items():
+        start = screen_text(f"  {name:{names}}   " + _test_words(runs).ljust(results and results + 3))
+        if any(it.first for it in runs):
+            click.echo(start + click.style(_rule_words(runs), fg=203, bold=True))
+        else:
+            click.secho(start + _rule_words(runs), dim=not any(it.went_wrong for it in runs))
+    click.echo()
+
+
+def _explanation(run: Run) -> list[tuple[str, str]]:
+    """Return the paragraphs about a run, each with its HTML tag."""
+    parts = [("p", run.error)]
+    if first := run.first:
+        rule = first.rule
+        proof = [
+            f"{Path(it.file).name}:{it.line}   {it.node}   term {it.term}   {it.role:9}   {it.text}"
+            for it in first.steps
+        ]
+        parts += [
+            ("h1", first.text),
+            ("p", f"The rule {first.invariant} (Raft paper, section {rule.section}): {rule.sentence}"),
+            ("pre", "\n".join(proof)),
+            ("p", f"{rule.look_at} {rule.advice}"),
+        ]
+    parts += [("p", it) for it in (run.answer.notes if run.answer else ())]
+    if run.result == "timeout":
+        parts.append(("p", "The test didn't end in time, so raftlab stopped it."))
+    return [it for it in (*parts, ("pre", run.output if run.failed else "")) if it[1]]
+
+
+def write_gradescope(path: Path, runs: list[Run], strict: bool, error: str = "") -> None:
+    """Write Gradescope's results: one point for each test. `error` says why no test could run."""
+    tests: list[dict[str, Any]] = []
+    for name, each in by_test(runs).items():
+        lost = any(it.failed or (strict and (it.first or not it.answer)) for it in each)
+        texts = [_test_words(each), _rule_words(each), *(text for _, text in _explanation(each[0]))]
+        status, output = "failed" if lost else "passed", "\n\n".join(filter(None, texts))
+        tests.append({"name": name, "score": int(not lost), "max_score": 1, "status": status, "output": output})
+    results = {"score": sum(it["score"] for it in tests), "output": error, "tests": tests}
+    with whole_file(path) as file:
+        file.write(json.dumps(results | {"output_format": "text", "test_output_format": "text"}, indent=1).encode())
+
+
+def write_pages(path: Path, students: dict[str, list[Run]], jobs: int) -> None:
+    """Write a page for each student into a folder. If the path ends in .html, write one page for all runs."""
+    if path.suffix == ".html":
+        _write_page((path, path.stem, [it for runs in students.values() for it in runs]))
+        return
+    path.mkdir(parents=True, exist_ok=True)
+    tasks = [(path / f"{name.strip('./').replace('/', '--')}.html", name, runs) for name, runs in students.items()]
+    on_all_cores(_write_page, tasks, jobs)
+
+
+def _write_page(task: tuple[Path, str, list[Run]]) -> None:
+    from raftlab.exports.html import page, text_page
+    from raftlab.scene.scene import Show
+    from raftlab.session import open_traces
+
+    path, student, runs = task
+    run = min(runs, key=Run.rank)
+    text = "".join(
+        f"<{tag}>" + re.sub(r"`([^`]*)`", r"<code>\1</code>", escape(words)) + f"</{tag}>"
+        for tag, words in _explanation(run)
+    )
+    rows = [
+        (Path(name).name, _test_words(it), _rule_words(it)) for name, it in by_test(sorted(runs, key=Run.rank)).items()
+    ]
+    table = "".join("<tr><td>" + "<td>".join(map(escape, row)) for row in rows)
+    text += f"<details{'' if run.first else ' open'}><summary>All tests</summary><table>{table}</table></details>"
+    if run.answer and run.went_wrong:
+        timeline = open_traces(run.answer.files).timeline
+        stop = run.first.event + 1 if run.first else run.answer.events
+        text = page(Show(timeline, start=max(0, stop - _EVENTS_BEFORE), stop=stop), student, report=text)
+    else:
+        text = text_page(student, text)
+    with whole_file(path) as file:
+        file.write(text.encode(errors="replace"))

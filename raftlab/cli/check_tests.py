@@ -1,0 +1,88 @@
+"""`raftlab check -- COMMAND`: run the tests, and say how far they are."""
+
+from __future__ import annotations
+
+import sys
+from contextlib import closing
+from pathlib import Path
+from tempfile import TemporaryDirectory
+from typing import Final
+
+import click
+
+from raftlab.cli.output import say
+from raftlab.core.errors import RaftlabError
+from raftlab.own_raft.folders import cores
+from raftlab.own_raft.runs import OUTPUT, Run, keep, run_tests
+from raftlab.own_raft.suites import can_run_together, find_tests
+
+NOTHING_RECORDED: Final = """the tests recorded nothing, so no rule was checked.
+  1. Save the recorder beside your code. `raftlab adapter --help` shows how.
+  2. Start the recorder when a node starts. The first lines of its file show how.
+  3. If a script or a container starts your nodes, give them the environment variable RAFTLAB."""
+
+
+def run_command(
+    command: list[str],
+    names: tuple[str, ...],
+    times: int,
+    jobs: int | None,
+    timeout_s: float,
+    folder: Path | None,
+    grades: bool,
+) -> tuple[list[Run], bool]:
+    """Return the finished runs, and whether Ctrl+C has stopped the others. `grades`: go on without recordings."""
+    if folder:
+        folder.mkdir(parents=True, exist_ok=True)
+        if any(folder.iterdir()):
+            raise RaftlabError(f"{folder} is not empty. Name a new folder with -o")
+    runs: list[Run] = []
+    interrupted = False
+    with TemporaryDirectory(prefix="raftlab-") as scratch:
+        tests = find_tests(command, names, Path(scratch))
+        total = len(tests) * times
+        if jobs is None and total > 1 and not can_run_together(command):
+            say("raftlab runs one test at a time. If your tests share no ports or files, add `-j 4`.", err=True)
+            jobs = 1
+        try:
+            _progress(runs, total)
+            with closing(run_tests(tests, times, jobs or cores(), timeout_s, Path(scratch))) as running:
+                for run in running:
+                    runs.append(run)
+                    _progress(runs, total)
+                    if not grades and not any(it.answer for it in runs) and {it.test for it in runs} == set(tests):
+                        break
+        except KeyboardInterrupt:
+            if not runs:
+                raise
+            interrupted = True
+        finally:
+            if sys.stderr.isatty():
+                click.echo("\r\x1b[K", nl=False, err=True)
+            keep(runs, folder or _next_folder())
+    if command in tests.values() and any(it.first and it.first.invariant == "Persistent State" for it in runs):
+        say("Does this command run several tests? Then a new cluster looks like lost data. Use --test.", err=True)
+    order = list(tests)
+    return sorted(runs, key=lambda it: order.index(it.test)), interrupted
+
+
+def print_failure(run: Run) -> None:
+    """Print what a failed test has said."""
+    if run.result == "timeout":
+        say(f"{run.test} didn't end in time. Look for a deadlock, or give it more time with --timeout.", "")
+    if run.output:
+        say(f"The last lines of {run.stem}{OUTPUT}:", *(f"  {it}" for it in run.output.splitlines()), "")
+
+
+def _next_folder() -> Path:
+    """Return a new folder. A rare failure from an earlier check must not get lost."""
+    numbers = [int(it.name) for it in Path("raftlab-runs").glob("*") if it.name.isdecimal()]
+    return Path("raftlab-runs", str(max(numbers, default=0) + 1))
+
+
+def _progress(runs: list[Run], total: int) -> None:
+    if sys.stderr.isatty():
+        wrong = sum(it.went_wrong for it in runs)
+        click.echo(
+            f"\rFinished runs: {len(runs)} of {total}. With a problem: {wrong}. Ctrl+C stops here.", nl=False, err=True
+        )

@@ -1,0 +1,65 @@
+"""Check the recordings of a whole class, on all cores."""
+
+from __future__ import annotations
+
+import os
+import signal
+from collections.abc import Callable, Sequence
+from concurrent.futures import ProcessPoolExecutor
+from pathlib import Path
+from typing import Final, TypeVar
+
+from raftlab.core.errors import RaftlabError
+from raftlab.own_raft.runs import Run
+
+_ENDINGS: Final = (".jsonl", ".jsonl.gz", ".jsonl.zst", ".ndjson")
+A = TypeVar("A")
+B = TypeVar("B")
+
+
+def cores() -> int:
+    """Return how many cores this process can use."""
+    return len(os.sched_getaffinity(0)) if hasattr(os, "sched_getaffinity") else os.cpu_count() or 1
+
+
+def on_all_cores(function: Callable[[A], B], tasks: Sequence[A], jobs: int) -> list[B]:
+    """Return the result for each task."""
+    if (jobs := min(jobs, len(tasks))) <= 1:
+        return list(map(function, tasks))
+    pool = ProcessPoolExecutor(jobs, initializer=signal.signal, initargs=(signal.SIGINT, signal.SIG_IGN))
+    try:
+        return list(pool.map(function, tasks))
+    finally:
+        pool.shutdown(cancel_futures=True)
+
+
+def check_class(paths: Sequence[str], jobs: int) -> dict[str, list[Run]]:
+    """Return the runs of each student. A student is a folder or a recording: in the only path, or one of several."""
+    places = {it: Path(it) for it in paths}
+    if len(paths) == 1:
+        inside = sorted(it for it in Path(paths[0]).glob("[!.]*") if it.is_dir() or it.name.endswith(_ENDINGS))
+        places = {it.name: it for it in inside}
+    files = {name: _recordings(place) for name, place in places.items()}
+    if not any(files.values()):
+        raise RaftlabError(f"{paths[0]} has no recordings. Name a folder with files that end in .jsonl")
+    runs = {it.test: it for it in on_all_cores(_read, [it for each in files.values() for it in each], jobs)}
+    if not any(map(Path.is_dir, places.values())) and (cluster := _one_cluster(paths[0], list(runs.values()))):
+        return {paths[0]: cluster}
+    students = {name: [runs[it] for it in each] for name, each in files.items()}
+    return {name: _one_cluster(name, each) or each or [Run(name)] for name, each in students.items()}
+
+
+def _recordings(place: Path) -> list[str]:
+    if not place.is_dir():
+        return [str(place)]
+    return sorted(str(it) for it in place.rglob("[!.]*") if it.name.endswith(_ENDINGS) and it.is_file())
+
+
+def _read(file: str) -> Run:
+    return Run(file).read(file)
+
+
+def _one_cluster(name: str, runs: list[Run]) -> list[Run]:
+    """Check the files together if each has one node of its own. Otherwise return no run."""
+    nodes = {it.answer.nodes for it in runs if it.answer and len(it.answer.nodes) == 1}
+    return [Run(name).read(*(it.test for it in runs))] if len(nodes) == len(runs) > 1 else []

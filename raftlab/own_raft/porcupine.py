@@ -1,0 +1,157 @@
+"""Read the page that MIT's tests write with Porcupine: the clients' requests, and the notes of the test.
+
+The page has its data as one line of JSON. Times are nanoseconds, since 1970 or since the start of the process.
+From Porcupine 1.0.2 on, `Start` and `End` only give the order, and only requests also have their real times.
+"""
+
+from __future__ import annotations
+
+from bisect import bisect_right
+from heapq import merge
+from typing import Final, NamedTuple
+
+import msgspec
+from msgspec import Struct
+from msgspec.structs import replace
+
+from raftlab.core.errors import TraceError
+from raftlab.core.events import ClusterCreated, SourceNoted
+from raftlab.core.origin import Origin
+from raftlab.files import JSON_ERRORS
+from raftlab.importers.imported import FileReport, Imported
+from raftlab.importers.printable import printable
+from raftlab.importers.source import Source, open_unpacked
+
+_YEAR_2001_NS: Final = 10**18
+_MOST_BYTES: Final = 256 << 20
+_SAME_RUN_US: Final = 1_000_000
+
+
+class _Bar(Struct, rename="pascal"):
+    start: int
+    end: int
+    description: str
+    client_id: int = 0
+    tag: str = ""
+    original_start: int | None = None
+    original_end: int | None = None
+
+
+class _Step(Struct, rename="pascal"):
+    index: int
+
+
+class _Key(Struct, rename="pascal"):
+    history: list[_Bar]
+    partial_linearizations: list[list[_Step]] | None = None
+
+
+class _Page(Struct, rename="pascal"):
+    partitions: list[_Key] | None = None
+    annotations: list[_Bar] | None = None
+
+
+class Moment(NamedTuple):
+    """The start or the end of a request or a note. `is_wrong`: no order of the requests explains this answer."""
+
+    at_us: int
+    text: str
+    is_wrong: bool = False
+
+
+class History(NamedTuple):
+    """The moments of a page in their order. `is_placed`: their times are times of the recording."""
+
+    moments: list[Moment]
+    origin: Origin
+    is_placed: bool
+    note: str
+
+
+def recognises(head: bytes) -> bool:
+    """Return whether a file that begins with these bytes is a page of Porcupine."""
+    return b"<title>Porcupine</title>" in head[:1000]
+
+
+def read_history(source: Source, trace: Imported | None) -> History:
+    """Read a page, and place it in the time of a recording. Raise TraceError if it is damaged or from another run."""
+    page, origin = _decode(source)
+    rows = sorted(_rows(page), key=lambda it: it[0])
+    if not rows:
+        raise TraceError("this page has no requests and no notes. Open the page of a failed test", file=source.name)
+    requests = [it for key in page.partitions or () for it in key.history]
+    pairs = [pair for it in requests for pair in ((it.start, it.original_start), (it.end, it.original_end))]
+    real = sorted((order, ns) for order, ns in pairs if ns is not None)
+    if real:
+        rows = [(real[max(0, bisect_right(real, at, key=lambda it: it[0]) - 1)][1], a, b) for at, a, b in rows]
+    since_1970 = rows[-1][0] > _YEAR_2001_NS
+    if trace is None or trace.unit != "clock" or not (since_1970 or requests):
+        note = "One of the files has no times. So raftlab can't show the states of the nodes beside these lines."
+        if trace is None:
+            note = "To see the states of the nodes, also name the recording of the same run."
+        end = trace.events[-1].at_us if trace else 0
+        return History([Moment(end + at, *row[1:]) for at, row in enumerate(rows, 1)], origin, False, note)
+    first, last = trace.events[0].at_us, trace.events[-1].at_us
+    start, note = 0, ""
+    if not since_1970:
+        start, note = first, "The page doesn't say when the test started. Its times can be a few milliseconds late."
+    elif rows[0][0] // 1000 > last + _SAME_RUN_US or rows[-1][0] // 1000 < first:
+        raise TraceError("this page and the recording have different times. Name files of one run", file=source.name)
+    elif real and page.annotations:
+        note = "The notes of the test have no times. Each note has the time of a request next to it."
+    moments = [Moment(max(first, start + min(ns, 1 << 63) // 1000), text, is_wrong) for ns, text, is_wrong in rows]
+    return History(sorted(moments, key=lambda it: it.at_us), origin, True, note)
+
+
+def with_history(trace: Imported | None, source: Source) -> Imported:
+    """Return the trace with one more event for each moment of the page."""
+    history = read_history(source, trace)
+    trace = trace or Imported([ClusterCreated(0, None, None, None)], [None], (), (), "step", [])
+    note = [Moment(history.moments[0].at_us, history.note.removesuffix("."))] if history.note else []
+    added = [(-1, SourceNoted(it.at_us, None, None, None, it.text)) for it in note + history.moments]
+    merged = list(merge(enumerate(trace.events), added, key=lambda it: it[1].at_us))
+    moved = {old: new for new, (old, _) in enumerate(merged)}
+    return replace(
+        trace,
+        events=[it if it.cause is None else replace(it, cause=moved[it.cause]) for _, it in merged],
+        origins=[history.origin if old < 0 else trace.origins[old] for old, _ in merged],
+        files=[*trace.files, FileReport(source.name, "porcupine", 1, 1, len(added))],
+    )
+
+
+def _decode(source: Source) -> tuple[_Page, Origin]:
+    try:
+        with open_unpacked(source.path) as file:
+            before, _, after = file.read(_MOST_BYTES).partition(b"const data = ")
+        data = msgspec.json.decode(after.partition(b"\n")[0].rstrip(b"; \r"), type=_Page | list[_Key], strict=False)
+    except (*JSON_ERRORS, EOFError):
+        raise TraceError("raftlab can't read the data in this page. Copy the file again", file=source.name) from None
+    return _Page(data) if isinstance(data, list) else data, Origin(source.name, before.count(b"\n") + 1)
+
+
+def _rows(page: _Page) -> list[tuple[int, str, bool]]:
+    rows = []
+    for key in page.partitions or ():
+        explained = {it.index for it in max(key.partial_linearizations or [[]], key=len)}
+        wrong = min(
+            (it for at, it in enumerate(key.history) if at not in explained), key=lambda it: it.end, default=None
+        )
+        for it in key.history:
+            request, _, answer = map(_short, it.description.partition(" -> "))
+            text = f"Client {it.client_id} gets the answer to `{request}`"
+            if it is wrong:
+                text = f"Porcupine can't explain the answer to client {it.client_id}: `{_short(it.description)}`"
+            elif answer:
+                text = f"Client {it.client_id} gets `{answer}` for `{request}`"
+            rows += [(it.start, f"Client {it.client_id} sends `{request}`", False), (it.end, text, it is wrong)]
+    for it in page.annotations or ():
+        tag, text = _short(it.tag.removeprefix("$ ")), _short(it.description)
+        if text:  # The result of a check is known only at its end.
+            rows.append((max(it.start, it.end) if tag == "Checker" else it.start, f"{tag}: `{text}`", False))
+        if text and tag == "Failure":
+            rows.append((it.end, f"The test ends `{text}`", False))
+    return rows
+
+
+def _short(text: str) -> str:
+    return printable(text if len(text) <= 80 else f"{text[:30]}…{text[-45:]}")

@@ -1,0 +1,66 @@
+"""Run commands so that none of their processes is left behind."""
+
+from __future__ import annotations
+
+import os
+import signal
+import subprocess
+import time
+from collections.abc import Iterator
+from contextlib import contextmanager, suppress
+from pathlib import Path
+
+from raftlab.core.errors import RaftlabError
+
+
+class Process:
+    """A running command in a process group of its own. Everything that it prints goes to the file `output`."""
+
+    def __init__(self, command: list[str], output: Path, timeout_s: float, **variables: str) -> None:
+        self._deadline = time.monotonic() + timeout_s
+        with output.open("wb") as file:
+            try:
+                self._process = subprocess.Popen(
+                    command,
+                    stdin=subprocess.DEVNULL,
+                    stdout=file,
+                    stderr=file,
+                    env=os.environ | variables,
+                    start_new_session=True,
+                )
+            except FileNotFoundError:
+                raise RaftlabError(f"there is no program `{command[0]}`. Check the command after `--`") from None
+
+    def result(self) -> str | None:
+        """Return "passed", "failed" or "timeout", or None while the command still has time."""
+        if (code := self._process.poll()) is not None:
+            return "failed" if code else "passed"
+        return "timeout" if time.monotonic() > self._deadline else None
+
+    def stop(self) -> None:
+        """End all processes of the group. A finished test can still have running nodes."""
+        with suppress(ProcessLookupError, PermissionError):
+            os.killpg(self._process.pid, signal.SIGKILL)
+        self._process.wait()
+
+
+@contextmanager
+def without_signals() -> Iterator[None]:
+    """Delay Ctrl+C until the end of the block. Otherwise it could come before we have noted a new process."""
+    received: list[int] = []
+    numbers = (signal.SIGINT, signal.SIGTERM, signal.SIGHUP)
+    before = {it: signal.signal(it, lambda number, _: received.append(number)) for it in numbers}
+    try:
+        yield
+    finally:
+        for number, handler in before.items():
+            signal.signal(number, handler)
+        if received:
+            signal.raise_signal(received[0])
+
+
+def last_lines(output: Path, count: int = 12) -> str:
+    """Return the end of what a command has printed."""
+    with output.open("rb") as file:
+        file.seek(max(0, output.stat().st_size - 4000))
+        return "\n".join(file.read().decode(errors="replace").expandtabs(4).rstrip().splitlines()[-count:])

@@ -1,0 +1,129 @@
+"""Run tests with the recorder on, and keep the runs in which something went wrong."""
+
+from __future__ import annotations
+
+import re
+import shutil
+import time
+from collections import Counter
+from collections.abc import Generator
+from itertools import islice
+from pathlib import Path
+from typing import Any, Final
+
+from msgspec import Struct
+
+from raftlab.core.errors import TraceError
+from raftlab.own_raft.answer import Answer, Finding, check
+from raftlab.own_raft.processes import Process, last_lines, without_signals
+from raftlab.own_raft.suites import Tests
+
+RECORDING, OUTPUT, PORCUPINE = ".jsonl", ".txt", ".porcupine.html"
+_ENDINGS: Final = (RECORDING, OUTPUT, PORCUPINE)
+
+
+class Run(Struct):
+    """One run of a test, or a recording that existed before."""
+
+    test: str
+    answer: Answer | None = None
+    error: str = ""  # why the recording can't be read
+    result: str = ""  # "passed", "failed", "timeout", or "" if raftlab didn't run the test
+    output: str = ""  # the last lines that the test has printed
+    stem: str = ""  # the path of the run's files, without their endings
+
+    @property
+    def first(self) -> Finding | None:
+        """The first broken rule."""
+        return self.answer.first if self.answer else None
+
+    @property
+    def failed(self) -> bool:
+        """Whether the test itself has failed."""
+        return self.result in ("failed", "timeout")
+
+    @property
+    def went_wrong(self) -> bool:
+        """Whether the run is worth keeping."""
+        return bool(self.first or self.failed or self.error)
+
+    def rank(self) -> tuple[int, ...]:
+        """Return a key that sorts the most helpful run first: a short one with a broken rule."""
+        has_hint = self.first or (self.answer and self.answer.notes)
+        return not self.first, not self.error, not self.failed, not has_hint, self.answer.lines if self.answer else 0
+
+    def read(self, *files: str) -> Run:
+        """Check the recording, and return this run."""
+        try:
+            self.answer = check(*files)
+        except TraceError as error:
+            self.error = str(error)
+        return self
+
+    def as_json(self) -> dict[str, Any]:
+        """Return what `--format json` prints. `file` is null if no recording is kept."""
+        found = self.answer.as_json() if self.answer else {"file": self.test, "lines": 0, "events": 0, "broken": []}
+        if self.result:
+            is_kept = self.went_wrong and (self.answer or self.error)
+            found |= {"test": self.test, "result": self.result, "file": self.stem + RECORDING if is_kept else None}
+        return found | ({"error": self.error} if self.error else {})
+
+
+def run_tests(tests: Tests, times: int, jobs: int, timeout_s: float, scratch: Path) -> Generator[Run, None, None]:
+    """Yield each run when it ends. Closing the generator ends all processes."""
+    waiting = enumerate(name for _ in range(times) for name in tests)
+    running: dict[Process, Run] = {}
+    try:
+        while True:
+            for number, name in islice(waiting, jobs - len(running)):
+                stem = str(scratch / str(number))
+                files = {"RAFTLAB": stem + RECORDING, "VIS_FILE": stem + PORCUPINE}  # MIT's tests read VIS_FILE.
+                with without_signals():
+                    running[Process(tests[name], Path(stem + OUTPUT), timeout_s, **files)] = Run(name, stem=stem)
+            if not running:
+                return
+            time.sleep(0.02)
+            for process in list(running):
+                if result := process.result():
+                    process.stop()
+                    yield _finish(running.pop(process), result)
+    finally:
+        with without_signals():
+            for process in running:
+                process.stop()
+
+
+def _finish(run: Run, result: str) -> Run:
+    run.result, run.output = result, last_lines(Path(run.stem + OUTPUT))
+    if (recording := Path(run.stem + RECORDING)).is_file() and recording.stat().st_size:
+        run.read(str(recording))
+    if not run.went_wrong:
+        for ending in _ENDINGS:
+            Path(run.stem + ending).unlink(missing_ok=True)
+    return run
+
+
+def keep(runs: list[Run], folder: Path) -> None:
+    """Move the runs that went wrong into the folder. For each test, number 1 is the most helpful run."""
+    kept = sorted((it for it in runs if it.went_wrong), key=Run.rank)
+    numbers: Counter[str] = Counter()
+    for run in kept:
+        folder.mkdir(parents=True, exist_ok=True)
+        name = re.sub(r"\W+", "-", run.test.rpartition("::")[2])[:60].strip("-") or "test"
+        numbers[name.lower()] += 1
+        stem = str(folder / f"{name}.{numbers[name.lower()]}")
+        for ending in _ENDINGS:
+            if Path(run.stem + ending).exists():
+                shutil.move(run.stem + ending, stem + ending)
+        run.stem, run.output = stem, run.output.replace(run.stem, stem)
+    for run in kept:
+        if run.answer or run.error:
+            run.read(run.stem + RECORDING)  # The answer must name the new file.
+
+
+def by_test(runs: list[Run]) -> dict[str, list[Run]]:
+    """Return the runs of each test, with the most helpful run first."""
+    tests: dict[str, list[Run]] = {it.test: [] for it in runs}
+    for run in sorted(runs, key=Run.rank):
+        tests[run.test].append(run)
+    return tests

@@ -1,0 +1,109 @@
+"""Make one command for each test. Two clusters in one recording would look like broken rules."""
+
+from __future__ import annotations
+
+import os
+import re
+import shlex
+import time
+from contextlib import ExitStack
+from itertools import pairwise
+from pathlib import Path
+from typing import Final
+
+from raftlab.core.errors import RaftlabError
+from raftlab.own_raft.processes import Process, last_lines, without_signals
+
+Tests = dict[str, list[str]]
+"""The command for each test, by the name of the test."""
+
+_BUILD_TIMEOUT_S: Final = 600
+_PORTS_OR_FILES: Final = re.compile(
+    rb'(?i:socket|localhost|sqlite|\bport\b)|127\.0\.0\.1|"net["/]|\b(net|fs)::|\bopen\(|write_(text|bytes)'
+    rb"|os\.Create\(|OpenFile|WriteFile|\.Open\("
+)
+
+
+def find_tests(command: list[str], names: tuple[str, ...], scratch: Path) -> Tests:
+    """Return the tests of a command. An unknown command is one test. Raise RaftlabError if there is no test."""
+    start = [Path(it).name for it in command[:3]]
+    if names:
+        if not any("{}" in it for it in command):
+            raise RaftlabError("with --test, write {} in the command where the name of the test belongs")
+        tests = {name: [it.replace("{}", name) for it in command] for name in names}
+    elif start[:2] == ["go", "test"]:
+        tests = _go(command, scratch)
+    elif start[:2] == ["cargo", "test"]:
+        tests = _cargo(command, scratch)
+    elif "pytest" in start:
+        tests = _pytest(command, start.index("pytest") + 1, scratch)
+    else:
+        tests = {Path(command[-1]).stem if os.path.isfile(command[-1]) else start[0]: command}
+    if not tests:
+        raise RaftlabError(f"`{shlex.join(command)}` finds no test. Check the folder and the names of the tests")
+    return tests
+
+
+def can_run_together(command: list[str]) -> bool:
+    """Guess from the code in the current folder whether two runs share no port and no file."""
+    if not re.fullmatch(r"go|cargo|pytest|python[\d.]*", Path(command[0]).name):
+        return False
+    code: list[Path] = []
+    for number, (folder, folders, files) in enumerate(os.walk(".")):
+        folders[:] = [it for it in folders if not it.startswith(".") and it not in ("target", "venv", "raftlab-runs")]
+        code += [Path(folder, it) for it in files if it.endswith((".go", ".py", ".rs")) and "raftlab" not in it]
+        if number + len(code) > 1000:
+            return False
+    return bool(code) and not any(it.is_file() and _PORTS_OR_FILES.search(it.read_bytes()) for it in code)
+
+
+def _go(command: list[str], scratch: Path) -> Tests:
+    flags, others, words = {"run": "."}, [], iter(command[2:])
+    for word in words:
+        if found := re.fullmatch(r"--?(?:test\.)?(run|count)(?:=(.*))?", word):
+            flags[found[1]] = next(words, "") if found[2] is None else found[2]
+        else:
+            others.append(word)
+    pattern, slash, subtests = flags["run"].partition("/")
+    start = [*command[:2], "-count=1"]  # Go must not answer from its cache.
+    if set(others) <= {"-race", "-v", "-vet=off", "."}:  # Then one build is enough for all runs.
+        start = [str(scratch / "tests")]
+        _output([*command[:2], "-c", "-o", *start, *others], scratch)
+        others = ["-test.v"] if "-v" in others else []
+        if not os.path.exists(start[0]):
+            return {}
+    names = re.findall(r"(?m)^Test\w*$", _output([*start, f"-test.list={pattern or '.'}", *others], scratch))
+    return {name: [*start, f"-test.run=^{name}${slash}{subtests}", *others] for name in names}
+
+
+def _cargo(command: list[str], scratch: Path) -> Tests:
+    start = command if "--" in command else [*command, "--"]
+    names = re.findall(r"(?m)^(\S+): test$", _output([*start, "--list"], scratch))
+    exact = [it for it in start if it != "--exact"] + ["--exact"]
+    # The user's filter can be the whole name of another test.
+    return {name: [*exact, name, *(f"--skip={it}" for it in names if it != name and it in command)] for name in names}
+
+
+def _pytest(command: list[str], first_argument: int, scratch: Path) -> Tests:
+    listed = _output([*command, "--collect-only", "--verbosity=-1", "--rootdir=."], scratch)
+    options = [
+        word
+        for before, word in pairwise(command[first_argument - 1 :])
+        if before in ("-c", "-k", "-m", "-p", "--ignore", "--deselect") or not os.path.exists(word.partition("::")[0])
+    ]
+    return {name: [*command[:first_argument], *options, name] for name in re.findall(r"(?m)^\S.*\.py::.+$", listed)}
+
+
+def _output(command: list[str], scratch: Path) -> str:
+    output = scratch / "output"
+    with ExitStack() as stack:
+        with without_signals():
+            process = Process(command, output, _BUILD_TIMEOUT_S)
+            stack.callback(process.stop)
+        while not (result := process.result()):
+            time.sleep(0.02)
+    if result != "passed":
+        raise RaftlabError(
+            f"the tests don't start. Make your command work without raftlab first:\n{last_lines(output)}"
+        )
+    return output.read_text(encoding="utf-8", errors="replace")

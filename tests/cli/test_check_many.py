@@ -1,0 +1,172 @@
+"""`raftlab check` with a command, a class, reports, and pages of Porcupine."""
+
+import json
+import os
+import shutil
+import signal
+import subprocess
+import sys
+from pathlib import Path
+
+import pytest
+from click.testing import CliRunner
+
+from raftlab.cli import main
+from raftlab.own_raft.suites import can_run_together, find_tests
+from tests.cli.test_adapter import PROGRAMS
+
+START_S = 1_800_000_000
+
+
+@pytest.fixture(autouse=True)
+def _in_an_empty_folder(tmp_path, monkeypatch) -> None:
+    monkeypatch.chdir(tmp_path)
+
+
+def raftlab(words: str, *more: str):
+    return CliRunner().invoke(main, [*words.split(), *more], catch_exceptions=False)
+
+
+def record(name: str, *votes: str) -> None:
+    """Write a recording with one line each second: S1 and S2 are candidates, and then S3 votes."""
+    states = [("S1", "candidate", "S1"), ("S2", "candidate", "S2"), *(("S3", "follower", it) for it in votes)]
+    Path(name).parent.mkdir(parents=True, exist_ok=True)
+    with open(name, "w") as file:
+        for t, (node, role, vote) in enumerate(states, START_S):
+            print(
+                json.dumps({"t": t, "node": node, "term": 1, "role": role, "vote": vote, "commit": 0, "last": 0}),
+                file=file,
+            )
+
+
+def test_the_example_breaks_a_rule_until_it_has_the_repair_from_the_docs() -> None:
+    Path("raftlab_recorder.py").write_text(raftlab("adapter python").stdout)
+    code = raftlab("adapter python --example").stdout.replace("import random", "import random; random.seed(11)")
+    Path("bug.py").write_text(code)
+    Path("good.py").write_text(code.replace("if up_to_date:", "if up_to_date and self.voted_for in (None, candidate):"))
+
+    ran = raftlab("check --test bug --test good --", sys.executable, "{}.py")
+
+    assert "bug    passed   Vote Once broken\n  good   passed   no rule broken" in ran.stdout
+
+
+def test_only_bad_runs_are_kept_the_shortest_first_and_older_ones_stay() -> None:
+    record("in/a", "S1", "S1", "S2")
+    record("in/b", "S1")
+    record("in/c", "S1", "S2")
+    record("raftlab-runs/1/old.jsonl")
+
+    ran = raftlab("check -n 3 -- sh -c", 'set in/*; mv $1 "$RAFTLAB"')
+
+    kept = {it.name: it.read_text().count("\n") for it in Path("raftlab-runs").glob("*/*.jsonl")}
+    assert (ran.exit_code, kept) == (1, {"old.jsonl": 2, "sh.1.jsonl": 4, "sh.2.jsonl": 5})
+    assert "raftlab debug raftlab-runs/2/sh.1.jsonl" in ran.stdout
+
+
+@pytest.mark.parametrize(
+    ("words", "advice"),
+    [
+        ("-n 999999 -- true", "raftlab adapter"),
+        ("-- no-such", "no program"),
+        ("go test -run 3A", "`--`"),
+        (".", ".jsonl"),
+    ],
+)
+def test_a_mistake_gets_advice(words, advice) -> None:
+    ran = raftlab(f"check {words}")
+
+    assert ran.exit_code == 2
+    assert advice in ran.stderr
+
+
+@pytest.mark.parametrize("stop", [signal.SIGINT, signal.SIGTERM, None])
+def test_no_process_is_left_after_a_signal_or_a_hang(stop) -> None:
+    os.mkfifo("alive")
+    script = "trap '' INT TERM; (echo up; sleep 45; echo left) > alive & wait"
+    command = [sys.executable, "-m", "raftlab", "check", f"--timeout={999 if stop else 3}", "--", "sh", "-c", script]
+    with (
+        subprocess.Popen(command, preexec_fn=lambda: signal.signal(signal.SIGINT, signal.SIG_DFL)) as process,
+        open("alive") as alive,
+    ):
+        alive.readline()
+        if stop:
+            process.send_signal(stop)
+        assert alive.read() == ""
+
+
+@pytest.mark.skipif(not shutil.which("go"), reason="go is not installed")
+def test_each_test_of_go_runs_alone() -> None:
+    shutil.copytree(PROGRAMS, ".", dirs_exist_ok=True)
+    Path("raftlab.go").write_text(raftlab("adapter go").stdout)
+
+    runs = json.loads(raftlab("check --format json -- go test -vet=off -count 3 -run=Steps|Fails").stdout)
+
+    assert {it["test"]: (it["result"], it["lines"]) for it in runs} == {
+        "TestSteps": ("passed", 4),
+        "TestFails": ("failed", 0),
+    }
+
+
+def test_each_test_of_pytest_runs_alone_and_ports_forbid_parallel_runs(tmp_path, monkeypatch) -> None:
+    monkeypatch.setenv("PYTEST_DISABLE_PLUGIN_AUTOLOAD", "1")
+    Path("test_a.py").write_text("def test_x(): pass\ndef test_y(): pass")
+    start = [sys.executable, "-m", "pytest", "-v"]
+
+    tests = find_tests([*start, "test_a.py"], (), tmp_path)
+
+    assert list(tests.values()) == [[*start, "test_a.py::test_x"], [*start, "test_a.py::test_y"]]
+    assert can_run_together(start)
+    Path("node.py").write_text("import socket")
+    assert not can_run_together(start)
+
+
+@pytest.mark.parametrize(("option", "scores"), [("", [1, 1, 1, 0]), ("--strict", [1, 0, 0, 0])])
+def test_a_broken_rule_costs_a_point_only_if_the_teacher_asks(option, scores) -> None:
+    record("good", "S1")
+    record("bug", "S1", "S2")
+    Path("empty").touch()
+
+    raftlab(f"check --gradescope r {option} --test good --test bug --test empty --test no -- sh -c", 'cp {} "$RAFTLAB"')
+
+    tests = json.loads(Path("r").read_text())["tests"]
+    assert [it["score"] for it in tests] == scores
+    assert "S3 votes twice" in tests[1]["output"]
+
+
+def test_each_student_gets_a_page_even_with_a_damaged_file() -> None:
+    record("class/ada/<b>.jsonl", "S1", "S2")
+    record("class/bob/a.jsonl", "S1")
+    Path("class/bob/b.jsonl").write_text("hello")
+    Path("class/eve").mkdir()
+
+    ran = raftlab("check class -j 2 --html pages")
+
+    pages = {it.stem: it.read_text() for it in Path("pages").iterdir()}
+    assert ran.exit_code == 1
+    assert "<h1>S3 votes twice" in pages["ada"]
+    assert "<b>.jsonl" not in pages["ada"]
+    assert "not a recording" in pages["bob"]
+    assert "no recording" in pages["eve"]
+
+
+@pytest.mark.parametrize(
+    "times",
+    [
+        {"Start": 5, "End": 15 * 10**8},
+        {"Start": START_S * 10**9, "End": START_S * 10**9 + 15 * 10**8},
+        {"Start": 0, "End": 100, "OriginalStart": f"{START_S}000000000", "OriginalEnd": f"{START_S + 1}500000000"},
+    ],
+)
+def test_a_request_from_porcupine_is_shown_beside_the_states_at_its_time(times) -> None:
+    record("a.jsonl", "S1")
+    keys = [{"History": [{"ClientId": 4, "Description": "get('x') -> '1'", **times}], "PartialLinearizations": []}]
+    data = keys if times["Start"] == 5 else {"Partitions": keys}
+    Path("p.html").write_text(f"<title>Porcupine</title>\nconst data = {json.dumps(data)}\n")
+
+    ran = raftlab("check a.jsonl p.html")
+    events = [json.loads(it) for it in raftlab("events p.html a.jsonl --format json").stdout.splitlines()]
+
+    assert ran.exit_code == 1
+    assert "candidate 1 0  candidate 1 0  -   Porcupine can't explain" in ran.stdout
+    assert {events[it["cause"]]["kind"] for it in events if it["kind"] == "VoteGranted"} == {"BecameCandidate"}
+    assert "Client 4 sends" in raftlab("events p.html").stdout
