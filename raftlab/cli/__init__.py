@@ -24,7 +24,7 @@ COMMANDS: Final[dict[str, str]] = {
     "debug": "Step through a trace, or through the logs of a real cluster.",
     "diagnose": "Read the logs of a cluster, and say what went wrong.",
     "check": "Check your own Raft, and show the first rule that breaks.",
-    "etcd": "Explain and check the configuration files of etcd.",
+    "etcd": "Start, watch and measure a real etcd, or check its settings.",
     "adapter": "Print the recorder for your own Raft in Go, Python, Rust or Java.",
     "run": "Run a scenario, and check the rules of Raft.",
     "scenarios": "List the scenarios that come with raftlab.",

@@ -7,6 +7,7 @@ from typing import Any
 
 import click
 
+from raftlab.cli.etcd_live import attach, up
 from raftlab.cli.options import format_option
 from raftlab.cli.output import print_json, say
 from raftlab.lab.config_check import check
@@ -17,6 +18,10 @@ from raftlab.lab.etcd_settings import settings
 @click.group("etcd", epilog="\b\nExample:\n  raftlab etcd config /etc/etcd/etcd.conf")
 def command() -> None:
     """Work with a real etcd."""
+
+
+command.add_command(up)
+command.add_command(attach)
 
 
 @command.command("config", epilog="\b\nExample:\n  raftlab etcd config n1.conf n2.conf n3.conf")

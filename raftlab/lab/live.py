@@ -82,6 +82,7 @@ class LiveEtcd:
             stack.enter_context(self.cluster)
             self._journal = Journal(self.cluster.folder)
             stack.callback(self._close)
+            self._journal.write("created", *self.cluster.nodes)
             for name in self.cluster.nodes:
                 self._in_background(partial(self._keep_polling, name))
             self.cluster.wait_for_leader()  # Now a WAL has the names of all nodes.
@@ -262,7 +263,7 @@ class LiveEtcd:
             if reads:
                 value = endpoint.get(text, serializable=reads == "serializable")
                 answer = e.ReadAnswered(
-                    0, name, None, None, f"{client}:{sequence}", text, value, client, sequence, reads
+                    0, name, None, None, f"{client}/{sequence}@{name}", text, value, client, sequence, reads
                 )
             elif request := _request(text):
                 endpoint.call(*request)

@@ -15,6 +15,7 @@ from raftlab.importers.etcd.wal.records import Reading, Stored
 from raftlab.importers.fact import Fact
 from raftlab.importers.imported import FileReport
 from raftlab.lab.cluster import EtcdNode
+from raftlab.lab.wire import shortened
 
 
 class NodeFiles:
@@ -42,7 +43,7 @@ class NodeFiles:
         facts, self._wal.facts = self._wal.facts, []
         for entry in (fact.payload.entry for fact in facts if isinstance(fact.payload, Stored)):
             self._terms[entry.index] = entry.term
-            yield entry, self._terms.get(entry.index - 1, 0)
+            yield shortened(entry), self._terms.get(entry.index - 1, 0)
 
     def new_lines(self, size: int) -> list[Fact]:
         """Return the facts of the new lines in the first `size` bytes of the log file."""

@@ -121,7 +121,8 @@ class Server:
                 # The node that answers a stream is the sender of its messages.
                 self._stream((name, other), (append_frames if "/msgapp/" in path else message_frames)(answer), caller)
             else:
-                caller.sendall(answer.read())
+                for piece in iter(answer.read1, b""):  # etcd can need 5 s to close the connection.
+                    caller.sendall(piece)
 
     def _stream(self, link: Link, frames: Frames, receiver: socket.socket) -> None:
         """Pass on the frames of a stream, in their order."""

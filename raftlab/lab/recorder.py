@@ -68,6 +68,12 @@ class Recorder(Builder):
 
     # --- the kinds of records ----------------------------------------------------------------------------------------
 
+    def created(self, at_us: int, *names: str) -> None:
+        """The cluster starts. The screens will show the nodes in this order."""
+        self.trace.turn_to(at_us, None)
+        for name in names:
+            self.trace.emit(e.NodeObserved, name, id=self._files[name].id or UNKNOWN)
+
     def logged(self, at_us: int, name: str, size: int) -> None:
         """A node's log file has this size."""
         files = self._files[name]
@@ -188,6 +194,7 @@ class Recorder(Builder):
 
     def _read_line(self, fact: Fact) -> str:
         member, handler = self.member(fact.node), HANDLERS[fact.form]
+        first = len(self.trace.events)
         if fact.form == "became_leader":
             self.leaders[fact.args[0]] = fact
             self.observer.elected.add((member.id, int(fact.args[0])))
@@ -195,9 +202,17 @@ class Recorder(Builder):
             self._extend_log(member, int(fact.args[4]), int(fact.args[5]))
         if not isinstance(handler, str):
             handler(self, member, fact)
+        if fact.form == "config" and member["role"] is LEADER:
+            self._find_config_entry(member, first)
         if fact.form != "note":
             member.previous = fact
         return fact.form
+
+    def _find_config_entry(self, leader: Member, position: int) -> None:
+        """Add the index to a leader's ConfigChanged. A leader accepts only one membership change at a time."""
+        for event in self.trace.events[position : position + 1]:
+            index = max((it.index for it in self.observer.state(leader).log if it.kind == "config"), default=0)
+            self.trace.events[position] = replace(event, index=index)
 
     def send(self, member: Member, to: str, message: AnyMessage, fact: Fact, cause: int | None) -> int:
         """Keep the cause of a message that a line announces. The proxy will show the message itself."""

@@ -2,9 +2,12 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterator
 from io import BufferedIOBase
 from typing import Final
+
+from msgspec.structs import replace
 
 from raftlab.core.log import Entry
 from raftlab.importers.etcd.wal.proto import integer, integers, message, messages, octets
@@ -16,6 +19,11 @@ _TYPES: Final = {
     9: "MsgHeartbeatResp", 13: "MsgTransferLeader", 14: "MsgTimeoutNow", 15: "MsgReadIndex", 16: "MsgReadIndexResp",
     17: "MsgPreVote", 18: "MsgPreVoteResp",
 }  # fmt: skip
+_SHORT_TEXTS: Final = {
+    r"put (\S+) = (.*)": r"\1=\2",
+    r'PUT /0/members/\w+/attributes = {"name":"(.*?)".*': r"\1 up",
+    r"cluster version (\d+\.\d+).*": r"v\1",
+}
 _KEEP_ALIVE: Final = b"\x08\x08\x10\x00\x18\x00"  # a MsgHeartbeat from nobody to nobody
 
 Frames = Iterator[tuple[bytes, bytes]]
@@ -90,4 +98,12 @@ def decode(data: bytes) -> tuple[Wire, tuple[Entry, ...]]:
         reject=bool(integer(fields, 10)), reject_hint=integer(fields, 11), snapshot=snapshot,
         context=context.decode() if context.isalpha() else context.hex(),
     )  # fmt: skip
-    return wire, tuple(Entry(index, term, *describe(form, body)[:2]) for form, term, index, body in raw)
+    return wire, tuple(shortened(Entry(index, term, *describe(form, body)[:2])) for form, term, index, body in raw)
+
+
+def shortened(entry: Entry) -> Entry:
+    """Return an entry with a text that fits into the picture, such as `x=1`."""
+    for pattern, short in _SHORT_TEXTS.items():
+        if found := re.fullmatch(pattern, entry.text):
+            return replace(entry, text=found.expand(short))
+    return entry

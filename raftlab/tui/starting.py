@@ -16,6 +16,7 @@ if TYPE_CHECKING:
     from textual.screen import Screen
 
     from raftlab.core.scenario import Scenario
+    from raftlab.lab.live import LiveEtcd
     from raftlab.session import Opened
     from raftlab.session.following import Following
     from raftlab.tui.debug import DebugScreen
@@ -53,6 +54,27 @@ def watch_screen(scenario: Scenario) -> WatchScreen:
     lane = recorded(scenario)
     show = Show(lane.timeline, scenario.topic, scenario.teaches, scenario.beats)
     return WatchScreen(Player(lane, show), scenario.title or scenario.name)
+
+
+def watch_etcd(live: LiveEtcd) -> None:
+    """Show a real cluster that raftlab has started."""
+    from raftlab.tui.real_etcd import RealEtcdScreen
+
+    _run(lambda: RealEtcdScreen(live))
+
+
+def follow_etcd(following: Following, unseen: Sequence[str]) -> None:
+    """Show the debugger at the newest event of a running cluster, and say what raftlab can't see."""
+    from raftlab.tui.debug import DebugScreen
+
+    def first() -> DebugScreen:
+        session = Session([Lane(following.opened.timeline)], speed=1.0)
+        session.seek(len(session.timeline))
+        screen = DebugScreen(session, None, "real etcd (read only)", following=following)
+        screen.notify("\n".join(unseen), timeout=10, markup=False)
+        return screen
+
+    _run(first)
 
 
 def home_screen() -> None:

@@ -37,7 +37,7 @@ def insist(live: LiveEtcd, command: c.AnyCommand, done: Callable[[Cluster], obje
 
 
 def has(state: Cluster, name: str, key: str) -> int:
-    return next((entry.index for entry in state.nodes[name].log if entry.text.startswith(f"put {key} ")), 0)
+    return next((entry.index for entry in state.nodes[name].log if entry.text == f"{key}=1"), 0)
 
 
 def write(live: LiveEtcd, key: str) -> None:

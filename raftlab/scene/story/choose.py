@@ -161,7 +161,8 @@ def _find(timeline: Timeline, start: int, stop: int) -> tuple[list[Beat], Walk, 
         _without_roles(walk)
     found = sorted(walk.beats, key=lambda beat: beat.position)
     cluster = walk.cluster
-    if timeline.header.source != "raftlab" and not any(runs(cluster, name) for name in cluster.nodes):
+    is_log = timeline.header.source != "raftlab" and not timeline.postings("CommandGiven")
+    if is_log and not any(runs(cluster, name) for name in cluster.nodes):
         found, end = _without_shutdown(found, end)
         cluster = timeline.state(end)
     return _merge_unrest(found, walk.deeds), walk, cluster, end

@@ -245,6 +245,8 @@ class Clients:
     def answer_read(self, event: e.ReadAnswered) -> None:
         """A node answers a read."""
         revision, newest = self._newest.get((event.client, event.sequence), (0, None))
+        if self.walk.timeline.header.source != "raftlab":
+            revision = 0  # raftlab doesn't know the keys of a real cluster
         because = f"{event.node} has applied all entries that were committed when the client asked."
         if event.consistency != "linearizable":
             because = f"{event.node} asks no other node, so the value can be old."

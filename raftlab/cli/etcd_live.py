@@ -1,0 +1,215 @@
+"""`raftlab etcd up` and `raftlab etcd attach`: watch a real cluster while it runs."""
+
+from __future__ import annotations
+
+import shlex
+import time
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager, suppress
+from pathlib import Path
+from typing import TYPE_CHECKING
+
+import click
+
+from raftlab.cli.options import Number, format_option, trace_option
+from raftlab.cli.output import json_time, print_json, say, shown_time
+from raftlab.files import STANDARD_OUTPUT, refuse_input
+
+if TYPE_CHECKING:
+    from raftlab.core.events import Event
+    from raftlab.lab.live import LiveEtcd
+    from raftlab.trace import Timeline
+
+_FILE = click.Path(exists=True, dir_okay=False)
+_seconds_option = click.option(
+    "--seconds", type=Number(0, 1_000_000), help="Print events as text, and stop after so many seconds."
+)
+
+
+@click.command(epilog="\b\nExamples:\n  raftlab etcd up\n  raftlab etcd up --nodes 5 --window -- --pre-vote=false")
+@click.argument("flags", nargs=-1, metavar="[-- ETCD_FLAG...]")
+@click.option("--nodes", type=Number(1, 7), default=3, show_default=True, help="How many nodes start.")
+@click.option("--window", is_flag=True, help="Show the cluster in the large window of `raftlab show`.")
+@click.option("--etcd", type=_FILE, help="The etcd program to start.")
+@_seconds_option
+@trace_option()
+@format_option
+def up(
+    flags: tuple[str, ...],
+    nodes: int,
+    window: bool,
+    etcd: str | None,
+    seconds: int | None,
+    trace: str | None,
+    form: str,
+) -> None:
+    """Start a real etcd cluster on this machine, and try faults on it.
+
+    Press `c` to crash a node, `/` to cut the network, `x` to repair it, and `p` to write a value.
+    When you quit, raftlab stops the cluster and deletes its data. A trace stays.
+    """
+    from raftlab.lab.live import LiveEtcd
+
+    if flags and not flags[0].startswith("-"):
+        raise click.UsageError(f"{flags[0]!r} is not a flag of etcd. For the size of the cluster, use --nodes")
+    live = LiveEtcd(nodes, etcd=Path(etcd) if etcd else None, flags=flags)
+    has_screen = not window and _has_screen("raftlab etcd up", seconds, form)
+    if window:
+        from raftlab.window.window import check_display
+
+        check_display()
+    trace = _writable(trace, "etcd-up.trace.gz")
+    printed = 0
+
+    def timeline() -> Timeline:
+        live.state()
+        return live.timeline
+
+    def news() -> list[Event]:
+        nonlocal printed
+        events = timeline().events(printed)
+        printed += len(events)
+        return events
+
+    say(f"raftlab starts {live.cluster.etcd} and waits for a leader.", err=True)
+    with live, _recording(trace, timeline):
+        urls = ",".join(node.endpoint.url for node in live.cluster.nodes.values())
+        say(f"In another terminal, try: etcdctl --endpoints={urls} put x 1", err=True)
+        if window:
+            _show_window(live)
+        elif has_screen:
+            from raftlab.tui.starting import watch_etcd
+
+            watch_etcd(live)
+        else:
+            _print_events(news, seconds, form)
+
+
+@click.command(epilog="\b\nExample:\n  raftlab etcd attach --endpoints 10.0.0.1:2379,10.0.0.2:2379,10.0.0.3:2379")
+@click.argument("files", nargs=-1, type=click.Path(exists=True), metavar="[LOG | DATA_FOLDER]...")
+@click.option("--endpoints", required=True, metavar="URL,...", help="The client address of each node.")
+@click.option("--cacert", type=_FILE, help="The certificate of the authority that signed the nodes' certificates.")
+@click.option("--cert", type=_FILE, help="Your client certificate.")
+@click.option("--key", type=_FILE, help="The key of your client certificate.")
+@_seconds_option
+@trace_option()
+@format_option
+def attach(
+    files: tuple[str, ...],
+    endpoints: str,
+    cacert: str | None,
+    cert: str | None,
+    key: str | None,
+    seconds: int | None,
+    trace: str | None,
+    form: str,
+) -> None:
+    """Watch a cluster that runs already. raftlab changes nothing there.
+
+    raftlab asks each node for its state twice a second. Log files add the reasons for elections, and data folders add
+    the entries.
+    """
+    from raftlab.lab.attach import Attached, tls_context
+    from raftlab.lab.endpoint import Endpoint
+    from raftlab.session.following import Following
+    from raftlab.session.opening import open_traces
+
+    tls, scheme = tls_context(cacert, cert, key), "https" if cacert or cert else "http"
+    urls = [url.rstrip("/") if "://" in url else f"{scheme}://{url}" for url in endpoints.replace(",", " ").split()]
+    has_screen = _has_screen("raftlab etcd attach", seconds, form)
+    refuse_input(trace, files)
+    trace = _writable(trace, "etcd-attach.trace.gz")
+    with Attached([Endpoint(url, tls) for url in dict.fromkeys(urls)]) as attached:
+        paths = (str(attached.file), *files)
+        following = Following(paths, None, open_traces(paths))
+        kinds = {report.kind for report in following.opened.files}
+        unseen = [*attached.unseen, *(text for kind, text in _WITHOUT.items() if kind not in kinds)]
+        say(*unseen, err=True)
+        printed_us = 0
+
+        def news() -> list[Event]:
+            nonlocal printed_us
+            timeline = (following.look() or following.opened).timeline
+            events, printed_us = timeline.events(timeline.index_at(printed_us) + 1), timeline.end_us
+            return events
+
+        with _recording(trace, lambda: open_traces(paths).timeline):
+            if has_screen:
+                from raftlab.tui.starting import follow_etcd
+
+                follow_etcd(following, unseen)
+            else:
+                _print_events(news, seconds, form)
+
+
+_WITHOUT = {
+    "etcd-wire": "raftlab can't see the network between the nodes.",
+    "etcd-log": "Without log files, raftlab can miss a short term, and can't see why an election began.",
+    "etcd-wal": "Without data folders, raftlab can't see the entries.",
+}
+
+
+def _has_screen(command: str, seconds: int | None, form: str) -> bool:
+    from raftlab.tui.terminal import has_terminal, require_size
+
+    if seconds is not None or form == "json" or not has_terminal():
+        return False
+    require_size(command)
+    return True
+
+
+def _show_window(live: LiveEtcd) -> None:
+    from raftlab.scene.colours import DARK
+    from raftlab.session.presenter import Part, Presenter
+    from raftlab.session.real_player import RealPlayer
+    from raftlab.window.window import Window
+
+    Window(Presenter([Part("etcd", "Real etcd", lambda: RealPlayer(live))]), DARK, (1920, 1080)).run()
+
+
+def _print_events(news: Callable[[], list[Event]], seconds: int | None, form: str) -> None:
+    from raftlab.core.events.base import STEP
+    from raftlab.view.describe import describe
+
+    start = time.monotonic()
+    while True:
+        for event in (it for it in news() if it.importance() >= STEP):
+            if form == "json":
+                kind, at = type(event).__name__, json_time(event.at_us, "clock")
+                print_json({"time": at, "node": event.node, "kind": kind, "text": describe(event)})
+            else:
+                say(f"{shown_time(event.at_us, 'clock')}  {describe(event)}")
+        if seconds is not None and time.monotonic() - start >= seconds:
+            return
+        time.sleep(0.2)
+
+
+def _writable(trace: str | None, default: str) -> str:
+    """Return where the trace goes. A wrong place must fail now, and not after an hour of watching."""
+    from raftlab.trace import Timeline
+    from raftlab.trace.writer import TraceWriter
+    from raftlab.tutor.progress import state_directory
+
+    if trace is None:
+        state_directory().mkdir(parents=True, exist_ok=True)
+        trace = str(state_directory() / default)
+    elif trace in STANDARD_OUTPUT:
+        raise click.UsageError("This command needs standard output itself. Give -o the name of a file")
+    with suppress(click.Abort), TraceWriter(trace, Timeline().header):
+        raise click.Abort  # After an error, the writer keeps the old file.
+    return trace
+
+
+@contextmanager
+def _recording(trace: str, final_timeline: Callable[[], Timeline]) -> Iterator[None]:
+    """Write the trace when the block ends, also after Ctrl+C."""
+    from raftlab.trace.writer import TraceWriter
+
+    try:
+        yield
+    finally:
+        timeline = final_timeline()
+        with TraceWriter(trace, timeline.header) as writer:
+            for position, event in enumerate(timeline):
+                writer.append(event, timeline.origin(position))
+        say(f"To see this run again: raftlab debug {shlex.quote(trace)}", err=True)

@@ -1,0 +1,109 @@
+"""Polls a cluster that raftlab didn't start. It asks only for /debug/vars and the list of nodes, so nothing changes."""
+
+from __future__ import annotations
+
+import json
+import ssl
+import time
+from collections.abc import Sequence
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import suppress
+from pathlib import Path
+from tempfile import TemporaryDirectory
+from threading import Event, Thread
+from typing import Any, Final, Self
+
+import msgspec
+
+from raftlab.lab.endpoint import Endpoint, EtcdError
+
+POLL_S: Final = 0.5
+
+
+def tls_context(cacert: str | None, cert: str | None, key: str | None) -> ssl.SSLContext:
+    """Return the settings for TLS, or raise EtcdError."""
+    if key and not cert:
+        raise EtcdError("--key needs a certificate. Add `--cert FILE`.")
+    try:
+        context = ssl.create_default_context(cafile=cacert)
+        if cert:
+            context.load_cert_chain(cert, key)
+    except OSError as error:
+        raise EtcdError(
+            f"raftlab can't use these certificates ({error}). Give PEM files, and the key of --cert."
+        ) from None
+    return context
+
+
+class _Status(msgspec.Struct):
+    id: str
+
+
+class Attached:
+    """Appends polls to `file` during a `with` block. `unseen` has a sentence for each node that raftlab can't see."""
+
+    def __init__(self, endpoints: Sequence[Endpoint]) -> None:
+        self.unseen: list[str] = []
+        self._endpoints = endpoints
+        self._ids: dict[str, str] = {}  # by URL
+        self._names: dict[str, str] = {}  # by id
+        self._closed = Event()
+        self._threads = [Thread(target=self._keep_polling, args=(it,), daemon=True) for it in endpoints]
+
+    def __enter__(self) -> Self:
+        with ThreadPoolExecutor() as pool:
+            polls = list(pool.map(self._first_poll, self._endpoints))
+        self.unseen = [poll["error"] for poll in polls if "error" in poll]
+        if len(self.unseen) == len(polls):
+            advice = "Check the addresses. With TLS, you can need --cacert, --cert and --key."
+            raise EtcdError("\n".join([*self.unseen, advice]))
+        asked = {self._ids.get(it.url) for it in self._endpoints}
+        self.unseen += [
+            f"raftlab doesn't see {name}. Add its address to --endpoints."
+            for identifier, name in self._names.items()
+            if identifier not in asked
+        ]
+        self._folder = TemporaryDirectory(prefix="raftlab-attach-")
+        self.file = Path(self._folder.name, "polls.jsonl")
+        for endpoint, poll in zip(self._endpoints, polls, strict=True):
+            self._write(endpoint, poll)
+        for thread in self._threads:
+            thread.start()
+        return self
+
+    def __exit__(self, *_: object) -> None:
+        self._closed.set()
+        for thread in self._threads:
+            thread.join()
+        self._folder.cleanup()
+
+    def _first_poll(self, endpoint: Endpoint) -> dict[str, Any]:
+        with suppress(EtcdError, KeyError, TypeError, ValueError):  # Without this list, nodes have only their ids.
+            for member in endpoint.call("/v3/cluster/member/list", {}, timeout_s=3)["members"]:
+                identifier = f"{int(member['ID']):x}"
+                self._names[identifier] = member.get("name", identifier)
+                for url in member.get("clientURLs", ()):
+                    self._ids.setdefault(url, identifier)
+        return self._poll(endpoint)
+
+    def _poll(self, endpoint: Endpoint) -> dict[str, Any]:
+        try:
+            status = endpoint.call("/debug/vars", timeout_s=3).get("raft.status")
+            self._ids[endpoint.url] = msgspec.convert(status, _Status).id
+        except EtcdError as error:
+            return {"error": str(error)}
+        except msgspec.ValidationError:
+            return {"error": f"{endpoint.url}/debug/vars has no `raft.status`."}
+        return {"raft": status}
+
+    def _keep_polling(self, endpoint: Endpoint) -> None:
+        before = None
+        while not self._closed.wait(POLL_S):
+            if (poll := self._poll(endpoint)) != before:
+                self._write(endpoint, before := poll)
+
+    def _write(self, endpoint: Endpoint, poll: dict[str, Any]) -> None:
+        if identifier := self._ids.get(endpoint.url):
+            line = {"t": time.time(), "id": identifier, "n": self._names.get(identifier, ""), **poll}
+            with self.file.open("ab", buffering=0) as file:
+                file.write(json.dumps(line).encode() + b"\n")

@@ -1,0 +1,101 @@
+"""Plays the story of a real cluster. The cluster doesn't wait for the picture, and nobody can undo anything."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, Final
+
+from raftlab.scene.scene import Show
+from raftlab.session.lane import Lane
+from raftlab.session.player import Player
+
+if TYPE_CHECKING:
+    from raftlab.core.commands import AnyCommand
+    from raftlab.core.model import Cluster
+    from raftlab.lab.live import LiveEtcd
+
+LOOK_MS: Final = 200
+SETTLE_MS: Final = 400
+"""News wait so long for their consequences, because a beat needs to know what comes next."""
+LONGEST: Final = 10_000
+"""If the picture is more events behind, it leaves out the oldest ones."""
+_NEWS: Final = (
+    "CommandGiven", "NodeCrashed", "NodeRestarted", "NodeRemoved", "BecameFollower", "BecameCandidate", "BecameLeader",
+    "EntryAppended", "EntriesAppended", "CommitAdvanced", "ConfigChanged", "ReadAnswered", "SnapshotInstalled",
+)  # fmt: skip
+
+
+class RealPlayer(Player):
+    """Its `show` has the events from `_start` to `_stop`. A new show begins after an action, or after the last beat."""
+
+    def __init__(self, live: LiveEtcd) -> None:
+        super().__init__(Lane(live.timeline, title="real etcd"), Show(live.timeline))
+        self.live = live
+        self.playing = True
+        self._start, self._stop = 0, len(live.timeline)
+        self._action: int | None = None  # the position of a command that the picture doesn't show yet
+        self._look_ms = self._news_ms = 0.0
+
+    @property
+    def moving(self) -> bool:
+        """Always true: news can come at any time."""
+        return True
+
+    @property
+    def can_act(self) -> bool:
+        return True
+
+    @property
+    def shows_now(self) -> bool:
+        """Whether the picture shows the last beat, which follows the cluster."""
+        return self.beat == len(self.show.beats) - 1
+
+    def state(self) -> Cluster:
+        """Return the cluster as it is now, because a command acts there."""
+        return self.live.state()
+
+    def act(self, command: AnyCommand | None, most_events: int = 0) -> None:
+        if command is not None:
+            self.live.do(command)
+            self._action = self._action or self.live.timeline.postings("CommandGiven")[-1]
+            self._news_ms = 0
+
+    def tick(self, elapsed_ms: float) -> None:
+        self._look_ms += elapsed_ms
+        if self._look_ms >= LOOK_MS and self.live.read_some():
+            self._look_ms = 0
+        self._news_ms = self._news_ms + elapsed_ms if self._has_news() else 0
+        if self._news_ms >= SETTLE_MS and (self._action or self.shows_now):
+            self._tell(self._action or self._stop)
+            self._action, self.playing = None, True
+            self._begin(0, by_key=True)
+        elif self.playing or self._moves:
+            if self.playing and self.at_ms + elapsed_ms >= self.show.duration_ms(self.beat, by_key=self._by_key):
+                self._add_news()
+            super().tick(elapsed_ms)
+
+    def next(self) -> bool:
+        self._add_news()
+        return super().next()
+
+    def rewind(self) -> None:
+        self.go(0)
+
+    def _has_news(self) -> bool:
+        return any(at >= self._stop for kind in _NEWS for at in self.live.timeline.postings(kind)[-1:])
+
+    def _tell(self, start: int) -> None:
+        timeline = self.live.timeline
+        self._start, self._stop = max(start, len(timeline) - LONGEST), len(timeline)
+        self.show = Show(timeline, start=self._start)
+
+    def _add_news(self) -> None:
+        """Let the show go on until now, if it still has the current beat then."""
+        if self._action or self.shows_now or not self._has_news():
+            return
+        before, beat = (self.show, self._start, self._stop), self.show.beats[self.beat]
+        self._tell(self._start)
+        places = [(it.kind, it.position) for it in self.show.beats]
+        if (beat.kind, beat.position) in places:
+            self.beat = places.index((beat.kind, beat.position))
+        else:
+            self.show, self._start, self._stop = before

@@ -1,0 +1,63 @@
+"""The story of a real etcd cluster while it runs."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, Final
+
+from raftlab.session import Lane, Opened, Session
+from raftlab.session.following import Following
+from raftlab.session.real_player import RealPlayer
+from raftlab.tui.bars import TitleLine
+from raftlab.tui.keys import KeyLine
+from raftlab.tui.scene_view import SceneView
+from raftlab.tui.watch import WatchScreen
+
+if TYPE_CHECKING:
+    from raftlab.lab.live import LiveEtcd
+
+_OFFERED: Final = ("read", "transfer", "members", "link")
+
+
+class _Growing(Following):
+    """Lets the debugger follow a timeline that the player fills."""
+
+    def look(self) -> Opened:
+        return self.opened
+
+
+class RealEtcdScreen(WatchScreen):
+    """Has the keys of a simulation, except those that a real cluster can't obey."""
+
+    player: RealPlayer
+
+    def __init__(self, live: LiveEtcd) -> None:
+        super().__init__(RealPlayer(live), f"real etcd at {live.cluster.nodes['n1'].endpoint.url}")
+
+    def on_mount(self) -> None:
+        self.set_interval(0.5, self.update_views)
+
+    def update_views(self) -> None:
+        if self.is_mounted and self.children:
+            note = "live" if self.player.shows_now else "slow replay (End: live)"
+            self.query_one(TitleLine).show(self._title, "", note)
+            self.query_one(SceneView).follow()
+            self.query_one(KeyLine).redraw()
+            while self.player.live.refusals:
+                self.notify(self.player.live.refusals.pop(0), severity="warning", timeout=8, markup=False)
+
+    def offers(self, word: str) -> bool:
+        return word in _OFFERED
+
+    def check_action(self, action: str, parameters: tuple[object, ...]) -> bool:
+        return action != "undo" and (action != "deed" or parameters[0] in _OFFERED)
+
+    def key_words(self, action: str) -> str | None:
+        """Leave room for the keys that act: the story plays by itself."""
+        return None if action in ("back", "play") else super().key_words(action)
+
+    def open_debugger(self, position: int, title: str = "") -> None:
+        from raftlab.tui.debug import DebugScreen
+
+        session, opened = Session([Lane(self.timeline())]), Opened(self.timeline(), [], [])
+        session.seek(position)
+        self.app.push_screen(DebugScreen(session, None, title, following=_Growing((), None, opened)))
