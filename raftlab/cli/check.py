@@ -95,7 +95,7 @@ def command(
     for file in files:
         check_readable(file, TraceError)
     for report in (gradescope, html):
-        refuse_input(report, filter(os.path.isfile, files))
+        refuse_input(report, [it for it in files if os.path.isfile(it)])
     pages = [it for it in files if os.path.isfile(it) and porcupine.recognises(Source(it).head)]
     files = tuple(it for it in files if it not in pages)
     students, interrupted = None, False

@@ -24,7 +24,7 @@ def diagnose_recording(timeline: Timeline, name: str) -> Diagnosis:
         kind: str, headline: str, effect: str, proofs: Sequence[tuple[int, str]], main: int, action: Action
     ) -> Diagnosis:
         steps = tuple(_step(timeline, name, *it) for it in proofs)
-        nodes = tuple(sorted({str(timeline.event(it.event).node) for it in steps}))
+        nodes = tuple(sorted({node for it in steps if (node := timeline.event(it.event).node)}))
         finding = Finding(kind, headline, effect, nodes, steps[0].at_us, steps[-1].at_us, steps, main, (action,))
         return Diagnosis(False, headline, (finding,))
 
@@ -34,6 +34,17 @@ def diagnose_recording(timeline: Timeline, name: str) -> Diagnosis:
             effect = f"This breaks the rule {event.invariant}: {rule.sentence}"
             action = Action(rule.look_at, reason=rule.advice)
             return found("broken-rule", f"{event.text}.", effect, event.proofs, position, action)
+    for position in timeline.postings("InvariantBroken"):
+        if isinstance(event := timeline.event(position), InvariantBroken) and event.invariant == "Linearizability":
+            effect = "Porcupine found no order of the requests that explains all answers."
+            reason = "Answer only after you apply the entry. Apply a repeated request only once."
+            action = Action("Look at the code that answers clients.", reason=reason)
+            proofs = [(position, f"{event.text}.")]
+            return found(
+                "broken-rule", "The answers to the clients don't fit together.", effect, proofs, position, action
+            )
+    if not timeline.header.nodes:
+        return Diagnosis(None, "To see the states of the nodes, also name the recording of the same run.")
     if timeline.header.unit == "clock" and (unrest := timers.find_unrest(timeline.events(0, len(timeline)))):
         action = Action(timers.LOOK_AT, reason=timers.ADVICE)
         return found("timer-not-reset", timers.HEADLINE, unrest.effect, unrest.steps, unrest.steps[1][0], action)

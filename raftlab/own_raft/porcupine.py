@@ -15,8 +15,8 @@ from msgspec import Struct
 from msgspec.structs import replace
 
 from raftlab.core.errors import TraceError
-from raftlab.core.events import ClusterCreated, SourceNoted
-from raftlab.core.origin import Origin
+from raftlab.core.events import ClusterCreated, Event, InvariantBroken, SourceNoted
+from raftlab.core.origin import OWN_RAFT, Origin
 from raftlab.files import JSON_ERRORS
 from raftlab.importers.imported import FileReport, Imported
 from raftlab.importers.printable import printable
@@ -57,6 +57,12 @@ class Moment(NamedTuple):
     at_us: int
     text: str
     is_wrong: bool = False
+
+    def event(self) -> Event:
+        """Return the moment as an event."""
+        if self.is_wrong:
+            return InvariantBroken(self.at_us, None, None, None, "Linearizability", self.text)
+        return SourceNoted(self.at_us, None, None, None, self.text)
 
 
 class History(NamedTuple):
@@ -108,15 +114,22 @@ def with_history(trace: Imported | None, source: Source) -> Imported:
     history = read_history(source, trace)
     trace = trace or Imported([ClusterCreated(0, None, None, None)], [None], (), (), "step", [])
     note = [Moment(history.moments[0].at_us, history.note.removesuffix("."))] if history.note else []
-    added = [(-1, SourceNoted(it.at_us, None, None, None, it.text)) for it in note + history.moments]
+    added = [(-1, it.event()) for it in note + history.moments]
     merged = list(merge(enumerate(trace.events), added, key=lambda it: it[1].at_us))
     moved = {old: new for new, (old, _) in enumerate(merged)}
     return replace(
         trace,
-        events=[it if it.cause is None else replace(it, cause=moved[it.cause]) for _, it in merged],
+        events=[_moved(it, moved) for _, it in merged],
         origins=[history.origin if old < 0 else trace.origins[old] for old, _ in merged],
-        files=[*trace.files, FileReport(source.name, "porcupine", 1, 1, len(added))],
+        files=[*trace.files, FileReport(source.name, OWN_RAFT, 1, 1, len(added))],
     )
+
+
+def _moved(event: Event, positions: dict[int, int]) -> Event:
+    """Return the event with the new positions of its cause and its proofs."""
+    if isinstance(event, InvariantBroken):
+        event = replace(event, proofs=tuple((positions[at], text) for at, text in event.proofs))
+    return event if event.cause is None else replace(event, cause=positions[event.cause])
 
 
 def _decode(source: Source) -> tuple[_Page, Origin]:
@@ -145,7 +158,7 @@ def _rows(page: _Page) -> list[tuple[int, str, bool]]:
                 text = f"Client {it.client_id} gets `{answer}` for `{request}`"
             rows += [(it.start, f"Client {it.client_id} sends `{request}`", False), (it.end, text, it is wrong)]
     for it in page.annotations or ():
-        tag, text = _short(it.tag.removeprefix("$ ")), _short(it.description)
+        tag, text = _short(it.tag.removeprefix("$ ")) or f"Client {it.client_id}", _short(it.description)
         if text:  # The result of a check is known only at its end.
             rows.append((max(it.start, it.end) if tag == "Checker" else it.start, f"{tag}: `{text}`", False))
         if text and tag == "Failure":
@@ -154,4 +167,4 @@ def _rows(page: _Page) -> list[tuple[int, str, bool]]:
 
 
 def _short(text: str) -> str:
-    return printable(text if len(text) <= 80 else f"{text[:30]}…{text[-45:]}")
+    return str(printable(text if len(text) <= 80 else f"{text[:30]}…{text[-45:]}"))

@@ -170,3 +170,6 @@ def test_a_request_from_porcupine_is_shown_beside_the_states_at_its_time(times) 
     assert "candidate 1 0  candidate 1 0  -   Porcupine can't explain" in ran.stdout
     assert {events[it["cause"]]["kind"] for it in events if it["kind"] == "VoteGranted"} == {"BecameCandidate"}
     assert "Client 4 sends" in raftlab("events p.html").stdout
+    assert json.loads(raftlab("diagnose a.jsonl p.html --format json").stdout)["healthy"] is False
+    record("a.jsonl", "S1", "S2")
+    assert "a.jsonl:4" in raftlab("diagnose a.jsonl p.html").stdout

@@ -87,7 +87,8 @@ class Debug(Page):
     def take_files(self, paths: Sequence[str]) -> None:
         if not paths:
             return
-        if any(map(_is_recording, paths)):
+        # A page of Porcupine opens here, together with its recording.
+        if any(map(_is_recording, paths)) and not any(it.endswith(".html") for it in paths):
             self._browser.go("#/check", paths)
             return
         self._name, self._names, self._run = "", _names(paths), None
