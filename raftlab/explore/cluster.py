@@ -13,7 +13,8 @@ from functools import partial
 from itertools import combinations
 from typing import TYPE_CHECKING, Final
 
-from raftlab.explore.actions import Action, Change, Receive, possible
+from raftlab.core.model import LEADER
+from raftlab.explore.actions import Action, Change, Receive, TimeOut, possible
 from raftlab.explore.guarantees import GUARANTEES, Fact, Past, Used, remember
 from raftlab.explore.nodes import NodeStates, Reaction
 from raftlab.explore.tables import Memo, Numbers
@@ -57,6 +58,7 @@ class ClusterModel:
         self.start += sum(it << shift for it, shift in zip(self.nodes.first, self._shifts.values(), strict=True))
         # All voters are the same at the start, so n1 can begin. But a condition can name another node.
         self._n1_begins = reach is None or not any(name in reach.text for name in self._shifts)
+        self._only_won = limits.elections == "won"
         self._texts: Memo[Receive, str] = Memo(repr)
         self._remembering = Memo(lambda facts: Memo(partial(self._remember, facts)))
         self._sending = Memo(lambda sent: Memo(partial(self._send, sent)))
@@ -71,7 +73,7 @@ class ClusterModel:
         """Return the state after each possible step."""
         reached: list[int] = []
         past, network = state & FIELD, state & NETWORK
-        for _, difference, remembering, sending, exchanges in self._moves(state):
+        for action, difference, remembering, sending, exchanges in self._moves(state):
             if remembering is not None:
                 difference += remembering[past]
             if sending is not None:
@@ -90,6 +92,9 @@ class ClusterModel:
                         if sending is not None:
                             difference += sending[end & NETWORK]
                         ends.append(end + difference)
+            if self._only_won and type(action) is TimeOut and action.timer == "election":
+                shift, nodes = self._shifts[action.node], self.nodes.nodes
+                ends = [end for end in ends if nodes[end >> shift & FIELD].role is LEADER]
             reached += ends
         if self.limits.messages:
             losses = self._losses
@@ -140,7 +145,7 @@ class ClusterModel:
             moves += own[state >> shift & FIELD]
         if state == self.start and self._n1_begins:
             return moves[:1]
-        if self.limits.changes and len({move[0].node for move in moves if type(move[0]) is Change}):
+        if self.limits.changes and any(type(move[0]) is Change for move in moves):
             newest = self.cluster(state).leaders()[0].name  # a simulation gives the command to this leader
             return [move for move in moves if type(move[0]) is not Change or move[0].node == newest]
         return moves

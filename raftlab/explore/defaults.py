@@ -51,4 +51,6 @@ def default_limits(off: tuple[str, ...]) -> Limits:
     for name in Limits.__struct_fields__:
         values, usual = [getattr(limits, name) for limits in needed], getattr(plain, name)
         widest[name] = max(values) if isinstance(usual, int) else next((it for it in values if it != usual), usual)
+    if any(limits.elections == "any" for limits in needed):
+        widest["elections"] = "any"
     return Limits(**widest)

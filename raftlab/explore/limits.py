@@ -19,6 +19,7 @@ MEANINGS: Final = {
     "nodes": "voters at the start",
     "learners": "more nodes, which can become voters",
     "terms": "the highest term",
+    "elections": "`any` election, or only those that are `won` in one round",
     "commands": "commands that clients send to a leader",
     "retries": "how often a client repeats the first command",
     "reads": "reads that clients send to a leader",
@@ -38,7 +39,7 @@ STEPS: Final = {
     "round": "One step is a round: a node acts, some nodes get its messages, and their answers come back.",
     "message": "In one step, one node acts or gets one message. Messages can be lost, late or repeated.",
 }
-_WORDS: Final = {"step": tuple(STEPS), "membership": ("single", "joint"), "disk": ("fast", "slow")}
+_WORDS: Final = {"step": tuple(STEPS), "membership": ("single", "joint"), "disk": ("fast", "slow"), "elections": ("any", "won")}
 _RANGES: Final = {"nodes": range(1, 8), "learners": range(3), "messages": range(9)}
 
 
@@ -49,6 +50,7 @@ class Limits(Struct, frozen=True, kw_only=True):
     nodes: int = 3
     learners: int = 0
     terms: int = 2
+    elections: str = "any"
     commands: int = 0
     retries: int = 0
     reads: int = 0
@@ -78,13 +80,15 @@ class Limits(Struct, frozen=True, kw_only=True):
         if values.get("step", self.step) != self.step:
             values = {"messages": self.messages + 1, "depth": 0, **values}  # a round has its own message on the way
         limits = replace(self, **values)
+        if limits.step == "message" or limits.disk == "slow":
+            limits = replace(limits, elections="any")  # here an election needs several steps
         if limits.step == "message" and not limits.messages:
             raise RaftlabError("with `step=message` and `messages=0`, no message can arrive. Use `messages=1` or more")
         return limits
 
     def shown(self) -> dict[str, int | str]:
         """Return the limits that allow something, by name."""
-        unused = {"membership": not self.changes, "disk": self.disk == "fast"}
+        unused = {"membership": not self.changes, "disk": self.disk == "fast", "elections": self.elections == "any"}
         return {name: value for name, value in asdict(self).items() if value and not unused.get(name)}
 
     def text(self) -> str:
