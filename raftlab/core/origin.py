@@ -16,3 +16,7 @@ class Origin(Struct, frozen=True, gc=False):
     file: str
     line: int
     stamp: str = ""
+
+
+FOUND_RUN = "shortest run"
+"""The scenario in the header of a run that a search has found. There, a plan has replaced chance."""

@@ -92,6 +92,8 @@ class ClusterModel:
                         if sending is not None:
                             difference += sending[end & NETWORK]
                         ends.append(end + difference)
+            if state == self.start and self._n1_begins:  # only the number of nodes that n1 reaches matters
+                ends = [ends[(1 << count) - 1] for count in range(len(exchanges) + 1)]
             if self._only_won and type(action) is TimeOut and action.timer == "election":
                 shift, nodes = self._shifts[action.node], self.nodes.nodes
                 ends = [end for end in ends if nodes[end >> shift & FIELD].role is LEADER]
@@ -120,7 +122,7 @@ class ClusterModel:
         return state + (reaction.node - number << shift) + self._remember(reaction.facts, past), reaction.sent
 
     def actions(self, state: int, successor: int) -> list[Action]:
-        """Return the actions of a step, in their order."""
+        """Return the actions of a step, with all requests before their answers."""
         needed = set(self._messages(successor & NETWORK)).difference(self._messages(state & NETWORK))
         for first, _, _, _, exchanges in self._moves(state):
             begun, requests = self.after(state, first)
@@ -133,7 +135,7 @@ class ClusterModel:
                             sent.update(more)
                             actions.append(action)
                     if end | NETWORK == successor | NETWORK and needed <= sent:
-                        return actions
+                        return [first, *chosen, *(it for it in actions[1:] if it.node == first.node)]
         raise AssertionError("no step leads to this state")
 
     def _moves(self, state: int) -> list[Move]:

@@ -1,4 +1,4 @@
-"""The limits in which each broken variant breaks a guarantee. With any number one smaller, it breaks none."""
+"""The limits in which each broken variant breaks a guarantee. With one term less, it breaks none."""
 
 from __future__ import annotations
 
@@ -18,25 +18,28 @@ LIMITS: Final = {
     "vote-without-comparing": Limits(terms=2, commands=1),
     "vote-by-length": Limits(terms=3, commands=2),
     "vote-by-commit-index": Limits(terms=2, commands=1),
-    "append-without-comparing": Limits(terms=3, commands=3),
+    "append-without-comparing": Limits(terms=3, commands=3, elections="won"),
     "append-compacted-again": Limits(terms=1, commands=2, snapshots=1, messages=1),
     "truncate-without-conflict": Limits(terms=2, commands=2, messages=1),
     "commit-past-message": Limits(terms=2, commands=2),
     "commit-on-rejection": Limits(terms=3, commands=2),
     "acknowledge-past-message": Limits(terms=3, commands=2),
-    "match-on-rejection": Limits(terms=3, commands=3, window=2),
-    "commit-old-term-by-counting": Limits(terms=4, commands=2),
+    "match-on-rejection": Limits(terms=3, commands=3, window=2, elections="won"),
+    "commit-old-term-by-counting": Limits(terms=4, commands=2, elections="won"),
     "no-sessions": Limits(terms=1, commands=1, retries=1),
     "acknowledge-before-fsync": Limits(terms=2, commands=1, restarts=1, disk="slow"),
     "start-from-torn-disk": Limits(terms=2, commands=1, torn=1),
-    "config-from-commit": Limits(terms=2, commands=2, changes=2, restarts=1),
+    "config-from-commit": Limits(terms=2, commands=2, changes=2, restarts=1, elections="won"),
     "quorum-of-the-union": Limits(terms=2, changes=1, membership="joint"),
     "change-while-pending": Limits(terms=2, commands=1, changes=2),
     "several-at-once": Limits(terms=2, commands=1, changes=1),
-    "change-before-own-commit": Limits(nodes=4, terms=3, changes=2),
+    "change-before-own-commit": Limits(nodes=4, terms=3, changes=2, elections="won"),
     "read-at-once": Limits(terms=2, commands=2, reads=1),
     "read-before-own-commit": Limits(terms=2, commands=1, reads=1),
 }
+
+AIMS: Final[dict[tuple[str, ...], str]] = {("acknowledge-before-fsync",): "Leader Completeness"}
+"""The only guarantee to check. Otherwise this search finds the same run as the one for `vote-before-fsync`."""
 
 
 def needs_clocks(variant: str) -> bool:

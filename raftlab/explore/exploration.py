@@ -9,9 +9,10 @@ from msgspec.structs import asdict
 
 from raftlab.core.errors import RaftlabError
 from raftlab.explore.cluster import ClusterModel
-from raftlab.explore.defaults import default_limits, needs_clocks
+from raftlab.explore.defaults import AIMS, default_limits, needs_clocks
 from raftlab.explore.guarantees import GUARANTEES
 from raftlab.explore.limits import STEPS, Limits
+from raftlab.explore.random_runs import SETTINGS, RandomRuns
 from raftlab.explore.replay import replay
 from raftlab.explore.result import Exploration, Progress, Result
 from raftlab.explore.search import Search
@@ -33,13 +34,19 @@ def explore(
 
     Args:
         off: the broken variants.
-        limits: None takes the limits that these variants need.
+        limits: None takes the limits that these variants need, or random runs if they need clocks.
         guarantee: the only guarantee to check, such as "Log Matching" or "log-matching" (None: all).
         reach: a condition (see trace.query). The search looks for it instead of a broken guarantee.
 
     Raises:
         RaftlabError: the guarantee or the condition is wrong.
     """
+    if off and all(map(needs_clocks, off)) and limits is None and reach is None:
+        setting = SETTINGS[off[0]]
+        if guarantee is None or _typed(guarantee) == _typed(setting.property):
+            return RandomRuns(off, setting)
+    if guarantee is None and reach is None:
+        guarantee = AIMS.get(off)
     return AllRuns(off, limits or default_limits(off), guarantee, reach)
 
 
@@ -78,6 +85,8 @@ class AllRuns:
         name = self.model.broken(path[-1]) if path else None
         timeline, sentences = self._found(path, name) if name else (None, list(self._not_found()))
         sentences += [f"The limits are `{self.limits.text()}`.", STEPS[self.limits.step]]
+        if self.limits.elections == "won":
+            sentences.append("The search tries only elections that the candidate wins in one round.")
         return Result(bool(path), self.done, name, timeline, self.progress(), asdict(self.limits), tuple(sentences))
 
     def _found(self, path: list[int], name: str) -> tuple[Timeline, list[str]]:
@@ -114,9 +123,13 @@ class AllRuns:
                 yield f"But `{variant}` is not safe: it breaks a guarantee with the limits `{needed}`."
 
 
+def _typed(name: str) -> str:
+    return name.lower().replace(" ", "-")
+
+
 def _guarantee(text: str) -> str:
-    names = {name.lower().replace(" ", "-"): name for name in GUARANTEES}
-    name = names.get(text.lower().replace(" ", "-"))
+    names = {_typed(name): name for name in GUARANTEES}
+    name = names.get(_typed(text))
     if name is None:
         raise RaftlabError(f"this search can't check {text!r}. Choose one of {', '.join(names)}")
     return name

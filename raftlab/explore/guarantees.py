@@ -163,6 +163,13 @@ class ReadEnded(Fact, frozen=True):
         return type(other) is ReadBegan and other.number == self.number and self.revision < other.known
 
 
+WITH_FACTS: Final = frozenset({
+    events.BecameLeader, events.LogTruncated, events.EntryAppended, events.EntriesAppended, events.CommitAdvanced,
+    events.EntryApplied, events.EntriesApplied, events.ReadStarted, events.ReadAnswered,
+})  # fmt: skip
+"""The kinds of events that `facts_of` needs."""
+
+
 def facts_of(event: events.Event, node: Node) -> Iterator[Fact]:
     """Return the facts of an event. `node` is the node just before the event."""
     log = node.log

@@ -8,6 +8,7 @@ from msgspec import Struct
 from msgspec.structs import asdict, replace
 
 from raftlab.core.errors import RaftlabError
+from raftlab.core.origin import FOUND_RUN
 from raftlab.core.scenario import Scenario
 from raftlab.core.settings import LinkModel, Parameters
 
@@ -39,7 +40,12 @@ STEPS: Final = {
     "round": "One step is a round: a node acts, some nodes get its messages, and their answers come back.",
     "message": "In one step, one node acts or gets one message. Messages can be lost, late or repeated.",
 }
-_WORDS: Final = {"step": tuple(STEPS), "membership": ("single", "joint"), "disk": ("fast", "slow"), "elections": ("any", "won")}
+_WORDS: Final = {
+    "step": tuple(STEPS),
+    "membership": ("single", "joint"),
+    "disk": ("fast", "slow"),
+    "elections": ("any", "won"),
+}
 _RANGES: Final = {"nodes": range(1, 8), "learners": range(3), "messages": range(9)}
 
 
@@ -105,4 +111,4 @@ class Limits(Struct, frozen=True, kw_only=True):
             disk_fsync_us=5_000 if self.disk == "slow" else 0,
         )
         link = LinkModel(reorder=True)
-        return Scenario("explore", nodes=names, learners=names[self.nodes :], parameters=parameters, link=link, off=off)
+        return Scenario(FOUND_RUN, nodes=names, learners=names[self.nodes :], parameters=parameters, link=link, off=off)

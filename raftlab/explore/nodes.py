@@ -13,7 +13,7 @@ from raftlab.core.events import FsyncStarted
 from raftlab.core.model import CANDIDATE, UP, Cluster
 from raftlab.engine import Rules, Step
 from raftlab.explore.actions import Action, Receive
-from raftlab.explore.guarantees import Fact, facts_of
+from raftlab.explore.guarantees import WITH_FACTS, Fact, facts_of
 from raftlab.explore.tables import Memo, Numbers
 
 if TYPE_CHECKING:
@@ -112,9 +112,8 @@ class NodeStates:
 
     def emit(self, event: Event) -> int:
         """Let an event change the node, and note its facts."""
-        for fact in facts_of(event, self._step.node):
-            if fact.guarantee in self._guarantees:
-                self._facts.append(fact)
+        if type(event) in WITH_FACTS:
+            self._facts += [fact for fact in facts_of(event, self._step.node) if fact.guarantee in self._guarantees]
         event.evolve(self._cluster)
         return 0
 

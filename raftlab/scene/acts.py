@@ -182,6 +182,19 @@ class Director:
             start, end = self._with_votes(start, before, candidate), self._with_votes(end, after, candidate)
         return Act(start, end, (Flight(kind, sender, node, text, term, back=_is_forward(start, node)),))
 
+    def found(self, beat: Beat) -> Act:
+        """A step of a found run: a node acts, and only the messages that arrive fly."""
+        acts = [self.message(replace(beat, position=position)) for position in beat.facts["arrivals"]]
+        if not acts:
+            return Act(self.show(self.before(beat.facts["start"])), self.show(beat.position))
+        flights = {flight.name: flight for act in acts for flight in act.flights}
+        return Act(acts[0].start, acts[-1].end, tuple(flights.values()))
+
+    def mistake(self, beat: Beat) -> Act:
+        """All nodes are dim, except the one that follows a broken rule."""
+        picture = self.show(beat.position, about=(beat.facts["node"],))
+        return Act(picture, picture)
+
     def _with_votes(self, picture: Picture, position: int, node: str) -> Picture:
         """Return the picture with the votes that a candidate has counted."""
         cluster = self.state(position)
@@ -661,6 +674,8 @@ _ACTS: Final[dict[str, Callable[[Director, Beat], Act]]] = {
     "read.proof": Director.prove,
     **dict.fromkeys(("own", "ask"), Director.author),
     "message": Director.message,
+    "found": Director.found,
+    "found.mistake": Director.mistake,
     **dict.fromkeys(("proof", "proven"), Director.proof),
     "fault": Director.deed,
     "stays": Director.stays,

@@ -12,6 +12,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from raftlab.core.errors import CommandError
+from raftlab.core.origin import FOUND_RUN
 from raftlab.trace import Timeline, TraceHeader
 from raftlab.trace.codec import VERSION
 
@@ -169,6 +170,9 @@ class Lane:
 
         old = self.timeline
         start = old.step_start(self.position)
+        if old.header.scenario == FOUND_RUN:  # chance would finish this step in another way than the plan did
+            start = next((it for it in range(start + 1, len(old)) if old.event(it).starts_step), len(old))
+            self.position = start - 1
         done = old.events(start, self.position + 1)
         checker = Checker()
         for position, event in enumerate(old.events(0, start)):

@@ -17,6 +17,7 @@ from raftlab.scene.story.beat import Beat
 from raftlab.scene.story.elections import Elections
 from raftlab.scene.story.entries import Entries
 from raftlab.scene.story.faults import Faults
+from raftlab.scene.story.found import found_beats, is_found
 from raftlab.scene.story.lines import add_lines, follow
 from raftlab.scene.story.others import Clients, Members, Others
 from raftlab.scene.story.walk import Commits, Walk
@@ -103,6 +104,8 @@ def tell(
     ):
         return _way_to_broken_rule(timeline, start, *proven)
     found, walk, cluster, end = _find(timeline, start, len(timeline) if stop is None else min(stop, len(timeline)))
+    if not start and not lines and is_found(timeline, end + 1) and (beats := found_beats(timeline, end + 1)):
+        return Story(beats, walk.commits)
     about = ABOUT.get(topic, ())
     first = timeline.event(start) if 0 < start < len(timeline) else None
     _weigh(found, about, has_setup=not (isinstance(first, e.CommandGiven) and isinstance(first.command, SetTimer)))

@@ -1,0 +1,180 @@
+"""Rules that need clocks: try runs with random faults until one fails, and then leave out each fault that it can spare.
+
+Faults alone can stop any cluster. So a run breaks Liveness only if the true rules work with the same faults. This must
+be so with several seeds: one unlucky election proves nothing.
+"""
+
+from __future__ import annotations
+
+from itertools import combinations, permutations
+from typing import TYPE_CHECKING, Final
+
+from msgspec import Struct
+from msgspec.structs import replace
+
+from raftlab.core.commands import AnyCommand, ChangeMembers, Crash, Partition, SetClock, SetLink, SetTimer
+from raftlab.core.invariants import Checker
+from raftlab.core.model import LinkModel, Parameters, Scheduled, Workload
+from raftlab.core.scenario import Scenario
+from raftlab.explore.replay import empty_timeline
+from raftlab.explore.result import Progress, Result
+from raftlab.sim import Simulation
+from raftlab.sim.drawing import Dice
+from raftlab.sim.liveness import LIVENESS, LateWrites
+
+if TYPE_CHECKING:
+    from collections.abc import Callable, Iterator
+
+    from raftlab.core.events import Event
+
+MOST_RUNS: Final = 1000
+MOST_FAULTS: Final = 4
+SEEDS: Final = 3
+STATES_A_RUN: Final = 1000
+"""A run takes about as long as so many states."""
+
+
+class Setting(Struct, frozen=True):
+    """A cluster in which a rule matters, the faults to choose from, and the property to watch."""
+
+    scenario: Scenario
+    faults: tuple[AnyCommand, ...]
+    property: str = LIVENESS
+
+
+_THREE, _FOUR = ("n1", "n2", "n3"), ("n1", "n2", "n3", "n4")
+_PLAIN: Final = Scenario("random run", nodes=_THREE, workloads=(Workload(50_000, start_us=300_000),), end_us=4_490_000)
+_LED: Final = replace(_PLAIN, script=(Scheduled(0, SetTimer("n1", 20_000)),))
+_CRASHES: Final = tuple(Crash(name) for name in _THREE)
+
+
+def _cuts(names: tuple[str, ...]) -> tuple[SetLink, ...]:
+    return tuple(SetLink(one, other, both=True, cut=True) for one, other in combinations(names, 2))
+
+
+SETTINGS: Final = {
+    "same-timeout": Setting(_PLAIN, _CRASHES),
+    "timeout-below-round-trip": Setting(replace(_PLAIN, link=LinkModel(15_000)), _CRASHES),
+    "no-pre-vote": Setting(
+        replace(_LED, parameters=Parameters(pre_vote=True)),
+        tuple(SetLink(one, other, cut=True) for one, other in permutations(_THREE, 2)),
+    ),
+    "no-check-quorum": Setting(
+        replace(_LED, nodes=_FOUR, parameters=Parameters(pre_vote=True, check_quorum=True)), _cuts(_FOUR)
+    ),
+    "listen-to-anybody": Setting(
+        replace(_LED, nodes=_FOUR, parameters=Parameters(vote_heeds_leader=True)),
+        (*_CRASHES, *(ChangeMembers(voters) for voters in combinations(_FOUR, 3))),
+    ),
+    "learner-refuses-vote": Setting(
+        replace(_LED, learners=("n3",), parameters=Parameters(catch_up_rounds=0)),
+        (*_CRASHES, *_cuts(_THREE), ChangeMembers(_THREE)),
+    ),
+    "lease-without-drift": Setting(
+        replace(
+            _LED,
+            parameters=Parameters(read_mode="lease", clock_drift_ppm=200_000),
+            link=LinkModel(2_000, 0),
+            workloads=(
+                Workload(40_000, start_us=400_000),
+                Workload(40_000, "x", 410_000, "reader", "linearizable", node="n1"),
+            ),
+            end_us=1_500_000,
+        ),
+        (
+            *(Partition((pair,)) for pair in combinations(_THREE, 2)),
+            *(SetClock(name, rate_ppm) for name in _THREE for rate_ppm in (800_000, 1_200_000)),
+        ),
+        "Linearizable Read",
+    ),
+}
+"""The setting for each variant that needs clocks."""
+
+
+class RandomRuns:
+    """Tries random runs, and shrinks the first one that fails (see result.Exploration)."""
+
+    def __init__(self, off: tuple[str, ...], setting: Setting) -> None:
+        self.off, self.setting = off, setting
+        self.done = False
+        self._runs = self._credit = 0
+        self._found: Scenario | None = None
+        self._work = self._search()
+
+    def advance(self, count: int) -> None:
+        """Work for about as long as `count` states need."""
+        self._credit += count
+        while not self.done and self._runs * STATES_A_RUN < self._credit:
+            self.done = next(self._work, True)
+
+    def progress(self) -> Progress:
+        """Return the number of runs so far."""
+        return Progress(runs=self._runs)
+
+    def result(self) -> Result:
+        """Return the answer so far. It is never complete, because random runs prove nothing about other runs."""
+        limits: dict[str, int | str] = {"nodes": len(self.setting.scenario.nodes), "faults": MOST_FAULTS}
+        name, found = self.setting.property, self._found
+        if found is None:
+            sentences = [f"No random run has broken {name} so far.", "This is no proof: another run can break it."]
+            return Result(False, False, None, None, self.progress(), limits, tuple(sentences))
+        timeline = empty_timeline(found)
+        text = self._broken(found, timeline.append)
+        sentences = [f"A run breaks {name}: {text}."]
+        if name == LIVENESS:
+            sentences.append("With the true rules, the cluster confirms at least 9 of 10 such commands.")
+        sentences.append("This rule needs clocks, so raftlab tried random runs. Perhaps a shorter run exists.")
+        return Result(True, False, name, timeline, self.progress(), limits, tuple(sentences))
+
+    def _search(self) -> Iterator[bool]:
+        """Pause after each try, with False for "not done"."""
+        seed, first = 0, len(self.setting.scenario.script)
+        while self._found is None and self._runs < MOST_RUNS:
+            seed += 1
+            self._try(self._draw(seed))
+            yield False
+        place = first
+        while self._found is not None and place < len(script := self._found.script):
+            fails = self._try(replace(self._found, script=script[:place] + script[place + 1 :]))
+            place = first if fails else place + 1
+            yield False
+
+    def _draw(self, seed: int) -> Scenario:
+        dice, left, plain = Dice(seed), list(self.setting.faults), self.setting.scenario
+        faults = [
+            Scheduled(500_000 + 200_000 * number, left.pop(dice.between(0, len(left) - 1)))
+            for number in range(dice.between(1, min(len(left), MOST_FAULTS)))
+        ]
+        return replace(plain, seed=seed, off=self.off, script=(*plain.script, *faults))
+
+    def _try(self, scenario: Scenario) -> bool:
+        """Return whether a scenario fails because of the broken rule. Keep it if it does."""
+        if self.setting.property == LIVENESS:
+            copies = [replace(scenario, seed=scenario.seed + number) for number in range(SEEDS)]
+            fails = all(self._fails(it) and not self._fails(replace(it, off=())) for it in copies)
+        else:
+            fails = self._fails(scenario)
+        if fails:
+            self._found = scenario
+        return fails
+
+    def _fails(self, scenario: Scenario) -> bool:
+        self._runs += 1
+        return bool(self._broken(scenario, lambda event: None))
+
+    def _broken(self, scenario: Scenario, sink: Callable[[Event], object]) -> str:
+        """Play a scenario until its end, or until the property breaks. Return how it breaks, or ""."""
+        end_us, name = scenario.end_us or 0, self.setting.property
+        checker, writes = Checker(), LateWrites(end_us)
+
+        def take(event: Event) -> None:
+            sink(event)
+            writes.observe(event)
+
+        simulation = Simulation.begin(scenario, take, checker=checker)
+        for until_us in range(0, end_us + 1, 10_000):
+            simulation.run(until_us)
+            for broken in checker.broken:
+                if broken.invariant == name:
+                    return broken.text
+        return writes.words() if name == LIVENESS and not writes.lives else ""

@@ -1,0 +1,258 @@
+"""Tell a run that a search has found. It is a shortest run, so each step matters, and so does each lost message."""
+
+from __future__ import annotations
+
+from itertools import pairwise
+from typing import TYPE_CHECKING, Any, Final, TypeVar
+
+from raftlab.core import events as e
+from raftlab.core import messages as m
+from raftlab.core.errors import RaftlabError
+from raftlab.core.model import LEADER, Config
+from raftlab.core.origin import FOUND_RUN
+from raftlab.core.rulebook import RULES
+from raftlab.scene.story.beat import Beat
+from raftlab.scene.story.words import entry_name, listed
+from raftlab.view.quorum import voters_of
+
+if TYPE_CHECKING:
+    from collections.abc import Iterable, Iterator
+
+    from raftlab.core.log import Entry
+    from raftlab.trace import Timeline
+
+LONGEST_REASON: Final = 85
+_REQUESTS: Final = (m.RequestVote, m.AppendEntries, m.InstallSnapshot)
+Kind = TypeVar("Kind", bound=e.Event)
+
+
+def is_found(timeline: Timeline, stop: int) -> bool:
+    """Return whether the events before `stop` are from a search. A person can let such a run go on."""
+    if timeline.header.scenario != FOUND_RUN or not stop:
+        return False
+    first = timeline.event(0)
+    return isinstance(first, e.ClusterCreated) and timeline.time_of(stop - 1) <= (first.end_us or 0)
+
+
+def found_beats(timeline: Timeline, stop: int) -> list[Beat]:
+    """Return the beats of the events before `stop`."""
+    starts = [position for position in range(1, stop) if timeline.event(position).starts_step]
+    steps = [NodeStep(timeline, start, end) for start, end in pairwise([*starts, stop])]
+    steps = [step for step in steps if step.name and not isinstance(step.events[0], e.MessageDropped)]
+    beats: list[Beat] = []
+    for step in steps:
+        _tell(step, beats)
+    for beat in beats:
+        for note in (*beat.facts["notes"], *beat.facts.get("missing", ())):
+            if not beat.reason or len(f"{beat.reason} {note}") <= LONGEST_REASON:
+                beat.reason = f"{beat.reason} {note}".strip()
+    beats += _mistake(steps, beats)
+    for broken in [broken for step in steps for broken in step.all(e.InvariantBroken)][-1:]:
+        sentence, facts = f"This run breaks {broken.invariant}.", {"node": broken.node}
+        beats.append(Beat("broken", stop - 1, timeline.time_of(stop - 1), facts, 99, sentence, f"{broken.text}."))
+    return sorted(beats, key=lambda beat: beat.position)
+
+
+class NodeStep:
+    """The events of one step, with the node `before` and `after` them."""
+
+    def __init__(self, timeline: Timeline, start: int, stop: int) -> None:
+        self.timeline, self.start, self.last = timeline, start, stop - 1
+        self.events = timeline.events(start, stop)
+        self.at_us = self.events[0].at_us
+        self.name = next((event.node for event in self.events if event.node), "")
+        self.before = timeline.state(start - 1).nodes[self.name]
+        self.after = timeline.state(self.last).nodes[self.name]
+
+    def all(self, kind: type[Kind]) -> list[Kind]:
+        """Return the events of one kind."""
+        return [event for event in self.events if isinstance(event, kind)]
+
+    def stored(self) -> list[Entry]:
+        """Return the entries that the node stores."""
+        several = [entry for event in self.all(e.EntriesAppended) for entry in event.entries]
+        return several + [event.entry for event in self.all(e.EntryAppended)]
+
+    def beat(self, sentence: str, *notes: str, kind: str = "found", **facts: Any) -> Beat:
+        """Return a beat about this step. Its reason will have as many `notes` as fit."""
+        facts = {"node": self.name, "start": self.start, "arrivals": [], "notes": list(notes), **facts}
+        return Beat(kind, self.last, self.at_us, facts, 99, sentence)
+
+
+def _tell(step: NodeStep, beats: list[Beat]) -> None:
+    """Add the beats of a step. A request that arrives at once belongs to the beat that sends it."""
+    first = step.events[0]
+    if not isinstance(first, e.MessageReceived):
+        words = _own_step(step)
+        if words:
+            beats.append(step.beat(*words, missing=list(_missing(step)), sends=range(step.start, step.last + 1)))
+    else:
+        notes, cause = list(_effects(step)), first.cause or 0
+        is_copy = isinstance(step.timeline.event(cause), e.MessageDuplicated)
+        if beats and cause in beats[-1].facts.get("sends", ()) and not is_copy:
+            beats[-1].position, beats[-1].at_us = step.last, step.at_us
+            beats[-1].facts["arrivals"].append(step.start)
+            beats[-1].facts["notes"] += notes
+        elif notes or is_copy or isinstance(first.message, _REQUESTS):
+            is_late = bool(beats) and cause < beats[-1].facts["start"]
+            beats.append(step.beat(_arrival(first, is_copy=is_copy, is_late=is_late), *notes, arrivals=[step.start]))
+    beats += _results(step)
+
+
+def _own_step(step: NodeStep) -> tuple[str, ...]:
+    """Return the sentence and the notes for a step that no message has caused."""
+    name, node = step.name, step.after
+    if step.all(e.BecameCandidate):
+        return (f"{name} starts an election in term {node.current_term}.",)
+    for asked in step.all(e.ClientAsked):
+        if asked.reads:
+            return (f"A client asks {name} for `{asked.text}`.",)
+        if step.all(e.RetryDue):
+            return (f"The client repeats `{asked.text}`. {name} stores it again.",)
+        return (f"{name} gets `{asked.text}` from a client, and stores it.",)
+    for entry in step.stored():
+        if entry.kind == "config" and step.all(e.CommandGiven):
+            return (f"{name} stores a new list of voters: {', '.join(Config.parse(entry.text).voters)}.",)
+    if step.all(e.NodeCrashed):
+        lost = step.before.log.between(node.log.last_index + 1, step.before.log.last_index)
+        notes = [f"{name} loses {_named(lost)}."] if lost else []
+        if step.before.voted_for not in (None, node.voted_for):
+            notes.append(f"Its vote for {step.before.voted_for} was not on disk yet.")
+        return f"{name} crashes.", *notes
+    if step.all(e.NodeRestarted):
+        return f"{name} restarts.", *_effects(step)
+    if step.all(e.DiskFoundTorn):
+        return (f"{name} does not start. Its disk has lost data.",)
+    for taken in step.all(e.SnapshotTaken):
+        return (f"{name} replaces its log up to entry {taken.index} with a snapshot.",)
+    if step.all(e.FsyncDone):
+        return (f"{name} finishes an fsync.",)
+    if step.all(e.TimerFired) and step.all(e.MessageSent):
+        arriving = [it.message for it in step.all(e.MessageSent) if it.fate == "deliver"]
+        entries = [entry for it in arriving if isinstance(it, m.AppendEntries) for entry in it.entries]
+        return (f"{name} sends {_named(entries)}." if entries else f"{name} sends a heartbeat.",)
+    return ()
+
+
+def _missing(step: NodeStep) -> Iterator[str]:
+    """Say which messages of a step don't arrive."""
+    sent = step.all(e.MessageSent)
+    lost = sorted({it.to for it in sent} - {it.to for it in sent if it.fate == "deliver"})
+    if lost:
+        yield f"The message to {lost[0]} is lost." if len(lost) == 1 else f"The messages to {listed(lost)} are lost."
+    model = step.timeline.state(step.start).link_model
+    for it in sent:
+        if (it.due_us or 0) > it.at_us + 2 * model.latency_us:
+            yield f"The message to {it.to} is slow."
+    if step.all(e.MessageHeld):
+        yield "Its messages wait for the disk."
+
+
+def _arrival(event: e.MessageReceived, *, is_copy: bool, is_late: bool) -> str:
+    name, sender, message = event.node, event.sender, event.message
+    if is_copy and isinstance(message, m.RequestVoteReply) and message.granted:
+        return f"{name} gets the vote of {sender} once more."
+    if is_copy:
+        return f"{name} gets an old message from {sender} once more."
+    if is_late:
+        return f"{name} gets a late message from {sender}."
+    if isinstance(message, _REQUESTS):
+        return f"{name} gets a message from {sender}."
+    return f"{name} gets the answer of {sender}."
+
+
+def _effects(step: NodeStep) -> Iterator[str]:
+    """Say what a message or a restart does to a node."""
+    name, old, new = step.name, step.before, step.after
+    steps_down = old.role is LEADER and new.role is not LEADER
+    if steps_down and new.current_term > old.current_term:
+        yield f"{name} steps down."
+    for vote in step.all(e.VoteGranted):
+        yield f"{name} votes for {vote.candidate}."
+    if step.all(e.VoteRefused) and not steps_down:
+        yield f"{name} refuses to vote."
+    for refused in step.all(e.AppendRefused):
+        if refused.reason == "log":
+            yield f"{name} refuses: it doesn't have entry {refused.prev_log_index} of {refused.leader}."
+        else:
+            yield f"{name} refuses: it is in a higher term."
+    if old.role is LEADER and new.current_term == old.current_term:
+        for it in step.all(e.ProgressChanged)[:1]:
+            log = step.timeline.state(step.start).nodes[it.peer].log
+            if it.match_index > log.snapshot_index and log.term_at(it.match_index) != new.log.term_at(it.match_index):
+                yield f"{name} now believes that both logs are equal up to entry {it.match_index}. They are not."
+        return
+    for deleted in step.all(e.LogTruncated):
+        yield f"{name} deletes {_named(old.log.between(deleted.from_index, old.log.last_index))}."
+    for entry in step.stored():
+        what = entry_name(entry)
+        yield f"{name} stores {what} as entry {entry.index}." if entry.kind == "normal" else f"{name} stores {what}."
+    if step.all(e.SnapshotInstalled):
+        yield f"{name} installs the leader's snapshot."
+    elif step.all(e.CommitAdvanced):
+        yield f"{name} applies {_named(new.log.between(old.last_applied + 1, new.last_applied))}."
+    if step.all(e.NodeRestarted) and new.config != old.config:
+        yield f"{name} uses an old list of voters again: {', '.join(new.config.voters)}."
+
+
+def _results(step: NodeStep) -> Iterator[Beat]:
+    """Return a beat for a new leader, for a commit, and for the answer to a read."""
+    name, old, new = step.name, step.before, step.after
+    if step.all(e.BecameLeader) and old.role is LEADER:
+        yield step.beat(f"{name} now leads term {new.current_term}, without an election.", kind="found.still")
+    elif step.all(e.BecameLeader):
+        yes, voters = [voter for voter, granted in new.votes.items() if granted], voters_of(new.config)
+        notes = [f"It has votes from {listed(yes, 9)}." if yes != [name] else "It has only its own vote."]
+        if len(voters) != len(step.timeline.header.nodes):
+            notes.append(f"Its list of voters is: {', '.join(voters)}.")
+        sentence = f"{name} becomes the leader of term {new.current_term}."
+        yield step.beat(sentence, *notes, kind="elect.win", voters=yes, term=new.current_term)
+    if any(it.rule == "advance_commit" for it in step.all(e.CommitAdvanced)):
+        entries = new.log.between(old.commit_index + 1, new.commit_index)
+        nodes = step.timeline.state(step.last).nodes
+        notes = []
+        for entry in entries[-1:]:
+            have = [it.name for it in nodes.values() if it.log.term_at(entry.index) == entry.term]
+            notes.append(f"Entry {entry.index} is on {listed(have or [name], 9)}.")
+            if entry.term != new.current_term:
+                notes.append(f"It is from term {entry.term}, but {name} leads term {new.current_term}.")
+            elif new.config_index:
+                notes.append(f"{name}'s list of voters is now: {', '.join(new.config.voters)}.")
+            notes += [f"{it} hasn't saved it on disk yet." for it in have if nodes[it].durable_index < entry.index]
+        arrivals = [step.start] if step.all(e.MessageReceived) else []
+        yield step.beat(f"{name} commits {_named(entries)}.", *notes, arrivals=arrivals)
+    for read in step.all(e.ReadAnswered):
+        sentence = f"{name} answers the client: `{read.key}={read.value}`."
+        yield step.beat(
+            sentence if read.value else f"{name} answers that there is no `{read.key}`.", kind="found.still"
+        )
+
+
+def _mistake(steps: list[NodeStep], beats: list[Beat]) -> Iterator[Beat]:
+    """Return a beat for each broken rule: after the last step in which the true rule would do something else."""
+    off = steps[0].timeline.header.modified if steps else ()
+    for variant in [it for rule in RULES for it in rule.variants if it.id in off]:
+        others = tuple(it for it in off if it != variant.id)
+        step = next((it for it in reversed(steps) if _played(it, off) != _played(it, others)), None)
+        if step is not None:
+            told = next((it for it in beats if step.start in it.facts["arrivals"]), step.beat(""))
+            sentence = f"Here {step.name} follows the broken rule."
+            yield Beat("found.mistake", told.position, told.at_us, {"node": step.name}, 99, sentence, variant.sentence)
+
+
+def _played(step: NodeStep, off: tuple[str, ...]) -> list[e.Event]:
+    """Return the events of a step if these variants are broken."""
+    from raftlab.engine import Rules  # here, because other stories open without the engine
+    from raftlab.sim import Simulation
+
+    events: list[e.Event] = []
+    try:
+        Simulation.resume(step.timeline.state(step.start - 1), events.append, done=step.events[:1], rules=Rules(off))
+    except (AssertionError, IndexError, KeyError, RaftlabError):
+        return []  # The true rules can't go on from every broken state, and a file can contain anything.
+    return events
+
+
+def _named(entries: Iterable[Entry]) -> str:
+    """Return "`x=1` and entry 2"."""
+    return listed([entry_name(entry) for entry in dict.fromkeys(entries)] or ["nothing"], 99)
