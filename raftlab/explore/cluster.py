@@ -13,6 +13,7 @@ from functools import partial
 from itertools import combinations
 from typing import TYPE_CHECKING, Final
 
+from raftlab.core.messages import AppendEntriesReply, InstallSnapshotReply, RequestVoteReply
 from raftlab.core.model import LEADER
 from raftlab.explore.actions import Action, Change, Receive, TimeOut, possible
 from raftlab.explore.guarantees import GUARANTEES, Fact, Past, Used, remember
@@ -30,6 +31,7 @@ BITS: Final = 26
 """The size of a field. Python hashes an integer in pieces of 61 bits, and with this size the fields overlap least."""
 FIELD: Final = (1 << BITS) - 1
 NETWORK: Final = FIELD << BITS
+_REPLIES: Final = (RequestVoteReply, AppendEntriesReply, InstallSnapshotReply)
 
 Differences = Memo[int, int] | None
 """What to add to a state, for each value of one field (None: nothing)."""
@@ -50,14 +52,17 @@ class ClusterModel:
     ) -> None:
         self.limits, self.scenario, self._reach = limits, limits.scenario(off), reach
         checked = {name for name in guarantees if limits.reads or name != "Linearizable Read"}
-        self.nodes = NodeStates(self.scenario, checked, with_leader=reach is not None)
+        sends_on = bool(reach or limits.messages or limits.window or limits.snapshots)
+        self.nodes = NodeStates(self.scenario, checked, with_leader=reach is not None, with_flow=sends_on)
         self.pasts: Numbers[Past] = Numbers()
         self.networks: Numbers[frozenset[Receive]] = Numbers()
         self._shifts = {name: BITS * place for place, name in enumerate(self.scenario.nodes, 2)}
         self.start = self.pasts[frozenset()] + (self.networks[frozenset()] << BITS)
         self.start += sum(it << shift for it, shift in zip(self.nodes.first, self._shifts.values(), strict=True))
         # All voters are the same at the start, so n1 can begin. But a condition can name another node.
-        self._n1_begins = reach is None or not any(name in reach.text for name in self._shifts)
+        self.n1_begins = reach is None or not any(name in reach.text for name in self._shifts)
+        # Among the shortest runs, the first one wins. A story is clearer if a follower restarts, and n1 mostly leads.
+        self._turns = sorted(self._shifts.values(), reverse=bool(limits.restarts and not limits.commands))
         self._only_won = limits.elections == "won"
         self._texts: Memo[Receive, str] = Memo(repr)
         self._remembering = Memo(lambda facts: Memo(partial(self._remember, facts)))
@@ -92,8 +97,6 @@ class ClusterModel:
                         if sending is not None:
                             difference += sending[end & NETWORK]
                         ends.append(end + difference)
-            if state == self.start and self._n1_begins:  # only the number of nodes that n1 reaches matters
-                ends = [ends[(1 << count) - 1] for count in range(len(exchanges) + 1)]
             if self._only_won and type(action) is TimeOut and action.timer == "election":
                 shift, nodes = self._shifts[action.node], self.nodes.nodes
                 ends = [end for end in ends if nodes[end >> shift & FIELD].role is LEADER]
@@ -143,10 +146,10 @@ class ClusterModel:
         for shift, arrivals in self._on_the_way[state & NETWORK]:
             moves += arrivals[state >> shift & FIELD]
         own = self._own[state & FIELD]
-        for shift in self._shifts.values():
+        if state == self.start and self.n1_begins:
+            return own[self.nodes.first[0]][:1]
+        for shift in self._turns:
             moves += own[state >> shift & FIELD]
-        if state == self.start and self._n1_begins:
-            return moves[:1]
         if self.limits.changes and any(type(move[0]) is Change for move in moves):
             newest = self.cluster(state).leaders()[0].name  # a simulation gives the command to this leader
             return [move for move in moves if type(move[0]) is not Change or move[0].node == newest]
@@ -212,4 +215,4 @@ class ClusterModel:
 
 
 def _answers(request: Receive, sent: tuple[Receive, ...]) -> list[Receive]:
-    return [it for it in sent if it.node == request.sender]
+    return [it for it in sent if it.node == request.sender and isinstance(it.message, _REPLIES)]

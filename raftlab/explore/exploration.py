@@ -85,13 +85,15 @@ class AllRuns:
         name = self.model.broken(path[-1]) if path else None
         timeline, sentences = self._found(path, name) if name else (None, list(self._not_found()))
         sentences += [f"The limits are `{self.limits.text()}`.", STEPS[self.limits.step]]
+        if self.model.n1_begins and self.limits.step == "round":
+            sentences.append("In each run, n1 starts the first election.")
         if self.limits.elections == "won":
             sentences.append("The search tries only elections that the candidate wins in one round.")
         return Result(bool(path), self.done, name, timeline, self.progress(), asdict(self.limits), tuple(sentences))
 
     def _found(self, path: list[int], name: str) -> tuple[Timeline, list[str]]:
         actions = [action for step in pairwise(path) for action in self.model.actions(*step)]
-        timeline, broken = replay(self.model, actions)
+        timeline, broken = replay(self.model, actions, name)
         steps = len(path) - 1
         shortest = f"The run has {steps} steps. No run within the limits needs fewer steps."
         if steps == 1:

@@ -37,7 +37,7 @@ MEANINGS: Final = {
 """What each limit means."""
 
 STEPS: Final = {
-    "round": "One step is a round: a node acts, some nodes get its messages, and their answers come back.",
+    "round": "In one step, a node acts, some nodes get its messages, and their answers return in a fixed order.",
     "message": "In one step, one node acts or gets one message. Messages can be lost, late or repeated.",
 }
 _WORDS: Final = {

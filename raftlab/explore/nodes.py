@@ -28,6 +28,7 @@ _PLAIN_FIELDS: Final = attrgetter(
     "name", "current_term", "voted_for", "commit_index", "last_applied", "config", "config_index", "receiving", "disk",
     "clock_us", "held", "log.snapshot_index", "log.snapshot_term", "status._value_", "role._value_",
 )  # fmt: skip
+_INDICES: Final = attrgetter("match_index", "next_index")
 
 
 class Reaction(NamedTuple):
@@ -47,13 +48,16 @@ class NodeStates:
     Args:
         guarantees: the guarantees whose facts count.
         with_leader: two states differ if the node knows another leader. No rule needs this within a search.
+        with_flow: all that a leader knows about a follower counts, not only matchIndex and nextIndex. The rest decides
+            what the leader sends after an answer. So it doesn't matter if the round ends there and loses the message.
     """
 
-    def __init__(self, scenario: Scenario, guarantees: Collection[str], *, with_leader: bool) -> None:
+    def __init__(self, scenario: Scenario, guarantees: Collection[str], *, with_leader: bool, with_flow: bool) -> None:
         self._cluster = Cluster.empty()
         scenario.created().evolve(self._cluster)
         self._step = Step(self._cluster, Rules(scenario.off), Chance(0), self)
         self._guarantees, self._with_leader = guarantees, with_leader
+        self._with_flow = with_flow
         self._sent: list[Receive] = []
         self._facts: list[Fact] = []
         self.numbers: Numbers[Hashable] = Numbers()
@@ -69,7 +73,8 @@ class NodeStates:
         key = (
             _PLAIN_FIELDS(node),
             tuple(node.log),
-            tuple(node.progress.items()),
+            tuple(node.progress),
+            tuple(node.progress.values() if self._with_flow else map(_INDICES, node.progress.values())),
             tuple(node.waiting),
             tuple(node.reads.items()),
             tuple(sorted(node.acked.items())),
@@ -108,6 +113,8 @@ class NodeStates:
                 raise
             self.stuck = True
             return Reaction(number)
+        if len(self._sent) > 1:  # a story is clearer if a follower gives the deciding vote, and n1 mostly leads
+            self._sent.sort(key=lambda it: it.node == "n1")
         return Reaction(self.number(node), tuple(self._sent), tuple(self._facts))
 
     def emit(self, event: Event) -> int:

@@ -13,6 +13,7 @@ from msgspec import Struct
 from msgspec.structs import replace
 
 from raftlab.core.commands import AnyCommand, ChangeMembers, Crash, Partition, SetClock, SetLink, SetTimer
+from raftlab.core.events import InvariantBroken
 from raftlab.core.invariants import Checker
 from raftlab.core.model import LinkModel, Parameters, Scheduled, Workload
 from raftlab.core.scenario import Scenario
@@ -43,7 +44,9 @@ class Setting(Struct, frozen=True):
 
 
 _THREE, _FOUR = ("n1", "n2", "n3"), ("n1", "n2", "n3", "n4")
-_PLAIN: Final = Scenario("random run", nodes=_THREE, workloads=(Workload(50_000, start_us=300_000),), end_us=4_490_000)
+_PLAIN: Final = Scenario(
+    "random run", nodes=_THREE, workloads=(Workload(50_000, start_us=3_000_000),), end_us=4_490_000
+)
 _LED: Final = replace(_PLAIN, script=(Scheduled(0, SetTimer("n1", 20_000)),))
 _CRASHES: Final = tuple(Crash(name) for name in _THREE)
 
@@ -68,12 +71,12 @@ SETTINGS: Final = {
     ),
     "learner-refuses-vote": Setting(
         replace(_LED, learners=("n3",), parameters=Parameters(catch_up_rounds=0)),
-        (*_CRASHES, *_cuts(_THREE), ChangeMembers(_THREE)),
+        (Crash("n1"), *_cuts(_THREE), ChangeMembers(_THREE)),
     ),
     "lease-without-drift": Setting(
         replace(
             _LED,
-            parameters=Parameters(read_mode="lease", clock_drift_ppm=200_000),
+            parameters=Parameters(read_mode="lease", clock_drift_ppm=500_000),
             link=LinkModel(2_000, 0),
             workloads=(
                 Workload(40_000, start_us=400_000),
@@ -83,7 +86,7 @@ SETTINGS: Final = {
         ),
         (
             *(Partition((pair,)) for pair in combinations(_THREE, 2)),
-            *(SetClock(name, rate_ppm) for name in _THREE for rate_ppm in (800_000, 1_200_000)),
+            *(SetClock(name, rate_ppm) for name in _THREE for rate_ppm in (500_000, 1_500_000)),
         ),
         "Linearizable Read",
     ),
@@ -120,9 +123,9 @@ class RandomRuns:
             return Result(False, False, None, None, self.progress(), limits, tuple(sentences))
         timeline = empty_timeline(found)
         text = self._broken(found, timeline.append)
-        sentences = [f"A run breaks {name}: {text}."]
+        sentences = [f"A run breaks {name}. {text}."]
         if name == LIVENESS:
-            sentences.append("With the true rules, the cluster confirms at least 9 of 10 such commands.")
+            sentences.append("With the true rules, the cluster confirms at least 90% of these commands.")
         sentences.append("This rule needs clocks, so raftlab tried random runs. Perhaps a shorter run exists.")
         return Result(True, False, name, timeline, self.progress(), limits, tuple(sentences))
 
@@ -177,4 +180,8 @@ class RandomRuns:
             for broken in checker.broken:
                 if broken.invariant == name:
                     return broken.text
-        return writes.words() if name == LIVENESS and not writes.lives else ""
+        if name != LIVENESS or writes.lives:
+            return ""
+        text = f"The cluster confirms {writes.done} of the last {writes.asked} commands"
+        simulation.emit(InvariantBroken(end_us, None, None, None, LIVENESS, text))
+        return text

@@ -41,13 +41,15 @@ def empty_timeline(scenario: Scenario) -> Timeline:
     )
 
 
-def replay(model: ClusterModel, actions: list[Action]) -> tuple[Timeline, list[Broken]]:
-    """Return the trace of a run, and what the checker finds in it."""
+def replay(model: ClusterModel, actions: list[Action], guarantee: str = "") -> tuple[Timeline, list[Broken]]:
+    """Return the trace of a run until a guarantee breaks, and what the checker finds in it."""
     timeline, checker = empty_timeline(model.scenario), Checker()
     plan = Plan(model, actions)
     simulation = Planned(plan, replace(model.scenario, end_us=plan.end_us), timeline, checker)
     for at_us, action in plan.actions:
         simulation.take(action, at_us)
+        if any(it.invariant == guarantee for it in checker.broken):
+            break
     return timeline, checker.broken
 
 

@@ -112,7 +112,9 @@ def _own_step(step: NodeStep) -> tuple[str, ...]:
         return (f"{name} gets `{asked.text}` from a client, and stores it.",)
     for entry in step.stored():
         if entry.kind == "config" and step.all(e.CommandGiven):
-            return (f"{name} stores a new list of voters: {', '.join(Config.parse(entry.text).voters)}.",)
+            config = Config.parse(entry.text)
+            notes = ["The old voters still count, too."] if config.outgoing else []
+            return f"{name} stores a new list of voters: {', '.join(config.voters)}.", *notes
     if step.all(e.NodeCrashed):
         lost = step.before.log.between(node.log.last_index + 1, step.before.log.last_index)
         notes = [f"{name} loses {_named(lost)}."] if lost else []
@@ -125,8 +127,11 @@ def _own_step(step: NodeStep) -> tuple[str, ...]:
         return (f"{name} does not start. Its disk has lost data.",)
     for taken in step.all(e.SnapshotTaken):
         return (f"{name} replaces its log up to entry {taken.index} with a snapshot.",)
-    if step.all(e.FsyncDone):
-        return (f"{name} finishes an fsync.",)
+    for done in step.all(e.FsyncDone):
+        saved = node.log.between(step.before.durable_index + 1, done.up_to)
+        return (
+            f"{name} saves {_named(saved)} on its disk." if saved else f"{name} saves its term and vote on its disk.",
+        )
     if step.all(e.TimerFired) and step.all(e.MessageSent):
         arriving = [it.message for it in step.all(e.MessageSent) if it.fate == "deliver"]
         entries = [entry for it in arriving if isinstance(it, m.AppendEntries) for entry in it.entries]
@@ -136,7 +141,7 @@ def _own_step(step: NodeStep) -> tuple[str, ...]:
 
 def _missing(step: NodeStep) -> Iterator[str]:
     """Say which messages of a step don't arrive."""
-    sent = step.all(e.MessageSent)
+    sent = [] if step.all(e.BecameLeader) else step.all(e.MessageSent)
     lost = sorted({it.to for it in sent} - {it.to for it in sent if it.fate == "deliver"})
     if lost:
         yield f"The message to {lost[0]} is lost." if len(lost) == 1 else f"The messages to {listed(lost)} are lost."
@@ -164,6 +169,8 @@ def _arrival(event: e.MessageReceived, *, is_copy: bool, is_late: bool) -> str:
 def _effects(step: NodeStep) -> Iterator[str]:
     """Say what a message or a restart does to a node."""
     name, old, new = step.name, step.before, step.after
+    if step.all(e.BecameLeader) and old.role is not LEADER:
+        return  # the win has its own beat
     steps_down = old.role is LEADER and new.role is not LEADER
     if steps_down and new.current_term > old.current_term:
         yield f"{name} steps down."
@@ -202,9 +209,12 @@ def _results(step: NodeStep) -> Iterator[Beat]:
         yield step.beat(f"{name} now leads term {new.current_term}, without an election.", kind="found.still")
     elif step.all(e.BecameLeader):
         yes, voters = [voter for voter, granted in new.votes.items() if granted], voters_of(new.config)
-        notes = [f"It has votes from {listed(yes, 9)}." if yes != [name] else "It has only its own vote."]
+        notes = [f"It has votes from {listed(sorted(yes), 9)}." if yes != [name] else "It has only its own vote."]
         if len(voters) != len(step.timeline.header.nodes):
             notes.append(f"Its list of voters is: {', '.join(voters)}.")
+        if new.config.outgoing:
+            notes.append(f"The new voters are: {', '.join(new.config.voters)}.")
+        notes += [f"It stores an empty entry {entry.index}." for entry in step.stored() if entry.kind == "noop"]
         sentence = f"{name} becomes the leader of term {new.current_term}."
         yield step.beat(sentence, *notes, kind="elect.win", voters=yes, term=new.current_term)
     if any(it.rule == "advance_commit" for it in step.all(e.CommitAdvanced)):
@@ -213,11 +223,12 @@ def _results(step: NodeStep) -> Iterator[Beat]:
         notes = []
         for entry in entries[-1:]:
             have = [it.name for it in nodes.values() if it.log.term_at(entry.index) == entry.term]
-            notes.append(f"Entry {entry.index} is on {listed(have or [name], 9)}.")
+            only = f"Entry {entry.index} is only on {name}."
+            notes.append(f"Entry {entry.index} is on {listed(have, 9)}." if len(have) > 1 else only)
             if entry.term != new.current_term:
                 notes.append(f"It is from term {entry.term}, but {name} leads term {new.current_term}.")
             elif new.config_index:
-                notes.append(f"{name}'s list of voters is now: {', '.join(new.config.voters)}.")
+                notes.append(f"{name}'s list of voters is: {', '.join(new.config.voters)}.")
             notes += [f"{it} hasn't saved it on disk yet." for it in have if nodes[it].durable_index < entry.index]
         arrivals = [step.start] if step.all(e.MessageReceived) else []
         yield step.beat(f"{name} commits {_named(entries)}.", *notes, arrivals=arrivals)
@@ -233,9 +244,11 @@ def _mistake(steps: list[NodeStep], beats: list[Beat]) -> Iterator[Beat]:
     off = steps[0].timeline.header.modified if steps else ()
     for variant in [it for rule in RULES for it in rule.variants if it.id in off]:
         others = tuple(it for it in off if it != variant.id)
-        step = next((it for it in reversed(steps) if _played(it, off) != _played(it, others)), None)
-        if step is not None:
-            told = next((it for it in beats if step.start in it.facts["arrivals"]), step.beat(""))
+        wrong = [it for it in steps if _played(it, off) != _played(it, others)]
+        restarts = {it.name: it.start for it in steps if it.all(e.NodeRestarted)}
+        # A shortest run has a restart only if it needs one. So the mistake that matters is probably on that node.
+        for step in ([it for it in wrong if it.start <= restarts.get(it.name, 0)] or wrong)[-1:]:
+            told = next((it for it in beats if it.facts["start"] <= step.start <= it.position), step.beat(""))
             sentence = f"Here {step.name} follows the broken rule."
             yield Beat("found.mistake", told.position, told.at_us, {"node": step.name}, 99, sentence, variant.sentence)
 
