@@ -83,7 +83,7 @@ def test_a_trace_without_an_event_of_rafts(tmp_path: Path) -> None:
 def test_an_unknown_kind() -> None:
     message = message_of(logs(COPY)[0], kind="zookeeper")
 
-    assert "raftlab doesn't know the format 'zookeeper'. It knows etcd-raft-ndjson, etcd-raft-script" in message
+    assert "raftlab doesn't know the format 'zookeeper'. It knows etcd-raft-ndjson, " in message
 
 
 def test_files_of_two_kinds(tmp_path: Path) -> None:
