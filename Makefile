@@ -28,6 +28,7 @@ soak: $(VENV)/.installed-dev
 	$(BIN)/python -m tests.tui.random_keys --runs 20 --seed 1
 	$(BIN)/python -m tests.web.learner
 	$(BIN)/python -m tests.own_raft.recordings 0 2000
+	$(BIN)/python -m tests.lab.reality compare demos
 	$(BIN)/raftlab soak --runs 100000 --jobs 2
 
 bench: $(VENV)/.installed

@@ -7,6 +7,7 @@ from typing import Any
 
 import click
 
+from raftlab.cli import etcd_bench, etcd_compare, etcd_demo
 from raftlab.cli.etcd_live import attach, up
 from raftlab.cli.options import format_option
 from raftlab.cli.output import print_json, say
@@ -22,6 +23,9 @@ def command() -> None:
 
 command.add_command(up)
 command.add_command(attach)
+command.add_command(etcd_bench.command)
+command.add_command(etcd_compare.command)
+command.add_command(etcd_demo.command)
 
 
 @command.command("config", epilog="\b\nExample:\n  raftlab etcd config n1.conf n2.conf n3.conf")

@@ -109,17 +109,14 @@ def attach(
     raftlab asks each node for its state twice a second. Log files add the reasons for elections, and data folders add
     the entries.
     """
-    from raftlab.lab.attach import Attached, tls_context
-    from raftlab.lab.endpoint import Endpoint
+    from raftlab.lab.attach import Attached, read_endpoints
     from raftlab.session.following import Following
     from raftlab.session.opening import open_traces
 
-    tls, scheme = tls_context(cacert, cert, key), "https" if cacert or cert else "http"
-    urls = [url.rstrip("/") if "://" in url else f"{scheme}://{url}" for url in endpoints.replace(",", " ").split()]
     has_screen = _has_screen("raftlab etcd attach", seconds, form)
     refuse_input(trace, files)
     trace = _writable(trace, "etcd-attach.trace.gz")
-    with Attached([Endpoint(url, tls) for url in dict.fromkeys(urls)]) as attached:
+    with Attached(read_endpoints(endpoints, cacert, cert, key)) as attached:
         paths = (str(attached.file), *files)
         following = Following(paths, None, open_traces(paths))
         kinds = {report.kind for report in following.opened.files}

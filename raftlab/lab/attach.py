@@ -20,6 +20,13 @@ from raftlab.lab.endpoint import Endpoint, EtcdError
 POLL_S: Final = 0.5
 
 
+def read_endpoints(text: str, cacert: str | None, cert: str | None, key: str | None) -> list[Endpoint]:
+    """Return the endpoints in the text of --endpoints, or raise EtcdError."""
+    tls, scheme = tls_context(cacert, cert, key), "https" if cacert or cert else "http"
+    urls = [url.rstrip("/") if "://" in url else f"{scheme}://{url}" for url in text.replace(",", " ").split()]
+    return [Endpoint(url, tls) for url in dict.fromkeys(urls)]
+
+
 def tls_context(cacert: str | None, cert: str | None, key: str | None) -> ssl.SSLContext:
     """Return the settings for TLS, or raise EtcdError."""
     if key and not cert:

@@ -76,6 +76,11 @@ class LessonControls:
         return self.play.done and self.play.index + 1 == self.play.steps and not self.show.telling
 
     @property
+    def demos(self) -> tuple[str, ...]:
+        """The demonstrations on a real etcd that the terminal offers now. Earlier, they would give the answer away."""
+        return self.play.step.real_etcd if self.play.passed and not self.show.telling else ()
+
+    @property
     def enter_words(self) -> str | None:
         """What `enter` does now. None: the learner must act first."""
         play = self.play

@@ -64,6 +64,7 @@ class LearnScreen(Acting):
         shown("space", "do('space')", "play", "pause, or let time run"),
         shown("h", "do('hint')", "hint", "get a hint"),
         shown("e", "report", "report", "after an exam: write a report for your teacher"),
+        shown("d", "demo", "real etcd", "see a demonstration on a real etcd"),
         shown("tab", "tab", "other picture", "show the other cluster, or switch between text and picture"),
         shown("t", "do('reset')", "try again", "start this step again"),
         shown("b", "do('back')", "back", "go back to the step before"),
@@ -270,6 +271,11 @@ class LearnScreen(Acting):
             self.controls.said = str(error).replace("\n", "\n\n")
         self._changed()
 
+    def action_demo(self) -> None:
+        from raftlab.tui.demo import open_demo
+
+        open_demo(self, self.controls.demos)
+
     def action_report(self) -> None:
         Prompt("Your name for the report:", empty=True).ask(self, self._write_report)
 
@@ -382,6 +388,8 @@ class LearnScreen(Acting):
         action = str(parameters[0]) if action == "do" else action
         if action == "hint":
             return play.hints_left > 0
+        if action == "demo":
+            return bool(self.controls.demos)
         if action == "report":
             return bool(play.lesson.exam) and play.done
         if action == "reset":

@@ -35,6 +35,8 @@ def reply_lines(controls: LessonControls) -> list[Line]:
         lines += [(), *([(Said(title, "ink" if right else "bad_text", BOLD),)] if title else []), *prose(words)]
         if where:
             lines += [(), *prose(where, "muted")]
+    if controls.demos:
+        lines += [(), *prose("**Now on real etcd**, if you like: press `d`.")]
     if controls.is_over:
         lines += [(), *prose(_last_words(controls.play))]
     if controls.remark:

@@ -32,7 +32,7 @@ if TYPE_CHECKING:
     from raftlab.tutor.steps import Step
 
 NAME = re.compile(r"[a-z0-9]+(-[a-z0-9]+)*")
-_COMMON = ("show", "focus", "do", "tables", "beats")
+_COMMON = ("show", "focus", "do", "tables", "beats", "real-etcd")
 _DEFAULT_WITHIN_US = 30_000_000
 _NOTHING = Query("False")  # what a mistaken query is read as, so that reading goes on
 
@@ -130,6 +130,7 @@ def _steps(reader: Reader, clusters: dict[str, Scenario], boards: dict[str, Boar
         if all(name in found for name in kind.required):
             own = kind.read(fields)
             own.update(show=fields.clusters, board=fields.board, tables=fields.tables())
+            own.update(real_etcd=found["real-etcd"].texts() if "real-etcd" in found else ())
             steps.append(kind(id=identifier, line=item.line, focus=focus, setup=setup, beats=beats, **own))
     if not steps and reader.is_list:
         reader.wrong("a lesson needs at least one step")

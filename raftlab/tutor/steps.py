@@ -60,6 +60,7 @@ class Step(Struct, frozen=True, kw_only=True):
     allow: tuple[str, ...] = ()
     parameters: tuple[str, ...] = ()
     experiment: bool = False
+    real_etcd: tuple[str, ...] = ()  # the names of optional demonstrations, from `lab.demos`
     beats: tuple[StoryLine, ...] = ()
     tables: tuple[Table, ...] = ()
     offer: tuple[str, ...] = ()

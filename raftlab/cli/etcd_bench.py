@@ -1,0 +1,190 @@
+"""`raftlab etcd bench`: measure a real etcd, beside the simulation's prediction."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from contextlib import contextmanager
+from pathlib import Path
+from typing import TYPE_CHECKING, Any
+
+import click
+from click.core import ParameterSource
+from msgspec.structs import asdict, replace
+
+from raftlab.cli.etcd_compare import etcd_option
+from raftlab.cli.options import Number, format_option
+from raftlab.cli.output import print_json, progress_bar, say
+from raftlab.lab.bench import text
+from raftlab.lab.bench.rows import ARTICLE, ARTICLE_CPUS, LINEARIZABLE, PUT, SERIALIZABLE, Load, Row
+
+if TYPE_CHECKING:
+    from raftlab.lab.bench.generator import LoadGenerator
+    from raftlab.lab.bench.prediction import Hardware
+
+_FILE = click.Path(exists=True, dir_okay=False)
+_OWN, _GIVEN = {"nodes", "etcd"}, {"cacert", "cert", "key", "yes", "cpus"}
+_TABLE = {"endpoints", "seconds", "total", *_OWN, *_GIVEN}
+_OPTIONS = {
+    "all": _TABLE,
+    "put": {*_TABLE, "conns", "clients", "target_leader", "key_size", "val_size", "sequential_keys"},
+    "range": {*_TABLE, "conns", "clients", "target_leader", "consistency", "name"},
+    "plot": {"seconds", "etcd", "name"},
+    "article": set(),
+}
+"""The options that each kind of benchmark uses."""
+_EXAMPLES = """\b
+Examples:
+  raftlab etcd bench
+  raftlab etcd bench --target-leader --conns 100 --clients 1000 put
+  raftlab etcd bench --endpoints 10.0.0.1:2379 range foo --consistency s
+  raftlab etcd bench plot distance"""
+
+
+@click.command("bench", epilog=_EXAMPLES)
+@click.argument("what", type=click.Choice(list(_OPTIONS)), default="all")
+@click.argument("name", default="")
+@click.option("--nodes", type=Number(1, 9), default=3, show_default=True, help="The size of the new cluster.")
+@etcd_option
+@click.option("--total", type=Number(1), help="End a row after this many requests.")
+@click.option("--seconds", type=Number(1, 86400), help="End a row after this time. Without --total, the default is 2.")
+@click.option("--conns", type=Number(1, 500), default=1, help="The number of connections.")
+@click.option("--clients", type=Number(1, 5000), default=1, help="The number of clients.")
+@click.option("--target-leader", is_flag=True, help="Send all requests to the leader.")
+@click.option("--key-size", type=Number(1, 1000), default=8, show_default=True, help="The bytes of a key.")
+@click.option("--val-size", type=Number(0, 1_000_000), default=256, show_default=True, help="The bytes of a value.")
+@click.option("--sequential-keys", is_flag=True, help="Write numbered keys instead of random ones.")
+@click.option("--consistency", type=click.Choice(["l", "s"]), default="l", help="Linearizable or serializable reads.")
+@click.option("--endpoints", metavar="URL,...", help="Measure this cluster instead of a new one.")
+@click.option("--cacert", type=_FILE, help="The CA certificate of that cluster.")
+@click.option("--cert", type=_FILE, help="Your client certificate.")
+@click.option("--key", type=_FILE, help="The key of your client certificate.")
+@click.option("--cpus", type=Number(1, 1024), default=8, show_default=True, help="The CPUs of each node there.")
+@click.option("--yes", is_flag=True, help="Don't ask before you measure that cluster.")
+@format_option
+def command(what: str, form: str, **options: Any) -> None:
+    """Measure how fast etcd writes and reads.
+
+    Without --endpoints, raftlab starts a new cluster. The simulation predicts each row of a table.
+
+    \b
+    all           Puts and reads, with 1 and 1,000 clients (the default).
+    put           Puts, with your options.
+    range [KEY]   Reads of one key, with your options.
+    plot [NAME]   Plots for nodes, clients, distance and batch, or one of them.
+    article       The published results of etcd 3.2. This needs no etcd.
+    """
+    from raftlab.lab.bench.generator import import_grpc
+    from raftlab.lab.bench.prediction import Hardware, with_predictions
+
+    _refuse_unused(what, options)
+    if what == "article":
+        title = "The article's results: etcd 3.2.0 on 3 machines, each with 8 CPUs and an SSD."
+        _print_rows(title, with_predictions(ARTICLE, Hardware(3, ARTICLE_CPUS, shared=False)), form)
+        return
+    import_grpc()
+    seconds = options["seconds"] or (float("inf") if options["total"] else 2)
+    if what == "plot":
+        _plots(options["name"], seconds, options["etcd"], form)
+        return
+    loads, rows = _loads(what, options), list[Row]()
+    cluster = _new_cluster(options) if options["endpoints"] is None else _given_cluster(loads, options)
+    with cluster as (generator, hardware), progress_bar("Measuring") as show:
+        version = generator.endpoints[0].call("/version").get("etcdserver")
+        for load in loads:
+            show(len(rows) / len(loads))
+            rows.append(generator.measure(load, seconds))
+    if hardware.shared:
+        title = f"etcd {version} on this machine. Nodes: {hardware.nodes}. CPUs for nodes and clients: {hardware.cpus}."
+    else:
+        title = f"etcd {version}. Nodes: {hardware.nodes}. CPUs of each simulated node (--cpus): {hardware.cpus}."
+    _print_rows(title, with_predictions(rows, hardware), form)
+
+
+def _refuse_unused(what: str, options: dict[str, Any]) -> None:
+    for name, value in options.items():
+        if click.get_current_context().get_parameter_source(name) is ParameterSource.DEFAULT:
+            continue
+        flag = repr(value) if name == "name" else f"--{name.replace('_', '-')}"
+        if name not in _OPTIONS[what]:
+            raise click.UsageError(f"`bench {what}` doesn't use {flag}. Leave it out, or choose another benchmark")
+        if name in _OWN and options["endpoints"] is not None:
+            raise click.UsageError(f"{flag} doesn't work with --endpoints. Leave one of them out")
+        if name in _GIVEN and options["endpoints"] is None:
+            raise click.UsageError(f"{flag} needs --endpoints")
+
+
+def _loads(what: str, options: dict[str, Any]) -> list[Load]:
+    from raftlab.lab.bench.runs import with_single_clients
+
+    if what == "all":
+        return [replace(row.load, total=options["total"] or row.load.total) for row in ARTICLE]
+    kind = PUT if what == "put" else LINEARIZABLE if options["consistency"] == "l" else SERIALIZABLE
+    chosen = {name: options[name] for name in _OPTIONS["put"] - _TABLE}
+    return with_single_clients(Load(kind, options["total"] or 100_000, key=options["name"], **chosen))
+
+
+@contextmanager
+def _new_cluster(options: dict[str, Any]) -> Iterator[tuple[LoadGenerator, Hardware]]:
+    from raftlab.lab.bench.prediction import Hardware
+    from raftlab.lab.bench.runs import generator_for, own_cpus
+    from raftlab.lab.cluster import EtcdCluster
+
+    with EtcdCluster(options["nodes"], etcd=options["etcd"]) as cluster:
+        yield generator_for(cluster), Hardware(options["nodes"], own_cpus(), shared=True)
+
+
+@contextmanager
+def _given_cluster(loads: Sequence[Load], options: dict[str, Any]) -> Iterator[tuple[LoadGenerator, Hardware]]:
+    """Say what the benchmark will write, and ask. Delete its keys at the end, also after an error."""
+    from raftlab.lab.attach import read_endpoints
+    from raftlab.lab.bench.generator import LoadGenerator, new_prefix
+    from raftlab.lab.bench.prediction import Hardware
+
+    endpoints = read_endpoints(options["endpoints"], options["cacert"], options["cert"], options["key"])
+    generator = LoadGenerator(
+        endpoints, new_prefix(), (options["cacert"], options["key"] or options["cert"], options["cert"])
+    )
+    nodes = generator.count_nodes()
+    puts = sum(load.total if load.kind == PUT else not load.key for load in loads)
+    size_mb = puts * (len(generator.prefix) + loads[0].key_size + loads[0].val_size) / 1e6
+    say(f"The benchmark slows down all other clients of {options['endpoints']}.", err=True)
+    if puts:
+        say(
+            f"It writes up to {puts:,} keys ({size_mb:,.1f} MB). Each key begins with `{generator.prefix}`.",
+            "At the end, raftlab deletes only these keys. They use space until you compact and defragment etcd.",
+            err=True,
+        )
+    else:
+        say("It writes nothing.", err=True)
+    if not (options["yes"] or click.confirm("Start the benchmark?", err=True)):
+        raise click.Abort
+    try:
+        yield generator, Hardware(nodes, options["cpus"], shared=False)
+    finally:
+        if puts:
+            generator.delete_keys()
+
+
+def _plots(name: str, seconds: float, etcd: Path | None, form: str) -> None:
+    from raftlab.lab.bench.runs import PLOTS, measure_plot
+
+    if name and name not in PLOTS:
+        raise click.UsageError(f"There is no plot {name!r}. The plots are {', '.join(PLOTS)}")
+    plots: dict[str, list[tuple[int, Row]]] = {it: [] for it in ([name] if name else PLOTS)}
+    for plot, points in plots.items():
+        with progress_bar("Measuring") as show:
+            for point in measure_plot(plot, PLOTS[plot], seconds, etcd):
+                points.append(point)
+                show(len(points) / len(PLOTS[plot]))
+        if form == "text":
+            say(*text.plot(plot, points), "")
+    if form == "json":
+        print_json({plot: [{"value": value, **asdict(row)} for value, row in points] for plot, points in plots.items()})
+
+
+def _print_rows(title: str, rows: Sequence[Row], form: str) -> None:
+    if form == "json":
+        listed = [{**asdict(row), "limited_by_generator": row.limited_by_generator} for row in rows]
+        print_json({"title": title, "rows": listed})
+    else:
+        say(title, "", *text.tables(rows))

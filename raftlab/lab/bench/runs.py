@@ -1,0 +1,58 @@
+"""Whole benchmarks: a table with predictions, and the four plots."""
+
+from __future__ import annotations
+
+import os
+from collections.abc import Iterator, Sequence
+from itertools import permutations
+from pathlib import Path
+from typing import Final
+
+from msgspec.structs import replace
+
+from raftlab.lab.bench.generator import LoadGenerator
+from raftlab.lab.bench.rows import LINEARIZABLE, PUT, SERIALIZABLE, Load, Row
+from raftlab.lab.cluster import EtcdCluster
+
+PLOTS: Final = {
+    "nodes": (1, 3, 5, 7),
+    "clients": (1, 10, 100, 1000),
+    "distance": (0, 5, 20, 50),
+    "batch": (1, 4, 16, 64),
+}
+"""The values that each plot tries. A distance is the one-way delay in milliseconds."""
+_PLOTTED: Final = Load(PUT, 1_000_000, conns=10, clients=10, target_leader=True)
+
+
+def own_cpus() -> int:
+    """Return how many CPUs this process can use."""
+    return len(os.sched_getaffinity(0)) if hasattr(os, "sched_getaffinity") else os.cpu_count() or 1
+
+
+def generator_for(cluster: EtcdCluster) -> LoadGenerator:
+    """Wait until a cluster answers, and return its load generator."""
+    cluster.wait_until_ready()
+    return LoadGenerator([node.endpoint for node in cluster.nodes.values()])
+
+
+def with_single_clients(load: Load) -> list[Load]:
+    """Return the loads that the prediction needs, and then this load. For reads, none of them is a put."""
+    kinds = [SERIALIZABLE, LINEARIZABLE, *([PUT] if load.kind == PUT else [])]
+    single = replace(load, total=min(load.total, 1000), conns=1, clients=1)
+    return [*(replace(single, kind=kind) for kind in kinds if (kind, 1) != (load.kind, load.clients)), load]
+
+
+def measure_plot(name: str, values: Sequence[int], seconds: float, etcd: Path | None) -> Iterator[tuple[int, Row]]:
+    """Yield each value with its row. Each one gets a new cluster, so the keys of one don't slow down the next."""
+    for value in values:
+        with EtcdCluster(value if name == "nodes" else 3, etcd=etcd, proxy=name == "distance") as cluster:
+            yield value, measure_point(cluster, name, value, seconds)
+
+
+def measure_point(cluster: EtcdCluster, name: str, value: int, seconds: float) -> Row:
+    """Return the row for one value of a plot."""
+    generator = generator_for(cluster)
+    if name == "distance":
+        assert cluster.proxy
+        cluster.proxy.set_links([(a, b, False, 1000 * value) for a, b in permutations(cluster.nodes, 2)])
+    return generator.measure(replace(_PLOTTED, **{name: value} if name in ("clients", "batch") else {}), seconds)

@@ -1,0 +1,64 @@
+"""Reads the cases, plays each one on both sides, and finds the differences."""
+
+from __future__ import annotations
+
+from pathlib import Path
+from typing import Final
+
+import msgspec
+from msgspec import Struct
+
+from raftlab.lab.cluster import EtcdCluster
+from raftlab.lab.compare.real import RealSide
+from raftlab.lab.compare.side import SNAPSHOT_COUNT, Outcome
+from raftlab.lab.compare.simulated import SimulatedSide
+
+SEEDS: Final = 20
+
+
+class Case(Struct, frozen=True, forbid_unknown_fields=True):
+    """One case of cases.yaml."""
+
+    title: str
+    steps: list[str]
+    pre_vote: bool = True
+    known: list[tuple[str, str, str, str]] = []
+
+
+class Comparison(Struct, frozen=True):
+    """Both outcomes. `explained` has the reasons for known differences, `different` the other fields that differ."""
+
+    simulation: Outcome
+    etcd: Outcome
+    explained: list[str]
+    different: list[str]
+
+
+def read_cases() -> dict[str, Case]:
+    """Return the cases by name."""
+    return msgspec.yaml.decode(Path(__file__).with_suffix(".yaml").read_bytes(), type=dict[str, Case])
+
+
+def play_on_etcd(case: Case, etcd: Path | None = None) -> Outcome:
+    """Play a case on a new cluster."""
+    flags = [f"--pre-vote={case.pre_vote}", f"--snapshot-count={SNAPSHOT_COUNT}", "--strict-reconfig-check=false"]
+    with EtcdCluster(etcd=etcd, flags=flags, proxy="heal" in case.steps) as cluster:
+        return RealSide(cluster).play(case.steps)
+
+
+def compare(case: Case, real: Outcome) -> Comparison:
+    """Compare etcd's outcome with the simulation's. If chance elects other leaders there, try the next seed."""
+    for seed in range(1, SEEDS + 1):
+        simulated = SimulatedSide(case.pre_vote, seed).play(case.steps)
+        if same_leaders := list(simulated.leaders.values()) == list(real.leaders.values()):
+            break
+    explained, answers = [], dict(simulated.answers)
+    if same_leaders and [term + 1 for term in simulated.leaders] != list(real.leaders):
+        explained.append("The two sides had different numbers of terms without a leader. Chance decides this.")
+    for key, ours, theirs, reason in case.known:
+        if (answers[key], real.answers[key]) == (ours, theirs):
+            answers[key] = theirs
+            explained.append(reason)
+    same = {"leaders": same_leaders, "answers": answers == real.answers}
+    same |= {name: getattr(simulated, name) == getattr(real, name) for name in ("keys", "voters", "snapshots")}
+    return Comparison(simulated, real, explained, [name for name in same if not same[name]])

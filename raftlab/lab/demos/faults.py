@@ -1,0 +1,78 @@
+"""A cluster loses its majority, and a node returns from a partition."""
+
+from __future__ import annotations
+
+from collections.abc import Generator
+from contextlib import suppress
+
+from raftlab.lab.cluster import EtcdCluster, EtcdNode, wait_for
+from raftlab.lab.demos.client import Client, crash_leader, expect
+from raftlab.lab.endpoint import EtcdError
+
+
+def majority(cluster: EtcdCluster) -> Generator[str]:
+    client = Client(cluster)
+    client.put("shop", "3")
+    _wait_for_value(cluster, "3")
+    yield "Three etcd nodes now run on your machine. A client writes `shop=3`, and all three nodes get it."
+    yield crash_leader(cluster)
+    client.put("shop", "5")
+    yield "The client writes `shop=5`. That works: 2 of 3 nodes are a majority. What happens after a second crash?"
+    leader, follower = _leader_and_follower(cluster)
+    cluster.kill(follower.name)
+    is_written = False
+    with suppress(EtcdError):
+        leader.endpoint.put("shop", "4", timeout_s=2)
+        is_written = True
+    expect(not is_written)
+    yield (
+        f"{follower.name} crashes. The client sends `shop=4`, and gives up after 2 s. "
+        "**Without a majority, changes stop.**"
+    )
+    for node in cluster.nodes.values():
+        if not node.running:
+            cluster.start(node.name)
+    cluster.wait_until_ready()
+    client.put("shop", "6")
+    _wait_for_value(cluster, "6")
+    yield "Both nodes restart. The client writes `shop=6`, and all three nodes have the same value again."
+
+
+def outage(cluster: EtcdCluster) -> Generator[str]:
+    client = Client(cluster)
+    leader, follower = _leader_and_follower(cluster)
+    yield f"{leader.name} leads term {_term(leader)}. Next, raftlab cuts {follower.name} off. What happens to its term?"
+    cluster.cut_off(follower.name)
+    client.put("shop", "3")
+    wait_for(lambda: "Candidate" in wait_for(follower.endpoint.status)["raftState"])
+    yield (
+        f"{follower.name} hears no leader, and tries to get votes. It is now in term {_term(follower)}. "
+        "Next, the network works again. Does the leader step down?"
+    )
+    leader = cluster.wait_for_leader()
+    term = _term(leader)
+    is_ahead = _term(follower) > term
+    cluster.cut_off(None)
+    _wait_for_value(cluster, "3")
+    new = cluster.wait_for_leader()
+    expect(is_ahead == (_term(new) > term))
+    if not is_ahead:
+        yield f"No. {leader.name} still leads term {term}. **With PreVote, {follower.name} didn't raise its term.**"
+    else:
+        yield (
+            f"Yes. **{leader.name} saw a higher term and stepped down.** "
+            f"After an election, {new.name} leads term {_term(new)}."
+        )
+
+
+def _leader_and_follower(cluster: EtcdCluster) -> tuple[EtcdNode, EtcdNode]:
+    leader = cluster.wait_for_leader()
+    return leader, next(node for node in cluster.nodes.values() if node.running and node is not leader)
+
+
+def _term(node: EtcdNode) -> int:
+    return int(wait_for(node.endpoint.status)["term"])
+
+
+def _wait_for_value(cluster: EtcdCluster, value: str) -> None:
+    wait_for(lambda: all(node.endpoint.get("shop", serializable=True) == value for node in cluster.nodes.values()))

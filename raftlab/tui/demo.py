@@ -1,0 +1,109 @@
+"""A lesson's optional step on a real etcd: what the nodes say about themselves, above the text of a demonstration."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from typing import Any, ClassVar, Final
+
+from textual.app import ComposeResult
+from textual.binding import BindingType
+from textual.screen import Screen
+
+from raftlab.lab.demos import DEMOS
+from raftlab.lab.demos.run import DemoRun
+from raftlab.scene.cells import BOLD
+from raftlab.tui.bars import TitleLine
+from raftlab.tui.chooser import Chooser, Option
+from raftlab.tui.keys import KeyLine, hidden, shown
+from raftlab.tui.pane import Line, Pane, Said
+from raftlab.tui.prose import ProsePane, prose
+
+_ROLES: Final = {
+    "StateLeader": "leader",
+    "StateFollower": "follower",
+    "StateCandidate": "candidate",
+    "StatePreCandidate": "pre-candidate",
+}
+
+
+def open_demo(below: Screen[Any], names: Sequence[str]) -> None:
+    """Open a demonstration. If there are several, the learner chooses one."""
+
+    def begin(name: str) -> None:
+        if name in DEMOS:
+            below.app.push_screen(DemoScreen(name))
+        else:
+            below.notify(f"There is no demonstration {name!r}. `raftlab etcd demo` lists the names.")
+
+    if len(names) == 1:
+        begin(names[0])
+    else:
+        options = [Option(name, DEMOS[name].title if name in DEMOS else name) for name in names]
+        Chooser("What do you want to see on real etcd?", options).ask(below, begin)
+
+
+class DemoScreen(Screen[None]):
+    """One demonstration. Its cluster ends when the screen closes."""
+
+    DEFAULT_CSS = """
+    DemoScreen #real-nodes { height: 6; border-bottom: solid $border; }
+    DemoScreen #real-steps { height: 1fr; max-width: 100; }
+    """
+    BINDINGS: ClassVar[list[BindingType]] = [
+        shown("enter", "next", "go on"),
+        shown("down", "scroll(1)", "scroll", display="↑↓"),
+        hidden("up", "scroll(-1)"),
+        shown("q", "app.go_back", "back to the lesson"),
+    ]
+
+    def __init__(self, name: str) -> None:
+        super().__init__()
+        self._title, self.run = DEMOS[name].title, DemoRun(DEMOS[name])
+        self._lines: list[Line] = []
+
+    def compose(self) -> ComposeResult:
+        yield TitleLine(id="title")
+        yield Pane(id="real-nodes", margin=2)
+        yield ProsePane(id="real-steps", margin=2)
+        yield KeyLine(id="keys")
+
+    def on_mount(self) -> None:
+        self.query_one(TitleLine).show(self._title, "", "on real etcd", "", "")
+        self.set_interval(0.1, self._show)
+
+    def on_unmount(self) -> None:
+        self.run.stop()
+
+    def _show(self) -> None:
+        run = self.run
+        if not self.is_active or not self.children:
+            return
+        if run.is_over and not run.problem:
+            self.app.pop_screen()
+            return
+        nodes = [_node_line(*node) for node in run.nodes.items()] or [(Said("No node runs yet.", "muted"),)]
+        self.query_one("#real-nodes", Pane).show_lines([(), *nodes])
+        lines = [line for step in run.steps for line in (*prose(step), ())]
+        lines += prose("Waiting for etcd ...", "muted") if run.is_busy else prose(run.problem, "bad_text")
+        if lines != self._lines:
+            self._lines, pane = lines, self.query_one(ProsePane)
+            pane.top = pane.height_of(lines, pane.size.width)
+            pane.show_lines(lines)
+
+    def action_next(self) -> None:
+        if self.run.is_over and self.is_active:
+            self.app.pop_screen()
+        self.run.next()
+
+    def action_scroll(self, rows: int) -> None:
+        if self.children:
+            self.query_one(ProsePane).scroll_lines(rows)
+
+
+def _node_line(name: str, status: dict[str, Any] | None) -> Line:
+    label = Said(f"{name:<5}", "ink", BOLD)
+    if not status:
+        return label, Said("crashed", "bad_text") if status is None else Said("runs, but doesn't answer", "muted")
+    role = Said(f"{_ROLES[status['raftState']]:<15}", "gold_text" if status["raftState"] == "StateLeader" else "ink")
+    term = Said(f" term {status['term']} ", term=status["term"])
+    return label, role, term, Said("   "), Said(f"commit index {status['commit']:,}", "muted")
