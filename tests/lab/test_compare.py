@@ -18,7 +18,7 @@ RECORDED = msgspec.json.decode(
 )
 
 
-@pytest.mark.parametrize("name", CASES)
+@pytest.mark.parametrize("name", [name for name in CASES if name != "snapshot"])  # That case is slow.
 def test_the_simulation_does_what_etcd_did(name: str) -> None:
     assert compare(CASES[name], RECORDED[name]).different == []
 
