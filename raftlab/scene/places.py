@@ -80,3 +80,31 @@ def narrow(columns: int) -> Places:
         WIDE, width=820, margin=12, bar_width=796, forward_x=84, line_x=400, log_x=492, column=158, top=470,
         columns=min(columns, 2), fan=4, bars_on_top=True,
     )  # fmt: skip
+
+
+def fitted(picture: Picture, *, is_narrow: bool, is_still: bool) -> Places:
+    """Return places that are only as large as a picture needs, with all its entries.
+
+    A still picture keeps no room for messages, bars or entries that can come later.
+    """
+    cells, columns = [cell for row in picture.rows for cell in row.log], len(picture.columns)
+    only_terms = columns > WIDE.columns
+    places = narrow(columns) if is_narrow else wide(columns)
+    letters = max(3, picture.longest, *(len(cell.text) for cell in cells))
+    column = (52 if is_narrow else 72) if only_terms else min(wide(columns).column, 70 + 22 * letters)
+    last = max(picture.lit, 0, *(row.log[-1].index if row.log else row.snapshot for row in picture.rows))
+    if is_still or not last:
+        columns = max(WIDE.columns + 1 if only_terms else 3, sum(index <= last for index in picture.columns))
+    if is_narrow:
+        gap = 126 if is_still or only_terms else 250
+    else:
+        gap, height = 290, 170 * max(3, len(picture.rows)) + GAP
+        places = replace(places, bottom=min(places.bottom, places.top + height))
+        if is_still:
+            places = replace(places, forward_x=160)
+    line_x = places.forward_x + gap
+    width = max(820, round(line_x + 92 + max(3, columns) * column + places.margin))
+    return replace(
+        places, width=width, line_x=line_x, log_x=line_x + 92, column=column, columns=columns, fan=4,
+        bar_width=width - 2 * places.margin if is_narrow else places.bar_width,
+    )  # fmt: skip

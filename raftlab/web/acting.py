@@ -114,7 +114,7 @@ class Acting:
         """Return the buttons, `more` buttons of the page, and the open question."""
         buttons = [button(label, partial(self._begin, it), data_keys=key) for key, label, it in self._buttons()]
         row = tag("div.row", buttons, more, role="group", aria_label="Change the cluster")
-        return tag("div.acting", row, self._dialog())
+        return tag("div.acting", bool(row.children) and row, self._dialog())
 
     def _buttons(self) -> Iterator[tuple[str | None, str, Callable[[Menus], None]]]:
         yield from (it[1:] for it in _BUTTONS if self.offers(it[0]))
@@ -186,13 +186,15 @@ class Acting:
         )
 
     def _send(self, label: str, draft: Cut | Membership) -> Element:
-        return button(label, lambda: self.give(*draft.commands()), main=True, disabled=not draft.commands())
+        return button(
+            label, lambda: self.give(*draft.commands()), main=True, disabled=not draft.commands(), data_keys="enter"
+        )
 
 
 def dialog(title: str, close: Callable[[], object], *body: Child, id: str) -> Element:
     """Return a box above the page. While it is open, only its own keys work."""
     top = tag("div.top", tag("b", title), tag("button", "×", on_click=close, data_keys="escape", aria_label="Close"))
-    return tag("div.dialog", top, body, role="dialog", aria_label=title, id=id)
+    return tag("div.dialog", top, body, role="dialog", aria_label=title, id=id, tabindex=-1)
 
 
 def switch(label: str, is_on: bool, action: Callable[[], object], **attributes: object) -> Element:

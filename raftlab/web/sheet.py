@@ -40,6 +40,7 @@ def _cells(row: tuple[Box, ...], columns: int, browser: Browser) -> Iterator[Ele
             f"td.is-{box.look}",
             is_bar and box.part > 0 and tag("i", style=f"--part:{min(1, box.part):.3f}"),
             tag("span", box.text),
+            role=column == 1 < len(row) and not is_entry and "rowheader",
             colspan=column == len(row) and not is_entry and columns - column + 1,
             style=(is_entry or is_bar) and term_style(box.colour, browser),
         )

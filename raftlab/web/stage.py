@@ -11,7 +11,7 @@ from msgspec.structs import replace
 
 from raftlab.scene.drawing import Drawing, Frame, Painting
 from raftlab.scene.picture import UNTOLD, Picture, Row
-from raftlab.scene.places import narrow, wide
+from raftlab.scene.places import Places, fitted, narrow, wide
 from raftlab.scene.scene import Scene
 from raftlab.scene.sheet import Sheet
 from raftlab.web.elements import Child, Element, marked, tag
@@ -22,7 +22,6 @@ Area = tuple[float, float, float, float]
 _WIDE: Final = (30, 190, 1860, 790)
 _WIDE_WITHOUT_LOGS: Final = (30, 210, 1160, 810)
 _NARROW: Final = (0, 10, 820, 960)
-_NARROW_ROWS: Final = (0, 390, 820, 580)
 _STATES: Final = {
     "follower": "{name} is a follower.",
     "candidate": "{name} is a candidate.",
@@ -59,14 +58,17 @@ def caption(scene: Scene | Sheet) -> Element:
 
 
 class Stage:
-    """Draws the scenes of one cluster, in the size and the colours of the reader's browser."""
+    """Draws the scenes of one cluster, in the size and the colours of the reader's browser.
 
-    def __init__(self, browser: Browser) -> None:
-        self._browser = browser
-        self.is_wide = False  # True: even a phone gets the wide picture
-        self.is_still = False  # True: a narrow picture keeps no room for bars that can come later
+    Args:
+        fits: the picture changes its shape with what it shows.
+    """
+
+    def __init__(self, browser: Browser, *, fits: bool = False) -> None:
+        self._browser, self._fits = browser, fits
+        self.is_still = False  # True: a picture that fits keeps no room for what can come later
         self.zooms = False  # True: a wide picture is larger while all logs are empty
-        self._drawings: dict[tuple[bool, bool], Drawing] = {}
+        self._drawings: dict[tuple[bool, bool | Places], Drawing] = {}
 
     def view(
         self,
@@ -84,15 +86,8 @@ class Stage:
             node: instead of `on_node`, returns what a click on a node does: in words, and as a function.
             link: gets both ends of a clicked link, and whether the link is cut.
         """
-        browser = self._browser
-        is_narrow = (is_narrow or browser.is_phone) and not self.is_wide
-        new = Drawing(browser.theme, narrow if is_narrow else wide)
-        drawing = self._drawings.setdefault((browser.is_dark, is_narrow), new)
-        area, shown = _NARROW if is_narrow else _WIDE, calm(scene()).after
-        if is_narrow and self.is_still and not (shown.bars or shown.client):
-            area = _NARROW_ROWS
-        elif self.zooms and not is_narrow and not any(it.log or it.last or it.snapshot for it in shown.rows):
-            area = _WIDE_WITHOUT_LOGS
+        browser, shown = self._browser, calm(scene()).after
+        drawing, area = self._layout(shown, is_narrow=is_narrow or browser.is_phone)
         painting, buttons = drawing.painting(shown), []
         for row in shown.rows:
             if click := (row.name, partial(on_node, row.name)) if on_node else node(row):
@@ -107,6 +102,19 @@ class Stage:
             return drawing.nodes(calm(scene()) if browser.is_calm else scene())
 
         return picture(draw, area, "The cluster", lines, description(shown), buttons)
+
+    def _layout(self, shown: Picture, *, is_narrow: bool) -> tuple[Drawing, Area]:
+        theme, is_dark = self._browser.theme, self._browser.is_dark
+        if self._fits:
+            is_still = self.is_still and not (shown.bars or shown.client)
+            places = fitted(shown, is_narrow=is_narrow, is_still=is_still)
+            left, top = (0, 10) if is_narrow else (56, 190)
+            top = int(places.top) - 70 if is_still else top
+            drawing = self._drawings.setdefault((is_dark, places), Drawing(theme, lambda _: places))
+            return drawing, (left, top, places.width - 2 * left, places.bottom + (12 if is_still else 42) - top)
+        drawing = self._drawings.setdefault((is_dark, is_narrow), Drawing(theme, narrow if is_narrow else wide))
+        is_zoomed = self.zooms and not any(it.log or it.last or it.snapshot for it in shown.rows)
+        return drawing, _NARROW if is_narrow else _WIDE_WITHOUT_LOGS if is_zoomed else _WIDE
 
 
 def calm(scene: Scene) -> Scene:

@@ -60,12 +60,20 @@ def test_a_lost_task_takes_no_commands_until_the_next_try():
     learner.solve()
 
 
-def test_a_phone_can_show_the_full_picture():
-    phone, desk = Learner("commit", width=390), Learner("commit")
-    phone.use("Full picture")
-    assert (
-        len({it.attributes["data-area"] for one in (phone, desk) for it in one.view.walk() if it.tag == "canvas"}) == 1
-    )
+@pytest.mark.parametrize("width", [390, 1280])
+def test_the_picture_has_all_entries_and_little_empty_room(width):
+    learner = at("log-replication", Learner("log-replication").play.lesson.steps[3].id, width=width)
+    canvas = next(it.attributes for it in learner.host.page.view().walk() if it.tag == "canvas")
+    left, _, room, _ = map(float, canvas["data-area"].split())
+    places = {it.key: (it.x - left) / room for it in canvas["draw"]().still if hasattr(it, "text")}
+    assert 0 < places["n1 name"] < 0.15 < places["column 1"] < 0.85 < places["column 5"] < 1
+
+
+def test_enter_cuts_off_the_chosen_nodes():
+    learner = at("quorum-math", "stop-it")
+    learner.press("/", "1", "enter")
+    learner.see_all()
+    assert "One part has n1." in learner.view.text
 
 
 def test_a_tab_keeps_what_another_tab_has_done():

@@ -8,6 +8,7 @@ from __future__ import annotations
 from collections import defaultdict
 from collections.abc import Callable, Collection, Iterator
 from functools import partial
+from itertools import groupby
 
 from msgspec.structs import replace
 
@@ -42,7 +43,7 @@ class LessonPage(Page):
         self._acting = Acting(
             play.session.state, controls.give, self._show.hold, lambda: replace(play.step, allow=(*controls.allowed,))
         )
-        self._stages = defaultdict[str, Stage](lambda: Stage(browser))
+        self._stages = defaultdict[str, Stage](lambda: Stage(browser, fits=True))
         lessons = [it for group in course() for it in group.lessons]
         self._following = next((lessons[it.number] for it in lessons[:-1] if it.name == name), None)
         self._begun = 0
@@ -52,7 +53,7 @@ class LessonPage(Page):
         self._answers = answers_of(self._controls)
         self._acting.close()
         self._begun += 1
-        self._wants_wide = self._has_moved = False
+        self._has_moved = False
 
     def _end(self) -> None:
         self._browser.go(f"#/learn/{self._following.name}" if self._following else "#/learn", ())
@@ -84,17 +85,19 @@ class LessonPage(Page):
         reply = tag("div.reply", reply.children, tabindex=-1, data_focus=is_new and (reply.text or None))
         task = tag(
             "div.task",
+            self._acting.view(self._picture_buttons()),
             bool(play.step.answer) and goal,
             tag("div.answers", self._answers.view(), role="group", aria_labelledby="goal"),
             reply,
             storage_warning(self._browser),
         )
+        self._has_moved |= self._show.telling
+        tables = groupby(self._show.tables(headings=True), bool)  # an empty row is between two tables
         card = tag(
-            "section.card",
+            "section.card" if self._has_moved or self._show.board else "section.card.still",
             tag("p.label", play.label),
-            tag("div.figures.wide" if self._is_wide else "div.figures", self._figures()),
-            tag("div.tables", table(Sheet(rows=self._show.tables(headings=True)), self._browser)),
-            self._acting.view(self._picture_buttons()),
+            tag("div.figures" if self._lacks_room else "div.figures.wide", self._figures()),
+            tag("div.tables", (table(Sheet(rows=(*rows,)), self._browser) for _, rows in tables)),
             aria_label="Picture", tabindex=-1, data_focus=self._show.telling and len(play.boards),
         )  # fmt: skip
         main = tag("main", text, card, task, tag("div.row.steering", self._buttons()))
@@ -187,10 +190,6 @@ class LessonPage(Page):
         stages = len(self._show.players) + bool(self._show.board and self._show.board.sheet.act)
         return stages >= (1 if self._browser.is_phone else 2)
 
-    @property
-    def _is_wide(self) -> bool:
-        return self._wants_wide or not self._lacks_room
-
     def _figures(self) -> Iterator[Element]:
         step, show = self.play.step, self._show
         are_two = len(step.show) + bool(step.board) > 1
@@ -208,9 +207,8 @@ class LessonPage(Page):
             yield figure(name, is_told, caption(scene()), tag("div.room", view(scene, is_narrow=self._lacks_room)))
 
     def _stage(self, name: str) -> Stage:
-        self._has_moved |= self._show.telling
         stage = self._stages[name]
-        stage.is_wide, stage.is_still = self._is_wide, not self._has_moved
+        stage.is_still = not self._has_moved
         return stage
 
     def _scene(self, number: int) -> Scene:
@@ -229,10 +227,6 @@ class LessonPage(Page):
             yield button(
                 "Let time pass", partial(self._do, self._controls.space), data_keys="space", disabled=self._show.telling
             )
-        if self._lacks_room and self._show.players:
-            # A narrow picture has two entries and no client, but the text can speak of more.
-            change = partial(setattr, self, "_wants_wide", not self._is_wide)
-            yield button("Smaller picture" if self._is_wide else "Full picture", change, id="width")
 
     def _board_button(self, key: Key) -> Element:
         return button(key.button or key.label, partial(self._use, key), main=key.key == "enter", data_keys=key.key)

@@ -203,6 +203,7 @@ addEventListener("keydown", (event) => {
   const dialog = $("[role=dialog]");
   const owner = all(dialog ? "[role=dialog] [data-keys]" : "[data-keys]").find((node) => !node.disabled && node.dataset.keys.split(" ").includes(key));
   if (owner?.inputMode === "numeric") return owner.focus(), owner.select(); // the digit goes into the field
+  if (owner?.ariaPressed) dialog?.focus(); // so enter sends the choice, and doesn't undo it
   if (owner?.matches("input")) owner.focus();
   else if (owner) owner.click();
   else if (!dialog && now.keys.includes(key)) send({ key });
