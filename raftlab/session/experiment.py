@@ -50,7 +50,7 @@ class Experiment:
         self.seed, self.off = number_in(options, "seed", it.seed), options.get("off", "")
         if self.off and self.off not in VARIANTS:
             raise RaftlabError(_DAMAGED)
-        with self._limits():
+        with _limits(is_modified=bool(self.off)):
             lane = Lane.begin(replace(it, seed=self.seed, off=(self.off,) if self.off else it.off))
             lane.run_limited(it.end_us or WITHOUT_END_US, MOST_EVENTS)
         if self.setup():  # the author's sentences are true only for the author's run
@@ -58,23 +58,6 @@ class Experiment:
         else:
             show = Show(lane.timeline, it.topic, it.teaches, it.beats)
         self.player = Player(Lane(lane.timeline, title=it.title), show)
-        self.actions: list[Action] = []
-
-    def act(self, command: c.AnyCommand | None) -> None:
-        """Do something at this beat. If it raises a CommandError, nothing has changed."""
-        if len(self.actions) >= MOST_ACTIONS:
-            raise CommandError(f"One run can have at most {MOST_ACTIONS} actions. Start again.")
-        if command is not None and not (_is_offered(command) and _is_small(astuple(command))):
-            raise CommandError("This page can't simulate this command. Try a smaller value.")
-        beat = self.player.beat
-        with self._limits():
-            self.player.act(command, MOST_EVENTS)
-        self.actions.append((beat, command))
-
-    def undo(self) -> None:
-        """Go back to the moment before the last action."""
-        if self.player.undo():
-            self.actions.pop()
 
     def setup(self) -> dict[str, str]:
         """Return the options that make this run differ from the author's run, before anybody acts."""
@@ -83,27 +66,63 @@ class Experiment:
 
     def options(self) -> dict[str, str]:
         """Return the options of a link to this moment."""
-        found = self.setup()
-        if self.actions:
-            found["do"] = urlsafe_b64encode(msgspec.json.encode(self.actions)).decode().rstrip("=")
-        if self.actions or self.player.beat:
-            found["step"] = str(self.player.beat + 1)
-        return found
+        return self.setup() | moment_options(self.player)
 
-    @contextmanager
-    def _limits(self) -> Iterator[None]:
+
+class Replay:
+    """Repeats the actions of a link one by one, so that a reader can always leave. Then it shows the link's step."""
+
+    def __init__(self, player: Player, options: Mapping[str, str]) -> None:
+        self._player, self._beat = player, number_in(options, "step", 1) - 1
+        self.waiting = _actions_in(options)
+        if self._beat:
+            player.go(self._beat)
+
+    def advance(self) -> None:
+        """Repeat the next action. After a CommandError, no action waits."""
+        beat, command = self.waiting.pop(0)
+        self._player.go(beat)
         try:
-            yield
-        except ScenarioError:
-            raise CommandError(
-                f"This page stops at {MOST_EVENTS:,} events. Try something else, or start again."
-            ) from None
-        except AssertionError:
-            if not self.off:
-                raise
-            raise CommandError(
-                "With this broken rule, a node gets into an impossible state. Try something else."
-            ) from None
+            act_within_limits(self._player, command)
+        except CommandError:
+            self.waiting = []
+            raise CommandError("An action in this link doesn't work. You see the moment before it.") from None
+        if not self.waiting:
+            self._player.go(self._beat)
+
+
+def act_within_limits(player: Player, command: c.AnyCommand | None) -> None:
+    """Do something at the player's beat, if a link can have it. After a CommandError, nothing has changed."""
+    if not player.can_act:
+        raise CommandError("You can't change this picture.")
+    if len(player.actions) >= MOST_ACTIONS:
+        raise CommandError(f"One run can have at most {MOST_ACTIONS} actions. Start again.")
+    if command is not None and not (_is_offered(command) and _is_small(astuple(command))):
+        raise CommandError("This page can't simulate this command. Try a smaller value.")
+    with _limits(is_modified=bool(player.lane.timeline.header.modified)):
+        player.act(command, MOST_EVENTS)
+
+
+def moment_options(player: Player) -> dict[str, str]:
+    """Return the actions and the step of a player, as options of a link."""
+    found = {}
+    if player.actions:
+        found["do"] = urlsafe_b64encode(msgspec.json.encode(player.actions)).decode().rstrip("=")
+    if player.actions or player.beat:
+        found["step"] = str(player.beat + 1)
+    return found
+
+
+@contextmanager
+def _limits(*, is_modified: bool) -> Iterator[None]:
+    try:
+        yield
+    except ScenarioError:
+        raise CommandError(f"This page stops at {MOST_EVENTS:,} events. Try something else, or start again.") from None
+    except AssertionError:
+        if not is_modified:
+            raise
+        raise CommandError("With this broken rule, a node gets into an impossible state. Try something else.") from None
 
 
 def number_in(options: Mapping[str, str], name: str, default: int) -> int:
@@ -113,7 +132,7 @@ def number_in(options: Mapping[str, str], name: str, default: int) -> int:
     return int(text)
 
 
-def actions_in(options: Mapping[str, str]) -> list[Action]:
+def _actions_in(options: Mapping[str, str]) -> list[Action]:
     """Return the actions from the options of a link, or raise a RaftlabError."""
     if not (text := options.get("do")):
         return []
@@ -127,7 +146,7 @@ def actions_in(options: Mapping[str, str]) -> list[Action]:
 
 
 def _is_offered(command: c.AnyCommand) -> bool:
-    """Return whether the menus can make this command."""
+    """Return whether the menus or the keys of a lecture can make this command."""
     match command:
         case c.Crash(node):
             return command == c.Crash(node)
@@ -140,7 +159,7 @@ def _is_offered(command: c.AnyCommand) -> bool:
         case c.SetTimer(node):
             return command == c.SetTimer(node, 0)
         case c.Partition(groups):
-            return len(groups) == 2 and all(groups)
+            return len(groups) >= 2 and all(groups)
         case c.ChangeMembers(voters, learners, mode, leave):
             has_names = all(re.fullmatch("[a-z0-9]{1,12}", it) for it in (*voters, *learners))
             return has_names and mode in (None, "joint", "single") and leave in ("auto", "explicit")

@@ -42,7 +42,7 @@ class Player:
         self._moves = False
         self._by_key = True
         self._presses = 0
-        self._before: list[tuple[Lane, Show, int]] = []
+        self._before: list[tuple[Lane, Show, int, AnyCommand | None]] = []
         self._search: Thread | None = None
         self._found: Show | Exception | None = None
 
@@ -84,6 +84,11 @@ class Player:
     def has_acted(self) -> bool:
         """Whether a person has changed this cluster."""
         return bool(self._before)
+
+    @property
+    def actions(self) -> list[tuple[int, AnyCommand | None]]:
+        """The beat and the command of each action that has led to this run."""
+        return [(beat, command) for _, _, beat, command in self._before]
 
     @property
     def can_act(self) -> bool:
@@ -235,7 +240,7 @@ class Player:
         if most_events:
             lane.run_limited(until_us, most_events)
         lane.move_to(until_us)
-        self._before.append((self.lane, self.show, self.beat))
+        self._before.append((self.lane, self.show, self.beat, command))
         self.lane = lane
         self.show = Show(lane.timeline, start=position + 1)
         self._begin(0, by_key=True)
@@ -244,7 +249,7 @@ class Player:
         """Go back to the moment before the last action. False if there was none."""
         if not self._before:
             return False
-        self.lane, self.show, beat = self._before.pop()
+        self.lane, self.show, beat, _ = self._before.pop()
         self.go(beat)
         return True
 

@@ -7,6 +7,8 @@ lecture.
 
 from __future__ import annotations
 
+from itertools import permutations
+from string import ascii_letters
 from typing import TYPE_CHECKING, Final
 
 from msgspec import Struct
@@ -16,12 +18,12 @@ from raftlab.core.errors import CommandError
 from raftlab.core.model import CRASHED, PAUSED
 from raftlab.scene.hall import PLACES, Key, View
 from raftlab.scene.reach import sides
+from raftlab.session.player import Player
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Sequence
 
     from raftlab.core.commands import AnyCommand
-    from raftlab.session.player import Player
 
 NEXT: Final = ("pagedown", "right", "space", "enter", "down", "n")
 BACK: Final = ("pageup", "left", "up", "backspace", "p")
@@ -55,9 +57,12 @@ class Part(Struct):
 
 
 class Presenter:
-    """A lecture, or a few scenes to choose from."""
+    """A lecture, or a few scenes to choose from. `act` gives a command of the teacher to a player."""
 
-    def __init__(self, parts: Sequence[Part], others: Sequence[Part] = ()) -> None:
+    def __init__(
+        self, parts: Sequence[Part], others: Sequence[Part] = (), act: Callable[[Player, AnyCommand], None] = Player.act
+    ) -> None:
+        self._give_command = act
         self.parts = list(parts)
         self.others = list(others)
         self.at = 0
@@ -135,11 +140,10 @@ class Presenter:
         elif key == "s":
             player.play()
         elif key.isascii() and key.isdecimal() and key != "0":
-            number = int(key) - 1
             if question is not None:
-                player.answer(number)
+                player.answer(int(key) - 1)
             else:
-                self._choose_node(number)
+                self._choose_node(key)
         elif key in ("w", "x", "u", "/"):
             self._act(key)
         elif key == "o" and self.part.without is not None:
@@ -233,13 +237,20 @@ class Presenter:
         is_run = self.player.show.moment(self.player.beat) is not None
         self._message = "This is a recording. You can't change it." if is_run else "You can't change this picture."
 
-    def _choose_node(self, number: int) -> None:
+    def _node_for(self, key: str) -> str | None:
+        """Return the node that a digit chooses. 3 is n3 in any row. With other names, 3 is the third row."""
         names = self._names()
+        numbered = {name.lstrip(ascii_letters): name for name in names}
+        if len(numbered) < len(names) or not set(numbered) <= set("123456789"):
+            numbered = {str(number): name for number, name in enumerate(names, 1)}
+        return numbered.get(key)
+
+    def _choose_node(self, key: str) -> None:
         if not self.player.can_act:
             self._refuse()
-        elif number < len(names):
+        elif name := self._node_for(key):
             self.player.finish()
-            self._node = names[number]
+            self._node = name
 
     def _node_keys(self, name: str) -> tuple[Key, ...]:
         node = self.player.state().nodes[name]
@@ -253,10 +264,9 @@ class Presenter:
 
     def _act_on(self, name: str, key: str) -> None:
         """A node is chosen: a key says what happens to it."""
-        names = self._names()
         status = self.player.state().nodes[name].status
-        if key.isascii() and key.isdecimal() and 0 < int(key) <= len(names):
-            self._node = names[int(key) - 1]
+        if other := self._node_for(key):
+            self._node = other
             return
         self._node = None
         commands: dict[str, AnyCommand] = {
@@ -266,7 +276,7 @@ class Presenter:
         if key in commands:
             self._do(commands[key])
         elif key == "x":
-            self._do(Heal())
+            self._repair()
 
     def _act(self, key: str) -> None:
         """Keys that need no node: write, repair the network, go back to before, cut the network."""
@@ -278,7 +288,7 @@ class Presenter:
             self.player.finish()
             self._cut = max(1, len(self._names()) // 2)
         elif key == "x":
-            self._do(Heal())
+            self._repair()
         else:
             cluster = self.player.state()
             last = max((node.log.last_index for node in cluster.nodes.values()), default=0)
@@ -286,6 +296,13 @@ class Presenter:
                 self._message = "No node leads now, so nobody can store your entry."
             else:
                 self._do(Propose(f"z={last + 1}"))
+
+    def _repair(self) -> None:
+        cluster = self.player.state()
+        if any(cluster.is_cut(one, other) for one, other in permutations(cluster.nodes, 2)):
+            self._do(Heal())
+        else:
+            self._message = "The network isn't cut."
 
     def _move_cut(self, key: str) -> None:
         names = self._names()
@@ -307,7 +324,7 @@ class Presenter:
 
     def _do(self, command: AnyCommand) -> None:
         try:
-            self.player.act(command)
+            self._give_command(self.player, command)
         except CommandError as error:
             self._message = str(error)
 

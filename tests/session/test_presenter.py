@@ -90,7 +90,6 @@ def test_escape_goes_back_one_level_and_never_ends_the_lecture() -> None:
     [
         (("1", "c"), Crash("n1")),
         (("w",), Propose("z=2")),
-        (("x",), Heal()),
         (("/", "down", "enter"), Partition((("n1", "n2", "n3"), ("n4", "n5")))),
         (("3", "/"), Partition((("n3",), ("n1", "n2", "n4", "n5")))),
     ],
@@ -250,7 +249,7 @@ w: one 0
 .: black
 escape: one 0
 ?: one 0 1-9 w / x u b esc
-x: one 0
+x: one 0 The network isn't cut.
 h: one 0 1-9 w / x u b esc
 home: one 0
 ?: one 0 1-9 w / x u b esc
@@ -329,7 +328,10 @@ def test_what_the_hall_sees_after_each_key(talk: str) -> None:
         ((Pause("n1"),), ("1", "c"), [Crash("n1")]),
         ((Crash("n1"),), ("1", "r"), [Restart("n1")]),
         ((), ("1", "3", "c"), [Crash("n3")]),
-        ((), ("2", "x"), [Heal()]),
+        ((), ("2", "x"), []),
+        ((Partition((("n2",), ("n1", "n3"))),), ("x",), [Heal()]),
+        ((Partition((("n2",), ("n1", "n3"))),), ("2", "x"), [Heal()]),
+        ((Partition((("n2",), ("n1", "n3"))),), ("2", "c"), [Crash("n2")]),
         ((), ("1", "r"), []),
         ((), ("w",), []),
         ((), ("/", "enter"), [Partition((("n1",), ("n2", "n3")))]),

@@ -133,3 +133,5 @@ def test_a_shared_moment_appears_in_another_page_and_a_clicker_presents(visit):
     page.route(slides, lambda it: it.fulfill(body=f'<link rel="icon" href="data:,">{code}', content_type="text/html"))
     page.goto(slides)
     assert page.frame_locator("iframe").locator(".embedded .picture").text_content() == seen
+    page.frame_locator("iframe").locator("#next").press("PageDown")
+    page.wait_for_function("document.activeElement === document.body")

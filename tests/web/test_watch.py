@@ -53,7 +53,7 @@ def test_clicks_give_a_command_that_a_link_repeats_and_undo_takes_back(clicks, c
     for label in clicks.split("|"):
         reader.use(label)
     reader.wait()
-    assert [it for _, it in reader.host.page._run.actions] == [command]
+    assert [it for _, it in reader.host.page._player.actions] == [command]
     friend = Reader(reader.now["address"])
     friend.wait()
     assert (friend.view.text, friend.now["address"]) == (reader.view.text, reader.now["address"])
@@ -127,7 +127,8 @@ def test_a_link_stops_before_an_action_that_is_wrong_or_endless(command, monkeyp
 def test_the_copied_code_embeds_a_page_that_has_no_menu_and_takes_no_focus():
     reader = Reader("#/watch/figure-8?step=2", site="https://example.org/")
     reader.use("Share")
-    link, code = values(reader, "data-copy")
+    link, code, slide = values(reader, "data-copy")
+    assert "#/present/scenario/figure-8?step=2&amp;embed=1" in slide
     assert link == "https://example.org/#/watch/figure-8?step=2"
     assert code.startswith(f'<iframe src="{link}&amp;embed=1"')
     frame = Reader("#/watch/figure-8?step=2&embed=1", site="https://example.org/")
@@ -154,3 +155,61 @@ def test_a_clicker_moves_the_hall_and_its_address_leads_to_the_same_picture(name
     assert first != reader.view.text == Reader(reader.now["address"]).view.text
     reader.send({"key": "B"})
     assert values(reader, "data-black")
+
+
+def press(reader, keys):
+    for key in keys.split():
+        reader.send({"key": key})
+        reader.wait()
+
+
+def follow(address):
+    reader = Reader(address)
+    reader.wait()
+    return reader
+
+
+@pytest.mark.parametrize("place", ["short-lecture?scene=3&step=4", "scenario/leader-crash?step=4"])
+def test_the_link_of_the_hall_has_the_actions_of_the_teacher(place):
+    reader = Reader(f"#/present/{place}")
+    press(reader, "w 2 c 3 / 5 /")
+    assert reader.view.text.count("One part has") == 3
+    assert values(reader, "data-copy") == [reader.now["address"]]
+    student = follow(reader.now["address"])
+    assert student.view.text == reader.view.text
+    press(student, "u u u u")
+    assert "do=" not in student.now["address"]
+
+
+def test_actions_stay_on_the_way_out_of_the_hall_and_back():
+    hall = Reader("#/present/scenario/leader-crash?step=4")
+    press(hall, "2 c pagedown")
+    page = follow(values(hall, "href")[-1])
+    assert "n2 has crashed." in page.view.text
+    assert follow(values(page, "href")[-1]).view.text == hall.view.text
+
+
+def test_the_hall_does_not_repair_a_healthy_network():
+    hall = Reader("#/present/scenario/leader-crash?step=4")
+    press(hall, "x")
+    assert "The network isn't cut." in hall.view.text
+
+
+@pytest.mark.parametrize("page", ["watch", "present/scenario"])
+@pytest.mark.parametrize(("step", "keys"), [(1, ["pageup"]), (2, []), (99, ["pagedown"])])
+def test_a_frame_gives_the_clicker_back_at_both_ends(page, step, keys):
+    frame = Reader(f"#/{page}/leader-crash?step={step}&embed=1")
+    assert (values(frame, "data-leave"), values(frame, "data-focus")) == (keys, [])
+
+
+def test_a_low_frame_has_the_wide_picture():
+    low, large = (Reader("#/watch/figure-8?embed=1", width=it, height=315) for it in (560, 1280))
+    assert values(low, "data-area") == values(large, "data-area")
+
+
+@pytest.mark.parametrize(("page", "label"), [("watch", "Share"), ("present/scenario", "Copy")])
+@pytest.mark.parametrize("host", ["127.0.0.1", "example.org"])
+def test_a_link_to_this_computer_comes_with_a_warning(page, label, host):
+    reader = Reader(f"#/{page}/figure-8", site=f"http://{host}:8000/")
+    reader.use(label)
+    assert ("only on this computer" in reader.view.text) == (host == "127.0.0.1")

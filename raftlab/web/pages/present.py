@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection
+from collections.abc import Callable, Collection
 from functools import partial
 from string import ascii_letters, digits
 from urllib.parse import urlencode
@@ -15,12 +15,13 @@ from raftlab.scene.drawing import Frame
 from raftlab.scene.hall import Hall, View, scene_corner
 from raftlab.scene.places import HEIGHT, WIDTH
 from raftlab.scene.shapes import Text
-from raftlab.session.experiment import Experiment, number_in
+from raftlab.session.experiment import Experiment, Replay, act_within_limits, moment_options, number_in
 from raftlab.session.parts import lecture_parts, lesson_parts, other_parts
 from raftlab.session.presenter import BACK, BLACK, NEXT, Part, Presenter
 from raftlab.view.modified import modified_label
 from raftlab.web.elements import Element, button, marked, tag
 from raftlab.web.page import Address, Browser, Page, Problem
+from raftlab.web.sharing import leaving_keys, link_warning, replay_notice
 from raftlab.web.stage import calm, description, picture, placed
 
 _AREA = (0, 0, WIDTH, HEIGHT)
@@ -33,49 +34,55 @@ def open_page(browser: Browser, address: Address) -> Page:
     kind, _, name = address.name.partition("/")
     if kind == "scenario":
         run = Experiment(name, address.options)
-        back = f"#/watch/{name}?{urlencode(run.setup())}"
-        return Lecture(browser, address, [Part(name, run.scenario.title, lambda: run.player)], back)
+        part = Part(name, run.scenario.title, lambda: run.player)
+        return Lecture(browser, address, [part], lambda: f"#/watch/{name}?{urlencode(run.options())}")
     if address.name in ("lecture", "short-lecture"):
         parts = lecture_parts(data_path("lessons", "lecture", "lecture.yaml"), short=kind != "lecture")
-        return Lecture(browser, address, parts, "#/watch")
+        return Lecture(browser, address, parts, lambda: "#/watch")
     from raftlab.tutor.library import lesson_names
 
     if kind == "lesson" and name in lesson_names():  # a link must not name a folder
-        return Lecture(browser, address, lesson_parts(name), f"#/learn/{name}")
+        return Lecture(browser, address, lesson_parts(name), lambda: f"#/learn/{name}")
     return Problem("raftlab has no lecture or lesson with this name.")
 
 
 class Lecture(Page):
-    """One picture that fills the screen. The address has the scene and the beat, in case the page is loaded again."""
+    """One picture that fills the screen. The address has the scene, the beat and all actions of the teacher."""
 
-    def __init__(self, browser: Browser, address: Address, parts: list[Part], back: str) -> None:
+    def __init__(self, browser: Browser, address: Address, parts: list[Part], back: Callable[[], str]) -> None:
         self._browser, self._address, self._parts, self._back = browser, address, parts, back
-        self._presenter, self._hall = Presenter(parts), Hall(LIGHT if address.options.get("light") else DARK)
+        self._presenter = Presenter(parts, act=act_within_limits)
+        self._hall = Hall(LIGHT if address.options.get("light") else DARK)
         self._presenter.go(max(1, min(len(parts), number_in(address.options, "scene", 1))) - 1)
-        if (step := number_in(address.options, "step", 1)) > 1:
-            self._presenter.player.go(step - 1)
+        self._replay = Replay(self._presenter.player, address.options)
+        self._is_embedded = "embed" in address.options
         self.title = self._presenter.part.title
-        self._clicks = 0
+        self._clicks, self._note = 0, ""
 
     def address(self) -> str | None:
         part, player = self._presenter.part, self._presenter.player
-        if player.has_acted or part not in self._parts:
+        if self._replay.waiting or part not in self._parts:
             return None
-        place = {"scene": self._parts.index(part) + 1, "step": player.beat + 1, "light": int(self._hall.theme is LIGHT)}
-        options = {name: it for name, it in (self._address.options | place).items() if it}
+        place = {"scene": self._parts.index(part) + 1, "do": "", "step": 1, "light": int(self._hall.theme is LIGHT)}
+        options = {name: it for name, it in (self._address.options | place | moment_options(player)).items() if it}
         return f"#/present/{self._address.name}?{urlencode(options)}"
 
     def is_moving(self) -> bool:
-        return self._presenter.moving
+        return bool(self._replay.waiting) or self._presenter.moving
 
     def tick(self, elapsed_ms: float) -> None:
-        self._presenter.tick(elapsed_ms)
+        if self._replay.waiting:
+            self._replay.advance()
+        else:
+            self._presenter.tick(elapsed_ms)
 
     def keys(self) -> Collection[str]:
         return (*NEXT, *BACK, *BLACK, "escape", "home", "end", *"/?-", *ascii_letters, *digits)
 
     def press(self, key: str) -> None:
-        presenter = self._presenter
+        if self._replay.waiting:
+            return
+        presenter, self._note = self._presenter, ""
         presenter.press(key.lower())
         if presenter.view().typed and not presenter.others:  # reading all scenarios takes a moment
             presenter.others = other_parts()
@@ -91,6 +98,10 @@ class Lecture(Page):
         self._hall = Hall(DARK if self._hall.theme is LIGHT else LIGHT)
         self._click()
 
+    def _confirm_copy(self) -> None:
+        self._note = link_warning(self._browser.site) or "You copied a link to this step, with all your actions."
+        self._click()
+
     def _save_notes(self) -> None:
         notes = (f"{number}. {part.title}\n{part.notes}\n" for number, part in enumerate(self._parts, 1))
         self._browser.downloads["raftlab-notes.txt"] = "\n".join(notes)
@@ -98,9 +109,13 @@ class Lecture(Page):
 
     def _draw(self) -> Frame:
         view = self._presenter.view()
+        if self._note:
+            view = replace(view, message=self._note, keys=())
         return self._hall.frame(replace(view, scene=calm(view.scene)) if view.scene and self._browser.is_calm else view)
 
     def view(self) -> Element:
+        if self._replay.waiting:
+            return replay_notice()
         view = self._presenter.view()
         scenes = (
             tag(
@@ -112,11 +127,24 @@ class Lecture(Page):
         off = self._presenter.player.lane.timeline.header.modified if view.scene and not view.rules else ()
         screen = tag(
             "main", picture(self._draw, _AREA, self.title, tag("p.modified", modified_label(off)), scenes),
-            self._words(view), description(view.scene.after) if view.scene else None, id="screen", tabindex=-1,
-            data_focus=str(self._clicks), on_click=partial(self.press, "pagedown"),
+            self._words(view), description(view.scene.after) if view.scene else None, id="screen",
+            tabindex=0 if self._is_embedded else -1,
+            data_focus=not self._is_embedded and str(self._clicks), on_click=partial(self.press, "pagedown"),
         )  # fmt: skip
         colours = "".join(f"--{name}:{it};" for name, it in asdict(self._hall.theme).items() if it[0] == "#")
-        return tag("div.hall", screen, self._bar(), id="hall", style=colours, data_black=view.black, data_clicker=True)
+        bar, keys = (None, self._leaving_keys(view)) if self._is_embedded else (self._bar(), None)
+        return tag(
+            "div.hall", screen, bar, id="hall", style=colours, data_black=view.black, data_clicker=True, data_leave=keys
+        )
+
+    def _leaving_keys(self, view: View) -> str | None:
+        if view.rules:
+            return "pagedown"
+        if not view.scene:
+            return None
+        presenter = self._presenter
+        is_last = presenter.part is presenter.parts[-1] and not any(it.rule for it in self._parts)
+        return leaving_keys(presenter.player, is_first=not presenter.at, is_last=is_last)
 
     def _words(self, view: View) -> Element:
         """Return the sentences, tables and keys of the picture, for a screen reader. Nodes have their own words."""
@@ -130,11 +158,13 @@ class Lecture(Page):
 
     def _bar(self) -> Element:
         keys = {"← Back": "pageup", "Next →": "pagedown", "Scenes": "escape", "Keys": "?"}
+        link = self.address()
         return tag(
             "nav.row",
             (button(label, partial(self._click, key)) for label, key in keys.items()),
             button("Dark" if self._hall.theme is LIGHT else "Light", self._change_colours),
             any(part.notes for part in self._parts) and button("Save the notes", self._save_notes),
+            link and button("Copy the link", self._confirm_copy, data_copy=self._browser.site + link),
             button("Full screen (F5)", self._click, main=True, data_fullscreen=True, data_keys="f5"),
-            tag("a.button", "Leave", href=self._back),
+            tag("a.button", "Leave", href=self._back()),
         )

@@ -7,16 +7,16 @@ from functools import partial
 from html import escape
 from urllib.parse import urlencode
 
-from raftlab.core.errors import CommandError
 from raftlab.scene.colours import term_colour
 from raftlab.scene.scene import Scene
 from raftlab.scene.story.beat import LETTERS
-from raftlab.session.experiment import VARIANTS, Experiment, actions_in, number_in
+from raftlab.session.experiment import VARIANTS, Experiment, Replay, act_within_limits
 from raftlab.session.menus import Choice, Field, Option
 from raftlab.view.modified import modified_label
 from raftlab.web.acting import Acting, dialog
 from raftlab.web.elements import Child, Element, button, header, marked, menu, tag
 from raftlab.web.page import Address, Browser, Page
+from raftlab.web.sharing import leaving_keys, link_warning, replay_notice
 from raftlab.web.stage import Stage, caption
 
 
@@ -26,15 +26,12 @@ class ScenarioPage(Page):
     def __init__(self, browser: Browser, address: Address) -> None:
         self._browser, self._name, self._stage = browser, address.name, Stage(browser)
         self._is_embedded = "embed" in address.options
-        self._acting = Acting(lambda: self._player.state(), lambda it: self._run.act(it), self._hold)
+        self._acting = Acting(lambda: self._player.state(), lambda it: act_within_limits(self._player, it), self._hold)
         self._is_sharing, self._copied = False, ""
         self._chosen: int | None = None
-        # Each tick repeats one action of the link, so a reader can always leave.
-        self._to_repeat, self._first_beat = actions_in(address.options), number_in(address.options, "step", 1) - 1
         self._begin(address.options)
         self.title = self._run.scenario.title
-        if self._first_beat:
-            self._player.go(self._first_beat)
+        self._replay = Replay(self._player, address.options)
 
     def _begin(self, options: dict[str, str]) -> None:
         self._run = Experiment(self._name, options)
@@ -43,36 +40,25 @@ class ScenarioPage(Page):
         self._acting.close()
 
     def address(self) -> str | None:
-        return None if self._to_repeat else self._link(is_embedded=self._is_embedded)
+        return None if self._replay.waiting else self._link(is_embedded=self._is_embedded)
 
-    def _link(self, *, is_embedded: bool = False) -> str:
+    def _link(self, page: str = "watch", *, is_embedded: bool = False) -> str:
         options = self._run.options() | ({"embed": "1"} if is_embedded else {})
-        return f"#/watch/{self._name}?{urlencode(options)}".rstrip("?")
+        return f"#/{page}/{self._name}?{urlencode(options)}".rstrip("?")
 
     # -- what happens -------------------------------------------------------------------------------------------------
 
     def is_moving(self) -> bool:
-        return bool(self._to_repeat) or self._player.moving
+        return bool(self._replay.waiting) or self._player.moving
 
     def tick(self, elapsed_ms: float) -> None:
         player, beat = self._player, self._player.beat
-        if self._to_repeat:
-            self._repeat()
+        if self._replay.waiting:
+            self._replay.advance()
             return
         player.tick(elapsed_ms)
         if player.beat != beat and player.scene().question:
             player.playing = False  # a question waits for its answer
-
-    def _repeat(self) -> None:
-        beat, command = self._to_repeat.pop(0)
-        self._player.go(beat)
-        try:
-            self._run.act(command)
-        except CommandError:
-            self._to_repeat = []
-            raise CommandError("An action in this link doesn't work. You see the moment before it.") from None
-        if not self._to_repeat:
-            self._player.go(self._first_beat)
 
     def keys(self) -> Collection[str]:
         return ("home", "end")
@@ -99,11 +85,11 @@ class ScenarioPage(Page):
         if scene.question and not scene.is_revealed:
             self._answer(None)
         elif not self._player.next():
-            self._run.act(None)
+            act_within_limits(self._player, None)
 
     def _back(self) -> None:
         if not self._player.back():
-            self._run.undo()
+            self._player.undo()
 
     def _play(self) -> None:
         if self._player.scene().is_revealed:
@@ -141,10 +127,12 @@ class ScenarioPage(Page):
     # -- what is seen -------------------------------------------------------------------------------------------------
 
     def view(self) -> Element:
-        if self._to_repeat:
-            return tag("main.notice", tag("p", "raftlab repeats the actions in this link.", role="status"))
+        if self._replay.waiting:
+            return replay_notice()
         if self._is_embedded:
-            return tag("div.scenario.embedded", tag("main", self._card()), id="embedded")
+            self._stage.is_wide = self._browser.width > 1.2 * self._browser.height
+            keys = leaving_keys(self._player)
+            return tag("div.scenario.embedded", tag("main", self._card()), id="embedded", data_leave=keys)
         title = tag("div.title", tag("a.muted", "← All scenarios", href="#/watch"), tag("h1", marked(self.title)))
         body = tag("main", title, self._card(), self._tools())
         return tag("div.scenario", header(menu("watch")), body, id=f"scenario-{self._name}")
@@ -154,7 +142,7 @@ class ScenarioPage(Page):
         picture = tag("div.room", self._acting.picture(self._stage, lambda: self._player.scene()))
         label = tag("p.modified", self._run.off and modified_label((self._run.off,)))
         # On a phone, the buttons are below the card. After each action, the reader must see the picture again.
-        run = not self._is_embedded and f"{self._run.setup()} {len(self._run.actions)}"
+        run = not self._is_embedded and f"{self._run.setup()} {len(self._player.actions)}"
         return tag(
             "div.card", label, caption(scene), picture, self._options(scene), self._controls(scene), data_reveal=run
         )
@@ -199,7 +187,7 @@ class ScenarioPage(Page):
         )  # fmt: skip
 
     def _undo(self) -> Element:
-        return button("Undo", self._closing(self._run.undo), data_keys="u", disabled=not self._run.actions)
+        return button("Undo", self._closing(self._player.undo), data_keys="u", disabled=not self._player.actions)
 
     def _tools(self) -> Element:
         run = self._run
@@ -213,8 +201,7 @@ class ScenarioPage(Page):
             elif any(it.scenario == self._name for it in VARIANTS.values()):
                 note = "Break a rule to see why Raft needs it."
         again = button("Start again", lambda: self._begin(run.setup()))
-        hall = f"#/present/scenario/{self._name}?{urlencode(run.setup())}".rstrip("?")
-        present = tag("a.button", "Present", href=hall, data_fullscreen=True)
+        present = tag("a.button", "Present", href=self._link("present/scenario"), data_fullscreen=True)
         return tag(
             "div.levers",
             _section("Change what happens", "Click a node or a link in the picture.", self._acting.view(self._undo())),
@@ -231,12 +218,16 @@ class ScenarioPage(Page):
             press = button(label, partial(self._share, done), main=main, data_copy=text, data_focus=main)
             return tag("p", about), tag("div.row", field, press)
 
-        link, source = (self._browser.site + self._link(is_embedded=it) for it in (False, True))
-        style = "width:100%;height:620px;border:0"
-        code = f'<iframe src="{escape(source)}" title="{escape(self.title)}" style="{style}"></iframe>'
+        def frame(page: str, size: str) -> str:
+            source, title = escape(self._browser.site + self._link(page, is_embedded=True)), escape(self.title)
+            return f'<iframe src="{source}" title="{title}" style="width:100%;{size};border:0"></iframe>'
+
+        link, warning = self._browser.site + self._link(), link_warning(self._browser.site)
+        code, slide = frame("watch", "height:620px"), frame("present/scenario", "aspect-ratio:16/9")
         return dialog(
             "Share this moment",
             self._hold,
+            warning and tag("p", tag("b", warning)),
             copy(
                 "This link opens this step, with all your actions.",
                 link,
@@ -245,6 +236,12 @@ class ScenarioPage(Page):
                 main=True,
             ),
             copy("This code puts the cluster into your own page.", code, "Copy the code", "You copied the code."),
+            copy(
+                "This code has large letters, for your slides.",
+                slide,
+                "Copy for slides",
+                "You copied the code for slides.",
+            ),
             tag("p.muted.copied", self._copied, role="status"),
             id="sharing",
         )

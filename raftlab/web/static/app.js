@@ -201,6 +201,10 @@ addEventListener("keydown", (event) => {
   if (target.matches("button, a, summary") && (key === "enter" || key === "space")) return;
   if (event.repeat && $("[data-clicker]")) return event.preventDefault(); // a held key must not race through a lecture
   const dialog = $("[role=dialog]");
+  if (!dialog && parent !== window && $("[data-leave]")?.dataset.leave.split(" ").includes(key)) {
+    event.preventDefault();
+    return parent.focus(); // the next key goes to the slides around this frame
+  }
   const owner = all(dialog ? "[role=dialog] [data-keys]" : "[data-keys]").find((node) => !node.disabled && node.dataset.keys.split(" ").includes(key));
   if (owner?.inputMode === "numeric") return owner.focus(), owner.select(); // the digit goes into the field
   if (owner?.ariaPressed) dialog?.focus(); // so enter sends the choice, and doesn't undo it

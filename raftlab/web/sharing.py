@@ -1,0 +1,28 @@
+"""What the scenario page and the lecture hall both need for links, and for frames in other pages."""
+
+from __future__ import annotations
+
+from urllib.parse import urlsplit
+
+from raftlab.session.player import Player
+from raftlab.web.elements import Element, tag
+
+
+def link_warning(site: str) -> str:
+    """Return a warning if other people can't open links to this site."""
+    if urlsplit(site).hostname in ("localhost", "127.0.0.1", "0.0.0.0", "::1"):
+        return "The link works only on this computer. To share it, first put the site on a web host."
+    return ""
+
+
+def leaving_keys(player: Player, *, is_first: bool = True, is_last: bool = True) -> str | None:
+    """Return the keys that give the clicker back to the slides around a frame, because no step is left for them."""
+    scene = player.scene()
+    is_over = player.at_end and (not scene.question or scene.is_revealed)
+    ends = {"pageup": is_first and not player.beat, "pagedown": is_last and is_over}
+    return " ".join(key for key, is_end in ends.items() if is_end) or None
+
+
+def replay_notice() -> Element:
+    """Return the page that the reader sees while the actions of a link are repeated."""
+    return tag("main.notice", tag("p", "raftlab repeats the actions in this link.", role="status"))
