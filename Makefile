@@ -29,6 +29,8 @@ soak: $(VENV)/.installed-dev
 	$(BIN)/python -m tests.web.learner
 	$(BIN)/python -m tests.own_raft.recordings 0 2000
 	$(BIN)/python -m tests.lab.reality compare demos
+	$(BIN)/python -m tests.lab.faults
+	$(BIN)/python -m tests.lab.killed
 	$(BIN)/raftlab soak --runs 100000 --jobs 2
 
 bench: $(VENV)/.installed

@@ -1,1 +1,1 @@
-"""Work with a real etcd: read its configuration files, explain them, and find mistakes."""
+"""Work with a real etcd: start it, watch it, and check its configuration files."""

@@ -206,6 +206,8 @@ class LiveEtcd:
                 raise CommandError("There is no leader now. Wait for the election, then try again.")
             case c.Restart(name) if self.cluster.nodes[name].running:
                 raise CommandError(f"{name} is starting already.")
+            case c.ChangeMembers(mode="joint") | c.ChangeMembers(leave="explicit"):
+                raise CommandError("etcd doesn't offer joint consensus. Change one node at a time.")
             case c.ChangeMembers(voters, learners):
                 if set(learners) & set(configuration(state).voters):
                     raise CommandError("etcd can't make a voter a learner. Remove the voter, and add a new learner.")

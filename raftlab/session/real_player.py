@@ -65,13 +65,23 @@ class RealPlayer(Player):
             self._look_ms = 0
         self._news_ms = self._news_ms + elapsed_ms if self._has_news() else 0
         if self._news_ms >= SETTLE_MS and (self._action or self.shows_now):
-            self._tell(self._action or self._stop)
-            self._action, self.playing = None, True
-            self._begin(0, by_key=True)
+            # Without PreVote, a node that is cut off starts elections for ever. Only its term changes then.
+            is_story = self._has_news(but="BecameCandidate")
+            self.skip_to_now()
+            if is_story:
+                self.playing = True
+                self._begin(0, by_key=True)
         elif self.playing or self._moves:
             if self.playing and self.at_ms + elapsed_ms >= self.show.duration_ms(self.beat, by_key=self._by_key):
                 self._add_news()
             super().tick(elapsed_ms)
+
+    def skip_to_now(self) -> None:
+        """Show the newest picture."""
+        if self._has_news():
+            self._tell(self._action or self._stop)
+        self._action = None
+        self.go(len(self.show.beats) - 1)
 
     def next(self) -> bool:
         self._add_news()
@@ -80,8 +90,8 @@ class RealPlayer(Player):
     def rewind(self) -> None:
         self.go(0)
 
-    def _has_news(self) -> bool:
-        return any(at >= self._stop for kind in _NEWS for at in self.live.timeline.postings(kind)[-1:])
+    def _has_news(self, but: str = "") -> bool:
+        return any(at >= self._stop for kind in _NEWS if kind != but for at in self.live.timeline.postings(kind)[-1:])
 
     def _tell(self, start: int) -> None:
         timeline = self.live.timeline

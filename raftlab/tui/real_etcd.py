@@ -45,6 +45,11 @@ class RealEtcdScreen(WatchScreen):
             while self.player.live.refusals:
                 self.notify(self.player.live.refusals.pop(0), severity="warning", timeout=8, markup=False)
 
+    def action_end(self, beat: int) -> None:
+        if beat < 0:
+            self.player.skip_to_now()
+        super().action_end(beat)
+
     def offers(self, word: str) -> bool:
         return word in _OFFERED
 

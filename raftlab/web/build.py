@@ -96,6 +96,9 @@ def _write_python(parts: Path, library: Path) -> None:
     for package in (_HERE.parent, Path(yaml.__file__).parent):
         skipped = shutil.ignore_patterns("__pycache__", "*.so", "*.pyd", *_LEFT_OUT)
         shutil.copytree(package, library / package.name, ignore=skipped)
+    for path in list((library / "raftlab" / "lab").iterdir()):  # A browser can't start etcd.
+        if not path.name.startswith(("__init__", "config_", "etcd_settings")):
+            shutil.rmtree(path) if path.is_dir() else path.unlink()
     shutil.copytree(parts / "lessons", library / "lessons")
     shutil.copytree(data_path("assets", "recorders"), library / "assets" / "recorders", ignore=skipped)
     subprocess.run([_node(), _HERE / "packing.mjs", parts, library, _CACHE / PYODIDE[1][:12]], check=True)

@@ -98,6 +98,8 @@ def read_over_slow_links(live: LiveEtcd) -> None:
     asked = next(it for it in timeline if isinstance(it, e.ClientAsked) and it.sequence == answer.sequence)
     assert answer.value == "1"
     assert answer.at_us - asked.at_us >= 80_000
+    beats = Show(timeline, start=timeline.index_at(asked.at_us - 1)).beats
+    assert not any("deleted" in beat.reason for beat in beats)
     for other in ("n2", "n3"):
         live.do(c.SetLink("n1", other, both=True, latency_us=0))
 
@@ -152,11 +154,11 @@ def check(live: LiveEtcd) -> str:
     return f"{len(sent)} messages decoded, {len(entries)} entries found in WALs, {live.recorder.polls} polls agree"
 
 
-QUICK = (cut_off_the_leader, crash_the_leader, pause_the_leader, read_over_slow_links, replace_a_node)
+QUICK = (cut_off_the_leader, crash_the_leader, pause_the_leader, read_over_slow_links)
 
 if __name__ == "__main__":
     for etcd in installed_etcds() * int((*sys.argv, 1)[1]):
         with LiveEtcd(etcd=etcd, flags=(*FAST, "--snapshot-count=200")) as cluster:
-            for fault in (lose_the_majority, *QUICK[:-1], send_a_snapshot, replace_a_node):
+            for fault in (lose_the_majority, *QUICK, send_a_snapshot, replace_a_node):
                 fault(cluster)
             print(f"{etcd}: {check(cluster)}")

@@ -1,0 +1,138 @@
+"""`raftlab etcd up` and `raftlab etcd attach`, on a real etcd."""
+
+from __future__ import annotations
+
+import asyncio
+import shutil
+import subprocess
+import sys
+from contextlib import suppress
+from io import BytesIO
+from itertools import islice
+from pathlib import Path
+
+import pytest
+from click.testing import CliRunner
+
+from raftlab.cli import main
+from raftlab.core import commands as c
+from raftlab.lab.attach import tls_context
+from raftlab.lab.cluster import EtcdCluster, wait_for
+from raftlab.lab.endpoint import Endpoint
+from raftlab.lab.live import LiveEtcd
+from raftlab.lab.wire import append_frames, decode
+from raftlab.session.opening import open_traces
+from raftlab.tui.real_etcd import RealEtcdScreen
+from tests.lab import faults, killed
+from tests.lab.conftest import etcd_of
+from tests.tui.screens import SMALL, showing
+
+
+def test_a_short_frame_becomes_a_whole_message() -> None:
+    whole = bytes([8, 3, 16, 2, 24, 1, 32, 5, 40, 4, 48, 127, 58, 5, 16, 5, 24, 128, 1])
+    entry = bytes([16, 5, 24, 129, 1])
+    short = b"\1" + (1).to_bytes(8) + len(entry).to_bytes(8) + entry + (128).to_bytes(8)
+
+    *_, (frame, data) = islice(append_frames(BytesIO(b"\2" + len(whole).to_bytes(8) + whole + b"\0" + short)), 3)
+
+    wire, (stored,) = decode(data)
+    assert (frame[0], wire.type, wire.sender, wire.to) == (2, "MsgApp", "1", "2")
+    assert (wire.term, wire.log_term, wire.index, wire.commit, stored.index) == (5, 5, 128, 128, 129)
+
+
+def test_the_timeline_agrees_with_etcd_through_faults(etcd: Path) -> None:
+    with LiveEtcd(etcd=etcd, flags=faults.FAST) as live:
+        for fault in faults.QUICK:
+            fault(live)
+
+        faults.check(live)
+        impossible = (
+            c.SetClock("n2", 5), c.SetLink("n2", "n3", loss_ppm=5), c.Propose("add x 1"), c.Restart("n2"),
+            c.ChangeMembers(("n2",), ("n3",)), c.ChangeMembers(("n2", "../n5")),
+            c.ChangeMembers(("n2",), mode="joint"),
+        )  # fmt: skip
+        assert [command for command in impossible if live.can(command)] == []
+    assert not live.cluster.folder.exists()
+
+
+async def test_keys_act_on_a_real_node_and_the_story_tells_it() -> None:
+    with LiveEtcd(1, etcd=etcd_of("3.5"), flags=faults.FAST) as live:
+        faults.write(live, "x")  # No message has this entry, so it comes from the WAL.
+        screen = RealEtcdScreen(live)
+        async with showing(lambda: screen, SMALL) as (_, pilot), asyncio.timeout(120):
+            await pilot.press("o", "u", "c", "enter")
+            while not any("n1 crashes" in beat.sentence for beat in screen.player.show.beats):
+                await pilot.pause(0.05)
+            await pilot.press("end")
+
+            assert screen.player.scene().sentence == "There is no leader."
+            assert not live.cluster.nodes["n1"].running
+
+
+def test_up_prints_events_and_leaves_a_trace(tmp_path: Path) -> None:
+    trace = str(tmp_path / "up.trace")
+    options = ["--nodes=1", "--seconds=0", f"--etcd={etcd_of('3.5')}", "--format=json", "-o", trace]
+
+    result = CliRunner().invoke(main, ["etcd", "up", *options, "--", *faults.FAST])
+
+    assert '"kind":"BecameLeader"' in result.stdout
+    assert open_traces([trace]).timeline.postings("BecameLeader")
+
+
+def test_up_says_why_etcd_does_not_start() -> None:
+    result = CliRunner().invoke(main, ["etcd", "up", f"--etcd={etcd_of('3.5')}", "--", "--no-such-flag"])
+
+    assert result.exit_code == 2
+    assert "-no-such-flag" in result.output
+
+
+@pytest.mark.skipif(sys.platform != "linux", reason="the test reads /proc")
+def test_a_cluster_uses_only_loopback_and_leaves_nothing_after_kill_9() -> None:
+    addresses = set()
+
+    def look(folder: Path) -> None:
+        wait_for(lambda: any(b"arrived" in it.read_bytes() for it in folder.glob("*/journal")))
+        files = set()
+        for link in (link for process in killed.processes_of(folder) for link in (process / "fd").iterdir()):
+            with suppress(OSError):
+                files.add(str(link.readlink()))
+        tables = (it for it in Path("/proc/net").iterdir() if it.name in ("tcp", "tcp6", "udp", "udp6"))
+        rows = (line.split() for table in tables for line in table.read_text().splitlines())
+        addresses.update(row[1].partition(":")[0] for row in rows if f"socket:[{row[9]}]" in files)
+
+    killed.start_and_kill(etcd_of("3.5"), look)
+
+    assert addresses == {"0100007F"}
+
+
+@pytest.mark.skipif(not shutil.which("openssl"), reason="openssl is not installed")
+def test_attach_uses_a_client_certificate_and_changes_nothing(etcd: Path, tmp_path: Path) -> None:
+    cert, key, trace = (str(tmp_path / name) for name in ("cert.pem", "key.pem", "attach.trace"))
+    request = "openssl req -x509 -nodes -newkey ec -pkeyopt ec_paramgen_curve:P-256 -subj /CN=test -addext"
+    subprocess.run([*request.split(), "subjectAltName=IP:127.0.0.1", "-keyout", key, "-out", cert], check=True)
+    flags = [
+        *faults.FAST,
+        "--client-cert-auth",
+        f"--cert-file={cert}",
+        f"--key-file={key}",
+        f"--trusted-ca-file={cert}",
+    ]
+    with EtcdCluster(0, etcd=etcd, flags=flags) as cluster:
+        node = cluster.prepare("n1")
+        node.endpoint = Endpoint(node.endpoint.url.replace("http", "https"), tls_context(cert, cert, key))
+        cluster.start("n1")
+        wait_for(lambda: node.endpoint.call("/version")["etcdcluster"] != "not_decided")
+        node.endpoint.put("x", "1")
+        before = wait_for(node.endpoint.status)["commit"]
+        command = ["etcd", "attach", "--endpoints", node.endpoint.url, "--cacert", cert, "--seconds=0", "-o", trace]
+
+        refused = CliRunner().invoke(main, command)
+        result = CliRunner().invoke(main, [*command, "--cert", cert, "--key", key, str(node.data_dir)])
+
+        assert wait_for(node.endpoint.status)["commit"] == before
+    assert (refused.exit_code, result.exit_code) == (2, 0)
+    assert "Without log files" in result.output
+    assert "Without data folders" not in result.output
+    timeline = open_traces([trace]).timeline
+    leader = timeline.state(len(timeline) - 1).leader()
+    assert (leader.name, leader.commit_index, leader.log.entry(before).text) == ("n1", before, "put x = 1")
