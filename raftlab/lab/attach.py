@@ -55,7 +55,7 @@ class Attached:
         self._ids: dict[str, str] = {}  # by URL
         self._names: dict[str, str] = {}  # by id
         self._closed = Event()
-        self._threads = [Thread(target=self._keep_polling, args=(it,), daemon=True) for it in endpoints]
+        self._threads: list[Thread] = []
 
     def __enter__(self) -> Self:
         with ThreadPoolExecutor() as pool:
@@ -74,8 +74,8 @@ class Attached:
         self.file = Path(self._folder.name, "polls.jsonl")
         for endpoint, poll in zip(self._endpoints, polls, strict=True):
             self._write(endpoint, poll)
-        for thread in self._threads:
-            thread.start()
+            self._threads.append(Thread(target=self._keep_polling, args=(endpoint, poll), daemon=True))
+            self._threads[-1].start()
         return self
 
     def __exit__(self, *_: object) -> None:
@@ -103,8 +103,7 @@ class Attached:
             return {"error": f"{endpoint.url}/debug/vars has no `raft.status`."}
         return {"raft": status}
 
-    def _keep_polling(self, endpoint: Endpoint) -> None:
-        before = None
+    def _keep_polling(self, endpoint: Endpoint, before: dict[str, Any]) -> None:
         while not self._closed.wait(POLL_S):
             if (poll := self._poll(endpoint)) != before:
                 self._write(endpoint, before := poll)
@@ -112,5 +111,7 @@ class Attached:
     def _write(self, endpoint: Endpoint, poll: dict[str, Any]) -> None:
         if identifier := self._ids.get(endpoint.url):
             line = {"t": time.time(), "id": identifier, "n": self._names.get(identifier, ""), **poll}
+            if "error" in poll:
+                line["error"] = poll["error"].rpartition(": ")[2]  # The event already names the node.
             with self.file.open("ab", buffering=0) as file:
                 file.write(json.dumps(line).encode() + b"\n")

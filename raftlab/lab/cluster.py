@@ -227,14 +227,16 @@ class EtcdCluster:
     def add(self, name: str, *, learner: bool = False) -> EtcdNode:
         """Add a node and start it. etcd refuses in the first 5 s, except with `--strict-reconfig-check=false`."""
         node = self.nodes.get(name) or self.prepare(name)
-        if not any(node.peer_url in member["peerURLs"] for member in self._members()):
-            self._ask_leader("/v3/cluster/member/add", {"peerURLs": [node.peer_url], "isLearner": learner})
+        members = self._members()  # After the change, the leader can step down until the new voter runs.
+        if not any(node.peer_url in member["peerURLs"] for member in members):
+            request = {"peerURLs": [node.peer_url], "isLearner": learner}
+            members = self._ask_leader("/v3/cluster/member/add", request)["members"]
         # The new node asks any other node for the list of nodes, and stops if it is not in that list.
         for other in self.nodes.values():
             deadline = time.monotonic() + 3
             while other.running and time.monotonic() < deadline and not self._knows(other, node):
                 time.sleep(0.03)
-        node.bootstrap = self._static_bootstrap("existing", [member["peerURLs"][0] for member in self._members()])
+        node.bootstrap = self._static_bootstrap("existing", [member["peerURLs"][0] for member in members])
         if not node.running:
             self.start(name)
         return node

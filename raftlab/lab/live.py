@@ -289,7 +289,7 @@ class LiveEtcd:
 
         steps = [
             *(partial(self.cluster.promote, name) for name in config.learners if name in command.voters),
-            *(partial(add, name) for name in wanted if name not in config.members()),
+            *(partial(add, name) for name in wanted if name not in state.nodes),
             *(partial(self.cluster.remove, name) for name in config.members() if name not in wanted),
         ]
 

@@ -71,7 +71,7 @@ def follow_etcd(following: Following, unseen: Sequence[str]) -> None:
         session = Session([Lane(following.opened.timeline)], speed=1.0)
         session.seek(len(session.timeline))
         screen = DebugScreen(session, None, "real etcd (read only)", following=following)
-        screen.notify("\n".join(unseen), timeout=10, markup=False)
+        screen.notify(" ".join(unseen), timeout=10, markup=False)
         return screen
 
     _run(first)
