@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import threading
 from collections.abc import Sequence
 from typing import Any, ClassVar, Final
 
@@ -11,13 +12,17 @@ from textual.screen import Screen
 
 from raftlab.lab.demos import DEMOS
 from raftlab.lab.demos.run import DemoRun
+from raftlab.lab.endpoint import EtcdError
+from raftlab.lab.live import LiveEtcd
 from raftlab.scene.cells import BOLD
 from raftlab.tui.bars import TitleLine
 from raftlab.tui.chooser import Chooser, Option
 from raftlab.tui.keys import KeyLine, hidden, shown
 from raftlab.tui.pane import Line, Pane, Said
 from raftlab.tui.prose import ProsePane, prose
+from raftlab.tui.real_etcd import RealEtcdScreen
 
+_TITLES: Final = {name: demo.title for name, demo in DEMOS.items()} | {"live": "Try your own faults on three nodes"}
 _ROLES: Final = {
     "StateLeader": "leader",
     "StateFollower": "follower",
@@ -30,25 +35,61 @@ def open_demo(below: Screen[Any], names: Sequence[str]) -> None:
     """Open a demonstration. If there are several, the learner chooses one."""
 
     def begin(name: str) -> None:
-        if name in DEMOS:
-            below.app.push_screen(DemoScreen(name))
+        if name in _TITLES:
+            below.app.push_screen(DemoScreen(name) if name in DEMOS else LiveScreen())
         else:
             below.notify(f"There is no demonstration {name!r}. `raftlab etcd demo` lists the names.")
 
     if len(names) == 1:
         begin(names[0])
     else:
-        options = [Option(name, DEMOS[name].title if name in DEMOS else name) for name in names]
+        options = [Option(name, _TITLES.get(name, name)) for name in names]
         Chooser("What do you want to see on real etcd?", options).ask(below, begin)
+
+
+class LiveScreen(Screen[None]):
+    """Starts a cluster, and opens the picture of `raftlab etcd up` in front of itself. Both close together."""
+
+    BINDINGS: ClassVar[list[BindingType]] = [shown("q", "app.go_back", "back to the lesson")]
+
+    def __init__(self) -> None:
+        super().__init__()
+        self._live: LiveEtcd | None = None
+        self._words, self._was_shown, self._left = "Waiting for etcd ...", False, threading.Event()
+
+    def compose(self) -> ComposeResult:
+        yield ProsePane(margin=2)
+        yield KeyLine(id="keys")
+
+    def on_mount(self) -> None:
+        threading.Thread(target=self._keep_cluster, daemon=True).start()
+        self.set_interval(0.1, self._show)
+
+    def on_unmount(self) -> None:
+        self._left.set()
+
+    def _keep_cluster(self) -> None:
+        try:
+            with LiveEtcd() as self._live:
+                self._left.wait()
+        except (EtcdError, OSError) as error:
+            self._words = str(error)
+
+    def _show(self) -> None:
+        if not self.is_active or not self.children:
+            return
+        if self._was_shown:
+            self.app.pop_screen()
+        elif self._live:
+            self._was_shown = True
+            self.app.push_screen(RealEtcdScreen(self._live))
+        else:
+            self.query_one(ProsePane).show_lines([(), *prose(self._words)])
 
 
 class DemoScreen(Screen[None]):
     """One demonstration. Its cluster ends when the screen closes."""
 
-    DEFAULT_CSS = """
-    DemoScreen #real-nodes { height: 6; border-bottom: solid $border; }
-    DemoScreen #real-steps { height: 1fr; max-width: 100; }
-    """
     BINDINGS: ClassVar[list[BindingType]] = [
         shown("enter", "next", "go on"),
         shown("down", "scroll(1)", "scroll", display="↑↓"),

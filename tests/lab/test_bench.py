@@ -65,7 +65,7 @@ def test_one_client_waits_for_raft_and_many_wait_for_cpus(load: Load, shared: bo
 def test_a_plot_counts_every_put_of_a_batch() -> None:
     points = [(size, Row(Load(PUT, batch=size), Speed(100, 2))) for size in (1, 4)]
 
-    assert [line.split()[1:3] for line in text.plot("batch", points)[2:]] == [["100", "█" * 4], ["400", "█" * 16]]
+    assert [line.split()[1:3] for line in text.plot("batch", points)[2:]] == [["100", "█" * 3], ["400", "█" * 12]]
 
 
 @pytest.mark.parametrize("words", ["--clients 5", "put foo", "plot --endpoints x", "--yes", "--nodes 5 --endpoints x"])

@@ -15,8 +15,9 @@ from raftlab.lab.demos import DEMOS
 from raftlab.lab.demos.client import Client, watch
 from raftlab.session.lesson_play import LessonPlay
 from raftlab.tui.app import RaftlabApp
-from raftlab.tui.demo import DemoScreen
+from raftlab.tui.demo import DemoScreen, LiveScreen
 from raftlab.tui.learn import LearnScreen
+from raftlab.tui.real_etcd import RealEtcdScreen
 from raftlab.tutor.library import open_lesson
 from raftlab.tutor.progress import Progress
 from tests.lab.conftest import etcd_of
@@ -25,7 +26,7 @@ from tests.lab.conftest import etcd_of
 def test_the_lessons_offer_exactly_the_demonstrations_that_exist() -> None:
     text = "".join(path.read_text() for path in data_path("lessons").glob("*/lesson.yaml"))
 
-    assert set(", ".join(re.findall(r"real-etcd: \[(.*)\]", text)).split(", ")) == set(DEMOS)
+    assert set(", ".join(re.findall(r"real-etcd: \[(.*)\]", text)).split(", ")) == {*DEMOS, "live"}
 
 
 def test_a_node_starts_from_its_file_and_has_transactions_and_watches(etcd: Path) -> None:
@@ -63,3 +64,16 @@ async def test_a_lesson_opens_its_demonstration_and_ends_it(installed: bool, mon
 
         assert pilot.app.screen is lesson
         assert (len(run.steps), "pip install" in run.problem) == (int(installed), not installed)
+
+
+async def test_the_live_cluster_of_a_lesson_ends_with_its_picture() -> None:
+    etcd_of("3.5")
+    lesson, screen = LearnScreen(LessonPlay(*open_lesson("why-logs"), Progress())), LiveScreen()
+    async with RaftlabApp(lambda: lesson).run_test() as pilot:
+        await pilot.app.push_screen(screen)
+        await until(lambda: isinstance(pilot.app.screen, RealEtcdScreen))
+        folder = pilot.app.screen.player.live.cluster.folder
+        await pilot.press("q")
+        await until(lambda: not folder.exists())
+
+        assert pilot.app.screen is lesson

@@ -13,7 +13,7 @@ _PLOTS: Final = {
     "distance": ("Distance: 10 clients write. Each message between the 3 nodes has this delay.", "ms"),
     "batch": ("Batches: 10 clients write to 3 nodes. Each request contains this many puts.", "puts"),
 }
-_BAR: Final = 16
+_BAR: Final = 12
 
 
 def columns(table: Sequence[Sequence[str]]) -> list[str]:

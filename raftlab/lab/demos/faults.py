@@ -36,7 +36,6 @@ def majority(cluster: EtcdCluster) -> Generator[str]:
     client.put("shop", "6")
     _wait_for_value(cluster, "6")
     yield "Both nodes restart. The client writes `shop=6`, and all three nodes have the same value again."
-    yield "To crash real nodes yourself, run `raftlab etcd up` in a terminal."
 
 
 def outage(cluster: EtcdCluster) -> Generator[str]:
