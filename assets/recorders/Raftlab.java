@@ -47,6 +47,7 @@ public final class Raftlab {
 
     private static final FileOutputStream FILE = open(System.getenv("RAFTLAB"));
     private static final AtomicLong BOOTS = new AtomicLong(System.currentTimeMillis() * 1000);
+    private static final AtomicLong LINES = new AtomicLong(); // The numbers show that no line is missing.
     // The same command has a different address on each node.
     private static final Pattern ADDRESS = Pattern.compile("@[0-9a-f]{1,8}\\b");
 
@@ -101,7 +102,8 @@ public final class Raftlab {
         String text = join("{\"t\":", System.currentTimeMillis() / 1000.0, ",\"node\":", name(s.node),
                 ",\"boot\":", boot, ",\"term\":", s.term, ",\"role\":\"", s.role, "\",\"vote\":", name(s.vote),
                 ",\"commit\":", s.commit, ",\"first\":", first, ",\"before\":", s.before, ",\"last\":", s.last,
-                ",\"down\":", s.down, ",\"unsaved\":", unsaved, ",\"log\":", log, "}\n");
+                ",\"down\":", s.down, ",\"unsaved\":", unsaved, ",\"n\":", LINES.incrementAndGet(),
+                ",\"log\":", log, "}\n");
         try {
             FILE.write(text.getBytes(StandardCharsets.UTF_8));
         } catch (IOException error) {

@@ -28,6 +28,7 @@ import (
 	"os"
 	"regexp"
 	"sync"
+	"sync/atomic"
 	"time"
 )
 
@@ -65,6 +66,9 @@ type raftlabLine struct {
 }
 
 var raftlabFile = raftlabOpen(os.Getenv("RAFTLAB"))
+
+// The numbers of the lines show that no line is missing.
+var raftlabLines int64
 
 // The same command has a different address on each node.
 var raftlabAddress = regexp.MustCompile(`0x[0-9a-f]{6,}|<nil>`)
@@ -142,8 +146,8 @@ func (m *RaftlabMutex) write() {
 		entries = append(entries, [3]interface{}{index, term, fmt.Sprintf("%.60s", text)})
 	}
 	log, _ := json.Marshal(entries)
-	fmt.Fprintf(raftlabFile, `{"t":%.6f,"node":"S%d","boot":%d,"term":%d,"role":"%v","vote":"S%v","commit":%d,`+
+	fmt.Fprintf(raftlabFile, `{"t":%.6f,"n":%d,"node":"S%d","boot":%d,"term":%d,"role":"%v","vote":"S%v","commit":%d,`+
 		`"first":%d,"before":%d,"last":%d,"down":%t,"unsaved":%t,"log":%s}`+"\n",
-		float64(time.Now().UnixNano())/1e9, s.Node, m.boot, s.Term, s.Role, s.Vote, s.Commit,
+		float64(time.Now().UnixNano())/1e9, atomic.AddInt64(&raftlabLines, 1), s.Node, m.boot, s.Term, s.Role, s.Vote, s.Commit,
 		line.first, s.Before, s.Last, s.Down, line.unsaved, log)
 }

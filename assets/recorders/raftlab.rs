@@ -25,8 +25,12 @@
 use std::fmt::Debug;
 use std::fs::{File, OpenOptions};
 use std::io::Write;
+use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, OnceLock};
 use std::time::{SystemTime, UNIX_EPOCH};
+
+/// The numbers of the lines show that no line is missing.
+static NEXT_LINE: AtomicU64 = AtomicU64::new(1);
 
 /// The state of one node. Indexes count from 1.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
@@ -96,10 +100,11 @@ impl Recorder {
         let (t, boot, log) = (now.as_secs_f64(), *old.boot.get_or_insert(now.as_nanos()), entries.join(","));
         let State { node, term, role, vote, commit, first, last, before, down } = s;
         let vote = vote.map_or("null".to_string(), |node| format!("\"S{node}\""));
+        let n = NEXT_LINE.fetch_add(1, Ordering::SeqCst);
         let line = format!(
             "{{\"t\":{t:.6},\"node\":\"S{node}\",\"boot\":{boot},\"term\":{term},\"role\":\"{role}\",\"vote\":{vote},\
              \"commit\":{commit},\"first\":{first},\"before\":{before},\"last\":{last},\"down\":{down},\
-             \"unsaved\":{unsaved},\"log\":[{log}]}}\n"
+             \"unsaved\":{unsaved},\"n\":{n},\"log\":[{log}]}}\n"
         );
         file.write_all(line.as_bytes()).expect("can't write to the file in RAFTLAB");
     }

@@ -25,6 +25,7 @@ It writes to the file that the environment variable RAFTLAB names. Without RAFTL
 3. Run: raftlab check -n 20 -- pytest
 """
 
+import itertools
 import json
 import os
 import re
@@ -32,6 +33,7 @@ import threading
 import time
 
 FILE = open(os.environ["RAFTLAB"], "ab", buffering=0) if os.environ.get("RAFTLAB") else None  # noqa: SIM115
+NUMBERS = itertools.count(1)  # They show that no line is missing.
 ADDRESS = re.compile(r" at 0x[0-9a-fA-F]+")  # The same command has a different address on each node.
 
 
@@ -58,7 +60,8 @@ class Record:
         entries = [(index, term, ADDRESS.sub("", str(command))[:60]) for index, (term, command) in new]
         role = getattr(line["role"], "name", line["role"])  # An Enum has a name.
         names = {"node": _name(line["node"]), "vote": _name(line.get("vote")), "role": role}
-        FILE.write(json.dumps({"t": time.time(), "boot": self.boot, **line, **names, "log": entries}).encode() + b"\n")
+        start = {"t": time.time(), "n": next(NUMBERS), "boot": self.boot}
+        FILE.write(json.dumps({**start, **line, **names, "log": entries}).encode() + b"\n")
         self.line, self.log = line, log
 
     def saved(self):

@@ -104,6 +104,10 @@ def command(
             runs, interrupted = run_command(test_command, names, times or 1, jobs, timeout, output, bool(gradescope))
         elif any(map(os.path.isdir, files)):
             students = check_class(files, jobs or cores())
+            if gradescope and sum(Path(files[0] if len(files) == 1 else "", it).is_dir() for it in students) > 1:
+                raise click.UsageError(
+                    "--gradescope writes the points of one student. Name only that student's folder."
+                )
             runs = [it for each in students.values() for it in each]
         else:
             runs = [Run(", ".join(it.files), it) for it in check_all(files)]

@@ -60,8 +60,6 @@ def run_command(
             if sys.stderr.isatty():
                 click.echo("\r\x1b[K", nl=False, err=True)
             keep(runs, folder or _next_folder())
-    if command in tests.values() and any(it.first and it.first.invariant == "Persistent State" for it in runs):
-        say("Does this command run several tests? Then a new cluster looks like lost data. Use --test.", err=True)
     order = list(tests)
     return sorted(runs, key=lambda it: order.index(it.test)), interrupted
 

@@ -28,6 +28,8 @@ _UNCHECKED: Final = {
     Claim.EVERY_CHANGE: "The recording doesn't show every change. So raftlab can't check majorities.",
     Claim.VOTERS: "The recording doesn't show which nodes are voters. So raftlab can't check majorities.",
     Claim.VOTES: "No `vote` in the recording is the name of a node. So raftlab can't check votes.",
+    Claim.MAJORITIES: "A leader or a commit has no majority in this recording, but lines can be missing. "
+    "raftlab can be sure only if `n` counts all lines from 1.",
 }
 
 
@@ -111,13 +113,19 @@ def join_nodes(answers: list[Answer]) -> list[Answer]:
 
 def _notes(recording: Recording, trace: Imported) -> tuple[str, ...]:
     notes = [text for claim, text in _UNCHECKED.items() if claim not in recording.claims][:1]
+    if recording.violations and notes == [_UNCHECKED[Claim.MAJORITIES]]:
+        notes = []
     if len(recording.nodes) == 1:
         notes = ["The recording has only one node. If your cluster has more, check the files of all nodes together."]
-    if recording.violations and recording.violations[0].invariant in ("Election Quorum", "Quorum Commit"):
+    needs_all = any(it.invariant in ("Election Quorum", "Quorum Commit") for it in recording.violations[:1])
+    if needs_all and Claim.NUMBERED in recording.claims:
         notes.append('This rule needs a line for each change. If lines are missing, add `"every":"timer"` to line 1.')
     empty = {it.node for it in recording.states if it.term == 0 < it.previous.term and not it.dead}
     if 2 * len(empty) > len(recording.nodes):
-        notes.insert(0, "Most nodes start again in term 0. If a second test begins there, give each test its own file.")
+        notes.insert(
+            0,
+            "Most nodes start again in term 0. If a second test begins there, give each test its own file (`--test`).",
+        )
     if recording.has_clock and not recording.violations and (unrest := timers.find_unrest(trace.events)):
         notes += [f"{timers.HEADLINE} {unrest.effect}", f"{timers.LOOK_AT} {timers.ADVICE}"]
     return tuple(filter(None, (recording.cut_short, *notes)))

@@ -47,10 +47,7 @@ _HINTS: Final = {
 
 
 class Line(Struct, gc=False):
-    """One line, as the recorder wrote it.
-
-    The first line can say `"every":"timer"` (lines are missing) or `"members":"change"` (the voters change).
-    """
+    """One line, as the recorder wrote it. docs/recordings.md explains the fields."""
 
     node: str | int
     term: _Number
@@ -65,6 +62,7 @@ class Line(Struct, gc=False):
     boot: int | float = 0
     down: bool | None = False
     t: Annotated[float, Meta(ge=0, le=LAST_S)] | None = None
+    n: _Number = 0
     every: str = ""
     members: str = ""
 
@@ -100,6 +98,8 @@ def read_recording(sources: Sequence[Source], progress: Progress | None = None) 
     claims = set(Claim)
     if any(file[0][0].every == "timer" for file in files):
         claims.discard(Claim.EVERY_CHANGE)
+    if any(sorted(it[0].n for it in file) != list(range(1, len(file) + 1)) for file in files):
+        claims.discard(Claim.NUMBERED)
     if len(files) > 1:
         claims.discard(Claim.ORDER)
     # With an even number of nodes in several files, the file of one node is probably missing.

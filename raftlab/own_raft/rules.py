@@ -145,7 +145,7 @@ RULES: Final = {
         "The commit index of a running node never falls.",
         "So the node forgets that some entries are safe.",
         "Look at all code that sets the commit index.",
-        "Change the commit index only if the new one is higher. "
+        "Change the commit index only if the new one is higher. An old InstallSnapshot can arrive late, too. "
         "If the node has restarted here, record a higher `boot`.",
     ),
     "Snapshot Term": Rule(

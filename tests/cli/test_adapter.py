@@ -36,6 +36,7 @@ def test_a_recorder_writes_only_changes_and_only_when_it_is_on(language, tmp_pat
     subprocess.run(run, check=True, env={**os.environ, "RAFTLAB": "out.jsonl"})
 
     lines = [json.loads(line) for line in Path("out.jsonl").read_bytes().splitlines()]
+    assert [it["n"] for it in lines] == [1, 2, 3, 4]
     text = 'x="é"!'
     assert {(it["node"], it["term"], it["role"], it["boot"]) for it in lines} == {
         ("S1", 2, "follower", lines[0]["boot"])

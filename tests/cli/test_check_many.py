@@ -133,6 +133,14 @@ def test_a_broken_rule_costs_a_point_only_if_the_teacher_asks(option, scores) ->
     assert "S3 votes twice" in tests[1]["output"]
 
 
+def test_a_class_does_not_get_one_score() -> None:
+    record("class/ada/a.jsonl", "S1")
+    record("class/bob/a.jsonl", "S1")
+
+    assert raftlab("check class -j 1 --gradescope r").exit_code == 2
+    assert raftlab("check class/ada --gradescope r").exit_code == 0
+
+
 def test_each_student_gets_a_page_even_with_a_damaged_file() -> None:
     record("class/ada/<b>.jsonl", "S1", "S2")
     record("class/bob/a.jsonl", "S1")

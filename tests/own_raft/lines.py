@@ -22,5 +22,5 @@ def recording(changes):
             state[key] = value if key in ("role", "vote", "log", "command") else json.loads(value)
         ms += state.pop("ms", 10)
         log = [[index, int(term), state.get("command", "x")] for index, term in enumerate(state["log"], 1)]
-        lines.append(json.dumps({"t": ms / 1000, "last": len(log), **state, "log": log}) + "\n")
+        lines.append(json.dumps({"t": ms / 1000, "n": len(lines) + 1, "last": len(log), **state, "log": log}) + "\n")
     return "".join(lines)

@@ -5,6 +5,7 @@
 
 import gzip
 import json
+import random
 import sys
 import tempfile
 from pathlib import Path
@@ -93,8 +94,11 @@ def write(path, states):
 def false_alarms(states, folder):
     """Return what raftlab finds in each form of a correct recording."""
     nodes = sorted({it["node"] for it in states})
+    chance = random.Random(0)
     forms = {
-        "whole": [states],
+        "whole": [[{**it, "n": number} for number, it in enumerate(states, 1)]],
+        "every third": [states[::3]],
+        "random": [[it for it in states if it is states[0] or chance.random() < 0.8]],
         "saved": [when_saved(states)],
         "fast timer": [by_timer(states, 0.02)],
         "slow timer": [by_timer(states, 0.7)],

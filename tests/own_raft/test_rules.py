@@ -1,9 +1,12 @@
 """Each bug breaks its rule, and correct code breaks none."""
 
+from pathlib import Path
+
 import pytest
 
 from raftlab.diagnose import diagnose
 from raftlab.own_raft.answer import check
+from raftlab.own_raft.recording import Line
 from raftlab.own_raft.rules import RULES
 from raftlab.scene.scene import Show
 from raftlab.session import open_traces
@@ -29,6 +32,15 @@ BUGS = [
     ("Quorum Commit", f"{ELECTED}; a log=1; a commit=1"),
     ("Quorum Commit", f"{RIVAL}; b log=2; c commit=1; a commit=1"),
     ("State Machine Safety", f"{RIVAL}; b log=2; c commit=1; a term=2 role=follower vote=none commit=1"),
+    (
+        "State Machine Safety",
+        f"{RIVAL}; b log=2; c commit=1 first=2 before=2; a term=2 role=follower commit=1 vote=none",
+    ),
+    (
+        "State Machine Safety",
+        f"{RIVAL}; b log=2; c commit=1; a term=2 role=follower vote=none commit=1 first=2 before=1",
+    ),
+    ("Saved Before Seen", f"{ELECTED}; a log=1 unsaved=true; b log=1; a commit=1"),
     ("Commit Within Log", f"{STORED}; a commit=1; c term=1 commit=1"),
     ("Monotonic Commit", f"{STORED}; a commit=1; b commit=1; b commit=0"),
     ("Snapshot Term", f"{STORED}; a commit=1; a first=2 before=7"),
@@ -38,6 +50,9 @@ BUGS = [
     ("Persistent State", f"{STORED}; b boot=1 log="),
 ]
 CORRECT = {
+    "a leader sends before it saves": f"{ELECTED}; a log=1 unsaved=true; b log=1; a unsaved=false; a commit=1",
+    "the line of a voter is missing": "a term=1 role=candidate vote=a; a role=leader n=6",
+    "the line of a copy is missing": f"{ELECTED}; a log=1; a commit=1 n=9; c term=1; b log=1",
     "a candidate raises its term a moment later": f"{STORED}; b role=candidate; b term=2 vote=b",
     "a leader saves the term before it steps down": f"{SECOND}; a term=2 vote=none; a role=follower",
     "a voter answers before it writes": "a term=1 role=candidate vote=a; a role=leader; b term=1 vote=a ms=0.1",
@@ -67,6 +82,25 @@ def test_a_bug_breaks_its_rule_first_and_all_faces_agree(tmp_path, rule, changes
     assert (finding.headline, finding.main, finding.do_first[0].text) == (first.text, first.event, first.rule.look_at)
     show = Show(timeline)
     assert [show.scene(it, 9_000) for it in range(len(show.beats))][-1].sentence == first.text
+
+
+@pytest.mark.parametrize(
+    ("rule", "changes"),
+    [
+        ("Election Quorum", "a term=1 role=candidate vote=a; b term=1 role=candidate vote=b; a role=leader; c term=1"),
+        ("Quorum Commit", f"{ELECTED}; a log=1; a commit=1; b term=2 role=candidate vote=b; c term=2 vote=b"),
+    ],
+)
+def test_without_numbers_later_lines_prove_a_minority(tmp_path, rule, changes):
+    (tmp_path / "run.jsonl").write_text(recording(f"a n=0; {changes}"))
+
+    assert check(tmp_path / "run.jsonl").first.invariant == rule
+
+
+def test_the_docs_explain_each_field():
+    page = (Path(__file__).parents[2] / "docs" / "recordings.md").read_text()
+
+    assert [it for it in Line.__struct_fields__ if f"| `{it}` |" not in page] == []
 
 
 def test_each_rule_has_a_bug_here():

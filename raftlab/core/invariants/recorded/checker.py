@@ -16,7 +16,7 @@ if TYPE_CHECKING:
 
 def check_states(states: Sequence[State], claims: set[Claim]) -> list[Violation]:
     """Return the first violation of each rule, the earliest first. Remove the claims that the states disprove."""
-    found = Findings(claims)
+    found = Findings(claims, states)
     elections = Elections(found, states)
     logs = Logs(found, elections, states)
     disks = Disks(found, elections, logs)
@@ -42,4 +42,5 @@ def check_states(states: Sequence[State], claims: set[Claim]) -> list[Violation]
             logs.changed(state)
         if state.commit != old.commit:
             logs.committed(state)
+            disks.committed(state)
     return found.proven()

@@ -27,6 +27,8 @@ class Disks:
         old, node = state.previous, state.node
         if state.has_new_snapshot or state.restarted or not state.term:
             return  # Other code saves snapshots, and often it doesn't tell the recorder.
+        if state.role is LEADER and state.added and state.term == old.term:
+            return  # A leader can save its entries while it sends them (dissertation 10.2.1). See `committed`.
         if state.has_new_vote:
             text = f"{node} votes for {state.vote}, but doesn't save its vote."
         elif state.term != old.term:
@@ -41,6 +43,27 @@ class Disks:
             Proof(old, "unsaved", f"{node} has no unsaved changes."),
             Proof(state, "unsaved", f"Others can see the new state of {node}, but it is not on disk."),
         )
+
+    def committed(self, state: State) -> None:
+        """Check that a leader doesn't need its own unsaved copy for the majority."""
+        if not state.unsaved or state.role is not LEADER or not (entry := state.log.entry(state.commit)):
+            return
+        stored = state.since(entry)
+        is_unsaved = stored.unsaved and stored.log.snapshot_index == state.log.snapshot_index
+        # While newer entries wait for the disk, `unsaved` says nothing about this one.
+        if (
+            is_unsaved
+            and entry.index == state.log.last_index
+            and 2 * (self._logs.copies(entry, state) - 1) <= self._elections.size
+        ):
+            self._found.add(
+                "Saved Before Seen",
+                f"Leader {state.node} commits entry {entry.index} before it has saved this entry.",
+                Proof(stored, "unsaved", f"{state.node} changes its log, but doesn't save it."),
+                Proof(state, "commit", f"{state.node} counts its own copy, but this copy is not on disk."),
+                needs=(Claim.NUMBERED, Claim.EVERY_CHANGE, Claim.VOTERS),
+                index=entry.index,
+            )
 
     def restarted(self, state: State) -> None:
         """Check that a node still has its term, its vote and its log."""

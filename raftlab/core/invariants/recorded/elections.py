@@ -20,7 +20,8 @@ class Elections:
     """Remembers votes and leaders. The keys are a term, or a term and a node."""
 
     def __init__(self, found: Findings, states: Sequence[State]) -> None:
-        self.size = len({it.node for it in states})
+        self._nodes = {it.node for it in states}
+        self.size = len(self._nodes)
         self.leaders: dict[int, State] = {}
         self.votes: dict[tuple[int, str], State] = {}
         self.voters: defaultdict[tuple[int, str], dict[str, State]] = defaultdict(dict)  # also those that come later
@@ -106,10 +107,17 @@ class Elections:
                 index=mine.last_index,
             )
 
+    def _against(self, leader: State) -> set[str]:
+        """Return the nodes whose lines show that they have not elected this leader."""
+        term = leader.term
+        others = {node for rival in self._nodes - {leader.node} for node in self.voters.get((term, rival), ())}
+        later = self._found.next_states(leader)
+        return others | {it.node for it in later if it.term < term or (it.term == term and it.vote is None)}
+
     def _leads(self, state: State) -> None:
         node, term, old = state.node, state.term, state.previous
         votes = len(self._found.nodes_until(state, self.voters[term, node]) | {node})
-        if 2 * votes <= self.size:
+        if 2 * votes <= self.size and self._found.proves_minority(self._against(state)):
             self._found.add(
                 "Election Quorum",
                 f"{node} leads term {term} with only {votes} of {self.size} votes.",

@@ -13,7 +13,7 @@ if TYPE_CHECKING:
     from collections.abc import Sequence
 
     from raftlab.core.invariants.recorded.elections import Elections
-    from raftlab.core.log import Entry
+    from raftlab.core.log import Entry, Log
 
 _CUT_AT: Final = 60
 """Recorders write only so many characters of a command."""
@@ -100,7 +100,10 @@ class Logs:
         index, term = state.log.snapshot_index, state.log.snapshot_term
         if term and index in self._committed:
             entry, first = self._committed[index]
-            if entry.term != term:
+            # If the node commits a wrong entry in this line, its snapshot is only an effect.
+            if entry.term != term and not (
+                state.previous.commit < index <= state.commit and self._differs(state, index)
+            ):
                 self._found.add(
                     "Snapshot Term",
                     f"The snapshot of {state.node} has the wrong term for entry {index}.",
@@ -112,10 +115,10 @@ class Logs:
     def leads(self, state: State) -> None:
         """Check that a new leader has the last entry that was committed in a lower term."""
         first = next((it for it in reversed(self.commits) if it.term < state.term), None)
-        entry = first.log.entry(first.commit) if first else None
+        entry = _committed_log(first).entry(first.commit) if first else None
         if first is None or entry is None or entry.index <= state.log.snapshot_index:
             return
-        if entry.index > state.log.last_index or (state.log.term_at(entry.index) or entry.term) != entry.term:
+        if _lacks(state.log, entry):
             self._found.add(
                 "Leader Completeness",
                 f"{state.node} leads term {state.term} without the committed entry {entry.index}.",
@@ -126,7 +129,7 @@ class Logs:
 
     def committed(self, state: State) -> None:
         """Check a new commit index."""
-        old, node, commit, log = state.previous, state.node, state.commit, state.log
+        old, node, commit, log = state.previous, state.node, state.commit, _committed_log(state)
         if commit < old.commit:
             # Figure 2's min(leaderCommit, index of last new entry) can lower it, but only if the leader is ahead.
             if not state.restarted and (state.role is old.role is LEADER or self.highest_commit <= old.commit):
@@ -161,7 +164,7 @@ class Logs:
             self.commits.append(state)
 
     def _differs(self, state: State, index: int) -> bool:
-        entry, known = state.log.entry(index), self._committed.get(index)
+        entry, known = _committed_log(state).entry(index), self._committed.get(index)
         return entry is not None and known is not None and entry.term != known[0].term
 
     def _leader_commits(self, state: State, entry: Entry) -> None:
@@ -176,7 +179,9 @@ class Logs:
                 index=index,
             )
         copies = self.copies(entry, state)
-        if 2 * copies <= size and (index > self.highest_commit or self._differs(state, index)):
+        if 2 * copies > size or (index <= self.highest_commit and not self._differs(state, index)):
+            return
+        if self._found.proves_minority({it.node for it in self._found.next_states(state) if _lacks(it.log, entry)}):
             self._found.add(
                 "Quorum Commit",
                 f"{node} commits entry {index}, but it is on only {copies} of {size} nodes.",
@@ -196,6 +201,18 @@ def commands_differ(one: str, other: str) -> bool:
         return False
     words = [sorted(re.findall(r"-?\w+", re.sub(r"(0x|@)[0-9a-fA-F]{5,}", "", it))) for it in (one, other)]
     return words[0] != words[1]
+
+
+def _lacks(log: Log, entry: Entry) -> bool:
+    return entry.index > log.last_index or (log.term_at(entry.index) or entry.term) != entry.term
+
+
+def _committed_log(state: State) -> Log:
+    """Return the log with the entries that a state commits. The same line can already move them into a snapshot."""
+    old, new = state.previous.log, state.log
+    if new.snapshot_index > old.snapshot_index and (term := new.term_at(state.commit)):
+        return old if old.term_at(state.commit) == term else new
+    return new
 
 
 def _commits(state: State, entry: Entry) -> Proof:

@@ -2,7 +2,10 @@
 
 from __future__ import annotations
 
+from bisect import bisect_right
+from collections.abc import Sequence
 from enum import Enum, auto
+from operator import attrgetter
 from typing import Final
 
 from msgspec import Struct
@@ -17,6 +20,8 @@ class Claim(Enum):
     """Something that is true for some recordings only."""
 
     EVERY_CHANGE = auto()  # Each new term, vote and entry has a line.
+    NUMBERED = auto()  # The numbers in the lines prove that no line is missing.
+    MAJORITIES = auto()  # The lines show for each leader and each commit whether it has a majority.
     ORDER = auto()  # The lines of different nodes are in their true order.
     VOTERS = auto()  # The nodes of the recording are the voters, from the start to the end.
     VOTES = auto()  # The lines tell the votes.
@@ -89,8 +94,12 @@ class Violation(Struct, frozen=True):
 class Findings:
     """The violations so far. A later line can still disprove a claim that one of them needs."""
 
-    def __init__(self, claims: set[Claim]) -> None:
+    def __init__(self, claims: set[Claim], states: Sequence[State]) -> None:
         self.claims = claims
+        self._by_node: dict[str, list[State]] = {it.node: [] for it in states}
+        for state in states:
+            if not state.dead:
+                self._by_node[state.node].append(state)
         self._found: dict[tuple[str, tuple[Claim, ...]], Violation] = {}
 
     def add(self, invariant: str, text: str, *proofs: Proof, needs: tuple[Claim, ...] = (), index: int = 0) -> None:
@@ -114,6 +123,22 @@ class Findings:
             for node, it in states.items()
             if it.line <= now.line or (it.previous.line < now.line and 0 < it.at_us - now.at_us < _WRITING_US)
         }
+
+    def next_states(self, now: State) -> list[State]:
+        """Return for each node its first state that surely comes after another one, if it has such a state."""
+        key = attrgetter("line" if Claim.ORDER in self.claims else "term")
+        return [it[at] for it in self._by_node.values() if (at := bisect_right(it, key(now), key=key)) < len(it)]
+
+    def proves_minority(self, against: set[str]) -> bool:
+        """Return whether missing lines can't explain a minority. `against` surely don't have the vote or the entry."""
+        if Claim.NUMBERED in self.claims:
+            return True
+        # If the first lines of some nodes are missing, whole nodes can be missing, too.
+        nodes = self._by_node.values()
+        if 2 * len(against) > len(nodes) and not any(it[0].term for it in nodes if it):
+            return True
+        self.claims.discard(Claim.MAJORITIES)
+        return False
 
     def proven(self) -> list[Violation]:
         """Return the first violation of each rule, among those whose claims are true."""
