@@ -15,6 +15,7 @@ settings.register_profile("ci", deadline=None, derandomize=True, print_blob=True
 settings.load_profile("ci" if os.environ.get("CI") else "home")
 
 # Set before anything imports textual or pygame: both read these once.
+os.environ["RAFTLAB_LANG"] = "en"
 os.environ["TEXTUAL_ANIMATIONS"] = "none"
 os.environ["SDL_VIDEODRIVER"] = "dummy"
 os.environ["SDL_AUDIODRIVER"] = "dummy"

@@ -114,7 +114,7 @@ def test_help_loads_nothing_heavy_and_no_command() -> None:
         "try: raftlab.cli.main(['--help'])\n"
         "except SystemExit as end: assert end.code == 0, end.code\n"
         "allowed = {'raftlab', 'raftlab.cli', 'raftlab.cli.errors', 'raftlab.core', 'raftlab.core.errors'}\n"
-        "allowed.add('raftlab.cli.options')\n"
+        "allowed |= {'raftlab.cli.options', 'raftlab.language', 'raftlab.content'}\n"
         f"heavy = [name for name in {HEAVY!r} if name in sys.modules]\n"
         "ours = [name for name in sys.modules if name.partition('.')[0] == 'raftlab' and name not in allowed]\n"
         "print('loaded:', *heavy, *ours)\n"
@@ -214,4 +214,9 @@ def test_the_page_about_the_packages_has_all_of_them() -> None:
     table = text.partition("| Package |")[2].partition("\n\n")[0]
     first_column = re.findall(r"(?m)^\| (`.*?) \|", table)
 
-    assert {name for cell in first_column for name in re.findall(r"\w+", cell)} == {*PACKAGES, "content", "files"}
+    assert {name for cell in first_column for name in re.findall(r"\w+", cell)} == {
+        *PACKAGES,
+        "content",
+        "files",
+        "language",
+    }

@@ -1,0 +1,127 @@
+"""Finds all texts for people. `python -m tests.texts` adds new ones to the catalog, and removes those that are gone."""
+
+from __future__ import annotations
+
+import ast
+import re
+from collections.abc import Iterator
+from functools import cache
+from pathlib import Path
+
+import yaml
+from babel.messages import Catalog, pofile
+
+from raftlab.language import STORED
+
+ROOT = Path(__file__).resolve().parent.parent
+CATALOG = ROOT / "assets" / "languages" / "zh.po"
+CALLS = {"tr": 1, "stored": 1, "tr_count": 2, "tr_as": 2}
+"""The functions that take texts, and how many."""
+DATA = {
+    # Scenarios and lessons
+    "lessons/scenarios/*.yaml": r"title|topic|teaches|beats\.(say|why)",
+    #
+    # The diagnosis
+    #
+    # Real systems
+}
+"""YAML files, and a pattern for the keys that have texts. The code gives each such text to `tr`."""
+Key = tuple[str | None, str | tuple[str, str]]
+"""The context and the English text."""
+
+
+@cache
+def _tree(path: Path) -> ast.Module:
+    return ast.parse(path.read_text("utf-8"))
+
+
+def _called(node: ast.AST) -> str:
+    return getattr(node.func, "id", getattr(node.func, "attr", "")) if isinstance(node, ast.Call) else ""
+
+
+def in_code(path: Path) -> Iterator[Key]:
+    for node in ast.walk(_tree(path)):
+        name = _called(node)
+        if name in CALLS and node.args and all(isinstance(it, ast.Constant) for it in node.args[: CALLS[name]]):
+            first, last = node.args[0].value, node.args[CALLS[name] - 1].value
+            yield {"stored": STORED, "tr_as": first}.get(name), (first, last) if name == "tr_count" else last
+
+
+def in_data(value: object, keys: str, place: str = "") -> Iterator[Key]:
+    if isinstance(value, dict):
+        for key, inner in value.items():
+            yield from in_data(inner, keys, f"{place}.{key}")
+    elif isinstance(value, list):
+        for inner in value:
+            yield from in_data(inner, keys, place)
+    elif isinstance(value, str) and value and re.fullmatch(keys, place[1:]):
+        yield None, value
+
+
+def all_texts() -> dict[Key, list[str]]:
+    """Return each text, and the files that have it."""
+    files = {path: in_code(path) for path in sorted(ROOT.glob("raftlab/**/*.py"))}
+    for pattern, keys in DATA.items():
+        files |= {it: in_data(yaml.load(it.read_bytes(), yaml.CSafeLoader), keys) for it in sorted(ROOT.glob(pattern))}
+    found: dict[Key, list[str]] = {}
+    for path, texts in files.items():
+        for key in dict.fromkeys(texts):
+            found.setdefault(key, []).append(path.relative_to(ROOT).as_posix())
+    return found
+
+
+def unmarked(path: Path) -> Iterator[ast.expr]:
+    """Yield the strings that look like English, but are never translated.
+
+    The comment `# not for people` excuses what begins on its line. On a line of its own, it excuses the whole file.
+    """
+    lines = path.read_text("utf-8").split("\n")
+    waiting = [] if any(line.startswith("# not for people") for line in lines) else [_tree(path)]
+    while waiting:
+        node = waiting.pop()
+        is_docstring = isinstance(node, ast.Expr) and isinstance(node.value, ast.Constant)
+        is_excused = hasattr(node, "lineno") and "# not for people" in lines[node.lineno - 1]
+        if is_docstring or is_excused or isinstance(node, ast.Assert) or _called(node) in _FOR_PROGRAMS:
+            continue
+        children = list(ast.iter_child_nodes(node))
+        if _called(node) in CALLS:
+            texts = [it for it in node.args[: CALLS[_called(node)]] if isinstance(it, ast.Constant)]
+            children = [it for it in children if it not in texts]
+        elif _called(node) in _NAMED_FIRST:
+            children = [it for it in children if it not in node.args[:1]]
+        elif isinstance(node, ast.keyword) and node.arg in ("style", "classes", "data_keys", "id"):
+            continue
+        elif isinstance(node, ast.JoinedStr):
+            if _ENGLISH.search("".join(it.value if isinstance(it, ast.Constant) else "{}" for it in children)):
+                yield node
+            children = [it for it in children if not isinstance(it, ast.Constant)]
+        elif isinstance(node, ast.Constant) and isinstance(node.value, str) and _ENGLISH.search(node.value):
+            yield node
+        waiting += children
+
+
+_ENGLISH = re.compile(r"(?<![\w-])[A-Za-z][a-z]+[,:]? ([a-z]{2}|`?\{\})|\{\}('s|:)? (?!ms\b)[a-z]{2}")
+_FOR_PROGRAMS = ("compile", "AssertionError", "cast")
+_NAMED_FIRST = ("Box", "Circle", "Path", "tag", "sub", "search", "match", "fullmatch", "findall")
+
+
+def read(path: Path = CATALOG) -> dict[Key, str]:
+    with path.open("rb") as file:
+        messages = [it for it in pofile.read_po(file) if it.id and not it.fuzzy]
+    return {(it.context, it.id): it.string[0] if it.pluralizable else it.string for it in messages}
+
+
+def write(translations: dict[Key, str], path: Path = CATALOG) -> None:
+    catalog = Catalog("zh")
+    for (context, text), translation in translations.items():
+        catalog.add(text, translation if isinstance(text, str) else (translation,), context=context).flags.clear()
+    with path.open("wb") as file:
+        file.write(b'msgid ""\nmsgstr ""\n"Language: zh\\n"\n"Content-Type: text/plain; charset=utf-8\\n"\n')
+        file.write(b'"Plural-Forms: nplurals=1; plural=0;\\n"\n\n')
+        pofile.write_po(file, catalog, width=0, omit_header=True)
+
+
+if __name__ == "__main__":
+    known = read()
+    write(new := {key: known.get(key, "") for key in all_texts()})
+    print(f"{sum(not it for it in new.values())} of {len(new)} texts in {CATALOG.name} need a translation.")
