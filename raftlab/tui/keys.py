@@ -114,8 +114,8 @@ class KeyLine(Cells):
         busy = fit(self._busy, width - reserve - 2)
         room = width - (len(busy) + 2 if busy else 0)
         fitting = _fitting(rest, room - reserve - 1)
-        if ("h", "hint", "hint") in rest[len(fitting) :]:
-            last[0] = ("h", "hint", "hint")  # In a hard task, a learner needs `h` more than `q`.
+        if ("h", "hint", "do('hint')") in rest[len(fitting) :]:
+            last[0] = ("h", "hint", "do('hint')")  # In a hard task, a learner needs `h` more than `q`.
         x = 1
         for key, word, action in [*fitting, *last]:
             canvas.text(x, 0, key, theme.ink, "", BOLD)
