@@ -30,7 +30,7 @@ if TYPE_CHECKING:
 MOST_STEPS: Final = 4
 _LONGEST_VALUE: Final = 160
 _NO_TROUBLE: Final = "raftlab found no trouble in these files. They can't show every pause or failed request."
-_ABOUT_REMOVALS: Final = ("forced-new-cluster", "removed-still-running", "majority-removed")
+_ABOUT_REMOVALS: Final = ("forced-new-cluster", "removed-still-running", "majority-removed", "needed-voter-removed")
 _VALUE: Final = re.compile(r"\{(\??)([a-z_.]+)\}")
 _NO_PERIOD: Final = re.compile(r"\b([Ff])rom (\d\d:\d\d:\d\d) to \2")
 _TIME_ZONE: Final = re.compile(r"[+-](?!00:?00)\d\d:?\d\d$")

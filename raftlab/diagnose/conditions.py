@@ -174,6 +174,8 @@ def alarm_stays(case: Case) -> bool:
     """Always true. An alarm lasts until somebody removes it."""
     if not case.mark("back", case.history.first("alarm-removed", start_us=case.end_us)):
         case.mark("removed", case.history.last("alarm-removed", start_us=case.start_us))
+        if "removed" not in case.marks:
+            case.mark("defragmented", case.history.last("defragmented", start_us=case.start_us))
     case.end_us = case.marks["back"].at_us if "back" in case.marks else case.history.end_us
     return True
 
@@ -316,10 +318,29 @@ def too_few_run(case: Case) -> bool:
     case.marks = {"first": case.first}
     case.mark("back", needed.marks.get("back"))
     case.mark("stop", min((it for it in downs if it is not case.first), key=lambda it: it.at_us, default=None))
-    case.mark("alone", history.first("search", "", case.start_us, needed.end_us))
+    # A leader that stops still votes for the next one. That election finds a majority.
+    searches = history.all("search", "", case.start_us, needed.end_us)
+    case.mark("alone", next((it for it in searches if "back" not in it.marks or it.end_us >= needed.end_us), None))
+    case.values["signalled"] = sorted({it.node for it in downs + later if it.values["how"] == "signal"})
+    case.values["ended"] = sorted({it.node for it in downs + later if it.values["how"] != "signal"})
     case.mark("removed", history.last("removed", "", case.start_us - 600 * SECOND, case.start_us))
     case.nodes, case.end_us = sorted({it.node for it in downs + later}), needed.end_us
     return case.end_us - case.start_us > (0 if history.simulated else SECOND // 2)
+
+
+def removal_costs_the_majority(case: Case) -> bool:
+    """A majority runs with the removed node, but not without it. The leader steps down."""
+    history, rest = case.history, [name for name in case.voters if name != case.node]
+    downs = [it for name in rest if (it := history.period("down", name, case.start_us))]
+    gave_up = history.first("lost-majority", "", case.start_us - SECOND, case.start_us + 30 * SECOND)
+    if not (downs and gave_up) or 2 * len(downs) != len(rest) or history.period("down", case.node, case.start_us):
+        return False
+    needed = min(downs, key=lambda it: it.end_us)
+    case.marks = {"first": case.first, "stop": needed, "gave_up": gave_up}
+    case.mark("back", needed.marks.get("back"))
+    case.values["down"] = [it.node for it in downs]
+    case.nodes, case.end_us = [name for name in rest if name not in case.values["down"]], needed.end_us
+    return gave_up.at_us <= needed.end_us
 
 
 def _until_a_majority_runs(case: Case) -> Sign:
@@ -627,14 +648,31 @@ def lookup_fails(case: Case) -> bool:
 
 
 def peer_runs(case: Case) -> bool:
-    """The address refuses connections, but the same process logs lines before and after that."""
+    """The address refuses connections, but the same process logs lines after that, or stays connected."""
     history, node, at_us = case.history, case.node, case.marks["first"].at_us
     after = history.first("line", node, at_us + MOMENT)
     before = history.first("line", node, end_us=at_us - 4 * SECOND)
-    if not (before and after and case.values["refused"]):
+    if not (before and case.values["refused"] and (after or _stays_connected(case))):
         return False
     case.start_us -= OLD_NEWS
+    if not after:
+        return True
     return not history.period("down", node, after.at_us, after.at_us - at_us) and case.mark("runs", after)
+
+
+def _stays_connected(case: Case) -> bool:
+    """Whether the node has just restarted, and its new connection to the node that complains never breaks."""
+    history, first = case.history, case.marks["first"]
+    start = history.last("started", case.node, first.at_us - 3 * OLD_NEWS, first.at_us)
+    if not (start and start.values.get("term")) or history.first("down", case.node, start.at_us + 1):
+        return False
+    connected, broke = (
+        next((it for it in history.all(name, first.node, start.at_us) if it.peer == case.node), None)
+        for name in ("connected", "connection-broke")
+    )
+    return bool(connected and connected.at_us < first.at_us - OLD_NEWS and not broke) and case.mark(
+        "connected", connected
+    )
 
 
 def others_go_on(case: Case) -> bool:

@@ -48,6 +48,11 @@ def test_the_headlines_say_what_was_done(name: str) -> None:
     ("path", "words"),
     [
         ("majority-35", "From 07:23:03 on, nobody could write for at least 9 s."),
+        ("patch-35", "Do this first: Find out who sent the signal to stop n1 and n2"),
+        ("patch-35", "04:39:04  n3 finds no majority"),
+        ("disarm-35", "Do this first: If each database is now below its limit"),
+        ("listen-34", "n3 runs, but its address refuses connections."),
+        ("wrongrm-35", "Somebody removed n2 while n3 was down."),
         ("disk-35", "1  07:24:42  n1 starts a write to disk"),
         ("away-35", "n1 asks for votes 5 times. It gets no answer from n2 and n3."),
         ("wipenew-35", "etcdctl member remove 5c44cfd05d5b063c"),

@@ -216,6 +216,10 @@ advice:  # a list inside a list is a group of actions that several kinds share
       reason: The alarm doesn't prove which node is wrong. The node with bad data can give clients wrong values.
     - text: Remove that node, add it again with an empty directory, and run `etcdctl alarm disarm`.
   no-space:
+    - text: "{?defragmented}If each database is now below its limit, remove the alarm, and you are done."
+      command: |-
+        etcdctl endpoint status --cluster -w table
+        etcdctl alarm disarm
     - text: Free space, then remove the alarm.
       command: |-
         etcdctl snapshot save backup.db

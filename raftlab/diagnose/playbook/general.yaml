@@ -36,8 +36,14 @@ advice:
     - text: If this voter still has this address, give it one that the other nodes can reach.
       reason: "The cluster has stored the old address. So remove the voter, and add it again. Risk: the other voters must be a majority."
   all-ended: [{text: "Look for a cause that the machines share: power, a host, or a script.", command: last -x reboot; journalctl -k}]
+  needed-voter-removed:
+    - text: "{?not_back}Start {down} with the old data."
+      reason: "A restart of {node} doesn't help. If the old data is lost for ever, restore a backup."
+    - text: "If you still need {node}, wait for a leader. Then add {node} again with an empty directory."
   majority-lost:
-    - text: "{?back}Find out why {nodes} stopped."
+    - text: "{?back}Find out who sent the signal to stop {signalled}: a person, an automatic update, or a liveness probe."
+      reason: Stop a node only while all other nodes are healthy.
+    - text: "{?back}Find out why {ended} stopped."
       command: &killed journalctl -k | grep -i -E 'oom|killed process'
     - text: "{?not_back}Repair what stopped {failed}."
     - text: Start each node that is still down, if its data is good.

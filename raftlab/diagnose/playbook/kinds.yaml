@@ -116,12 +116,13 @@ corrupt-alarm:
 no-space:
   about: cluster
   when: [alarm_stays]
-  headline: "The database [is|was] full (NOSPACE)."
+  headline: ["{?defragmented}The database became full (NOSPACE). After a defragmentation, the alarm is still on.", "The database [is|was] full (NOSPACE)."]
   effect: ["Nobody could write from {time} to {back.time}.", "etcd refuses writes at {time}. Nobody can write until you remove the alarm."]
   steps:
     first: ["{first}'s database reaches its limit of {limit}.", "{first} reports that a database has reached its limit."]
     back: *disarmed
     removed: *disarmed
+    defragmented: "{defragmented} finishes a defragmentation. This doesn't remove the alarm."
     last: ["{?removed}The alarm is back.", "{last} has the alarm, and refuses writes."]
 disk-error:
   headline: "{node} could not write to its disk."
@@ -441,6 +442,17 @@ majority-lost:
     removed: "Somebody removes {removed} from the cluster."
     alone: "{alone} finds no majority."
     back: "{back} restarts."
+needed-voter-removed:
+  sign: removed
+  when: [removal_costs_the_majority]
+  unless: [majority-lost]
+  headline: "Somebody removed {node} while {down} <down:was|were> down. So the cluster lost its majority."
+  effect: ["From {time} on, nobody could write for at least {length}.{?back}", "From {time} on, nobody can write."]
+  steps:
+    first: "{node} is no longer a voter. Now too few voters run."
+    stop: "{stop} stops."
+    gave_up: "{gave_up} finds no majority, and steps down."
+    back: "{back} restarts."
 slow-disk:
   headline: ["{node}'s disk was too slow, so {new_leader} replaced it as the leader.", "{node}'s disk was slow."]
   effect: ["From {time} on, {count} writes to disk were slow. The slowest took {took}.{?last}", "At {time}, a write to disk took {took}."]
@@ -500,7 +512,7 @@ not-listening:
   headline: "{node} runs, but its address refuses connections."
   together: "{nodes} run, but their addresses refuse connections."
   effect: "From {first.time} on, {others} can't connect to {node}."
-  steps: {first: &no-connection ["{first} can't connect to {node}: `{error}`.", "{first} gets no answer from {node}."], runs: "{node} still writes to its log file.", stop: *stops}
+  steps: {first: &no-connection ["{first} can't connect to {node}: `{error}`.", "{first} gets no answer from {node}."], runs: "{node} still writes to its log file.", connected: "{connected} has a connection with {node}, and logs no end of it.", stop: *stops}
 crashed:
   sign: down
   each: sign
