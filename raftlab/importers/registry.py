@@ -198,8 +198,10 @@ def _read_all(chosen: list[tuple[Source, Importer | Part]], progress: Progress |
 
 
 def _no_kind(source: Source) -> TraceError:
+    if source.head.startswith(b"PK\x03\x04"):
+        return TraceError("this is a zip file. Unpack it, and use the log files in it", file=source.name)
     if source.binary:
-        return TraceError("raftlab doesn't know this kind of binary file. Name a text file", file=source.name)
+        return TraceError("raftlab doesn't know this kind of binary file. Use a text file", file=source.name)
     return UnknownFormatError(f"raftlab doesn't know the format of this log. {_KNOWN}", file=source.name, line=1)
 
 

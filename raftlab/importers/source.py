@@ -74,7 +74,7 @@ class Source:
         except OSError as error:
             raise TraceError(f"this file can't be read: {error.strerror or error}", file=self.name) from None
         if not self.head:
-            raise TraceError("this file is empty. Name a log file with at least one line", file=self.name)
+            raise TraceError("this file is empty. Use a log file with at least one line", file=self.name)
         self.binary = b"\0" in self.head[:8192]
 
     def lines(self, progress: Progress | None = None) -> Iterator[tuple[int, bytes]]:

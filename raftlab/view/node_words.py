@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Final
 
 from raftlab.core.log import UNKNOWN
-from raftlab.core.model import LEADER
+from raftlab.core.model import CRASHED, LEADER
 from raftlab.core.times import format_span, format_us
 from raftlab.view.command_words import clock_text
 from raftlab.view.describe import config_text
@@ -29,7 +29,8 @@ def node_facts(node: Node, now_us: int | None = None) -> Facts:
     """What is known of a node: field to words. Timers show what is left when a time is given."""
     told = {
         "id": node.id if node.id is not None else UNKNOWN,
-        "status": node.status if node.status is UNKNOWN else node.status.value,
+        # A real node has the status CRASHED after a clean stop, too.
+        "status": node.status if node.status is UNKNOWN else "down" if node.status is CRASHED else node.status.value,
         "role": node.role if node.role is UNKNOWN else _role(node),
         "term": node.current_term,
         "vote": node.voted_for,

@@ -28,7 +28,7 @@ _STATES: Final = {
     "leader": "{name} is the leader.",
     "old": "{name} is an old leader.",
     "learner": "{name} has no vote.",
-    "crashed": "{name} has crashed.",
+    "crashed": "{name} is down.",  # a real node has this status after a clean stop, too
     "paused": "{name} is paused.",
     "new": "{name} has not started.",
 }

@@ -167,3 +167,17 @@ def test_a_link_cannot_name_a_file():
     reader = Reader(f"#/debug/{data_path('lessons', 'scenarios', 'leader-crash.yaml')}")
 
     assert texts(reader, "h1") == ["This link doesn't work."]
+
+
+def test_the_search_goes_on_at_the_start_and_a_stopped_node_has_not_crashed():
+    reader = dropped(*sorted((Path(__file__).parents[1] / "data" / "outages" / "patch-35").iterdir()))
+    reader.use("Nodes")
+    assert "crashed" not in reader.view.text
+    reader.use("All events")
+    assert "n2 has stopped after a signal." in reader.view.text
+
+    for text, answer in (("received signal", "The search went on at the first event."), ("zebra", "No event matches.")):
+        reader.use("Find a text or a time", "enter", text)
+        reader.wait()
+        assert answer in reader.view.text
+        assert texts(reader, "raw")[0].startswith("n2.log.gz:76")

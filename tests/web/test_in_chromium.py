@@ -23,7 +23,7 @@ def test_three_etcd_logs_that_are_dropped_on_the_home_page_get_their_diagnosis(v
     packed.write_bytes(zstandard.compress(gzip.decompress(logs[1].read_bytes())))
     page = visit("", reduced_motion="reduce")
     mouse = page.context.new_cdp_session(page)
-    data = {"items": [], "files": [str(plain), str(packed), str(logs[2])], "dragOperationsMask": 1}
+    data = {"items": [], "files": [str(tmp_path), str(logs[2])], "dragOperationsMask": 1}
 
     for step in ("dragEnter", "dragOver", "drop"):
         mouse.send("Input.dispatchDragEvent", {"type": step, "x": 300, "y": 300, "data": data})
@@ -32,6 +32,9 @@ def test_three_etcd_logs_that_are_dropped_on_the_home_page_get_their_diagnosis(v
     assert page.url.endswith("#/debug")
     page.keyboard.press("4")
     assert "became leader at term 8" in page.inner_text(".raw:has-text('n2.log.zst:187')")
+    plain.write_text("A browser refuses to read a file that has changed.")
+    page.keyboard.press("1")
+    page.wait_for_selector(".raw:has-text('n1.log:')")
 
 
 @contextmanager
@@ -123,7 +126,7 @@ def test_a_shared_moment_appears_in_another_page_and_a_clicker_presents(visit):
     page.get_by_text("Copy the code").press("Enter")
     page.get_by_text("You copied the code.").wait_for()
     code, seen = page.evaluate("navigator.clipboard.readText()"), page.locator(".picture").text_content()
-    assert "s5 has crashed." in seen
+    assert "s5 is down." in seen
 
     page.get_by_role("link", name="Present").press("Enter")
     page.locator(":fullscreen #screen:focus").press("b")

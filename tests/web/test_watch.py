@@ -185,7 +185,7 @@ def test_actions_stay_on_the_way_out_of_the_hall_and_back():
     hall = Reader("#/present/scenario/leader-crash?step=4")
     press(hall, "2 c pagedown")
     page = follow(values(hall, "href")[-1])
-    assert "n2 has crashed." in page.view.text
+    assert "n2 is down." in page.view.text
     assert follow(values(page, "href")[-1]).view.text == hall.view.text
 
 

@@ -176,6 +176,7 @@ class NodeCrashed(Event, frozen=True, gc=False):
     It also loses what was not on disk yet: `last_index` is the new end of its log, `term` and `vote` are the older ones
     on its disk. `torn`: the disk lost data after an fsync, so the node won't start again (see DiskFoundTorn).
     `never_ran`: this is no real crash, because nobody has started the node yet.
+    `stopped`: this is no real crash either, because the process got a signal to stop.
     """
 
     weight = TURN
@@ -188,6 +189,7 @@ class NodeCrashed(Event, frozen=True, gc=False):
     config_index: int = 0
     torn: bool = False
     never_ran: bool = False
+    stopped: bool = False
 
     def evolve(self, cluster: Cluster) -> None:
         node = cluster.nodes[self.node]

@@ -40,6 +40,7 @@ class Member(KnownNode):
 
     up: bool = False
     introduced: bool = False
+    got_signal: bool = False
     booting: bool = False
     removed: bool = False
     wal: bool = False
@@ -174,8 +175,8 @@ class Builder:
     def crash(self, member: Member) -> None:
         """Emit the end of the node's process, if it runs."""
         if member.up:
-            member.emit(e.NodeCrashed)
-            member.up = False
+            member.emit(e.NodeCrashed, stopped=member.got_signal)
+            member.up = member.got_signal = False
             member.known.update(role=UNKNOWN, leader=None)
             member.progress.clear()
             member.trigger = member.trigger_fact = None

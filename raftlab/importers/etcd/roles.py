@@ -180,6 +180,7 @@ def note(builder: Builder, member: Member, fact: Fact) -> None:
     (Go ends it a moment later; lines of its other threads may follow.)
     """
     text = builder.readable(fact.args[0])
+    member.got_signal |= member.up and text.startswith("received signal")
     if fact.form == "fatal":
         member.emit(e.SourceNoted, text=f"fatal: {text}")
         builder.crash(member)

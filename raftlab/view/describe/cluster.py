@@ -33,6 +33,8 @@ def _command(event: e.CommandGiven) -> str:
 def _crashed(event: e.NodeCrashed) -> str:
     if event.never_ran:
         return f"{event.node} has not started yet"
+    if event.stopped:
+        return f"{event.node} has stopped after a signal"
     if event.torn:
         return f"{event.node} crashes. Its disk loses all entries after entry {event.last_index}, even saved ones"
     lost = []

@@ -90,7 +90,7 @@ _WORDS: Final[dict[type[e.Event], Callable[[Any], str]]] = {
     e.ClusterCreated: lambda event: "starts",
     e.NodeJoined: lambda event: "joins",
     e.CommandGiven: _commanded,
-    e.NodeCrashed: lambda event: "not started" if event.never_ran else "crashes",
+    e.NodeCrashed: lambda event: "not started" if event.never_ran else "stops" if event.stopped else "crashes",
     e.NodeRestarted: lambda event: "starts",
     e.NodePaused: lambda event: "pauses",
     e.NodeResumed: lambda event: "goes on",

@@ -202,10 +202,13 @@ class ScenarioPage(Page):
                 note = "Break a rule to see why Raft needs it."
         again = button("Start again", lambda: self._begin(run.setup()))
         present = tag("a.button", "Present", href=self._link("present/scenario"), data_fullscreen=True)
+        debug = tag("a.button", "What if?", href=f"#/debug/{self._name}")
         return tag(
             "div.levers",
             _section("Change what happens", "Click a node or a link in the picture.", self._acting.view(self._undo())),
-            _section("Try another run", note, tag("div.row", rule, button("Change the seed", self._ask_seed), again)),
+            _section(
+                "Try another run", note, tag("div.row", rule, button("Change the seed", self._ask_seed), again, debug)
+            ),
             _section(
                 "Show it to others", "", tag("div.row", button("Share or embed", self._closing(self._share)), present)
             ),

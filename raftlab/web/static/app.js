@@ -178,10 +178,26 @@ addEventListener("input", ({ target }) => {
 });
 
 addEventListener("dragover", (event) => event.preventDefault());
-addEventListener("drop", (event) => {
+addEventListener("drop", async (event) => {
   event.preventDefault();
-  drop([...event.dataTransfer.files]);
+  const items = [...event.dataTransfer.items].filter((it) => it.kind === "file");
+  drop((await Promise.all(items.map(filesOf))).flat());
 });
+
+async function filesOf(item) {
+  const [file, entry] = [item.getAsFile(), item.webkitGetAsEntry()];
+  const files = entry?.isDirectory ? await filesIn(entry).catch(() => []) : [];
+  return files.length ? files : [file]; // Python refuses a folder without files
+}
+
+// As in the terminal, hidden and empty files don't count.
+async function filesIn(entry) {
+  if (entry.isFile) return [await new Promise((...ends) => entry.file(...ends))].filter((it) => it.size);
+  const [reader, entries] = [entry.createReader(), []];
+  for (let some; (some = await new Promise((...ends) => reader.readEntries(...ends))).length; ) entries.push(...some);
+  const shown = entries.filter((it) => !it.name.startsWith(".")).sort((a, b) => a.name.localeCompare(b.name));
+  return (await Promise.all(shown.map(filesIn))).flat();
+}
 
 function drop(files) {
   const taker = $("[on-files]");

@@ -69,12 +69,25 @@ async function start(address) {
   WebAssembly.instantiateStreaming = async (_, imports) => ({ module: program, instance: await WebAssembly.instantiate(program, imports) });
   const python = (self.python = await loadPyodide({ indexURL: base, lockFileContents: lock, createPyodideModule }));
   for (const [name, size] of Object.entries(later)) writeLater(python.FS, name, size);
+  reportReadErrors(python);
   const host = python.pyimport("raftlab.web.host").Host((answer) => postMessage({ answer, isExtra: true }));
   setTimeout(() => {
     python.runPython("import gc; gc.freeze(); gc.enable()");
     setTimeout(() => loadAhead("pages.bin").then(() => loadAhead("logs.bin")).catch(() => {}), 1000);
   });
   return host;
+}
+
+// A browser refuses to read a file that has changed. Its error would end Python, so Python gets an OSError instead.
+function reportReadErrors({ FS, ERRNO_CODES }) {
+  const operations = FS.filesystems.WORKERFS.stream_ops, { read } = operations;
+  operations.read = (...values) => {
+    try {
+      return read(...values);
+    } catch {
+      throw new FS.ErrnoError(ERRNO_CODES.EIO);
+    }
+  };
 }
 
 // Dropped files are read where they are, and never copied. Each gets a folder, because two can have the same name.

@@ -115,7 +115,7 @@ class Debug(Page):
         except TraceError as error:
             self._notice = self._refused(error)
         except OSError:
-            self._notice = self._refused(TraceError("Choose files, not a folder. They must not change while they open"))
+            self._notice = self._refused(TraceError("The files must not change while they open. Use copies of them"))
         except MemoryError:
             self._notice = self._refused(TraceError("The browser has too little memory. Use `raftlab debug`"))
 
@@ -191,6 +191,7 @@ class Debug(Page):
             own = tag("details", tag("summary", "It is my own Raft"), record, tag("p", marked(_OWN_RAFT)))
             return self._about_files(f"raftlab finds no Raft in {name}.", tag("p", _SYSTEMS), choices, own)
         why = str(error) if error.line else error.message[:1].upper() + error.message[1:]
+        why = why.replace("Raftlab", "raftlab")
         for path, short in self._names.items():
             why = why.replace(path, short)
         title = f"raftlab can't read {name}." if name else "raftlab can't read these files."

@@ -29,6 +29,7 @@ from raftlab.web.stage import Stage, caption
 _ROWS: Final = 40
 """The list has three times so many rows, around the chosen event."""
 _LONGEST_LINE: Final = 4000
+_WENT_ON: Final = {1: "The search went on at the first event.", -1: "The search went on at the last event."}
 _TIME: Final = re.compile(r"\d\d?:\d\d(:[\d.]+)?|[\d.]+m?s")
 
 
@@ -40,6 +41,7 @@ class Stepper:
         self._has_lines = bool(opened.files)
         self._bench = Workbench(lane.timeline, broken={it.position for it in opened.broken})
         self._search: Hunt | Search | None = None
+        self._second_search: Hunt | None = None  # it starts at the other end
         self._level = 0
         self._typed = {"find": "", "break": ""}
         self.front = "why"
@@ -111,6 +113,14 @@ class Stepper:
         search.step()
         if not search.over:
             self._search, self._said = search, search.words
+        elif search is self._second_search:
+            self._said = "No event matches."
+            if search.found is not None:
+                self.seek(search.found)
+                self._said = _WENT_ON[search.way]
+        elif search.found is None and isinstance(search, Hunt):
+            start = -1 if search.way > 0 else len(self.lane.timeline)
+            self._search = self._second_search = Hunt(self.lane.timeline, search.what, start, search.way)
         elif search.found is None:
             self._said = "No later event matches." if search.way > 0 else "No earlier event matches."
         else:
@@ -143,8 +153,8 @@ class Stepper:
         stop = self._search is not None and button("Stop", lambda: self._visit(self.lane.position), data_keys="escape")
         panel = (
             tag("div.panel-names", tabs),
-            tag("div.panel", self.panels[self.front][1](), id=f"panel-{self.front}"),
             tag("div.row", tag("b", self._said, role="status"), stop),
+            tag("div.panel", self.panels[self.front][1](), id=f"panel-{self.front}"),
             self._line(),
         )
         moment = tag("div.card", tag("div.moment", caption(self._scene), steps), picture)
@@ -255,7 +265,11 @@ class Stepper:
             return partial(setattr, it, "enabled", not it.enabled)
 
         kind, is_off = type(self._now.event).__name__, not breakpoints.enabled
-        hint = f"Type `kind {kind}` to stop at events like this one. Or type a condition, such as `term > 2`."
+        node = next((it for it in self.nodes if it.isidentifier()), "NODE")
+        hint = (
+            f"Type `kind {kind}` to stop at events like this one. "
+            f"Or type a condition, such as `term > 2` or `{node}.leads`."
+        )
         runs = (
             button("Run back", partial(self._run, -1), disabled=is_off, data_keys="R"),
             button("Run to the next breakpoint", partial(self._run, 1), main=True, disabled=is_off, data_keys="r"),
