@@ -67,6 +67,7 @@ class Stage:
     def __init__(self, browser: Browser, *, fits: bool = False) -> None:
         self._browser, self._fits = browser, fits
         self.is_still = False  # True: a picture that fits keeps no room for what can come later
+        self.is_wide = False  # True: even a phone gets the wide picture
         self.zooms = False  # True: a wide picture is larger while all logs are empty
         self._drawings: dict[tuple[bool, bool | Places], Drawing] = {}
 
@@ -87,7 +88,7 @@ class Stage:
             link: gets both ends of a clicked link, and whether the link is cut.
         """
         browser, shown = self._browser, calm(scene()).after
-        drawing, area = self._layout(shown, is_narrow=is_narrow or browser.is_phone)
+        drawing, area = self._layout(shown, is_narrow=(is_narrow or browser.is_phone) and not self.is_wide)
         painting, buttons = drawing.painting(shown), []
         for row in shown.rows:
             if click := (row.name, partial(on_node, row.name)) if on_node else node(row):
