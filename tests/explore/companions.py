@@ -1,0 +1,72 @@
+"""Each broken variant breaks a guarantee. The true rules don't in the same limits, and smaller limits are clean, too.
+
+`python -m tests.explore.companions [VARIANT...]` checks all variants. `make test` checks the quick ones.
+"""
+
+from __future__ import annotations
+
+import gc
+import sys
+import time
+
+from raftlab.core.rulebook import RULES
+from raftlab.explore import Exploration, Result, default_limits, explore, needs_clocks
+from raftlab.explore.defaults import AIMS
+from raftlab.explore.random_runs import SETTINGS, RandomRuns
+from raftlab.scene.scene import Show
+
+VARIANTS = {variant.id: variant for rule in RULES for variant in rule.variants}
+COUNTED = ("terms", "commands", "retries", "reads", "restarts", "torn", "snapshots", "changes", "messages", "window")
+
+
+def finished(exploration: Exploration) -> Result:
+    exploration.advance(5_000_000)
+    assert exploration.done, exploration.progress()
+    return exploration.result()
+
+
+def breaks(variant: str) -> Result:
+    result = finished(explore((variant,)))
+    assert result.timeline is not None, variant
+    show = Show(result.timeline)
+    for number in range(len(show.beats)):
+        show.act(number)
+    assert "broken" in [beat.kind for beat in show.beats], variant
+    if not needs_clocks(variant):
+        assert "found.mistake" in [beat.kind for beat in show.beats], variant
+        assert show.beats[-1].sentence == f"This run breaks {result.property}.", variant
+    return result
+
+
+def true_rules_are_clean(variant: str) -> Result:
+    if needs_clocks(variant):
+        result = finished(RandomRuns((), SETTINGS[variant]))
+    else:
+        result = finished(explore((), default_limits((variant,)), AIMS.get((variant,))))
+    assert not result.found, (variant, result.sentences)
+    return result
+
+
+def smaller_limits_are_clean(variant: str) -> None:
+    limits = default_limits((variant,))
+    for name in COUNTED:
+        if getattr(limits, name):
+            result = finished(explore((variant,), limits.changed([f"{name}={getattr(limits, name) - 1}"])))
+            assert not result.found, (variant, name)
+
+
+def main(variants: list[str]) -> None:
+    gc.set_threshold(1_000_000)
+    for variant in variants:
+        gc.collect()
+        begin = time.process_time()
+        result = breaks(variant)
+        print(f"{variant}: {result.property} in {time.process_time() - begin:.1f} s. {result.progress.words()}")
+        if result.property != "Liveness":  # there, the search itself compares with the true rules
+            print(f"  with the true rules: {true_rules_are_clean(variant).progress.words()}", flush=True)
+        if not needs_clocks(variant):
+            smaller_limits_are_clean(variant)
+
+
+if __name__ == "__main__":
+    main(sys.argv[1:] or list(VARIANTS))
