@@ -31,6 +31,8 @@ soak: $(VENV)/.installed-dev
 	$(BIN)/python -m tests.lab.reality compare demos
 	$(BIN)/python -m tests.lab.faults
 	$(BIN)/python -m tests.lab.killed
+	$(BIN)/python -m tests.explore.companions
+	$(BIN)/python -m tests.explore.walks 700
 	$(BIN)/raftlab soak --runs 100000 --jobs 2
 
 bench: $(VENV)/.installed

@@ -105,8 +105,14 @@ def _print_document(result: Result, trace: str | None) -> None:
 
 
 def _print_text(result: Result, trace: str | None) -> None:
-    say(*result.sentences, result.progress.words())
+    say(result.sentences[0])
+    if result.timeline is not None:
+        from raftlab.scene.story import tell
+
+        beats = [(beat.sentence.rstrip("."), beat.reason) for beat in tell(result.timeline).beats]
+        say("", *(f"  {sentence}. {reason}".rstrip() for sentence, reason in beats), "")
+    say(*result.sentences[1:], result.progress.words())
     if trace:
-        say(f"To watch the run: raftlab debug {trace}")
+        say(f"To watch the run: raftlab show {trace}")
     elif result.found:
         say("To save the run as a trace, add `-o found.trace`.")

@@ -52,8 +52,11 @@ class ClusterModel:
     ) -> None:
         self.limits, self.scenario, self._reach = limits, limits.scenario(off), reach
         checked = {name for name in guarantees if limits.reads or name != "Linearizable Read"}
+        entries = limits.commands + limits.retries + limits.terms * (1 + limits.changes) + limits.changes
         sends_on = bool(reach or limits.messages or limits.window or limits.snapshots)
-        self.nodes = NodeStates(self.scenario, checked, with_leader=reach is not None, with_flow=sends_on)
+        self.nodes = NodeStates(
+            self.scenario, checked, with_leader=reach is not None, with_flow=sends_on, longest_log=2 * entries
+        )
         self.pasts: Numbers[Past] = Numbers()
         self.networks: Numbers[frozenset[Receive]] = Numbers()
         self._shifts = {name: BITS * place for place, name in enumerate(self.scenario.nodes, 2)}

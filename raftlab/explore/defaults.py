@@ -18,7 +18,7 @@ LIMITS: Final = {
     "vote-without-comparing": Limits(terms=2, commands=1),
     "vote-by-length": Limits(terms=3, commands=2),
     "vote-by-commit-index": Limits(terms=2, commands=1),
-    "append-without-comparing": Limits(terms=3, commands=3, elections="won"),
+    "append-without-comparing": Limits(terms=3, commands=2, elections="won"),
     "append-compacted-again": Limits(terms=1, commands=2, snapshots=1, messages=1),
     "truncate-without-conflict": Limits(terms=2, commands=2, messages=1),
     "commit-past-message": Limits(terms=2, commands=2),

@@ -50,14 +50,17 @@ class NodeStates:
         with_leader: two states differ if the node knows another leader. No rule needs this within a search.
         with_flow: all that a leader knows about a follower counts, not only matchIndex and nextIndex. The rest decides
             what the leader sends after an answer. So it doesn't matter if the round ends there and loses the message.
+        longest_log: a longer log counts as `stuck`. A variant that stores entries twice could go on for ever.
     """
 
-    def __init__(self, scenario: Scenario, guarantees: Collection[str], *, with_leader: bool, with_flow: bool) -> None:
+    def __init__(
+        self, scenario: Scenario, guarantees: Collection[str], *, with_leader: bool, with_flow: bool, longest_log: int
+    ) -> None:
         self._cluster = Cluster.empty()
         scenario.created().evolve(self._cluster)
         self._step = Step(self._cluster, Rules(scenario.off), Chance(0), self)
         self._guarantees, self._with_leader = guarantees, with_leader
-        self._with_flow = with_flow
+        self._with_flow, self._longest_log = with_flow, longest_log
         self._sent: list[Receive] = []
         self._facts: list[Fact] = []
         self.numbers: Numbers[Hashable] = Numbers()
@@ -108,6 +111,7 @@ class NodeStates:
         self._sent, self._facts = [], []
         try:
             action.run(self.enter(node))
+            assert node.log.last_index <= self._longest_log, "the log has more entries than all leaders have made"
         except AssertionError:
             if not self._cluster.off:
                 raise

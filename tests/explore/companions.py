@@ -20,7 +20,7 @@ COUNTED = ("terms", "commands", "retries", "reads", "restarts", "torn", "snapsho
 
 
 def finished(exploration: Exploration) -> Result:
-    exploration.advance(5_000_000)
+    exploration.advance(2_000_000)
     assert exploration.done, exploration.progress()
     return exploration.result()
 

@@ -1,0 +1,167 @@
+"""The search finds the shortest break of each rule, and says exactly what a clean result proves."""
+
+from __future__ import annotations
+
+import json
+from pathlib import Path
+
+import pytest
+from click.testing import CliRunner
+
+from raftlab.cli import main
+from raftlab.core.commands import Crash
+from raftlab.core.events import ClusterCreated
+from raftlab.core.rulebook import VARIANT_IDS
+from raftlab.explore import AllRuns, Limits, Search, explore
+from raftlab.explore.defaults import LIMITS
+from raftlab.explore.random_runs import SETTINGS
+from raftlab.scene.story import tell
+from raftlab.session.lane import Lane
+from tests.explore.companions import breaks, finished, smaller_limits_are_clean, true_rules_are_clean
+from tests.explore.walks import visible, walk
+
+
+class Doubling:
+    start = 1
+
+    def successors(self, state: int) -> list[int]:
+        return [state + 1, state * 2]
+
+    def broken(self, state: int) -> str | None:
+        return "twenty" if state == 20 else None
+
+
+@pytest.mark.parametrize(("most", "path"), [(0, [1, 2, 4, 5, 10, 20]), (5, [1, 2, 4, 5, 10, 20]), (4, [])])
+@pytest.mark.parametrize("count", [1, 1000])
+def test_a_search_finds_the_shortest_path_in_slices_of_any_size(most: int, path: list[int], count: int) -> None:
+    search = Search(Doubling(), most)
+
+    while not search.done:
+        search.advance(count)
+
+    assert (search.path(), search.depth) == (path, most or 5)
+
+
+def test_each_variant_has_limits_or_a_setting_for_random_runs() -> None:
+    assert sorted([*LIMITS, *SETTINGS]) == sorted(VARIANT_IDS)
+
+
+@pytest.mark.parametrize(
+    ("variant", "steps"),
+    [
+        ("vote-twice", 2),
+        ("lead-on-in-higher-term", 2),
+        ("stand-without-raising-term", 2),
+        ("forget-vote-at-restart", 3),
+        ("vote-before-fsync", 5),
+        ("vote-without-comparing", 3),
+        ("no-sessions", 3),
+        ("start-from-torn-disk", 4),
+        ("quorum-of-the-union", 3),
+        ("read-before-own-commit", 4),
+    ],
+)
+def test_only_the_broken_rule_in_its_full_limits_breaks_a_guarantee(variant: str, steps: int) -> None:
+    assert breaks(variant).progress.depth == steps
+    assert true_rules_are_clean(variant).complete
+    smaller_limits_are_clean(variant)
+
+
+@pytest.mark.parametrize(
+    ("variant", "guarantee", "sentence"),
+    [
+        ("commit-old-term-by-counting", "Leader Completeness", "It is from term 1, but n1 leads term 3."),
+        ("count-vote-twice", "Election Safety", "n1 gets the vote of n2 once more."),
+        ("append-compacted-again", "Log Matching", "n3 gets a late message from n1."),
+        ("commit-past-message", "State Machine Safety", "Here n1 follows the broken rule."),
+    ],
+)
+def test_the_story_of_a_found_run_tells_what_decides(variant: str, guarantee: str, sentence: str) -> None:
+    result = breaks(variant)
+
+    assert result.property == guarantee
+    assert result.timeline is not None
+    assert any(sentence in beat.sentence + beat.reason for beat in tell(result.timeline).beats)
+
+
+def test_a_random_run_keeps_only_the_faults_that_it_needs() -> None:
+    result = breaks("same-timeout")
+
+    assert result.timeline is not None
+    created = result.timeline.event(0)
+    assert isinstance(created, ClusterCreated)
+    assert (result.property, result.complete, created.script) == ("Liveness", False, ())
+
+
+@pytest.mark.parametrize("seed", range(12))
+def test_the_simulation_and_the_checker_agree_with_the_model(seed: int) -> None:
+    walk(seed)
+
+
+def test_a_search_loses_no_state_when_it_ignores_details() -> None:
+    seen = []
+    for reach in (None, "term > 9"):  # with a condition, all details count
+        runs = AllRuns((), Limits(terms=2, commands=1), reach=reach)
+        finished(runs)
+        seen.append({visible(runs.model.cluster(state)) for state in runs.search.parents})
+
+    assert seen[0] == seen[1]
+
+
+def test_a_search_that_stops_early_is_partial_and_can_go_on() -> None:
+    exploration = explore(("forget-vote-at-restart",))
+
+    exploration.advance(2)
+
+    assert (exploration.result().found, exploration.result().complete) == (False, False)
+    assert finished(exploration).found
+
+
+def test_a_found_run_can_go_on_from_each_event() -> None:
+    timeline = breaks("vote-twice").timeline
+    assert timeline is not None
+
+    for position in range(len(timeline)):
+        lane = Lane.forked(timeline, position, "")
+        lane.do(Crash("n1"), lane.now_us)
+
+        assert lane.state() == lane.live._simulation.cluster  # type: ignore[union-attr]
+
+
+@pytest.mark.parametrize(
+    ("arguments", "code", "text"),
+    [
+        ("--off vote-twice", 1, "Here n2 follows the broken rule."),
+        ("--off vote-twice --limit step=message", 1, "The run has 6 steps."),
+        ("--off vote-twice --property log-matching --limit commands=2", 1, "A run breaks Log Matching"),
+        ("--off commit-old-term-by-counting --limit terms=2", 0, "terms=4"),
+        ("--off append-compacted-again --limit commands=1 --limit nodes=2 --limit depth=30", 0, "left out these steps"),
+        ("--off same-timeout --limit terms=1", 0, "no clocks"),
+        ("--reach len(leaders)==2", 0, "The run has 2 steps."),
+        ("--reach n3.leads", 0, "only one step"),
+        ("--reach term==0", 0, "0 steps"),
+        ("--reach n9.leads", 2, "'n9'"),
+        ("--reach seconds>1", 2, "no events, times or links"),
+        ("--property speed", 2, "election-safety"),
+        ("--limit terms=many", 2, "must be a number"),
+        ("--limit colour=1", 2, "no limit 'colour'"),
+    ],
+)
+def test_the_command_answers(arguments: str, code: int, text: str) -> None:
+    result = CliRunner().invoke(main, ["explore", *arguments.split()], catch_exceptions=False)
+
+    assert result.exit_code == code
+    assert text in result.output
+
+
+@pytest.mark.parametrize("variant", ["vote-twice", "same-timeout"])
+def test_other_commands_open_the_trace(variant: str, tmp_path: Path) -> None:
+    trace = str(tmp_path / "found.trace")
+
+    found = json.loads(CliRunner().invoke(main, ["explore", "--off", variant, "-o", trace, "--format", "json"]).stdout)
+    events = CliRunner().invoke(main, ["events", trace, "--kind", "InvariantBroken", "--format", "json"]).stdout
+    last = json.loads(events.splitlines()[-1])
+    why = CliRunner().invoke(main, ["why", trace, "--event", str(last["event"])])
+
+    assert (found["found"], found["trace"], why.exit_code) == (True, trace, 0)
+    assert found["property"] in last["text"]
