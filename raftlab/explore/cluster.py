@@ -41,6 +41,8 @@ Exchange = tuple[int, Memo[int, Effect | None]]
 """A message with its answer: the bits of both nodes, and the effect for each value of these bits (None: no effect)."""
 Move = tuple[Action, int, Differences, Differences, tuple[Exchange, ...]]
 """An action, its effect, and the exchanges that can follow in the same round."""
+Moves = Memo[int, list[Move]]
+"""The moves for each state of a node."""
 Counts = tuple[tuple[str, int], ...]
 
 
@@ -68,13 +70,21 @@ class ClusterModel:
         self._turns = sorted(self._shifts.values(), reverse=bool(limits.restarts and not limits.commands))
         self._only_won = limits.elections == "won"
         self._texts: Memo[Receive, str] = Memo(repr)
-        self._remembering = Memo(lambda facts: Memo(partial(self._remember, facts)))
-        self._sending = Memo(lambda sent: Memo(partial(self._send, sent)))
-        self._exchanges = Memo(lambda it: (self._bits(it.node, it.sender), Memo(partial(self._exchange, it))))
-        self._arrivals = Memo(lambda it: (self._shifts[it.node], Memo(partial(self._moves_for, [it], ()))))
-        self._own_by_counts = Memo(lambda counts: Memo(partial(self._own_moves, counts)))
-        self._own = Memo(lambda past: self._own_by_counts[self._counts(past)])
-        self._on_the_way = Memo(lambda network: [self._arrivals[it] for it in self._messages(network)])
+        self._remembering: Memo[tuple[Fact, ...], Memo[int, int]] = Memo(
+            lambda facts: Memo(partial(self._remember, facts))
+        )
+        self._sending: Memo[tuple[Receive, ...], Memo[int, int]] = Memo(lambda sent: Memo(partial(self._send, sent)))
+        self._exchanges: Memo[Receive, Exchange] = Memo(
+            lambda it: (self._bits(it.node, it.sender), Memo(partial(self._exchange, it)))
+        )
+        self._arrivals: Memo[Receive, tuple[int, Moves]] = Memo(
+            lambda it: (self._shifts[it.node], Memo(partial(self._moves_for, [it], ())))
+        )
+        self._own_by_counts: Memo[Counts, Moves] = Memo(lambda counts: Memo(partial(self._own_moves, counts)))
+        self._own: Memo[int, Moves] = Memo(lambda past: self._own_by_counts[self._counts(past)])
+        self._on_the_way: Memo[int, list[tuple[int, Moves]]] = Memo(
+            lambda network: [self._arrivals[it] for it in self._messages(network)]
+        )
         self._losses = Memo(self._lose)
 
     def successors(self, state: int) -> list[int]:

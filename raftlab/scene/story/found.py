@@ -132,7 +132,7 @@ def _own_step(step: NodeStep) -> tuple[str, ...]:
         return (
             f"{name} saves {_named(saved)} on its disk." if saved else f"{name} saves its term and vote on its disk.",
         )
-    if step.all(e.TimerFired) and step.all(e.MessageSent):
+    if isinstance(step.events[0], e.TimerFired) and step.all(e.MessageSent):
         arriving = [it.message for it in step.all(e.MessageSent) if it.fate == "deliver"]
         entries = [entry for it in arriving if isinstance(it, m.AppendEntries) for entry in it.entries]
         return (f"{name} sends {_named(entries)}." if entries else f"{name} sends a heartbeat.",)
