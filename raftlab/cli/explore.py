@@ -2,19 +2,17 @@
 
 from __future__ import annotations
 
-import gc
-import signal
 import sys
-import time
 from typing import TYPE_CHECKING
 
 import click
 
-from raftlab.cli.options import Number, format_option, off_option, trace_option
+from raftlab.cli.explore_work import Means, memory_limit, work
+from raftlab.cli.options import Number, dask_option, format_option, off_option, trace_option
 from raftlab.cli.output import beside_trace, print_json, say
 
 if TYPE_CHECKING:
-    from raftlab.explore import Exploration, Result
+    from raftlab.explore import AllRuns, Result
 
 
 @click.command(
@@ -32,6 +30,22 @@ if TYPE_CHECKING:
     help="Change a limit, such as nodes=4, terms=3, commands=2, restarts=1 or step=message.",
 )
 @click.option("--max-seconds", type=Number(1), help="Stop after this time, with a partial answer.")
+@click.option(
+    "--max-memory",
+    metavar="SIZE",
+    callback=memory_limit,
+    help="Stop near this much memory, such as 500M or 4G, with a partial answer. The default is half of all memory.",
+)
+@click.option("--checkpoint", metavar="FILE", help="Save a stopped search here. If the file exists, continue from it.")
+@click.option("--jobs", type=Number(1, 64), default=1, show_default=True, help="The number of processes.")
+@dask_option
+@click.option(
+    "--model",
+    type=click.Choice(["engine", "tla", "tla-symmetry"]),
+    default="engine",
+    help="Search raftlab's own rules (the default), or the specification by Raft's authors.",
+)
+@click.option("--graph", metavar="FILE.svg", help="Draw the states of a small search, with the found run.")
 @trace_option()
 @format_option
 def command(
@@ -40,6 +54,12 @@ def command(
     reach: str | None,
     settings: tuple[str, ...],
     max_seconds: int | None,
+    max_memory: int,
+    checkpoint: str | None,
+    jobs: int,
+    dask: str | None,
+    model: str,
+    graph: str | None,
     trace: str | None,
     form: str,
 ) -> None:
@@ -48,13 +68,20 @@ def command(
     Each variant has its own limits. If a variant needs clocks, raftlab tries random runs instead.
     The exit code is 1 if a guarantee breaks.
     """
-    from raftlab.explore import default_limits, explore
+    from raftlab.explore import AllRuns, default_limits, reference
+    from raftlab.jobs.question import Question
     from raftlab.trace.writer import TraceWriter
 
     off = tuple(dict.fromkeys(off))
-    limits = default_limits(off).changed(" ".join(settings).split()) if settings else None
-    exploration = explore(off, limits, guarantee, reach)
-    _work(exploration, max_seconds)
+    usual = default_limits(off) if model == "engine" else reference.LIMITS
+    limits = usual.changed(" ".join(settings).split()) if settings else None
+    question = Question(off, limits, guarantee, reach, model)
+    exploration = question.exploration()
+    if graph is not None and not graph.endswith(".svg"):
+        raise click.UsageError("--graph writes an SVG picture. Use a name that ends in .svg")
+    if graph is not None and not isinstance(exploration, AllRuns):
+        raise click.UsageError("raftlab can't draw random runs or the specification. Leave out --graph")
+    work(exploration, question, Means(max_seconds, max_memory, checkpoint, jobs, dask))
     result = exploration.result()
     if trace and result.timeline is not None:
         with TraceWriter(trace, result.timeline.header) as writer:
@@ -62,28 +89,21 @@ def command(
                 writer.append(event)
     with beside_trace(trace):
         (_print_document if form == "json" else _print_text)(result, trace if result.found else None)
+    if graph and isinstance(exploration, AllRuns):
+        _draw(exploration, graph)
     if result.found and reach is None:
         sys.exit(1)
 
 
-def _work(exploration: Exploration, max_seconds: int | None) -> None:
-    """Search until the end, the time limit or Ctrl+C. A terminal shows the progress."""
-    begin = shown = time.monotonic()
-    stops: list[int] = []
-    handler = signal.signal(signal.SIGINT, lambda number, frame: stops.append(number))
-    thresholds = gc.get_threshold()
-    gc.set_threshold(1_000_000)  # a search keeps nearly all that it makes
-    try:
-        while not (exploration.done or stops or (max_seconds and time.monotonic() - begin > max_seconds)):
-            exploration.advance(1000)
-            if sys.stderr.isatty() and time.monotonic() - shown > 0.2:
-                shown = time.monotonic()
-                click.echo(f"\r{exploration.progress().words()}\x1b[K", nl=False, err=True)
-    finally:
-        gc.set_threshold(*thresholds)
-        signal.signal(signal.SIGINT, handler)
-        if shown != begin:
-            click.echo("\r\x1b[K", nl=False, err=True)
+def _draw(runs: AllRuns, path: str) -> None:
+    from raftlab.exports.state_graph import MOST_STATES, picture
+    from raftlab.files import whole_file
+
+    if runs.search.distinct > MOST_STATES:
+        say(f"raftlab wrote no graph: it draws at most {MOST_STATES} states. Use smaller limits.", err=True)
+        return
+    with whole_file(path) as file:
+        file.write(picture(runs).encode())
 
 
 def _print_document(result: Result, trace: str | None) -> None:

@@ -36,6 +36,7 @@ format_option = click.option(
     help="The format of the output.",
     show_default=True,
 )
+dask_option = click.option("--dask", metavar="ADDRESS", help="Use the workers of the Dask cluster at this address.")
 kind_option = click.option(
     "--kind",
     "--import-kind",

@@ -5,13 +5,14 @@ from __future__ import annotations
 import sys
 import time
 from collections.abc import Iterator
+from itertools import cycle
 from pathlib import Path
 
 import click
 from msgspec import Struct
 from msgspec.structs import replace
 
-from raftlab.cli.options import Number, format_option, off_option
+from raftlab.cli.options import Number, dask_option, format_option, off_option
 from raftlab.cli.output import print_json, progress_bar, say
 from raftlab.core.times import format_us
 from raftlab.files import whole_file
@@ -56,6 +57,7 @@ class Run(Struct, frozen=True):
 @click.command(epilog="\b\nExample:\n  raftlab soak --runs 10000 --jobs 2 --save found")
 @click.option("--runs", type=Number(1), default=1000, show_default=True, help="The number of runs.")
 @click.option("--jobs", type=Number(1), default=1, show_default=True, help="The number of runs at the same time.")
+@dask_option
 @click.option("--seed", type=Number(0), default=0, show_default=True, help="The seed of the first run.")
 @off_option
 @click.option("--shrink/--no-shrink", default=True, show_default=True, help="Look for shorter scenarios that fail.")
@@ -63,7 +65,9 @@ class Run(Struct, frozen=True):
     "--save", metavar="FOLDER", help="Save each failing scenario in this folder. `raftlab run` can run it again."
 )
 @format_option
-def command(runs: int, jobs: int, seed: int, off: tuple[str, ...], shrink: bool, save: str | None, form: str) -> None:
+def command(
+    runs: int, jobs: int, dask: str | None, seed: int, off: tuple[str, ...], shrink: bool, save: str | None, form: str
+) -> None:
     """Run random clusters with random faults. Print the seed of each run that breaks a rule or stops working.
 
     For each of these runs, raftlab also looks for a shorter scenario that fails.
@@ -74,7 +78,7 @@ def command(runs: int, jobs: int, seed: int, off: tuple[str, ...], shrink: bool,
     events = simulated_us = done = 0
     failed: list[Run] = []
     with progress_bar("soaking") as progress:
-        for run in runs_of(seed, runs, jobs, off, shrink):
+        for run in runs_of(seed, runs, jobs, off, shrink, dask):
             done += 1
             events += run.events
             simulated_us += run.simulated_us
@@ -130,23 +134,21 @@ def _commented(run: Run) -> str:
 # -- the runs ----------------------------------------------------------------------------------------------------
 
 
-def runs_of(seed: int, runs: int, jobs: int, off: tuple[str, ...] = (), shrink: bool = False) -> Iterator[Run]:
+def runs_of(
+    seed: int, runs: int, jobs: int, off: tuple[str, ...] = (), shrink: bool = False, dask: str | None = None
+) -> Iterator[Run]:
     """The runs in the order of their seeds."""
     starts = range(seed, seed + runs, _CHUNK)
     tasks = [Task(start, min(_CHUNK, seed + runs - start), off, shrink) for start in starts]
-    if jobs == 1:
+    if jobs == 1 and dask is None:
         for task in tasks:
             yield from play_seeds(task)
         return
-    from concurrent.futures import ProcessPoolExecutor
+    from raftlab.jobs.workers import workers
 
-    with ProcessPoolExecutor(jobs) as pool:
-        try:
-            for played in pool.map(play_seeds, tasks):
-                yield from played
-        except KeyboardInterrupt:
-            pool.shutdown(cancel_futures=True)
-            raise
+    with workers(min(jobs, len(tasks)) if jobs > 1 else 0, dask) as others:
+        for played in [worker.submit(play_seeds, task) for worker, task in zip(cycle(others), tasks)]:
+            yield from played.result()
 
 
 def play_seeds(task: Task) -> list[Run]:

@@ -14,6 +14,7 @@ MODULES = {
     "limit": "raftlab.cli.bench.limits",
     "engine": "raftlab.cli.bench.engine",
     "soak": "raftlab.cli.bench.soaking",
+    "explore": "raftlab.cli.bench.exploring",
     "timeline": "raftlab.cli.bench.timeline",
     "import": "raftlab.cli.bench.importing",
     "check": "raftlab.cli.bench.checking",

@@ -1,0 +1,42 @@
+"""The speed of a whole search, with one process and with two. The start of a process doesn't count."""
+
+from __future__ import annotations
+
+import gc
+import time
+from collections.abc import Iterator
+
+from raftlab.cli.bench.figure import Figure
+from raftlab.explore import Limits
+from raftlab.explore.reference import LIMITS
+from raftlab.jobs.question import Question
+from raftlab.jobs.shared import SharedSearch
+from raftlab.jobs.workers import workers
+
+_SEARCHES = (("tla", "generated", LIMITS), ("engine", "distinct", Limits(terms=3, commands=2, restarts=1)))
+
+
+def measure() -> Iterator[Figure]:
+    """Return explore.tla.generated_per_s, explore.engine.distinct_per_s, and explore.{tla,engine}.speedup."""
+    for model, counted, limits in _SEARCHES:
+        runs = [_run(Question(limits=limits, model=model), jobs) for jobs in (1, 2)]
+        for run in runs:
+            rate = run[counted] / run["seconds"]
+            yield f"explore.{model}.{counted}_per_s", rate, "states/s", {**run, "limits": limits.text()}
+        by_clock, by_cpu = (runs[0][name] / runs[1][name] for name in ("seconds", "busiest_cpu_s"))
+        yield f"explore.{model}.speedup", by_clock, "times", {"jobs": 2, "by CPU time": round(by_cpu, 2)}
+
+
+def _run(question: Question, jobs: int) -> dict[str, float]:
+    gc.collect()
+    thresholds = gc.get_threshold()
+    gc.set_threshold(1_000_000)  # as in `raftlab explore`
+    with workers(jobs - 1) as others:
+        search = SharedSearch(question.search(), question, others)
+        begin_s, begin_cpu_s = time.perf_counter(), time.process_time()
+        while not search.done:
+            search.advance(search.slice)
+        seconds, cpu_s = time.perf_counter() - begin_s, max([time.process_time() - begin_cpu_s, *search.cpu_s.values()])
+    gc.set_threshold(*thresholds)
+    counts = {"jobs": jobs, "generated": search.generated, "distinct": search.distinct}
+    return {**counts, "seconds": round(seconds, 2), "busiest_cpu_s": round(cpu_s, 2)}

@@ -1,0 +1,109 @@
+"""Let a search work until it is done or must stop. A terminal shows the progress."""
+
+from __future__ import annotations
+
+import gc
+import os
+import re
+import signal
+import sys
+import time
+from contextlib import closing
+from typing import TYPE_CHECKING, Final, NamedTuple
+
+import click
+
+from raftlab.cli.output import say
+
+if TYPE_CHECKING:
+    from raftlab.explore import Exploration, Progress
+    from raftlab.jobs.question import Question
+    from raftlab.jobs.shared import SharedSearch
+
+_BYTES_FOR_A_STATE: Final = 2000
+"""Room for the new states that follow one state. Near the memory limit, this makes the slices small."""
+
+
+class Means(NamedTuple):
+    """What a search can use."""
+
+    max_seconds: int | None
+    max_bytes: int
+    checkpoint: str | None
+    jobs: int
+    dask: str | None
+
+
+def memory_limit(context: click.Context, option: click.Parameter, text: str | None) -> int:
+    """Return the bytes of a size such as "1.5G". Without a size, return half of this machine's memory."""
+    if text is None:
+        return os.sysconf("SC_PHYS_PAGES") * os.sysconf("SC_PAGE_SIZE") // 2
+    size = re.fullmatch(r"(\d{1,9}(?:\.\d+)?) ?([MG])I?B?", text.upper())
+    if size is None:
+        raise click.UsageError(f"--max-memory must be a size such as 500M or 4G, not {text!r}")
+    return int(float(size[1]) * (1 << 20 if size[2] == "M" else 1 << 30))
+
+
+def work(exploration: Exploration, question: Question, means: Means) -> None:
+    """Search until the end, a limit of time or memory, or Ctrl+C. Use the checkpoint at the start and at a stop."""
+    from raftlab.explore import AllRuns
+    from raftlab.explore.reference import ReferenceRuns
+    from raftlab.jobs import checkpoint
+    from raftlab.jobs.shared import SharedSearch
+    from raftlab.jobs.workers import workers
+
+    path = None if means.checkpoint is None else os.path.abspath(means.checkpoint)
+    if not isinstance(exploration, AllRuns | ReferenceRuns):
+        if path or means.dask or means.jobs > 1:
+            say("This variant needs random runs. They don't use --jobs, --dask or --checkpoint.", err=True)
+        _advance(exploration, None, means)
+        return
+    with (
+        workers(means.jobs - 1, means.dask) as others,
+        closing(SharedSearch(exploration.search, question, others)) as search,
+    ):
+        exploration.search = search
+        if path and os.path.exists(path):
+            checkpoint.load(search, question, path)
+        elif path:
+            checkpoint.save(search, question, path)  # A wrong name must fail now, not after an hour.
+        _advance(exploration, search, means)
+        if path and not search.done:
+            checkpoint.save(search, question, path)
+            say(f"raftlab saved the search in {means.checkpoint}. To continue, run the command again.", err=True)
+
+
+def _advance(exploration: Exploration, search: SharedSearch | None, means: Means) -> None:
+    begin = shown = time.monotonic()
+    known = exploration.progress().distinct
+    stops: list[int] = []
+    handler = signal.signal(signal.SIGINT, lambda number, frame: stops.append(number))
+    thresholds = gc.get_threshold()
+    gc.set_threshold(1_000_000)  # a search keeps nearly all that it makes
+    count = 1000
+    try:
+        while not (exploration.done or stops or (means.max_seconds and time.monotonic() - begin > means.max_seconds)):
+            if search is not None:
+                count = min(search.slice, (means.max_bytes - search.needed_bytes()) // _BYTES_FOR_A_STATE)
+            if count < 1:
+                break
+            exploration.advance(count)
+            if sys.stderr.isatty() and time.monotonic() - shown > 0.2:
+                shown = time.monotonic()
+                click.echo(f"\r{progress_line(exploration.progress(), known, shown - begin)}\x1b[K", nl=False, err=True)
+    finally:
+        gc.set_threshold(*thresholds)
+        signal.signal(signal.SIGINT, handler)
+        if shown != begin:
+            click.echo("\r\x1b[K", nl=False, err=True)
+    if count < 1:
+        say(f"The search stopped at the memory limit of {means.max_bytes >> 20:,} MB. Raise --max-memory.", err=True)
+
+
+def progress_line(progress: Progress, known: int, seconds: float) -> str:
+    """Return the progress with a guess of the time that is left. `seconds` ago, the search had `known` states."""
+    if progress.estimate is None or not known < progress.distinct < progress.estimate:
+        return progress.words()
+    left_s = seconds * (progress.estimate - progress.distinct) / (progress.distinct - known)
+    left = f"Perhaps {left_s:.0f} s left" if left_s < 100 else f"Perhaps {left_s / 60:,.0f} min left"
+    return f"{progress.words()} · {left}"

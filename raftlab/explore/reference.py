@@ -1,0 +1,158 @@
+"""The authors' specification as a model for the search. Its counts must be exactly those of TLC.
+
+As in `cluster`, a state is one integer. It has a field for the messages on their way, and a field for each node.
+"""
+
+from __future__ import annotations
+
+from functools import partial
+from hashlib import sha256
+from itertools import combinations, permutations
+from typing import Any, Final
+
+from msgspec.structs import asdict, replace
+
+from raftlab.core.errors import RaftlabError
+from raftlab.explore.cluster import BITS, FIELD
+from raftlab.explore.limits import Limits
+from raftlab.explore.result import Progress, Result
+from raftlab.explore.search import Search
+from raftlab.explore.specification import Message, Node, Peer, broken_between, steps
+from raftlab.explore.tables import Memo, Numbers
+
+LIMITS: Final = Limits(step="message", nodes=3, terms=2, commands=1, messages=1)
+"""The limits of the known counts. Here `commands` is the length of a log, and the nodes start in term 1."""
+_USED: Final = ("nodes", "terms", "commands", "messages", "depth")
+
+
+class ReferenceModel:
+    """All runs of the specification within limits (see search.Model)."""
+
+    def __init__(self, limits: Limits) -> None:
+        self._limits = limits
+        self._nodes: Numbers[Node] = Numbers()
+        self._networks: Numbers[frozenset[Message]] = Numbers()
+        self._shifts = [BITS * (name + 1) for name in range(limits.nodes)]
+        self.start = self._networks[frozenset()]
+        self.start += sum(self._field(Node(name, (Peer(),) * limits.nodes)) for name in range(limits.nodes))
+        self._steps = Memo(lambda network: [(it, Memo(partial(self._differences, network))) for it in self._shifts])
+        self._outcomes = Memo(lambda key: [(self._difference(key[0], it.node), it) for it in steps(*key)])
+        self._verdicts = Memo(self._check)
+        self._first_table = self._verdicts[()]
+
+    def successors(self, state: int) -> list[int]:
+        """Return the state after each step. A step beyond the limits changes nothing, but it counts, as in TLC."""
+        reached = []
+        for shift, differences in self._steps[state & FIELD]:
+            for difference in differences[state >> shift & FIELD]:
+                reached.append(state + difference if difference else state)
+        return reached
+
+    def broken(self, state: int) -> str | None:
+        """Return a guarantee that the nodes break in this state."""
+        table = self._first_table
+        for shift in self._shifts:
+            table = table[state >> shift & FIELD]
+        verdict: str | None = table
+        return verdict
+
+    def _field(self, node: Node) -> int:
+        return self._nodes[node] << self._shifts[node.name]
+
+    def _difference(self, old: Node, new: Node) -> int | None:
+        within = new.term <= self._limits.terms and len(new.log) <= self._limits.commands
+        return self._field(new) - self._field(old) if within else None
+
+    def _differences(self, network_number: int, node_number: int) -> list[int]:
+        node, network = self._nodes.key[node_number], self._networks.key[network_number]
+        arriving = tuple(sorted([it for it in network if it.to == node.name], key=repr))
+        differences = []
+        for difference, (_, sent, removed) in self._outcomes[node, arriving]:
+            rest = network - {removed} if removed else network
+            if difference is None or (sent and (len(rest) == self._limits.messages or sent in rest)):
+                differences.append(0)
+            else:
+                differences.append(difference + self._networks[rest | {sent} if sent else rest] - network_number)
+        return differences
+
+    def _check(self, nodes: tuple[Node, ...]) -> Any:
+        """Return the verdict about all nodes. If some are missing, return a table that takes the next node's number."""
+        if len(nodes) < self._limits.nodes:  # Votes and peers don't matter here, so many nodes share a table.
+            return Memo(lambda it: self._verdicts[*nodes, replace(self._nodes.key[it], peers=(), voted_for=None)])
+        return next(filter(None, (broken_between(*pair) for pair in combinations(nodes, 2))), None)
+
+
+class SymmetricModel(ReferenceModel):
+    """States that differ only in the names of the nodes count as one state.
+
+    Among such states, the one with the lowest rank counts. A rank comes from the content, so all processes agree.
+    """
+
+    def __init__(self, limits: Limits) -> None:
+        super().__init__(limits)
+        self._orders = list(permutations(range(limits.nodes)))
+        self._size = BITS * (limits.nodes + 1)
+        self._renamed = [(shift, Memo(partial(self._rename, shift))) for shift in (0, *self._shifts)]
+
+    def successors(self, state: int) -> list[int]:
+        return [it if it == state else self._lowest(it) for it in super().successors(state)]
+
+    def _lowest(self, state: int) -> int:
+        fields = [renamed[state >> shift & FIELD] for shift, renamed in self._renamed]
+        lowest: int = min(map(sum, zip(*fields, strict=True)))
+        return lowest & (1 << self._size) - 1
+
+    def _rename(self, shift: int, number: int) -> list[int]:
+        """Return a field for each order of the names. The field's part of the rank is above the bits of the state."""
+        fields = []
+        for names in self._orders:
+            if shift:
+                node = self._nodes.key[number]
+                peers = tuple(node.peers[names.index(name)] for name in range(len(names)))
+                vote = None if node.voted_for is None else names[node.voted_for]
+                node = replace(node, name=names[node.name], peers=peers, voted_for=vote)
+                field, text = self._field(node), repr(node)
+            else:
+                network = [replace(it, sender=names[it.sender], to=names[it.to]) for it in self._networks.key[number]]
+                field, text = self._networks[frozenset(network)], repr(sorted(network, key=repr))
+            fields.append(field + (int.from_bytes(sha256(text.encode()).digest()[:8]) << self._size))
+        return fields
+
+
+class ReferenceRuns:
+    """Searches all runs of the specification (see result.Exploration)."""
+
+    def __init__(self, limits: Limits = LIMITS, *, symmetry: bool = False) -> None:
+        self._limits = {name: value for name, value in asdict(limits).items() if name in _USED}
+        if replace(LIMITS, **self._limits) != limits:
+            raise RaftlabError(f"this model has only these limits: {', '.join(_USED)}. Leave out the others")
+        self.search = Search((SymmetricModel if symmetry else ReferenceModel)(limits), limits.depth)
+
+    @property
+    def done(self) -> bool:
+        """Whether the search has found a broken state, or has seen all states."""
+        return self.search.done
+
+    def advance(self, count: int) -> None:
+        """Try all steps from the next `count` states."""
+        self.search.advance(count)
+
+    def progress(self) -> Progress:
+        """Return how far the search is."""
+        search = self.search
+        return Progress(search.generated, search.distinct, search.depth, None if self.done else search.estimate())
+
+    def result(self) -> Result:
+        """Return the answer so far. It has no trace, because these are not the engine's rules."""
+        search = self.search
+        name = None if search.found is None else search.model.broken(search.found)
+        answer = "The answer is partial: the search stopped early, and has found nothing so far."
+        if name:
+            answer = f"A run of the specification breaks {name}."
+        elif self.done:
+            answer = "No state within the limits breaks Election Safety, Log Matching or State Machine Safety."
+        limits = " ".join(f"{key}={value}" for key, value in self._limits.items() if value)
+        depth = search.depth + 1
+        counts = f"Counted as in TLC: {search.generated:,} generated and {search.distinct:,} distinct, depth {depth}."
+        sentences = answer, f"The limits are `{limits}`.", counts
+        return Result(bool(name), self.done, name, None, self.progress(), self._limits, sentences)

@@ -1,0 +1,1 @@
+"""Long work: on several processes or a Dask cluster, and with a file to continue from (see docs/large-searches.md)."""

@@ -1,0 +1,93 @@
+"""Save a search that is not done, and continue it later. The file has only data, so it can't run code.
+
+After its first line, the file has records: a length, a checksum, and MessagePack. The first record is the header.
+Each other one has some states, and then their parents.
+"""
+
+from __future__ import annotations
+
+import struct
+from itertools import islice
+from typing import IO, TYPE_CHECKING, Final, TypeVar
+from zlib import crc32
+
+from msgspec import Struct, msgpack
+
+from raftlab.core.errors import TraceError
+from raftlab.files import JSON_ERRORS, check_readable, whole_file
+from raftlab.jobs.packets import Packet, Translator
+from raftlab.jobs.question import Question
+from raftlab.jobs.workers import code_version
+
+if TYPE_CHECKING:
+    from raftlab.explore import Search
+
+_FIRST_LINE: Final = b"raftlab search\n"
+_FRAME: Final = struct.Struct("<II")
+_STATES_IN_A_RECORD: Final = 20_000
+Record = TypeVar("Record")
+
+
+class _Header(Struct, frozen=True):
+    version: str
+    question: Question
+    generated: int
+    distinct: int
+    levels: list[int]
+    place: int
+
+
+def save(search: Search, question: Question, path: str) -> None:
+    """Write a search that is not done."""
+    translator = Translator(search)
+    pairs = ((state, parent) for state, parent in search.parents.items() if parent is not None)
+    with whole_file(path) as file:
+        file.write(_FIRST_LINE)
+        _write(file, _Header(code_version(), question, search.generated, search.distinct, search.levels, search.place))
+        while some := dict(islice(pairs, _STATES_IN_A_RECORD)):
+            _write(file, translator.pack([*some, *some.values()]))
+
+
+def load(search: Search, question: Question, path: str) -> None:
+    """Bring a new search to the place where the saved one stopped. Raise TraceError if the file doesn't fit."""
+    check_readable(path, TraceError)
+    with open(path, "rb") as file:
+        if file.read(len(_FIRST_LINE)) != _FIRST_LINE:
+            raise TraceError("this file is not a saved search. Choose another name", file=path)
+        try:
+            header = _read(file, _Header)
+            if header.version != code_version():
+                raise TraceError("another version of raftlab saved this search. Choose another name", file=path)
+            if header.question != question:
+                raise TraceError("this file has another search. Use the same options, or another name", file=path)
+            _restore(search, header, file)
+        except (*JSON_ERRORS, ValueError, IndexError, struct.error):
+            raise TraceError("this saved search is damaged. Delete the file, and start again", file=path) from None
+
+
+def _restore(search: Search, header: _Header, file: IO[bytes]) -> None:
+    translator, parents = Translator(search), search.parents
+    while search.distinct < header.distinct:
+        both = translator.unpack(_read(file, Packet))
+        for state, parent in zip(both[: len(both) // 2], both[len(both) // 2 :], strict=True):
+            if state in parents or parent not in parents:
+                raise ValueError("the states are not a tree")
+            parents[state] = parent
+    if min(header.levels) < 1 or sum(header.levels) > search.distinct or not 0 <= header.place < header.levels[-1]:
+        raise ValueError("the counts don't fit")
+    newest = islice(parents, sum(header.levels[:-1]), None)
+    search.frontier, search.following = list(islice(newest, header.levels[-1])), list(newest)
+    search.generated, search.levels, search.place = header.generated, header.levels, header.place
+
+
+def _write(file: IO[bytes], record: Struct) -> None:
+    data = msgpack.encode(record)
+    file.write(_FRAME.pack(len(data), crc32(data)) + data)
+
+
+def _read(file: IO[bytes], kind: type[Record]) -> Record:
+    size, checksum = _FRAME.unpack(file.read(_FRAME.size))
+    data = file.read(min(size, 1000 * _STATES_IN_A_RECORD))
+    if crc32(data) != checksum:
+        raise ValueError("the checksum is wrong")
+    return msgpack.decode(data, type=kind)

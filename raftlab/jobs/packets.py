@@ -1,0 +1,125 @@
+"""Carry states to another process or into a file, as plain numbers.
+
+Each field of a state has the number of a value, and each process numbers the values in its own order. We never send a
+value. We send an example: "Step 3 from this state leads to that state." The receiver makes the same step in its own
+model, and so learns its own numbers for the new values.
+"""
+
+from __future__ import annotations
+
+from itertools import repeat
+from typing import TYPE_CHECKING
+
+import numpy as np
+from msgspec import Struct
+
+from raftlab.explore.cluster import BITS, FIELD, ClusterModel
+
+if TYPE_CHECKING:
+    from collections.abc import Sequence
+
+    from numpy.typing import NDArray
+
+    from raftlab.explore import Search
+
+
+class Packet(Struct, frozen=True):
+    """States with the sender's numbers. An example is (state, step, next state). For `stuck`, see explore.nodes."""
+
+    examples: list[tuple[bytes, int, bytes]]
+    states: bytes
+    stuck: bool
+
+
+class _Table:
+    """Numbers by number, many at once. A missing one is -1."""
+
+    def __init__(self) -> None:
+        self._values = np.full(1, -1, np.int64)
+
+    def put(self, key: int, value: int) -> None:
+        if key >= len(self._values) - 1:
+            self._values = np.pad(self._values, (0, key + 1), constant_values=-1)
+        self._values[key] = value
+
+    def one(self, key: int) -> int:
+        return int(self._values[key]) if key < len(self._values) else -1
+
+    def many(self, keys: NDArray[np.int64]) -> NDArray[np.int64]:
+        return self._values.take(keys, mode="clip")
+
+
+class Translator:
+    """One end of a connection between two searches. The other end must unpack all packets, in the same order."""
+
+    def __init__(self, search: Search) -> None:
+        self._model, self._parents = search.model, search.parents
+        # Only with a single node, the last field of the start is 0. Then there are at most 3 fields.
+        self._shifts = range(0, max(self._model.start.bit_length(), 3 * BITS), BITS)
+        self._size = (len(self._shifts) * BITS + 7) // 8
+        self._explained = {shift: _Table() for shift in self._shifts}
+        self._ours = {shift: _Table() for shift in self._shifts}
+        self._examples: list[tuple[bytes, int, bytes]] = []
+        for tables in (self._explained, self._ours):
+            _note(tables, self._model.start, self._model.start)
+
+    def pack(self, states: Sequence[int]) -> Packet:
+        """Return a packet with states that the search knows."""
+        data = b"".join([*map(int.to_bytes, states, repeat(self._size), repeat("little")), bytes(8)])
+        for shift, explained in self._explained.items():
+            numbers = self._words(data, shift) >> shift % 8 & FIELD
+            new = np.flatnonzero(explained.many(numbers) < 0)
+            for place in new[np.unique(numbers[new], return_index=True)[1]]:
+                self._explain(states[place])
+        examples, self._examples = self._examples, []
+        return Packet(examples, data, isinstance(self._model, ClusterModel) and self._model.nodes.stuck)
+
+    def unpack(self, packet: Packet) -> list[int]:
+        """Return the states with our own numbers. A damaged packet can raise ValueError or IndexError."""
+        if packet.stuck and isinstance(self._model, ClusterModel):
+            self._model.nodes.stuck = True
+        for before, step, after in packet.examples:
+            self._learn(int.from_bytes(before), step, int.from_bytes(after))
+        data = bytearray(len(packet.states))
+        for shift, ours in self._ours.items():
+            numbers = ours.many(self._words(packet.states, shift) >> shift % 8 & FIELD)
+            if (numbers < 0).any():
+                raise ValueError("a number has no example")
+            words = self._words(data, shift)
+            words |= numbers << shift % 8
+        return list(map(int.from_bytes, np.frombuffer(data[:-8], f"V{self._size}").tolist(), repeat("little")))
+
+    def _words(self, data: bytes | bytearray, shift: int) -> NDArray[np.int64]:
+        """Return the 8 bytes around one field of each state, without a copy. `data` ends with 8 spare bytes."""
+        count = (len(data) - 8) // self._size
+        return np.ndarray(count, "<i8", data, shift // 8 if count else 0, (self._size,))
+
+    def _is_new(self, state: int) -> bool:
+        return any(table.one(state >> shift & FIELD) < 0 for shift, table in self._explained.items())
+
+    def _explain(self, state: int) -> None:
+        if self._is_new(state):
+            parent = self._parents[state]
+            assert parent is not None
+            self._explain(parent)
+            self._add_example(parent, self._model.successors(parent).index(state), state)
+
+    def _add_example(self, parent: int, step: int, state: int) -> None:
+        self._examples.append((parent.to_bytes(self._size), step, state.to_bytes(self._size)))
+        _note(self._explained, state, state)
+
+    def _learn(self, before: int, step: int, after: int) -> None:
+        fields = [ours.one(before >> shift & FIELD) << shift for shift, ours in self._ours.items()]
+        if min(fields) < 0 or self._model.broken(parent := sum(fields)):
+            raise ValueError("an example starts in an impossible state")
+        state = self._model.successors(parent)[step]
+        _note(self._ours, after, state)
+        if self._is_new(state):  # The other end needs our numbers, too. Later we don't know the parent any more.
+            self._add_example(parent, step, state)
+
+
+def _note(tables: dict[int, _Table], key: int, value: int) -> None:
+    for shift, table in tables.items():
+        if table.one(key >> shift & FIELD) not in (-1, value >> shift & FIELD):
+            raise ValueError("the same step has different results in two processes")
+        table.put(key >> shift & FIELD, value >> shift & FIELD)

@@ -1,0 +1,33 @@
+"""What a search looks for, as data. With it, another process can start the same search."""
+
+from __future__ import annotations
+
+from msgspec import Struct
+
+from raftlab.core.errors import RaftlabError
+from raftlab.explore import AllRuns, Exploration, Limits, Search, explore
+from raftlab.explore.reference import LIMITS, ReferenceRuns
+
+
+class Question(Struct, frozen=True):
+    """The arguments of `explore`, and the model: "engine", "tla" or "tla-symmetry"."""
+
+    off: tuple[str, ...] = ()
+    limits: Limits | None = None
+    guarantee: str | None = None
+    reach: str | None = None
+    model: str = "engine"
+
+    def exploration(self) -> Exploration:
+        """Return an exploration that has not begun yet."""
+        if self.model == "engine":
+            return explore(self.off, self.limits, self.guarantee, self.reach)
+        if self.off or self.guarantee or self.reach:
+            raise RaftlabError("--off, --property and --reach need the engine's rules. Leave out --model")
+        return ReferenceRuns(self.limits or LIMITS, symmetry=self.model == "tla-symmetry")
+
+    def search(self) -> Search:
+        """Return a search that has not begun yet. The question must not need random runs."""
+        exploration = self.exploration()
+        assert isinstance(exploration, AllRuns | ReferenceRuns)
+        return exploration.search

@@ -1,0 +1,125 @@
+"""Other processes that work for us, on this machine or on a Dask cluster. Each does its tasks in the given order."""
+
+from __future__ import annotations
+
+import os
+import resource
+import signal
+import sys
+from concurrent.futures import BrokenExecutor, CancelledError, Executor, Future, ProcessPoolExecutor, ThreadPoolExecutor
+from contextlib import ExitStack, contextmanager
+from functools import partial
+from hashlib import sha256
+from multiprocessing import get_context, parent_process
+from operator import call
+from pathlib import Path
+from threading import Thread
+from typing import TYPE_CHECKING, Any
+
+from raftlab.core.errors import RaftlabError
+
+if TYPE_CHECKING:
+    from collections.abc import Callable, Iterator
+
+
+@contextmanager
+def workers(processes: int, dask: str | None = None) -> Iterator[list[Executor]]:
+    """Hand out new processes on this machine, and all workers of the Dask cluster at the address `dask`.
+
+    Raises:
+        RaftlabError: the cluster can't work for us, or a worker has ended too early.
+    """
+    with ExitStack() as stack:
+        started = [] if dask is None else _connect(dask, stack)
+        stack.callback(sys.setswitchinterval, sys.getswitchinterval())
+        sys.setswitchinterval(0.0002)  # threads carry the tasks and answers, and must not wait for our own work
+        try:
+            started.extend(_start_process() for _ in range(processes))
+            yield started
+        except BrokenExecutor:
+            raise RaftlabError("a worker has ended too early. Check that it has enough memory, and try again") from None
+        finally:
+            for worker in started:
+                worker.shutdown(cancel_futures=True)
+
+
+def memory_bytes() -> int:
+    """Return the memory that this process uses. On macOS, it is the highest value so far."""
+    try:
+        return int(Path("/proc/self/statm").read_bytes().split()[1]) * resource.getpagesize()
+    except OSError:
+        return resource.getrusage(resource.RUSAGE_SELF).ru_maxrss
+
+
+def code_version() -> str:
+    """Return a checksum of the code that decides what a search or a random run finds."""
+    root = Path(__file__).parent.parent
+    files = sorted(file for it in ("core", "engine", "sim", "explore", "jobs") for file in (root / it).rglob("*.py"))
+    return sha256(b"".join(file.read_bytes() for file in files)).hexdigest()
+
+
+def _start_process() -> Executor:
+    process = ProcessPoolExecutor(1, get_context("spawn"))
+    before = signal.pthread_sigmask(signal.SIG_BLOCK, {signal.SIGINT})
+    try:
+        process.submit(_end_with_parent)  # The process starts now and inherits the mask. So only we get Ctrl+C.
+    finally:
+        signal.pthread_sigmask(signal.SIG_SETMASK, before)
+    return process
+
+
+def _end_with_parent() -> None:
+    def wait() -> None:
+        if parent := parent_process():
+            parent.join()
+            os._exit(1)
+
+    Thread(target=wait, daemon=True).start()
+
+
+def _connect(address: str, stack: ExitStack) -> list[Executor]:
+    try:
+        from distributed import Client
+    except ImportError:
+        raise RaftlabError("--dask needs Dask. Install it with `pip install 'raftlab[cluster]'`") from None
+    try:
+        client = stack.enter_context(Client(address, timeout=10, set_as_default=False))
+    except (OSError, ValueError, TypeError, RuntimeError):
+        raise RaftlabError(
+            f"raftlab can't connect to {address!r}. Use the address that `dask scheduler` prints"
+        ) from None
+    try:
+        versions = client.run(code_version)
+    except ImportError:
+        versions = {address: None}
+    if not versions:
+        raise RaftlabError(f"the Dask cluster has no workers. Start some with `dask worker {address}`")
+    if set(versions.values()) != {code_version()}:
+        raise RaftlabError("a Dask worker doesn't have this version of raftlab. Install the same version everywhere")
+    return [_DaskWorker(client, worker) for worker in versions]
+
+
+class _DaskWorker(ThreadPoolExecutor):
+    """Dask can change the order of tasks. So a thread sends one task, and waits for the answer."""
+
+    def __init__(self, client: Any, address: str) -> None:
+        super().__init__(1)
+        self._client, self._address = client, address
+
+    def submit(self, function: Callable[..., Any], /, *arguments: Any, **named: Any) -> Future[Any]:
+        return super().submit(self._call, partial(function, *arguments, **named))
+
+    def _call(self, task: Callable[[], Any]) -> Any:
+        client = self._client
+        try:
+            future = client.submit(call, task, workers=[self._address], pure=False)
+            while True:
+                try:
+                    return future.result(timeout=2)
+                except TimeoutError:
+                    if self._address not in client.nthreads():  # Dask would wait for this worker for ever
+                        raise
+        except Exception as error:
+            if client.status != "running" or isinstance(error, OSError | CancelledError):
+                raise BrokenExecutor from error
+            raise

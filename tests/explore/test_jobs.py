@@ -1,0 +1,158 @@
+"""A search gives the same answer with workers, and after a stop."""
+
+from __future__ import annotations
+
+import json
+import os
+import signal
+from collections.abc import Callable, Iterator
+from concurrent.futures import Executor
+from contextlib import closing
+from itertools import pairwise
+from pathlib import Path
+from xml.etree import ElementTree
+
+import networkx as nx
+import pytest
+from click.testing import CliRunner, Result
+
+from raftlab.cli import main
+from raftlab.cli.explore_work import progress_line
+from raftlab.core.errors import RaftlabError
+from raftlab.explore import Limits, Progress, Search
+from raftlab.explore.reference import LIMITS
+from raftlab.exports.state_graph import state_graph
+from raftlab.jobs import checkpoint, shared
+from raftlab.jobs.question import Question
+from raftlab.jobs.workers import workers
+
+QUESTIONS = [
+    Question(("read-before-own-commit",)),
+    Question(("vote-before-fsync",)),
+    Question(limits=Limits(commands=1)),
+    Question(limits=Limits(nodes=1, commands=2, restarts=1)),
+    Question(limits=Limits(step="message", messages=2, depth=4)),
+    Question(limits=LIMITS.changed(["depth=9"]), model="tla-symmetry"),
+]
+
+
+@pytest.fixture(autouse=True)
+def share_small_searches(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(shared, "FEWEST_STATES", 0)
+
+
+@pytest.fixture(scope="module")
+def others() -> Iterator[list[Executor]]:
+    with workers(2) as started:
+        yield started
+
+
+def finished(search: Search) -> tuple[object, ...]:
+    """Return the counts, and the steps to the last state."""
+    search.advance(10**9)
+    path = search.path(next(reversed(search.parents)))
+    steps = [search.model.successors(one).index(other) for one, other in pairwise(path)]
+    return search.generated, search.distinct, search.levels, search.found is None, steps
+
+
+def run(words: str) -> Result:
+    return CliRunner().invoke(main, words.split(), catch_exceptions=False)
+
+
+@pytest.mark.parametrize("question", QUESTIONS)
+def test_workers_and_a_checkpoint_change_nothing(question: Question, others: list[Executor], tmp_path: Path) -> None:
+    alone, path = question.search(), str(tmp_path / "saved")
+    alone.advance(8)
+    checkpoint.save(alone, question, path)
+
+    with closing(shared.SharedSearch(question.search(), question, others)) as search:
+        checkpoint.load(search, question, path)
+
+        assert finished(search) == finished(alone)
+
+
+def test_a_lost_worker_gives_one_message() -> None:
+    with pytest.raises(RaftlabError, match="ended too early"), workers(1) as (worker,):
+        worker.submit(os._exit, 1).result()
+
+
+def test_a_dask_cluster_gives_the_same_answers() -> None:
+    distributed = pytest.importorskip("distributed")
+    options = {"processes": False, "protocol": "tcp://", "host": "127.0.0.1", "dashboard_address": "127.0.0.1:0"}
+
+    with distributed.LocalCluster(n_workers=2, **options) as cluster:
+        for words in ("explore --off vote-before-fsync --format json", "soak --runs 2 --format json"):
+            tasks = cluster.scheduler.n_tasks
+            here, there = (json.loads(run(words + it).stdout) for it in ("", f" --dask {cluster.scheduler_address}"))
+
+            assert here | {"seconds": 0} == there | {"seconds": 0}
+            assert cluster.scheduler.n_tasks > tasks
+
+
+def test_a_search_continues_after_ctrl_c(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    words = "explore --model tla --limit nodes=2 --format json"
+    whole = json.loads(run(words).stdout)
+
+    def advance(search: Search, count: int) -> None:
+        Search.advance(search, whole["distinct"] * 2 // 3)
+        signal.raise_signal(signal.SIGINT)
+
+    monkeypatch.setattr(shared.SharedSearch, "advance", advance)
+    first, second = (json.loads(run(f"{words} --checkpoint {tmp_path}/saved").stdout) for _ in range(2))
+
+    assert not first["complete"]
+    assert second == whole
+
+
+@pytest.mark.parametrize(
+    ("change", "more", "text"),
+    [
+        (lambda data: b"my notes", "", "not a saved search"),
+        (lambda data: data[:-3], "", "damaged"),
+        (lambda data: data[:-12] + bytes([data[-12] ^ 1]) + data[-11:], "", "damaged"),
+        (lambda data: data, "--limit terms=1", "another search"),
+    ],
+)
+def test_a_wrong_file_stays_as_it_is(change: Callable[[bytes], bytes], more: str, text: str, tmp_path: Path) -> None:
+    search, path = Question().search(), tmp_path / "saved"
+    search.advance(3)
+    checkpoint.save(search, Question(), str(path))
+    path.write_bytes(data := change(path.read_bytes()))
+
+    result = run(f"explore --checkpoint {path} {more}")
+
+    assert (result.exit_code, path.read_bytes()) == (2, data)
+    assert text in result.output
+
+
+@pytest.mark.parametrize(
+    ("words", "code", "text"),
+    [
+        ("--max-memory 1M", 0, "partial"),
+        ("--max-memory 0.001G", 0, "limit of 1 MB"),
+        ("--max-memory much", 2, "such as 500M"),
+        ("--model tla --limit reads=1", 2, "only these limits"),
+        ("--model tla --off vote-twice", 2, "engine's rules"),
+        ("--checkpoint no/folder", 2, "no folder"),
+        ("--graph states.png", 2, ".svg"),
+    ],
+)
+def test_the_command_says_why_it_stops(words: str, code: int, text: str) -> None:
+    result = run(f"explore {words}")
+
+    assert result.exit_code == code
+    assert text in result.output
+
+
+def test_the_time_that_is_left_comes_from_the_new_states() -> None:
+    assert progress_line(Progress(distinct=300, estimate=500), known=200, seconds=10).endswith(" 20 s left")
+
+
+def test_the_graph_has_each_state_and_the_shortest_run(tmp_path: Path) -> None:
+    search = Question(("vote-twice",)).search()
+    search.advance(1000)
+
+    run(f"explore --off vote-twice --graph {tmp_path}/states.svg")
+
+    assert nx.shortest_path_length(state_graph(search), search.model.start, search.found) == 2
+    assert len(ElementTree.parse(tmp_path / "states.svg").findall("{*}circle")) == search.distinct + 3
