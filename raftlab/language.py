@@ -33,7 +33,17 @@ def choose(arguments: Sequence[str], environment: Mapping[str, str]) -> str:
     return wish if wish in LANGUAGES else "en"
 
 
-LANGUAGE: Final = choose(sys.argv[1:], os.environ)
+def _printable(language: str) -> str:
+    """Return a language, or English if the terminal can't print its letters."""
+    try:
+        LANGUAGES[language].encode(getattr(sys.stdout, "encoding", None) or "utf-8")
+    except UnicodeError:
+        return "en"
+    return language
+
+
+WANTED: Final = choose(sys.argv[1:], os.environ)
+LANGUAGE: Final = _printable(WANTED)
 
 
 def tr(text: str, /, **values: object) -> str:

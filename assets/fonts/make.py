@@ -1,10 +1,12 @@
 """Makes the fonts of this folder from the full ones; README.md says where those come from. Needs fonttools and brotli.
 
 python make.py InterVariable.woff2 JetBrainsMono-Regular.ttf
+python make.py FOLDER     (it has NotoSansCJK-Regular.ttc and NotoSansCJK-Bold.ttc)
 """
 
 from __future__ import annotations
 
+import re
 import sys
 from pathlib import Path
 
@@ -13,6 +15,7 @@ from fontTools.ttLib import TTFont
 from fontTools.varLib.instancer import instantiateVariableFont
 
 HERE = Path(__file__).parent
+SIMPLIFIED = 2  # its place among the fonts of a Noto Sans CJK file
 
 RANGES = [
     (0x0020, 0x007E),  # Latin
@@ -45,10 +48,25 @@ def inter(source: str, weight: int, style: str) -> None:
     save(font, f"Inter-{style}.ttf")
 
 
-def save(font: TTFont, name: str) -> None:
-    options = Options(layout_features=FEATURES, name_IDs=["*"], hinting=True, notdef_outline=True)
+def chinese(folder: Path) -> None:
+    """Noto Sans SC with all characters of our texts, and the common ones for a teacher's own texts."""
+    root = HERE.parent.parent
+    files = [root / "assets/languages/zh.po", *root.glob("lessons/*/*.zh.md"), *root.glob("assets/*/*.zh.md")]
+    # The first level of the standard GB 2312 has the 3,755 most common characters. Rows A1 and A3 have punctuation.
+    pairs = (bytes((row, place)) for row in (0xA1, 0xA3, *range(0xB0, 0xD8)) for place in range(0xA1, 0xFF))
+    text = "".join([*(it.decode("gb2312", "ignore") for it in pairs), *(it.read_text("utf-8") for it in files)])
+    codes = [ord(it) for it in set(re.findall(r"[\u3001-\u9fff\uff01-\uff60]", text))]
+    for style in ("Regular", "Bold"):
+        font = TTFont(folder / f"NotoSansCJK-{style}.ttc", fontNumber=SIMPLIFIED, recalcBBoxes=False)
+        save(font, f"NotoSansSC-{style}.otf", codes)
+    save(TTFont(HERE / "NotoSansSC-Regular.otf"), "NotoSansSC-Switch.otf", [ord(it) for it in "中文"])
+
+
+def save(font: TTFont, name: str, codes: list[int] | None = None) -> None:
+    options = Options(layout_features=[] if codes else FEATURES, name_IDs=["*"], hinting=not codes, notdef_outline=True)
+    options.drop_tables += ["vhea", "vmtx", "VORG"]  # for vertical text
     subsetter = Subsetter(options)
-    subsetter.populate(unicodes=[code for first, last in RANGES for code in range(first, last + 1)])
+    subsetter.populate(unicodes=codes or [code for first, last in RANGES for code in range(first, last + 1)])
     subsetter.subset(font)
     font.flavor = None
     font["head"].modified = font["head"].created  # the same bytes whenever this runs
@@ -57,6 +75,9 @@ def save(font: TTFont, name: str) -> None:
 
 
 if __name__ == "__main__":
+    if len(sys.argv) == 2:
+        chinese(Path(sys.argv[1]))
+        sys.exit()
     variable, mono = sys.argv[1:]
     inter(variable, 400, "Regular")
     inter(variable, 600, "SemiBold")

@@ -14,7 +14,7 @@ import click
 
 from raftlab import __version__
 from raftlab.cli.errors import in_one_message
-from raftlab.cli.options import lessons_option
+from raftlab.cli.options import language_first, language_option, lessons_option
 
 COMMANDS: Final[dict[str, str]] = {
     "learn": "Learn Raft on a live cluster, in short lessons.",
@@ -69,6 +69,9 @@ class LazyGroup(click.Group):
         with in_one_message():
             return super().make_context(*args, **more)
 
+    def parse_args(self, ctx: click.Context, args: list[str]) -> list[str]:
+        return super().parse_args(ctx, language_first(args))
+
     def invoke(self, ctx: click.Context) -> Any:
         """Run a command. A user's mistake becomes one message."""
         with in_one_message():
@@ -81,6 +84,7 @@ class LazyGroup(click.Group):
     context_settings={"help_option_names": ["-h", "--help"], "max_content_width": 100},
 )
 @click.version_option(__version__, prog_name="raftlab")
+@language_option
 @lessons_option
 @click.pass_context
 def main(context: click.Context) -> None:

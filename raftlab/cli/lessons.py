@@ -9,6 +9,7 @@ import click
 from raftlab.cli.options import format_option, lessons_option
 from raftlab.cli.output import print_json, say
 from raftlab.core.errors import LessonError
+from raftlab.language import LANGUAGE, LANGUAGES
 
 
 @click.command(
@@ -89,6 +90,8 @@ def _problems(name: str) -> tuple[str, list[str]]:
 
     try:
         lesson, words = open_lesson(name)
+        for language in sorted(LANGUAGES.keys() - {LANGUAGE}):
+            open_lesson(name, language)
     except LessonError as error:
         if error.file is None and name not in lesson_names():
             raise  # there is no such lesson: the person's mistake, not the lesson's

@@ -8,6 +8,8 @@ from typing import Any
 
 import click
 
+from raftlab.language import LANGUAGE, LANGUAGES, WANTED, tr
+
 
 class Number(click.IntRange):
     """A whole number, perhaps in a range. Its mistakes and its help are sentences, not formulas."""
@@ -44,6 +46,36 @@ kind_option = click.option(
     default=None,
     metavar="KIND",
     help="The log format, if raftlab detects the wrong one. For other formats, give a YAML file with patterns.",
+)
+
+
+def language_first(arguments: list[str]) -> list[str]:
+    """Return the arguments with `--lang` before the command's name. So every command takes this option."""
+    first, others, left = [], [], iter(arguments)
+    for argument in left:
+        if argument.partition("=")[0] == "--lang":
+            first.append(argument if "=" in argument else f"--lang={next(left, '')}")
+        else:
+            others += [argument, *left] if argument == "--" else [argument]
+    return first + others
+
+
+def _use_language(context: click.Context, option: click.Parameter, name: str | None) -> None:
+    """Check the value. `raftlab.language` has read it already, before the first text was needed."""
+    if name is not None and name.lower().replace("_", "-").partition("-")[0] not in LANGUAGES:
+        context.fail(tr("--lang must be one of {names}, not {name!r}", names=", ".join(LANGUAGES), name=name))
+    if name and LANGUAGE != WANTED:
+        click.echo(tr("note: this terminal can't print that language. Set the terminal to UTF-8."), err=True)
+    os.environ["RAFTLAB_LANG"] = LANGUAGE  # for child processes
+
+
+language_option = click.option(
+    "--lang",
+    metavar="|".join(LANGUAGES),
+    callback=_use_language,
+    is_eager=True,
+    expose_value=False,
+    help=tr("English or Chinese, for any command. The default is RAFTLAB_LANG, or the language of your system."),
 )
 
 

@@ -5,6 +5,8 @@ from __future__ import annotations
 import re
 from typing import Final
 
+from raftlab.core.widths import BREAK, cells
+
 # From " " to "~", measured in assets/fonts. JetBrains Mono has one width.
 _REGULAR: Final = (
     281, 288, 466, 633, 642, 982, 644, 300, 365, 365, 501, 662, 288, 460, 288, 360, 631, 407, 610, 618, 646, 593, 620,
@@ -22,6 +24,8 @@ _BOLD: Final = (
 )  # fmt: skip
 _OTHER: Final = 700
 _MONO: Final = 600
+_CHINESE: Final = 1000
+_WORD: Final = rf"(\s*)((?:`[^`]*`|\S)(?:(?!{BREAK})(?:`[^`]*`|\S))*)"
 CODE_SIZE: Final = 0.94
 """Code in a sentence is a little smaller, so that it looks as large."""
 
@@ -31,10 +35,13 @@ def width_of(text: str, size: float, *, bold: bool = False, mono: bool = False) 
     table = _BOLD if bold else _REGULAR
     total = 0.0
     for number, part in enumerate(text.split("`")):
+        wide = max(0, cells(part) - len(part))
         if mono or number % 2:
-            total += len(part) * _MONO * (1 if mono else CODE_SIZE)
+            total += (len(part) * _MONO + wide * (_CHINESE - _MONO)) * (1 if mono else CODE_SIZE)
         else:
-            total += sum(table[ord(it) - 32] if " " <= it <= "~" else _OTHER for it in part)
+            total += sum(table[ord(it) - 32] if " " <= it <= "~" else _OTHER for it in part) + wide * (
+                _CHINESE - _OTHER
+            )
     return total * size / 1000
 
 
@@ -46,20 +53,18 @@ def size_to_fit(text: str, size: float, room: float, *, bold: bool = False, mono
 
 def two_lines(text: str) -> list[str]:
     """Return a text in two lines of about the same length. Code stays in one piece."""
-    places = [place for place, letter in enumerate(text) if letter == " " and text[:place].count("`") % 2 == 0]
-    if not places:
-        return [text]
-    middle = min(places, key=lambda place: abs(width_of(text[:place], 1) - width_of(text[place + 1 :], 1)))
-    return [text[:middle], text[middle + 1 :]]
+    pairs = [[text[: word.start()], text[word.start(2) :]] for word in re.finditer(_WORD, text) if word.start()]
+    return min(pairs, key=lambda pair: abs(width_of(pair[0], 1) - width_of(pair[1], 1)), default=[text])
 
 
 def wrapped(text: str, size: float, room: float) -> list[str]:
     """Return a text in lines that fit into a room. Code stays in one piece."""
     lines, used = list[str](), 0.0
-    for word in re.findall(r"(?:`[^`]*`|\S)+", text):
-        used += width_of(f" {word}", size)
+    for space, word in re.findall(_WORD, text):
+        more = " " * bool(space) + word
+        used += width_of(more, size)
         if lines and used <= room:
-            lines[-1] += f" {word}"
+            lines[-1] += more
         else:
             lines.append(word)
             used = width_of(word, size)

@@ -7,6 +7,8 @@ from typing import TYPE_CHECKING, Final
 from msgspec import Struct
 from msgspec.structs import replace
 
+from raftlab.core import widths
+
 if TYPE_CHECKING:
     from raftlab.scene.picture import Picture
 
@@ -90,7 +92,7 @@ def fitted(picture: Picture, *, is_narrow: bool, is_still: bool) -> Places:
     cells, columns = [cell for row in picture.rows for cell in row.log], len(picture.columns)
     only_terms = columns > WIDE.columns
     places = narrow(columns) if is_narrow else wide(columns)
-    letters = max(3, picture.longest, *(len(cell.text) for cell in cells))
+    letters = max(3, picture.longest, *(widths.cells(cell.text) for cell in cells))
     column = (52 if is_narrow else 72) if only_terms else min(wide(columns).column, 70 + 22 * letters)
     last = max(picture.lit, 0, *(row.log[-1].index if row.log else row.snapshot for row in picture.rows))
     if is_still or not last:

@@ -11,6 +11,7 @@ from typing import TYPE_CHECKING, Final
 from msgspec import Struct
 from msgspec.structs import replace
 
+from raftlab.core.widths import words_to_read
 from raftlab.scene.acts import SOON_US, Act, Director, Flight, landed
 from raftlab.scene.picture import Picture, Stage
 from raftlab.scene.story import recite, tell
@@ -171,7 +172,7 @@ class Show:
 
     def reading_ms(self, number: int, *, by_key: bool = False) -> int:
         """Return how long the sentence stands before anything moves."""
-        words = len(self.beats[number].sentence.split())
+        words = words_to_read(self.beats[number].sentence)
         return AFTER_A_KEY_MS if by_key else max(LEAST_READING_MS, WORD_MS * words)
 
     def moving_ms(self, number: int) -> int:
@@ -189,11 +190,11 @@ class Show:
 
     def duration_ms(self, number: int, *, by_key: bool = False) -> int:
         """Return how long a beat takes, with the time to rest."""
-        words = len(self.beats[number].sentence.split())
+        words = words_to_read(self.beats[number].sentence)
         rest = max(LEAST_REST_MS, WORD_MS * words)
         question = self.beats[number].question
         if question is not None:
-            rest += ANSWER_MS + WORD_MS * len(" ".join((*question.options, question.because)).split())
+            rest += ANSWER_MS + WORD_MS * words_to_read(" ".join((*question.options, question.because)))
         return self.result_ms(number, by_key=by_key) + rest
 
     def shown_before(self, number: int) -> Picture:

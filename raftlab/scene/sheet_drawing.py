@@ -5,6 +5,7 @@ from __future__ import annotations
 from itertools import accumulate
 from typing import TYPE_CHECKING, Final
 
+from raftlab.core.widths import cut
 from raftlab.scene.colours import term_colour, term_line, text_on_term
 from raftlab.scene.measure import width_of
 from raftlab.scene.shapes import DASHED, Box, Shape, Text, moved
@@ -65,4 +66,4 @@ def draw_table(sheet: Sheet, theme: Theme, width: float, height: float) -> list[
 
 def _short(text: str) -> str:
     """Return the beginning of a long text, which would make the whole table too small."""
-    return text if len(text) <= _LETTERS else text[: _LETTERS - 1] + "…"
+    return cut(text, _LETTERS)

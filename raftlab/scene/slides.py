@@ -7,6 +7,7 @@ from typing import TYPE_CHECKING, Any
 from msgspec import Struct
 from msgspec.structs import astuple, replace
 
+from raftlab.core.widths import words_to_read
 from raftlab.scene.scene import WORD_MS, Scene
 from raftlab.scene.sheet import Sheet, SheetShow
 
@@ -64,8 +65,8 @@ class SlideShow(SheetShow):
         return super().shown_before(number) if self._goes_on(number) else self.act(number).start
 
     def duration_ms(self, number: int, *, by_key: bool = False) -> int:
-        return super().duration_ms(number, by_key=by_key) + 2 * WORD_MS * len(
-            " ".join(self.slides[number].text).split()
+        return super().duration_ms(number, by_key=by_key) + 2 * WORD_MS * words_to_read(
+            " ".join(self.slides[number].text)
         )
 
     def scene(self, number: int, at_ms: float, *, by_key: bool = False, **answer: Any) -> SlideScene:

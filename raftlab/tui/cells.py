@@ -124,6 +124,8 @@ def changes(old: Canvas, new: Canvas) -> list[Region]:
         if before == after:
             continue
         places = [x for x, (one, other) in enumerate(zip(before, after, strict=True)) if one != other]
+        halves = (x for x in range(1, new.width) if not (before[x][0] and after[x][0]))
+        places = sorted({*places, *(it for x in halves for it in (x - 1, x))})  # a wide letter is sent as a whole
         start = last = places[0]
         for x in places[1:]:
             if x - last > NEAR:

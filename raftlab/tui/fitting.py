@@ -6,6 +6,8 @@ from typing import TYPE_CHECKING
 
 from rich.cells import cell_len, set_cell_size
 
+from raftlab.core import widths
+
 if TYPE_CHECKING:
     from collections.abc import Iterable
 
@@ -19,6 +21,8 @@ def fit(text: str, width: int) -> str:
 
 def wrap(text: str, width: int) -> list[str]:
     """The text in lines of at most `width`, broken at spaces where there are any."""
+    if width > 0 and cell_len(text) > len(text):
+        return widths.wrap(text, width, break_on_hyphens=False) or [""]
     lines: list[str] = []
     line = ""
     for word in text.split(" "):

@@ -7,6 +7,7 @@ from typing import Final
 
 from rich.cells import cell_len
 
+from raftlab.core.widths import WORD
 from raftlab.scene.cells import BOLD
 from raftlab.tui.cells import ITALIC, REVERSE
 from raftlab.tui.pane import Line, Pane, Said
@@ -50,13 +51,13 @@ class ProsePane(Pane):
 def flow(line: Line, room: int) -> list[Line]:
     """A line in rows of at most `room` cells; the further rows of an item stand in."""
     text = "".join(said.text for said in line)
-    if cell_len(text) <= room or " " not in text:
+    if cell_len(text) <= room or re.fullmatch(WORD, text):
         return [line]
     mark = re.match(r"\s*(?:[•▸]|\d+[.) ])\s+", text)
     inset = len(mark[0]) if mark else len(text) - len(text.lstrip(" "))
     rows: list[Line] = []
     start = stop = 0
-    for word in re.finditer(r"(?:← )?\S+", text):  # an arrow stays with its word
+    for word in re.finditer(f"(?:← )?{WORD}", text):  # an arrow stays with its word
         room_here = room - inset if start else room
         if cell_len(text[start : word.end()]) > room_here and word.start() > (start or inset):
             rows.append(_part(line, start, stop))

@@ -12,6 +12,7 @@ from pathlib import Path
 from raftlab.content import data_path
 from raftlab.core.errors import LessonError
 from raftlab.files import read_text_file
+from raftlab.language import LANGUAGE
 from raftlab.tutor.lesson import Lesson
 from raftlab.tutor.lesson_file import NAME, read_lesson
 from raftlab.tutor.text_file import Words, read_words
@@ -99,7 +100,7 @@ def lesson_names() -> list[str]:
     return list(lesson_folders())
 
 
-def open_lesson(name: str, language: str = "en") -> tuple[Lesson, Words]:
+def open_lesson(name: str, language: str = LANGUAGE) -> tuple[Lesson, Words]:
     """A lesson by its name, or from a folder; its words in a language (English where there is no such translation).
 
     Raises:
@@ -119,6 +120,8 @@ def open_lesson(name: str, language: str = "en") -> tuple[Lesson, Words]:
     path = folder / f"text.{language}.md"
     if not path.exists():
         path = folder / "text.en.md"
+    if not path.exists():  # a teacher needn't write English
+        path = min(folder.glob("text.*.md"), default=path)
     return lesson, read_words(_text(path), lesson, _shown(path))
 
 

@@ -5,6 +5,7 @@ from __future__ import annotations
 from itertools import pairwise
 from typing import TYPE_CHECKING
 
+from raftlab.core.widths import cells
 from raftlab.scene.cells.canvas import BOLD
 from raftlab.scene.cells.palette import hue
 from raftlab.scene.cells.places import BAR, MARGIN
@@ -95,7 +96,7 @@ class Bars:
             canvas.text(x, line, "┃", colour, style=BOLD)
         if title:
             title = " majority " if bar.is_open else f" {title} "
-            title_x = max(MARGIN - 1, min(x - len(title) // 2, MARGIN + BAR - len(title)))
+            title_x = max(MARGIN - 1, min(x - cells(title) // 2, MARGIN + BAR - cells(title)))
             ink, style = (colour, BOLD) if full or blocked else (palette.muted, 0)
             canvas.text(title_x, y - (2 if high else 1), title, ink, style=style)
 

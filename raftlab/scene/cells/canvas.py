@@ -49,6 +49,10 @@ class Canvas:
                 continue  # it has no cell of its own
             wide = letter >= "\u1100" and east_asian_width(letter) in "WF"
             if 0 <= x < self.width - wide:
+                if not row[x][0]:  # half of a wide letter can't stay
+                    row[x - 1] = (" ", *row[x - 1][1:])
+                if (after := x + 1 + wide) < self.width and not row[after][0]:
+                    row[after] = (" ", *row[after][1:])
                 row[x] = (letter if letter.isprintable() else "·", ink, ground or row[x][2], style)
                 if wide:
                     row[x + 1] = ("", ink, ground or row[x + 1][2], style)
@@ -73,6 +77,8 @@ class Canvas:
                 row = self.rows[y + lines]
                 for place in range(max(0, x), min(self.width, x + width)):
                     letter, ink, ground, _ = row[place]
+                    if letter != " ":
+                        self.text(place, y + lines, " ", ink)  # this removes both halves of a wide letter
                     row[place] = ("▄", ink if letter == "▄" else ground, colour, 0)
         self.fill(x, y, width, lines, colour)
 

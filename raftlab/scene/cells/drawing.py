@@ -2,9 +2,10 @@
 
 from __future__ import annotations
 
-from textwrap import wrap
+import re
 from typing import TYPE_CHECKING, Final
 
+from raftlab.core.widths import cells, cut, wrap
 from raftlab.scene.cells.canvas import BOLD, Canvas, between
 from raftlab.scene.cells.painting import Painting
 from raftlab.scene.cells.palette import hue, palette
@@ -79,7 +80,7 @@ class CellDrawing:
         width, roomy = self.width - 2 * MARGIN, self.height >= 18
         canvas.text(MARGIN, 0, _fitting(scene.sentence, width, 1)[0], self.palette.ink, style=BOLD)
         reason = _fitting(scene.reason, width, 2)
-        if not roomy and not canvas.is_free(MARGIN, 2, len(reason[-1]) + 1):
+        if not roomy and not canvas.is_free(MARGIN, 2, cells(reason[-1]) + 1):
             reason = _fitting(scene.reason, width, 1)
         for y, line in enumerate(reason, 1):
             canvas.text(MARGIN, y, line, self.palette.muted)
@@ -110,7 +111,7 @@ def _fitting(text: str, width: int, lines: int) -> list[str]:
     """Return a text in a few lines. What doesn't fit goes away: whole sentences first."""
     text = text.replace("`", "")
     found = wrap(text, width)
-    while len(found) > lines and ". " in text:
-        text = text[: text.rstrip(".").rindex(". ") + 1]
+    while len(found) > lines and (shorter := re.match(r".*(\.(?= )|。(?=.))", text)):
+        text = shorter[0]
         found = wrap(text, width)
-    return [*found[: lines - 1], found[lines - 1][: width - 1] + "…"] if len(found) > lines else found or [""]
+    return [*found[: lines - 1], cut(found[lines - 1] + "…", width)] if len(found) > lines else found or [""]

@@ -4,11 +4,11 @@ from __future__ import annotations
 
 import re
 from functools import lru_cache
-from textwrap import wrap
 from typing import TYPE_CHECKING, Final
 
 from msgspec.structs import replace
 
+from raftlab.core.widths import cells, cut, padded, wrap
 from raftlab.scene.cells.bars import Bars
 from raftlab.scene.cells.canvas import BOLD, CROWN, UNDERLINE
 from raftlab.scene.cells.palette import hue
@@ -106,7 +106,7 @@ class Painting:
             canvas.text(x, y, f"last {row.last}" if told else row.last, palette.muted)
             return
         index, term = told[1], int(told[2])
-        width = len(index) + len(told[2]) + 4
+        width = len(index) + cells(told[2]) + 4
         canvas.frame(x, y, width, palette.lines[hue(term)], high=self.places.high)
         canvas.text(x, y, told[2], palette.lines[hue(term)], style=_style(term))
         canvas.text(x + width - len(index) - 2, y, index, palette.ink)
@@ -120,7 +120,7 @@ class Painting:
         if len(self.picture.columns) > COLUMNS:
             tag, text = "", str(cell.term)
         start = len(tag) + 1 if tag else int(not filled)
-        while len(text) > width - start and text in SHORTER and not cell.command:
+        while cells(text) > width - start and text in SHORTER and not cell.command:
             text = SHORTER[text]
         lines = _wrapped(text, width - start, self._lines_at(y))
         rim = palette.muted if lost else palette.lines[term]
@@ -132,7 +132,7 @@ class Painting:
         canvas.text(x, y, tag, palette.on_ends[term] if filled else rim, style=_style(cell.term))
         ink = palette.on_fills[term] if filled else palette.muted if lost else palette.ink
         for down, line in enumerate(lines):
-            canvas.text(x + max(start, (width - max(map(len, lines)) + 1) // 2), y + down, line, ink)
+            canvas.text(x + max(start, (width - max(map(cells, lines)) + 1) // 2), y + down, line, ink)
         if lost:
             canvas.text(x + width - 1 - int(high), y - int(high), "×", palette.bad, style=BOLD)
 
@@ -151,13 +151,13 @@ class Painting:
 
     def snapshot(self, x: int, y: int, width: int, text: str, term: int, palette: Palette) -> None:
         """Draw a pressed block: in a log, or on its way."""
-        edges = max(0, min(3, width - len(text) - 1))
+        edges = max(0, min(3, width - cells(text) - 1))
         self.canvas.block(x, y, width, palette.fills[term], high=self.places.high)
         if edges:
             self.canvas.block(x, y, edges, palette.ends[term], high=self.places.high)
             self.canvas.text(x, y, "│" * edges, palette.fills[term])
-        text_x = x + edges + max(0, width - edges - len(text)) // 2
-        self.canvas.text(text_x, y, text[: width - edges], palette.on_fills[term], style=BOLD)
+        text_x = x + edges + max(0, width - edges - cells(text)) // 2
+        self.canvas.text(text_x, y, cut(text, width - edges, ""), palette.on_fills[term], style=BOLD)
 
     # -- nodes ----------------------------------------------------------------------------------------------------
 
@@ -235,7 +235,9 @@ class Painting:
             palette = self.palette.dim(DIM) if is_revealed and not right else self.palette
             ink, ground = (palette.ground, palette.ink) if right else (palette.ink, palette.lit if chosen else "")
             text = f"{'▎' if chosen else ' '}{LETTERS[place]}  {option}"
-            self.canvas.text(MARGIN, y, text[:width].ljust(width), ink, ground, BOLD if right or chosen else 0)
+            self.canvas.text(
+                MARGIN, y, padded(cut(text, width, ""), width), ink, ground, BOLD if right or chosen else 0
+            )
             y += step
 
     def _free_place(self) -> tuple[int, int]:
@@ -258,19 +260,19 @@ class Painting:
         client = self.picture.client
         if client is None or client.node not in self.rows:
             return None
-        name = len(client.name)
+        name = cells(client.name)
         room = self.x(self.rows[client.node]) - 1 - (MARGIN + 1) - LEAST_WAY
         if room <= name + 1:
             return None
         room -= 0 if self.places.high else name + 1
-        words = client.words if len(client.words) <= room else client.words[: room - 1] + "…"
+        words = cut(client.words, room)
         return replace(client, words=words)
 
     def _client(self, client: Client) -> None:
         """Write who asks, with dots to the node."""
         canvas, palette, y = self.canvas, self.palette, self.y[client.node]
         canvas.text(MARGIN, y, client.name, palette.ink, style=BOLD)
-        words_x, words_y = (MARGIN, y + 1) if self.places.high else (MARGIN + len(client.name) + 1, y)
+        words_x, words_y = (MARGIN, y + 1) if self.places.high else (MARGIN + cells(client.name) + 1, y)
         canvas.text(words_x, words_y, client.words, palette.muted)
         start = client_end(client, high=self.places.high)
         canvas.text(start, y, "┈" * (self.x(self.rows[client.node]) - 1 - start), palette.muted)
@@ -280,25 +282,25 @@ class Painting:
         width = self.places.width - 2 * MARGIN
         for place, y in enumerate(self.places.cuts):
             words = " no connection" if place == 0 else ""
-            line = ("━━━ " * width)[: width - len(words)]
+            line = ("━━━ " * width)[: width - cells(words)]
             self.canvas.text(MARGIN, y, line + words, self.palette.bad)
 
 
 def client_end(client: Client, *, high: bool) -> int:
     """Return the first column after a client's name and words. They stand in two lines, or in one."""
-    name, words = len(client.name), len(client.words)
+    name, words = cells(client.name), cells(client.words)
     return MARGIN + 1 + (max(name, words) if high else name + 1 + words)
 
 
 @lru_cache(maxsize=1024)
 def _wrapped(text: str, width: int, most: int) -> list[str]:
     """Return a command in a few lines. A word that is too long breaks after its "="."""
-    if most == 1 and width < len(text) <= LONGEST and " " not in text:
+    if most == 1 and width < len(text) <= LONGEST and text.isascii() and " " not in text:
         return ["…" + text[1 - width :]]  # the value tells such entries apart
     if most > 1:
-        text = " ".join(re.sub("(=+)", r"\1 ", word) if len(word) > width else word for word in text.split())
+        text = " ".join(re.sub("(=+)", r"\1 ", word) if cells(word) > width else word for word in text.split())
     lines = wrap(text, width) or [""]
-    return [*lines[: most - 1], " ".join(lines[most - 1 :])[: width - 1] + "…"] if lines[most:] else lines
+    return [*lines[: most - 1], cut(" ".join(lines[most - 1 :]) + "…", width)] if lines[most:] else lines
 
 
 def _shown(picture: Picture, count: int) -> tuple[int, ...]:

@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
-from textwrap import wrap
 from typing import TYPE_CHECKING
 
+from raftlab.core.widths import cells, cut, wrap
 from raftlab.scene.cells.canvas import BOLD, Canvas
 from raftlab.scene.cells.palette import hue
 from raftlab.scene.cells.places import MARGIN
@@ -39,8 +39,8 @@ class _Table:
             for column, box in enumerate(row):
                 if box.look in ENTRY_LOOKS or column + 1 < len(row):
                     around = 4 if box.look in ENTRY_LOOKS else 1
-                    self.widths[column] = max(self.widths[column], len(box.text) + around)
-        self.bar_words = max((len(box.text) for row in rows for box in row if box.look == "bar"), default=0)
+                    self.widths[column] = max(self.widths[column], cells(box.text) + around)
+        self.bar_words = max((cells(box.text) for row in rows for box in row if box.look == "bar"), default=0)
 
     def draw(self, top: int, cursor: int | None, *, flat: bool) -> None:
         """Paint the rows that there is room for, around the cursor."""
@@ -63,7 +63,7 @@ class _Table:
             top += heights[number]
         hidden = (("↑", first), ("↓", len(heights) - first - room))
         words = "   ".join(f"{arrow} {count} more" for arrow, count in hidden if count > 0)
-        canvas.text(canvas.width - MARGIN - len(words), top, words, self.palette.muted)
+        canvas.text(canvas.width - MARGIN - cells(words), top, words, self.palette.muted)
 
     def _box(self, box: Box, x: int, y: int, width: int, *, lines: int, style: int) -> None:
         canvas, palette, colour = self.canvas, self.palette, hue(box.colour)
@@ -81,6 +81,6 @@ class _Table:
                 canvas.block(x, y, length, palette.fills[colour], high=high)
             x += length + 1
         if box.look in ENTRY_LOOKS:
-            x += (width - len(box.text)) // 2
-        text = box.text if len(box.text) <= room else box.text[: max(0, room - 1)] + "…"
+            x += (width - cells(box.text)) // 2
+        text = cut(box.text, room)
         canvas.text(x, y, text, ink or palette.ink, style=BOLD if box.look == "strong" else style)

@@ -5,6 +5,7 @@ from __future__ import annotations
 from itertools import pairwise
 from typing import TYPE_CHECKING, Final
 
+from raftlab.core.widths import cells
 from raftlab.scene.cells.bars import ballot
 from raftlab.scene.cells.canvas import BOLD
 from raftlab.scene.cells.painting import client_end
@@ -110,8 +111,8 @@ def _width(flight: Flight) -> int:
     """Return how wide the thing that flies is. A voice is as wide as a cell of the bar."""
     if flight.kind == "vote":
         return 4
-    width = max(7 if flight.kind in ("entry", "snapshot") else 4, len(flight.text) + 2)
-    return width + (width - len(flight.text)) % 2  # so the text stands in the middle
+    width = max(7 if flight.kind in ("entry", "snapshot") else 4, cells(flight.text) + 2)
+    return width + (width - cells(flight.text)) % 2  # so the text stands in the middle
 
 
 def _paint(painting: Painting, flight: Flight, x: int, y: int, width: int) -> None:
@@ -124,4 +125,4 @@ def _paint(painting: Painting, flight: Flight, x: int, y: int, width: int) -> No
         ink = palette.muted if flight.kind in ("no", "value") else palette.lines[term]
         canvas.fill(x, y, width, 1, palette.ground)
         canvas.frame(x, y, width, ink, high=high, dashed=flight.kind == "entry")
-        canvas.text(x + (width - len(flight.text)) // 2, y, flight.text, palette.ink, style=BOLD)
+        canvas.text(x + (width - cells(flight.text)) // 2, y, flight.text, palette.ink, style=BOLD)

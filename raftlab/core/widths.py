@@ -1,0 +1,56 @@
+"""Measures, cuts and wraps texts. A Chinese character is two cells wide, and a line can end after most of them."""
+
+from __future__ import annotations
+
+import re
+from textwrap import TextWrapper
+from typing import Any, Final
+from unicodedata import combining, east_asian_width
+
+CHINESE: Final = r"[\u3001-\u9fff\uff01-\uff60]"
+"""A pattern for one Chinese character or punctuation mark."""
+BREAK: Final = rf"(?:(?<={CHINESE})|(?={CHINESE}))(?<![（《「【“‘(\[])(?![，。、；：？！）》」】”’…—,.;:?!)\]%])"
+"""A pattern for a place without a space where a line can end. Punctuation stays with its word."""
+WORD: Final = rf"\S(?:(?!{BREAK})\S)*"
+"""A pattern for what stays on one line."""
+_SECOND_CELL: Final = "\uffff"
+
+
+def cells(text: str) -> int:
+    """Return how many cells of a terminal a text takes."""
+    if text.isascii():
+        return len(text)
+    return sum(1 + (east_asian_width(letter) in "WF") for letter in text if not combining(letter))
+
+
+def cut(text: str, width: int, mark: str = "…") -> str:
+    """Return a text in at most `width` cells. If its end is missing, it has a mark there."""
+    if cells(text) <= width:
+        return text
+    text = text[: max(0, width - len(mark))]
+    while text and cells(text + mark) > width:
+        text = text[:-1]
+    return text + mark
+
+
+def padded(text: str, width: int) -> str:
+    """Return a text with spaces after it, in at least `width` cells."""
+    return text + " " * (width - cells(text))
+
+
+def wrap(text: str, width: int, **options: Any) -> list[str]:
+    """Return a text in lines of at most `width` cells. The options are those of `textwrap.wrap`."""
+    wrapper = TextWrapper if text.isascii() else _CellWrapper
+    return [line.replace(_SECOND_CELL, "") for line in wrapper(width, **options).wrap(text)]
+
+
+class _CellWrapper(TextWrapper):
+    def _split(self, text: str) -> list[str]:
+        words = (word for chunk in super()._split(text) for word in re.split(BREAK, chunk) if word)
+        return ["".join(_SECOND_CELL * (cells(letter) - 1) + letter for letter in word) for word in words]
+
+
+def words_to_read(text: str) -> int:
+    """Return the number of words. Three Chinese characters take as long to read as two English words."""
+    rest, characters = (text, 0) if text.isascii() else re.subn(CHINESE, " ", text)
+    return len(rest.split()) + round(characters * 2 / 3)
