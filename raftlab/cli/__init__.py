@@ -34,6 +34,7 @@ COMMANDS: Final[dict[str, str]] = {
     "why": "Print the chain of causes that led to an event.",
     "export": "Write a trace as a web page, SVG, Mermaid, ShiViz or JSON.",
     "rules": "Print the rules of Raft, and ways to break them.",
+    "break": "Switch a rule of Raft off, and watch what goes wrong.",
     "explore": "Search all runs for the shortest one that breaks Raft.",
     "soak": "Run random clusters with random faults, and check every rule.",
     "bench": "Measure the speed of raftlab on this machine.",
@@ -54,7 +55,7 @@ class LazyGroup(click.Group):
                 return None
             hint = f"Did you mean {close[0]!r}?" if close else "`raftlab --help` lists all commands"
             ctx.fail(f"there is no command {cmd_name!r}. {hint}")
-        module = "import_" if cmd_name == "import" else cmd_name  # Python has its own `import`
+        module = f"{cmd_name}_" if cmd_name in ("import", "break") else cmd_name  # these are words of Python
         command = import_module(f"raftlab.cli.{module}").command
         assert isinstance(command, click.Command), f"raftlab.cli.{module}.command is no click command"
         return command

@@ -86,6 +86,7 @@ class Show:
         *,
         only_lines: bool = False,
         hidden: Collection[str] = (),
+        beats: Sequence[Beat] = (),
     ) -> None:
         if only_lines:
             story = recite(timeline, lines)
@@ -94,7 +95,7 @@ class Show:
         self.timeline = timeline
         self._first_us = timeline.time_of(0)
         self._hidden = tuple(hidden)
-        self.beats = story.beats
+        self.beats = list(beats) or story.beats
         self._director = Director(Stage(timeline, story.commits))
         self._acts: dict[int, Act] = {}
         self._landings: dict[int, list[tuple[int, Picture]]] = {}

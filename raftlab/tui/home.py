@@ -53,7 +53,8 @@ class HomeScreen(Screen[None]):
 
     BINDINGS: ClassVar[list[BindingType]] = [
         shown("enter,l", "learn", "learn", "open the lesson", display="enter"),
-        shown("w", "watch", "watch a cluster", "watch and control a cluster"),
+        shown("w", "watch", "watch", "watch and control a cluster"),
+        shown("b", "break", "break Raft", "switch a rule off, and watch what goes wrong"),
         shown("d", "debug", "debug log files", "step through a trace or log files"),
         hidden("up", "move(-1)", "the lesson above"),
         hidden("down", "move(1)", "the lesson below"),
@@ -217,6 +218,13 @@ class HomeScreen(Screen[None]):
         from raftlab.tui.starting import watch_screen
 
         self.app.push_screen(watch_screen(open_scenario(name)))
+
+    def action_break(self) -> None:
+        """Open the Break Raft room."""
+        from raftlab.session.room import Room
+        from raftlab.tui.room import RoomScreen
+
+        self.app.push_screen(RoomScreen(Room()))
 
     def action_debug(self) -> None:
         """Choose a trace or log files: those that were opened lately, or others."""

@@ -64,6 +64,7 @@ class LearnScreen(Acting):
         shown("space", "do('space')", "play", "pause, or let time run"),
         shown("h", "do('hint')", "hint", "get a hint"),
         shown("e", "report", "report", "after an exam: write a report for your teacher"),
+        shown("g", "game", "game", "find out which rule is off"),
         shown("d", "demo", "real etcd", "see a demonstration on a real etcd"),
         shown("tab", "tab", "other picture", "show the other cluster, or switch between text and picture"),
         shown("t", "do('reset')", "try again", "start this step again"),
@@ -276,6 +277,12 @@ class LearnScreen(Acting):
 
         open_demo(self, self.controls.demos)
 
+    def action_game(self) -> None:
+        from raftlab.session.room import Room
+        from raftlab.tui.room import RoomScreen
+
+        self.app.push_screen(RoomScreen(Room("game")))
+
     def action_report(self) -> None:
         Prompt("Your name for the report:", empty=True).ask(self, self._write_report)
 
@@ -388,6 +395,8 @@ class LearnScreen(Acting):
         action = str(parameters[0]) if action == "do" else action
         if action == "hint":
             return play.hints_left > 0
+        if action == "game":
+            return play.step.game
         if action == "demo":
             return bool(self.controls.demos)
         if action == "report":

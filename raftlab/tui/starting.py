@@ -86,6 +86,16 @@ def home_screen() -> None:
     _run(lambda: screen)
 
 
+def break_raft(name: str) -> None:
+    """Show the Break Raft room. Raise RaftlabError if it has nothing with this name."""
+    from raftlab.session.room import Room
+    from raftlab.tui.room import RoomScreen
+
+    require_size("raftlab break")
+    room = Room(name)
+    _run(lambda: RoomScreen(room))
+
+
 def learn_screen(name: str) -> LearnScreen:
     """A lesson's screen, where the learner left it.
 

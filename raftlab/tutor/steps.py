@@ -61,6 +61,7 @@ class Step(Struct, frozen=True, kw_only=True):
     parameters: tuple[str, ...] = ()
     experiment: bool = False
     real_etcd: tuple[str, ...] = ()  # the names of optional demonstrations, from `lab.demos`
+    game: bool = False  # the step offers the game of the Break Raft room
     beats: tuple[StoryLine, ...] = ()
     tables: tuple[Table, ...] = ()
     offer: tuple[str, ...] = ()
@@ -135,6 +136,11 @@ class ReadStep(Step, frozen=True, kw_only=True):
     """Text beside a cluster that doesn't move."""
 
     kind = "read"
+    optional = ("game",)
+
+    @staticmethod
+    def read(fields: StepFields) -> dict[str, Any]:
+        return {"game": "game" in fields and fields["game"].boolean()}
 
     def is_done(self, right: bool | None) -> bool:
         return True

@@ -116,6 +116,10 @@ class Acting:
         row = tag("div.row", buttons, more, role="group", aria_label="Change the cluster")
         return tag("div.acting", bool(row.children) and row, self._dialog())
 
+    def has_own_keys(self) -> bool:
+        """Return whether a deed with a key in the terminal gets its own button."""
+        return self._step is not None
+
     def _buttons(self) -> Iterator[tuple[str | None, str, Callable[[Menus], None]]]:
         yield from (it[1:] for it in _BUTTONS if self.offers(it[0]))
         if self.offers("propose"):
@@ -125,7 +129,7 @@ class Acting:
             yield "z", "End a pause" if is_paused else "Pause a node", Menus.pause
         deeds = [name for name, deed in DEEDS.items() if self.offers(deed.word)]
         # The text of a lesson names the keys of the terminal. There, all deeds without a key share `m`.
-        others = [it for it in deeds if it not in _KEYS or self._step is None]
+        others = [it for it in deeds if it not in _KEYS or not self.has_own_keys()]
         for name in deeds:
             if name not in others or len(others) == 1:
                 yield _KEYS.get(name, "m"), _capital(DEEDS[name].label), partial(Menus.deed, name=name)

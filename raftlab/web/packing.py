@@ -99,7 +99,11 @@ def _needed(sources: dict[str, bytes]) -> dict[str, str]:
 
 def _pack_of_data(name: str) -> str | None:
     if name.startswith("lessons/"):
-        return "pages" if name.startswith(("lessons/scenarios/", "lessons/lecture/", "lessons/course.")) else None
+        return (
+            "pages"
+            if name.startswith(("lessons/scenarios/", "lessons/lecture/", "lessons/course.", "lessons/break-"))
+            else None
+        )
     if name.startswith("msgspec"):
         return "start" if name.endswith(".so") else None
     return "logs" if name.startswith(_FOR_LOGS) else "pages"

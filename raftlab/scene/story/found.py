@@ -36,21 +36,37 @@ def is_found(timeline: Timeline, stop: int) -> bool:
 
 def found_beats(timeline: Timeline, stop: int) -> list[Beat]:
     """Return the beats of the events before `stop`."""
-    starts = [position for position in range(1, stop) if timeline.event(position).starts_step]
-    steps = [NodeStep(timeline, start, end) for start, end in pairwise([*starts, stop])]
-    steps = [step for step in steps if step.name and not isinstance(step.events[0], e.MessageDropped)]
-    beats: list[Beat] = []
-    for step in steps:
-        _tell(step, beats)
-    for beat in beats:
-        for note in (*beat.facts["notes"], *beat.facts.get("missing", ())):
-            if not beat.reason or len(f"{beat.reason} {note}") <= LONGEST_REASON:
-                beat.reason = f"{beat.reason} {note}".strip()
+    steps = _steps(timeline, 1, stop)
+    beats = _told(steps)
     beats += _mistake(steps, beats)
     for broken in [broken for step in steps for broken in step.all(e.InvariantBroken)][-1:]:
         sentence, facts = f"This run breaks {broken.invariant}.", {"node": broken.node}
         beats.append(Beat("broken", stop - 1, timeline.time_of(stop - 1), facts, 99, sentence, f"{broken.text}."))
     return sorted(beats, key=lambda beat: beat.position)
+
+
+def step_beats(timeline: Timeline, start: int, stop: int) -> list[Beat]:
+    """Return beats that only say what the nodes do. They name no broken rule. No message of this run can be late."""
+    return _told(_steps(timeline, start, stop), is_on_time=True)
+
+
+def _steps(timeline: Timeline, first: int, stop: int) -> list[NodeStep]:
+    starts = [position for position in range(first, stop) if timeline.event(position).starts_step]
+    steps = [
+        NodeStep(timeline, *it) for it in pairwise([*starts, stop]) if any(one.node for one in timeline.events(*it))
+    ]
+    return [step for step in steps if not isinstance(step.events[0], e.MessageDropped)]
+
+
+def _told(steps: list[NodeStep], *, is_on_time: bool = False) -> list[Beat]:
+    beats: list[Beat] = []
+    for step in steps:
+        _tell(step, beats, is_on_time=is_on_time)
+    for beat in beats:
+        for note in (*beat.facts["notes"], *beat.facts.get("missing", ())):
+            if not beat.reason or len(f"{beat.reason} {note}") <= LONGEST_REASON:
+                beat.reason = f"{beat.reason} {note}".strip()
+    return beats
 
 
 class NodeStep:
@@ -79,7 +95,7 @@ class NodeStep:
         return Beat(kind, self.last, self.at_us, facts, 99, sentence)
 
 
-def _tell(step: NodeStep, beats: list[Beat]) -> None:
+def _tell(step: NodeStep, beats: list[Beat], *, is_on_time: bool) -> None:
     """Add the beats of a step. A request that arrives at once belongs to the beat that sends it."""
     first = step.events[0]
     if not isinstance(first, e.MessageReceived):
@@ -93,8 +109,8 @@ def _tell(step: NodeStep, beats: list[Beat]) -> None:
             beats[-1].position, beats[-1].at_us = step.last, step.at_us
             beats[-1].facts["arrivals"].append(step.start)
             beats[-1].facts["notes"] += notes
-        elif notes or is_copy or isinstance(first.message, _REQUESTS):
-            is_late = bool(beats) and cause < beats[-1].facts["start"]
+        elif notes or is_copy or (isinstance(first.message, _REQUESTS) and not is_on_time):
+            is_late = not is_on_time and bool(beats) and cause < beats[-1].facts["start"]
             beats.append(step.beat(_arrival(first, is_copy=is_copy, is_late=is_late), *notes, arrivals=[step.start]))
     beats += _results(step)
 
@@ -107,6 +123,8 @@ def _own_step(step: NodeStep) -> tuple[str, ...]:
     for asked in step.all(e.ClientAsked):
         if asked.reads:
             return (f"A client asks {name} for `{asked.text}`.",)
+        if not step.stored():
+            return (f"A client sends `{asked.text}` to {name}, but {name} doesn't store it.",)
         if step.all(e.RetryDue):
             return (f"The client repeats `{asked.text}`. {name} stores it again.",)
         return (f"{name} gets `{asked.text}` from a client, and stores it.",)

@@ -7,9 +7,10 @@ PAGES: Final = {
     "learn": "learn",
     "watch": "watch",
     "present": "present",
+    "break": "room",
     "debug": "debug",
     "check": "check",
 }
 """The first part of an address, and its module. A module is loaded when somebody opens its page."""
 
-MENU: Final = {"learn": "Learn", "watch": "Watch", "debug": "Debug", "check": "Your own Raft"}
+MENU: Final = {"learn": "Learn", "watch": "Watch", "break": "Break", "debug": "Debug", "check": "Your own Raft"}

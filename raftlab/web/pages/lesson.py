@@ -165,6 +165,8 @@ class LessonPage(Page):
         for key, label, action, is_shown in others:
             if is_shown:
                 yield button(label, partial(self._do, action), data_keys=key, id=f"key-{key}")
+        if play.step.game:
+            yield tag("a.button", "Play the game", href="#/break/game", data_keys="g")
 
     def _do(self, action: Callable[[], None]) -> None:
         """Do something that can change the cluster. An open question would be about its old state."""

@@ -1,0 +1,146 @@
+# The Break Raft room (docs/break-raft.md). Each rule has the name of its broken variant.
+symptoms:
+  Election Safety: One term gets two leaders.
+  Leader Completeness: A new leader doesn't have a committed entry.
+  Log Matching: Two logs have the same entry, but they differ before it.
+  State Machine Safety: Two nodes apply different commands at the same index.
+  Linearizable Read: A client reads an old value.
+  Liveness: The data stays right, but many commands fail.
+
+groups:
+  "Switch off a rule of elections":
+    [vote-twice, forget-vote-at-restart, count-vote-twice, stand-without-raising-term, lead-on-in-higher-term, vote-without-comparing]
+  "Switch off a rule of the log":
+    [append-without-comparing, truncate-without-conflict, commit-past-message, acknowledge-past-message, commit-old-term-by-counting, acknowledge-before-fsync]
+
+rules:
+  vote-twice:
+    title: Vote only once
+    sentence: A node votes for only one candidate in a term.
+    protects: Election Safety
+    why: Two majorities always have a common node. If this node votes only once, only one candidate can win the term.
+  forget-vote-at-restart:
+    title: Remember the vote
+    sentence: A node still knows its vote after a restart.
+    protects: Election Safety
+    why: A node can restart in the middle of a term. If it forgets its vote, it can help a second candidate to win. So the vote must be on disk.
+  count-vote-twice:
+    title: Count each voter once
+    sentence: A candidate counts the voters, not their messages.
+    protects: Election Safety
+    why: The network can deliver a message twice. If a candidate counts both copies, it can win without a majority. Then another candidate can win, too.
+  stand-without-raising-term:
+    title: Start a new term
+    sentence: A node raises its term when it starts an election.
+    protects: Election Safety
+    why: A candidate votes for itself. Perhaps it has already voted in its old term. In a new term, its vote is still free.
+  lead-on-in-higher-term:
+    title: Step down
+    sentence: A leader becomes a follower when it sees a higher term.
+    protects: Election Safety
+    why: A leader has won the votes of only one term. Another node can win the higher term. So the old leader must step down.
+  vote-without-comparing:
+    title: Compare logs before a vote
+    sentence: A node doesn't vote for a candidate whose log is behind.
+    protects: Leader Completeness
+    why: A majority has each committed entry. So a candidate needs a vote from a node with this entry. If the candidate doesn't have the entry, this node refuses.
+  append-without-comparing:
+    title: Check the entry before
+    sentence: A follower stores entries only after a matching entry.
+    protects: Log Matching
+    why: A follower can still have entries from an old leader. The check finds them, and the new leader replaces them. Without the check, they stay in the log.
+  truncate-without-conflict:
+    title: Delete only after a conflict
+    sentence: A follower deletes entries only if the leader sends different ones.
+    protects: Leader Completeness
+    why: A message with fewer entries can simply be late. Perhaps the leader has already committed the later entries. So the follower must keep them.
+  commit-past-message:
+    title: Commit only checked entries
+    sentence: A follower commits only as far as its log matches the leader's log.
+    protects: State Machine Safety
+    why: The leader's commit index is only a number. A follower can have another entry at this index. So the follower must compare the logs first.
+  acknowledge-past-message:
+    title: Confirm only checked entries
+    sentence: A follower confirms entries only up to the end of the leader's message.
+    protects: Leader Completeness
+    why: A follower's later entries can differ from the leader's. If it confirms them, the leader counts copies that don't exist. Then the leader commits without a majority.
+  commit-old-term-by-counting:
+    title: Count only in your own term
+    sentence: A leader commits an older entry only together with one of its own term.
+    protects: Leader Completeness
+    why: Voters first compare the terms of the last entries. So a node without an old entry can win, even if a majority has this entry. When a majority stores an entry of the leader's own term, such a node can't win.
+  acknowledge-before-fsync:
+    title: Save before you answer
+    sentence: A node confirms entries and sends votes only after they are on disk.
+    protects: Leader Completeness
+    why: A leader commits an entry when a majority has confirmed it. But a crash deletes a copy that is only in memory. Then the nodes without the entry can be a majority.
+  change-before-own-commit:
+    title: Commit before a membership change
+    sentence: A new leader commits an entry of its term before it adds or removes a voter.
+    protects: Leader Completeness
+    why: An old leader can have started another change. Then the two lists of voters can have majorities without a common node. After a commit in the new term, that other change can't win.
+  read-at-once:
+    title: Ask before a read
+    sentence: A leader answers a read only if a majority still follows it.
+    protects: Linearizable Read
+    why: A leader that is cut off doesn't know about a new leader. So its data can be old. Answers from a majority prove that it still led when the read arrived.
+  no-pre-vote:
+    title: Ask before an election
+    sentence: With PreVote, a node starts an election only if a majority would vote for it.
+    protects: Liveness
+    why: A node that can't hear the leader starts elections. Its higher term makes a healthy leader step down. With PreVote, the node keeps its term until a majority says yes.
+
+famous:
+  double-vote:
+    title: The double vote
+    variant: forget-vote-at-restart
+    about: A program keeps its vote only in memory. All goes well until a restart.
+  figure-8:
+    title: Figure 8
+    variant: commit-old-term-by-counting
+    about: A majority has an entry. Is it safe? The Raft paper has a surprise.
+  stale-read:
+    title: The stale read
+    variant: read-at-once
+    about: A read changes nothing. So why can't the leader answer alone?
+  membership-2015:
+    title: The membership bug of 2015
+    variant: change-before-own-commit
+    about: Even the author of Raft missed this rule. He added it in 2015.
+  partition-2020:
+    title: The partial partition of 2020
+    variant: no-pre-vote
+    about: At Cloudflare, the network partly failed. Here you see a similar fault.
+
+# The game. A move is a word of `MOVES` in session/room/game.py, and a node. `finds` is a rule that can be off.
+experiments:
+  - title: A node that missed an entry
+    question: Can n3 become the leader without `x=1`?
+    moves: [elect n1, cut n3, write n1, cut n1, elect n3]
+    finds: vote-without-comparing
+    hint: Look at the logs of n2 and n3. Should n2 vote for n3?
+  - title: A restart between two elections
+    question: Can n3 win term 1 after n2 has restarted?
+    moves: [cut n3, elect n1, crash n2, restart n2, cut n1, elect n3]
+    finds: forget-vote-at-restart
+    hint: n2 votes twice. Does n2 also do this without a restart?
+  - title: Two candidates
+    question: Can n1 and n3 both win term 1?
+    moves: [cut n3, elect n1, cut n1, elect n3]
+    finds: vote-twice
+    hint: No node restarts. Which candidates get a vote from n2?
+  - title: A leader that is cut off
+    question: What does the old leader n1 tell a client?
+    moves: [elect n1, write n1, cut n1, elect n2, write n2, read n1]
+    finds: read-at-once
+    hint: n1 reaches no other node. Should n1 answer the client?
+  - title: A second election
+    question: What does the leader n1 do when it hears from a new leader?
+    moves: [elect n1, cut n1, elect n2, heal all, write n2]
+    finds: lead-on-in-higher-term
+    hint: n1 has won only term 1. What is its role in term 2?
+  - title: An entry from an old leader
+    question: What happens to an entry that only n1 has?
+    moves: [elect n1, cut n1, write n1, elect n2, write n2, crash n2, restart n2, elect n3, heal all, write n3]
+    finds: append-without-comparing
+    hint: Compare entry 1 on n1 and on n3. Should n1 store entry 2 after it?

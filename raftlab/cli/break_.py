@@ -1,0 +1,19 @@
+"""`raftlab break`: the Break Raft room."""
+
+from __future__ import annotations
+
+import click
+
+from raftlab.core.errors import RaftlabError
+
+
+@click.command(epilog="\b\nExamples:\n  raftlab break\n  raftlab break figure-8\n  raftlab break game")
+@click.argument("name", default="")
+def command(name: str) -> None:
+    """Switch a rule of Raft off, and watch what goes wrong. In the game, you find out which rule is off."""
+    from raftlab.tui.starting import break_raft
+    from raftlab.tui.terminal import has_terminal
+
+    if not has_terminal():
+        raise RaftlabError("`raftlab break` needs a terminal. `raftlab explore` prints its answer as plain text")
+    break_raft(name)

@@ -1,0 +1,73 @@
+"""The Break Raft room: switch a rule off and see what breaks, or find the rule that is off. It knows no display."""
+
+from __future__ import annotations
+
+from random import sample
+
+from raftlab.core.errors import RaftlabError
+from raftlab.session.room.content import content
+from raftlab.session.room.game import Game, suspects
+from raftlab.session.room.panel import Offer, Panel, paragraphs
+from raftlab.session.room.trial import Trial
+
+__all__ = ["Offer", "Panel", "Room"]
+
+
+class Room:
+    """A display draws `panel()`, calls `take` with the chosen offer, and calls `tick` while the room `is_moving`."""
+
+    def __init__(self, name: str = "") -> None:
+        self.game = Game(sample(suspects(), len(suspects())))
+        self.trial: Trial | None = None
+        self.open(name)
+
+    def open(self, name: str) -> None:
+        """Open "game", a famous mistake, a rule, or "" for the list. Raise RaftlabError for other names."""
+        if famous := content().famous.get(name):
+            self.trial = Trial(famous.variant, famous.title, famous.about)
+        elif rule := content().rules.get(name):
+            self.trial = Trial(name, rule.title)
+        elif name in ("", "game"):
+            self.trial = None
+        else:
+            raise RaftlabError("Break Raft has nothing with this name. Try `game` or `figure-8`.")
+        self.name = name
+
+    def panel(self) -> Panel:
+        """Return what is to be seen now."""
+        return self.trial.panel() if self.trial else self.game.panel() if self.name else _entrance()
+
+    def take(self, offer: Offer) -> None:
+        """Do what an offer says."""
+        if isinstance(offer.then, str):
+            self.open(offer.then)
+        else:
+            offer.then()
+
+    def is_moving(self) -> bool:
+        """Return whether a search works, or a picture moves."""
+        player = self.panel().player
+        return player.moving if player else bool(self.trial and self.trial.is_searching)
+
+    def tick(self, elapsed_ms: float) -> None:
+        """Move the picture, or search for a short moment."""
+        if player := self.panel().player:
+            player.tick(elapsed_ms)
+        elif self.trial and self.trial.is_searching:
+            self.trial.work()
+
+
+def _entrance() -> Panel:
+    about = "One rule is secretly off. Try experiments on a cluster, and find the rule."
+    options = [Offer("Which rule is off?", "game", "g", about, "10 minutes", "game", "Play the game")]
+    for name, it in content().famous.items():
+        options.append(Offer(it.title, name, note=it.about, look="famous", group="See a famous mistake"))
+    for group, names in content().groups.items():
+        for name in names:
+            rule = content().rules[name]
+            options.append(Offer(rule.title, name, "", rule.sentence, f"protects {rule.protects}", "switch", group))
+    text = paragraphs(
+        "Why does Raft need each of its rules? Switch one off, and raftlab searches for a run that goes wrong.",
+        "The switches are rules from Figure 2 of the Raft paper.",
+    )
+    return Panel("entrance", "Break Raft", text, options=options)

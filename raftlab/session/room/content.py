@@ -1,0 +1,53 @@
+"""The rules, the famous mistakes and the experiments of the room, from lessons/break-raft.yaml."""
+
+from __future__ import annotations
+
+from functools import cache
+
+import msgspec
+from msgspec import Struct
+
+from raftlab.content import data_path
+
+
+class Switch(Struct, frozen=True):
+    """A rule that can be off. Without it, the search finds a run that breaks the guarantee in `protects`."""
+
+    title: str
+    sentence: str
+    protects: str
+    why: str
+
+
+class Famous(Struct, frozen=True):
+    """A well-known mistake."""
+
+    title: str
+    variant: str
+    about: str
+
+
+class Recipe(Struct, frozen=True):
+    """An experiment of the game. Its moves break a guarantee with the variant in `finds`."""
+
+    title: str
+    question: str
+    moves: tuple[str, ...] = ()
+    finds: str = ""
+    hint: str = ""
+
+
+class Content(Struct, frozen=True):
+    """`symptoms` says what you see when a guarantee breaks. `groups` and `rules` use the names of variants."""
+
+    symptoms: dict[str, str]
+    groups: dict[str, list[str]]
+    rules: dict[str, Switch]
+    famous: dict[str, Famous]
+    experiments: list[Recipe]
+
+
+@cache
+def content() -> Content:
+    """Return all that the room offers."""
+    return msgspec.yaml.decode(data_path("lessons", "break-raft.yaml").read_bytes(), type=Content)

@@ -1,0 +1,188 @@
+"""The game: one rule is secretly off. The player acts on a cluster, sees what the nodes do, and names the rule."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Sequence
+from functools import partial
+from typing import Final
+
+from raftlab.core.commands import AnyCommand, Crash, Heal, Partition, Propose, Read, Restart, SetTimer
+from raftlab.core.errors import CommandError
+from raftlab.core.model import Cluster
+from raftlab.session.room.content import Recipe, content
+from raftlab.session.room.panel import Offer, Panel, is_last, paragraphs, step_on
+from raftlab.session.room.secret_run import NODES, SecretRun
+
+ALLOWED: Final = ("timer", "propose", "read", "partition", "heal", "crash", "restart")
+"""The words of the commands that a player can give."""
+MOVES: Final[dict[str, tuple[str, Callable[[str, str], AnyCommand]]]] = {
+    "elect": ("Start an election on {node}", lambda node, _: SetTimer(node, 0)),
+    "cut": ("Cut off only {node}", lambda node, _: Partition(((node,), tuple(it for it in NODES if it != node)))),
+    "heal": ("Repair all links", lambda _, __: Heal()),
+    "write": ("Send `{text}` to {node}", lambda node, text: Propose(text, node)),
+    "read": ("Ask {node} for `x`", lambda node, _: Read("x", node)),
+    "crash": ("Crash {node}", lambda node, _: Crash(node)),
+    "restart": ("Restart {node}", lambda node, _: Restart(node)),
+}
+_OWN: Final = Recipe("Your own experiment", "You decide everything. Can you make something go wrong?")
+_LEAVE: Final = Offer("Leave", "", "L")  # not `escape`: one press too many must not end the game
+
+
+def suspects() -> list[str]:
+    """Return the variants that the game can choose."""
+    return [name for name in content().rules if any(it.finds == name for it in content().experiments)]
+
+
+def moves_of(recipe: Recipe) -> list[tuple[str, AnyCommand]]:
+    """Return the words and the command of each move."""
+    moves, writes = [], 0
+    for word, node in map(str.split, recipe.moves):
+        writes += word == "write"
+        label, command = MOVES[word]
+        moves.append((label.format(node=node, text=f"x={writes}"), command(node, f"x={writes}")))
+    return moves
+
+
+class Game:
+    """`secrets` has the broken variant of each round. `panel()` returns what is to be seen now."""
+
+    run: SecretRun
+
+    def __init__(self, secrets: Sequence[str]) -> None:
+        self._secrets = list(secrets)
+        self._begin()
+
+    def _begin(self) -> None:
+        self._secret = self._secrets.pop(0)
+        self._secrets.append(self._secret)
+        self._results: dict[Recipe, str] = {}
+        self._wrong: set[str] = set()
+        self._hints = 0
+        self._try(_OWN)
+        self._show(self._experiments)
+
+    def _show(self, panel: Callable[[], Panel]) -> None:
+        self.panel, self._news = panel, ""
+
+    # -- what the player does -----------------------------------------------------------------------------------------
+
+    def cluster(self) -> Cluster:
+        """Return the cluster after the last command."""
+        return self.run.player.lane.state()
+
+    def hold(self) -> None:
+        """Show the moment at which the next command happens."""
+        self.run.player.go(len(self.run.player.show.beats))
+
+    def give(self, command: AnyCommand) -> None:
+        """Carry out a command. If it raises a CommandError, nothing has changed."""
+        if self.run.broken:
+            raise CommandError("This run has already gone wrong. Undo your last action, or try another experiment.")
+        self.run, self._news = SecretRun(self._secret, [*self.run.commands, command]), ""
+        left = self._moves_left()
+        if self.run.broken or left == []:
+            self._results[_OWN if left is None else self._recipe] = self.run.broken
+
+    def _moves_left(self) -> list[tuple[str, AnyCommand]] | None:
+        """Return the rest of the experiment. None: the player has done something else."""
+        moves, given = moves_of(self._recipe), self.run.commands
+        return moves[len(given) :] if moves and [it for _, it in moves[: len(given)]] == given else None
+
+    def _try(self, recipe: Recipe) -> None:
+        self._recipe, self.run = recipe, SecretRun(self._secret, [])
+        self._show(self._running)
+
+    def _undo(self) -> None:
+        self.run = SecretRun(self._secret, self.run.commands[:-1])
+        self.hold()
+
+    def _hint(self) -> None:
+        number, recipe = _recipe_for(self._secret)
+        symptom = content().symptoms[content().rules[self._secret].protects]
+        hints = (
+            f"**Hint 1 of 3:** Look for this problem. {symptom}",
+            f"**Hint 2 of 3:** Try experiment {number}.",
+            f"**Hint 3 of 3:** Watch the end of experiment {number}. {recipe.hint}",
+        )
+        self._news, self._hints = hints[self._hints % len(hints)], self._hints + 1
+
+    def _guess(self, variant: str) -> None:
+        number, recipe = _recipe_for(variant)
+        if variant == self._secret:
+            self.run = SecretRun(variant, [command for _, command in moves_of(recipe)])
+            self.hold()
+            self._show(self._won)
+            return
+        self._wrong.add(variant)
+        if SecretRun(self._secret, [command for _, command in moves_of(recipe)]).broken:
+            self._news = f"**Not yet.** Experiment {number} does go wrong, but a shorter experiment goes wrong, too."
+        else:
+            self._news = f"**Not yet.** The nodes follow this rule. You can see it in experiment {number}."
+
+    # -- what the player sees -----------------------------------------------------------------------------------------
+
+    def _help(self) -> list[Offer]:
+        return [Offer("Name the rule", partial(self._show, self._guessing), "n"), Offer("Hint", self._hint, "h")]
+
+    def _back(self) -> Offer:
+        return Offer("Experiments", partial(self._show, self._experiments), "escape")
+
+    def _experiments(self) -> Panel:
+        options = []
+        for number, recipe in enumerate([*content().experiments, _OWN], 1):
+            offer = partial(Offer, recipe.title, partial(self._try, recipe), str(number), recipe.question)
+            if broken := self._results.get(recipe):
+                options.append(offer(f"broke {broken}", "bad"))
+            else:
+                options.append(offer("nothing went wrong", "good") if recipe in self._results else offer())
+        text = paragraphs(
+            "All 3 nodes ignore the same rule of Raft. With all rules, no experiment would go wrong.",
+            "1. Try experiments until one goes wrong.\n2. Look at what the nodes did.\n3. Name the rule.",
+        )
+        buttons, heading = [*self._help(), _LEAVE], "Choose an experiment"
+        return Panel("experiments", "Which rule is off?", text, self._news, buttons, None, heading, options)
+
+    def _running(self) -> Panel:
+        player, left, news = self.run.player, self._moves_left(), ""
+        recipe = _OWN if left is None else self._recipe
+        name, hint = self._help()
+        if not is_last(player):
+            buttons = [Offer("Next", partial(step_on, player), "enter"), name]
+        elif self.run.broken:
+            news = "**Something went wrong.** Which node made a mistake? You can go back and look."
+            buttons = [Offer(name.label, name.then, "enter n")]
+        elif left:
+            buttons = [Offer(left[0][0], partial(self.give, left[0][1]), "enter"), name]
+        elif left is None:
+            buttons = [name]
+        else:
+            news = "**Nothing went wrong.** This run breaks no guarantee of Raft."
+            buttons = [Offer("Try another experiment", self._back().then, "enter"), name]
+        if self.run.commands:
+            buttons += [Offer("Back", player.back, "left"), Offer("Undo", self._undo, "u")]
+        buttons += [hint, self._back()]
+        return Panel(
+            "running", recipe.title, recipe.question, paragraphs(news, self._news), buttons, player=player, can_act=True
+        )
+
+    def _guessing(self) -> Panel:
+        options = []
+        for number, name in enumerate(suspects(), 1):
+            rule = content().rules[name]
+            offer = partial(Offer, rule.title, partial(self._guess, name), str(number), rule.sentence)
+            options.append(offer("this rule is on", "good") if name in self._wrong else offer())
+        seen = [f"- {content().symptoms.get(name, name)} ({it.title})" for it, name in self._results.items() if name]
+        text = paragraphs("You have found this:", "\n".join(seen)) if seen else "No experiment has gone wrong yet."
+        buttons, heading = [self._help()[1], self._back()], "Which rule do the nodes ignore?"
+        return Panel("guessing", "Name the rule", text, self._news, buttons, None, heading, options)
+
+    def _won(self) -> Panel:
+        rule = content().rules[self._secret]
+        news, buttons = f"**Why the rule exists:** {rule.why}", [Offer("Play again", self._begin, "enter"), _LEAVE]
+        return Panel(
+            "won", "You found it!", "**That is right.**", news, buttons, (rule.sentence, False), player=self.run.player
+        )
+
+
+def _recipe_for(variant: str) -> tuple[int, Recipe]:
+    return next(it for it in enumerate(content().experiments, 1) if it[1].finds == variant)

@@ -1,0 +1,64 @@
+"""What the room shows at one moment. The terminal and the site only draw it."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Sequence
+from typing import Literal
+
+from msgspec import Struct
+
+from raftlab.session.player import Player
+
+
+class Offer(Struct, frozen=True):
+    """Something to choose. `then` is a function, or a name for `Room.open`. `badge` is a short fact beside it."""
+
+    label: str
+    then: Callable[[], object] | str
+    key: str = ""
+    note: str = ""
+    badge: str = ""
+    look: Literal["plain", "switch", "famous", "game", "good", "bad"] = "plain"
+    group: str = ""
+
+
+class Panel(Struct, frozen=True):
+    """Words and `buttons`, beside one of these: `options`, the `bars` of a search, or the picture of a `player`.
+
+    `id` changes when a display must move its cursor. `text` and `news` are Markdown, and `news` matters more.
+    `switch` is a rule's sentence, and whether the rule is on. `heading` is above the options or the bars.
+    With `can_act`, the game takes commands.
+    """
+
+    id: str
+    title: str
+    text: str = ""
+    news: str = ""
+    buttons: Sequence[Offer] = ()
+    switch: tuple[str, bool] | None = None
+    heading: str = ""
+    options: Sequence[Offer] = ()
+    bars: Sequence[tuple[str, int]] = ()
+    player: Player | None = None
+    can_act: bool = False
+
+    @property
+    def goes_on(self) -> bool:
+        """Whether the main button continues a run. Then the right arrow presses it, too."""
+        return self.player is not None and (not is_last(self.player) or not self.news)
+
+
+def paragraphs(*texts: str) -> str:
+    """Return Markdown with a paragraph for each text that isn't empty."""
+    return "\n\n".join(filter(None, texts))
+
+
+def is_last(player: Player) -> bool:
+    """Return whether a player shows its last beat."""
+    return player.beat == len(player.show.beats) - 1
+
+
+def step_on(player: Player) -> None:
+    """Play the next beat, even if this one still moves."""
+    player.finish()
+    player.next()

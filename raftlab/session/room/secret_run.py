@@ -1,0 +1,80 @@
+"""A cluster with a secret broken rule. Its story says what the nodes do, but never which rule is off."""
+
+from __future__ import annotations
+
+from typing import Final
+
+from msgspec.structs import replace
+
+from raftlab.core.commands import AnyCommand, Heal, Partition
+from raftlab.core.errors import CommandError, ScenarioError
+from raftlab.core.events import InvariantBroken
+from raftlab.core.scenario import Scenario
+from raftlab.core.settings import LinkModel, Parameters
+from raftlab.explore import GUARANTEES
+from raftlab.scene.scene import Show
+from raftlab.scene.story import Beat
+from raftlab.scene.story.found import step_beats
+from raftlab.session.lane import Lane
+from raftlab.session.player import Player
+
+NODES: Final = ("n1", "n2", "n3")
+MOST_COMMANDS: Final = 40
+_MOST_EVENTS: Final = 10_000
+_TURN_US: Final = 1_000_000
+_NEVER_US: Final = 100 * _TURN_US
+_TIMERS: Final = Parameters(
+    heartbeat_interval_us=_NEVER_US, election_timeout_min_us=3 * _NEVER_US, election_timeout_max_us=4 * _NEVER_US
+)
+_CLUSTER: Final = Scenario("game", nodes=NODES, parameters=_TIMERS, link=LinkModel(10_000, 0))
+
+
+class SecretRun:
+    """The run after some commands. `player` starts at the last command. `broken` is the first broken guarantee, or "".
+
+    Raises:
+        CommandError: the last command isn't possible.
+    """
+
+    def __init__(self, variant: str, commands: list[AnyCommand]) -> None:
+        if len(commands) > MOST_COMMANDS:
+            raise CommandError(f"An experiment can have at most {MOST_COMMANDS} actions. Start a new one.")
+        self.commands, self.broken = commands, ""
+        lane = Lane.begin(replace(_CLUSTER, off=(variant,)))
+        timeline, start = lane.timeline, 0
+        beats = [_beat(lane, "The 3 nodes wait for you.", "In this game, no timer runs out by itself.")]
+        for number, command in enumerate(commands, 1):
+            start = len(timeline)
+            _give(lane, command, number * _TURN_US)
+            events = enumerate(timeline.events(start), start)
+            broken = [(at, it) for at, it in events if isinstance(it, InvariantBroken) and it.invariant in GUARANTEES]
+            stop = broken[0][0] + 1 if broken else len(timeline)
+            beats += step_beats(timeline, start, stop) or [_beat(lane, _quiet_words(command))]
+            if broken:
+                at, it = broken[0]
+                self.broken, sentence = it.invariant, f"This run breaks {it.invariant}."
+                beats.append(Beat("broken", at, it.at_us, {"node": it.node}, 0, sentence, f"{it.text}."))
+                break
+        self.player = Player(lane, Show(timeline, beats=beats))
+        self.player.go(sum(it.position < start for it in beats) - 1)
+        self.player.next()
+
+
+def _give(lane: Lane, command: AnyCommand, at_us: int) -> None:
+    try:
+        lane.do(command, at_us)
+        lane.run_limited(at_us + _TURN_US - 1, _MOST_EVENTS)
+    except (AssertionError, ScenarioError):
+        raise CommandError("With this broken rule, a node gets into an impossible state. Try something else.") from None
+    lane.position = len(lane.timeline) - 1
+
+
+def _beat(lane: Lane, sentence: str, reason: str = "") -> Beat:
+    return Beat("own", lane.position, lane.now_us, {}, 0, sentence, reason)
+
+
+def _quiet_words(command: AnyCommand) -> str:
+    """Return the sentence for a command that no node answers."""
+    if isinstance(command, Partition):
+        return f"{min(command.groups, key=len)[0]} is cut off from the other two nodes."
+    return "All links work again." if isinstance(command, Heal) else "Nothing changes."

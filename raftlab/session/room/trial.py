@@ -1,0 +1,121 @@
+"""One rule is off: predict what breaks, search, watch the run, and read why the rule exists."""
+
+from __future__ import annotations
+
+from functools import partial
+from time import monotonic
+from typing import Final
+
+from raftlab.explore import AllRuns, Exploration, Result, default_limits, explore, needs_clocks
+from raftlab.scene.scene import Show
+from raftlab.session.lane import Lane
+from raftlab.session.player import Player
+from raftlab.session.room.content import content
+from raftlab.session.room.panel import Offer, Panel, is_last, paragraphs, step_on
+
+SLICE_S: Final = 0.04
+"""After so much work, the search lets the display answer keys."""
+MOST_STATES: Final = 1_000_000
+"""A phone has little memory."""
+_LEAVE: Final = Offer("All rules", "", "escape")
+
+
+class Trial:
+    """The way through one broken variant. At its end, the same search can check the true rule."""
+
+    def __init__(self, variant: str, title: str, about: str = "") -> None:
+        self._variant, self._rule, self._title, self._about = variant, content().rules[variant], title, about
+        self._guess = self._broken = ""
+        self._search: Exploration | None = None
+        self._player: Player | None = None
+        self.result: Result | None = None
+        self.is_searching = self._is_on = False
+
+    def work(self) -> None:
+        """Search for a short moment."""
+        search, until = self._search, monotonic() + SLICE_S
+        assert search is not None
+        while self.is_searching:
+            search.advance(10)
+            if search.done or search.progress().distinct >= MOST_STATES:
+                self.result, self.is_searching = search.result(), False
+            elif monotonic() >= until:
+                return
+
+    def _predict(self, guess: str) -> None:
+        self._guess, self._search, self.is_searching = guess, explore((self._variant,)), True
+
+    def _pause(self) -> None:
+        self.is_searching = not self.is_searching
+
+    def _watch(self) -> None:
+        assert self.result is not None
+        assert self.result.timeline is not None
+        show, self._broken = Show(self.result.timeline), self.result.property or ""
+        self._player = Player(Lane(show.timeline), show)
+        self._player.start()
+
+    def _switch_on(self) -> None:
+        self._search = explore((), default_limits((self._variant,)))
+        self.result = None
+        self.is_searching = self._is_on = True
+
+    def _switch_off(self) -> None:
+        self.is_searching = self._is_on = False
+
+    def panel(self) -> Panel:
+        """Return what is to be seen now."""
+        if self._player and not self._is_on:
+            return self._story(self._player)
+        if self._search:
+            return self._searching(self._search)
+        options = [
+            Offer(symptom, partial(self._predict, name), str(number))
+            for number, (name, symptom) in enumerate(content().symptoms.items(), 1)
+        ]
+        text = paragraphs(self._about, "The nodes now ignore this rule. First you predict, and then raftlab searches.")
+        heading = "What will go wrong?"
+        return Panel("predict", self._title, text, "", [_LEAVE], self._switch(), heading, options)
+
+    def _switch(self) -> tuple[str, bool]:
+        return self._rule.sentence, self._is_on
+
+    def _searching(self, search: Exploration) -> Panel:
+        result, progress = self.result, search.progress()
+        if isinstance(search, AllRuns):
+            text = "raftlab tries runs of 1 step, then of 2 steps, and so on. A bar counts new states of the cluster."
+            counts = search.search.levels[1:]
+            counts.append(progress.distinct - 1 - sum(counts))
+            bars = [(f"Step {step}", count) for step, count in enumerate(counts, 1) if count]
+        else:
+            text, bars = "This rule needs clocks, so raftlab tries random faults.", [("Runs", progress.runs or 0)]
+        if result is None:
+            news = "**raftlab is searching.**" if self.is_searching else "**The search is paused.**"
+            buttons = [Offer("Pause" if self.is_searching else "Go on", self._pause, "enter"), _LEAVE]
+        elif result.found:
+            news = "**raftlab has found a run that goes wrong.**"
+            if result.complete:
+                news = paragraphs(news, "No shorter run goes wrong within the limits of this search.")
+            buttons = [Offer("Watch the run", self._watch, "enter"), _LEAVE]
+        else:
+            text, news = "", paragraphs(f"**{result.sentences[0]}**", " ".join(result.sentences[1:]))
+            buttons = [Offer("Break another rule", "", "enter"), _LEAVE]
+        if self._is_on:
+            buttons.insert(1, Offer("Back", self._switch_off, "left"))
+        stage = "searching" if result is None else "searched"
+        return Panel(stage, self._title, text, news, buttons, self._switch(), progress.words(), bars=bars)
+
+    def _story(self, player: Player) -> Panel:
+        symptoms = content().symptoms
+        text, news = f"Your prediction: {symptoms[self._guess]}", ""
+        main = Offer("Next", partial(step_on, player), "enter")
+        if is_last(player):
+            found = self._broken
+            verdict = "**You were right.**" if found == self._guess else "**This run shows another problem.**"
+            text = f"{verdict} {symptoms.get(found, '')}"
+            news = f"**Why the rule exists:** {self._rule.why}"
+            main = Offer("Search with the rule on", self._switch_on, "enter")
+            if needs_clocks(self._variant):
+                main = Offer("Break another rule", "", "enter")
+        buttons = [main, Offer("Back", player.back, "left"), _LEAVE]
+        return Panel("why" if news else "story", self._title, text, news, buttons, self._switch(), player=player)

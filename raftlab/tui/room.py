@@ -1,0 +1,218 @@
+"""The Break Raft room. `session.room` decides what it shows."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, ClassVar, Final
+
+from textual.binding import Binding, BindingType
+from textual.containers import Container
+
+from raftlab.core.errors import CommandError
+from raftlab.scene.cells import BOLD
+from raftlab.session.room import Offer, Panel, Room
+from raftlab.session.room.game import ALLOWED
+from raftlab.tui.acting import Acting
+from raftlab.tui.bars import TitleLine
+from raftlab.tui.cells import REVERSE
+from raftlab.tui.keys import KeyLine, hidden, shown
+from raftlab.tui.pane import Line, Pane, Said
+from raftlab.tui.playing import Clock
+from raftlab.tui.prose import ProsePane, prose
+from raftlab.tui.scene_view import LEAST, SceneView
+
+if TYPE_CHECKING:
+    from textual import events
+    from textual.app import ComposeResult
+
+    from raftlab.core.commands import AnyCommand
+    from raftlab.core.model import Cluster
+
+_WIDE: Final = 124
+_KEYS: Final = {"left": "←", "escape": "esc"}
+_ACTIONS: Final = ("crash", "restart", "propose", "cut", "heal", "more")
+_BLUE, _ORANGE, _GREEN = 1, 2, 3
+"""The terms that have these colours."""
+
+
+class RoomScreen(Acting):
+    """Words and keys, beside or below the options, the bars or the cluster."""
+
+    BINDINGS: ClassVar[list[BindingType]] = [
+        hidden("up", "move(-1)", "the line above"),
+        hidden("down", "move(1)", "the line below"),
+        hidden("enter", "press('enter')", "choose, or go on"),
+        hidden("right,space", "next", "play the next step"),
+        hidden("left", "press('left')", "go to the previous step"),
+        hidden("escape", "press('escape')", "go back to the list"),
+        *(hidden(key, f"press('{key}')") for key in "1234567ghnuL"),
+        shown("e", "deed('timer')", "election", "start an election on a node"),
+        *(it for it in Acting.BINDINGS if isinstance(it, Binding) and it.action in ("propose", "cut", "heal", "crash")),
+        shown("m", "deed('read')", "read", "read a key"),
+        shown("q", "app.go_back", "quit", "go back, or leave"),
+    ]
+
+    def __init__(self, room: Room) -> None:
+        super().__init__()
+        self.room = room
+        self._words, self._list = ProsePane(id="words", margin=2), Pane(id="offers", margin=2)
+        self._picture = SceneView(id="picture")
+        self._clock = Clock(self, room.is_moving, self._tick)
+        self._cursors: dict[str, int] = {}
+        self._rows: dict[int, int] = {}
+
+    def compose(self) -> ComposeResult:
+        yield TitleLine(id="title")
+        yield Container(self._words, self._list, self._picture, id="room", classes="row")
+        yield KeyLine(id="keys")
+
+    def on_resize(self) -> None:
+        self.call_after_refresh(self.update_views)
+
+    def _tick(self, elapsed_ms: float) -> None:
+        self.room.tick(elapsed_ms)
+        if player := self.room.panel().player:
+            self._picture.show(player.scene())
+        else:
+            self.update_views()
+
+    def update_views(self) -> None:
+        """Show the room as it is now."""
+        if not self.children:
+            return  # the screen is closed
+        panel, (width, height) = self.room.panel(), self.size
+        is_wide = width >= _WIDE
+        words = _words(panel, is_wide=is_wide)
+        self.query_one("#room").set_class(is_wide, "beside").set_class(bool(panel.player), "playing")
+        needed = min(self._words.height_of(words, width) + 1, height - 2 - (LEAST[1] if panel.player else 9))
+        self._words.styles.height = "1fr" if is_wide else max(7 if panel.player else 0, needed)
+        self._words.show_lines(words)
+        width, height = (min(width - 48, 92), height - 3) if is_wide else (width - 4, height - 2 - needed)
+        if panel.player:
+            self._picture.show(panel.player.scene())
+        else:
+            self._list.show_lines(self._options(panel, width, height) if panel.options else _bars(panel, width, height))
+        self.query_one(TitleLine).show("Break Raft", panel.title if self.room.name else "")
+        self.query_one(KeyLine).redraw()
+        self._clock.follow()
+
+    def _options(self, panel: Panel, width: int, height: int) -> list[Line]:
+        """Return the list, and scroll to its cursor. In a low window, only the chosen option shows its note."""
+        lines: list[Line] = []
+        cursor, heading, self._rows = self._cursors.get(panel.id, 0), "", {}
+        room = (height - 2) // len(panel.options)
+        for place, it in enumerate(panel.options):
+            if heading != (heading := it.group or panel.heading):
+                lines += [*([()] if lines else []), (Said(heading, "gold_text", BOLD),)]
+            if room > 2:
+                lines.append(())
+            style = BOLD | REVERSE if place == cursor else BOLD
+            mark = Said(" on  ", term=_GREEN) if it.look == "switch" else Said(f"{it.key or '•':^5}", "ink", style)
+            label = Said(f" {it.label}".ljust(width - 6 - len(it.badge)), "ink", style)
+            ink = "ink" if place == cursor else "bad_text" if it.look == "bad" else "muted"
+            self._rows[len(lines)] = place
+            lines.append((mark, label, Said(f"{it.badge} ", ink, style & REVERSE)))
+            if it.note and (room > 1 or place == cursor):
+                lines.append((Said(" " * min(6, width - len(it.note))), *prose(it.note, "muted")[0]))
+            if place == cursor:
+                self._list.top = max(0, min(max(self._list.top, len(lines) + 1 - height), len(lines) - 4))
+        return lines
+
+    # -- keys ---------------------------------------------------------------------------------------------------------
+
+    def changing_keys(self) -> list[Binding]:
+        """Return the keys of a list, for the last line."""
+        keys = [shown("down", "move(1)", "move", display="↑↓"), shown("enter", "press('enter')", "choose")]
+        return keys if self.room.panel().options else []
+
+    def check_action(self, action: str, parameters: tuple[object, ...]) -> bool:
+        if action == "deed":
+            return parameters[0] in ALLOWED and self.room.panel().can_act
+        return self.room.panel().can_act if action in _ACTIONS else action != "freeze"
+
+    def action_move(self, way: int) -> None:
+        panel = self.room.panel()
+        if panel.options:
+            self._cursors[panel.id] = (self._cursors.get(panel.id, 0) + way) % len(panel.options)
+            self.update_views()
+        else:
+            self._words.scroll_lines(way)
+
+    def action_next(self) -> None:
+        if self.room.panel().goes_on:
+            self.action_press("enter")
+
+    def action_press(self, key: str) -> None:
+        panel = self.room.panel()
+        offers = [it for it in (*panel.options, *panel.buttons) if key in it.key.split()]
+        if key == "enter" and panel.options:
+            offers = [panel.options[self._cursors.get(panel.id, 0)]]
+        if offers:
+            self._take(panel, offers[0])
+
+    def on_click(self, event: events.Click) -> None:
+        panel, place = self.room.panel(), self._rows.get(event.y + self._list.top)
+        if event.widget is self._list and panel.options and place is not None:
+            self._take(panel, panel.options[place])
+
+    def _take(self, panel: Panel, offer: Offer) -> None:
+        if offer in panel.options:
+            place = panel.options.index(offer) + (panel.id == "experiments")  # there, the next one waits
+            self._cursors[panel.id] = place % len(panel.options)
+        self.room.take(offer)
+        self._words.top = 0
+        self.update_views()
+        self.call_after_refresh(self.update_views)  # the list can scroll only when it has its new height
+
+    # -- acting -------------------------------------------------------------------------------------------------------
+
+    def hold(self) -> None:
+        self.room.game.hold()
+        self.update_views()
+
+    def cluster(self) -> Cluster:
+        return self.room.game.cluster()
+
+    def offers(self, word: str) -> bool:
+        return word in ALLOWED
+
+    def give(self, command: AnyCommand) -> None:
+        try:
+            self.room.game.give(command)
+        except CommandError as error:
+            self.refused(str(error))
+        self.update_views()
+
+
+def _words(panel: Panel, *, is_wide: bool) -> list[Line]:
+    """Return the texts and the buttons. A narrow window gets no empty lines."""
+    lines: list[Line] = [(Said(panel.title, "ink", BOLD),), ()] if is_wide else []
+    if panel.switch:
+        sentence, is_on = panel.switch
+        state = Said(" on " if is_on else " off ", "ink" if is_on else "bad_text", BOLD | REVERSE)
+        lines += [(Said(""), state, Said(f" {sentence}")), ()]
+    for text in filter(None, (panel.text, panel.news)):
+        lines += [*prose(text), ()]
+    others: list[Line] = []
+    for it in panel.buttons:
+        key = _KEYS.get(it.key, it.key.split()[0]).ljust(6 if is_wide else 0)
+        if "enter" in it.key:
+            lines += [(Said(f" {key} {it.label.replace('`', '')}", "ink", BOLD | REVERSE),), ()]
+        else:
+            others.append((Said(f" {key} ", "ink", BOLD), Said(f"{it.label}  ", "muted")))
+    if is_wide:
+        return (
+            lines
+            + others
+            + ([(), *prose("You can also act on your own, with the keys in the last line.", "muted")] * panel.can_act)
+        )
+    return [line for line in (*lines, tuple(said for it in others for said in it)) if line]
+
+
+def _bars(panel: Panel, width: int, height: int) -> list[Line]:
+    lines: list[Line] = [(Said(panel.heading, "ink", BOLD),)]
+    most, bars = max([1, *(count for _, count in panel.bars)]), panel.bars[1 - height :]
+    for label, count in bars:
+        bar = Said("·" * (1 + (width - 20) * count // most), term=_ORANGE if label == bars[-1][0] else _BLUE)
+        lines += [()] * (2 * len(bars) < height)
+        lines.append((Said(f"{label:<9}", "muted"), bar, Said(f" {count:,}")))
+    return lines

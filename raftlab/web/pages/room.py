@@ -1,0 +1,122 @@
+"""The Break Raft room. `session.room` decides what it shows."""
+
+from __future__ import annotations
+
+from functools import partial
+from itertools import groupby
+from typing import Any
+
+from raftlab.scene.colours import term_colour
+from raftlab.session.player import Player
+from raftlab.session.room import Offer, Panel, Room
+from raftlab.session.room.game import ALLOWED
+from raftlab.web.acting import Acting
+from raftlab.web.elements import Child, Element, header, marked, menu, tag
+from raftlab.web.page import Address, Browser, Page
+from raftlab.web.prose import prose
+from raftlab.web.stage import Stage, caption
+
+
+def open_page(browser: Browser, address: Address) -> Page:
+    """Return the list of rules, one rule, or the game."""
+    return RoomPage(browser, Room(address.name))
+
+
+class _GameActing(Acting):
+    def offers(self, word: str) -> bool:
+        return word in ALLOWED
+
+    def has_own_keys(self) -> bool:
+        return True
+
+
+class RoomPage(Page):
+    """Words and buttons at the left. Options, bars or a cluster at the right."""
+
+    title = "Break Raft"
+
+    def __init__(self, browser: Browser, room: Room) -> None:
+        self.room, self._stage = room, Stage(browser, fits=True)
+        self._acting = _GameActing(room.game.cluster, room.game.give, room.game.hold)
+
+    def is_moving(self) -> bool:
+        return self.room.is_moving()
+
+    def tick(self, elapsed_ms: float) -> None:
+        self.room.tick(elapsed_ms)
+
+    def _take(self, offer: Offer) -> None:
+        self._acting.close()
+        self.room.take(offer)
+
+    def view(self) -> Element:
+        panel = self.room.panel()
+        has_main = any("enter" in it.key for it in panel.buttons)
+        title = tag("h1", panel.title, tabindex=-1, data_focus=not has_main and panel.id)
+        words = tag("div.intro", title, panel.switch and _switch(*panel.switch), prose(panel.text))
+        if self.room.name:
+            news = tag("div.news", prose(panel.news), role="status", data_reveal=panel.news or None)
+            buttons = tag("div.row", (self._button(it, panel) for it in panel.buttons))
+            own = panel.can_act and (tag("h2", "Act on your own"), self._acting.view())
+            body = tag("main.trial", words, self._card(panel), tag("div.onward", buttons, news, own))
+        else:
+            groups = groupby(panel.options, lambda it: it.group)
+            body = tag("main.entrance", words, (tag("section", tag("h2", it), self._options(*of)) for it, of in groups))
+        return tag("div.break", header(menu("break")), body, id=f"break-{self.room.name}")
+
+    def _offer(self, look: str, offer: Offer, *children: Child, **more: Any) -> Element:
+        more = {"data_keys": offer.key or None, **more}
+        if isinstance(offer.then, str):
+            return tag(f"a.{look}", children, href=f"#/break/{offer.then}".rstrip("/"), **more)
+        return tag(f"button.{look}", children, on_click=partial(self._take, offer), **more)
+
+    def _button(self, offer: Offer, panel: Panel) -> Element:
+        if "enter" not in offer.key:
+            return self._offer("button", offer, offer.label)
+        keys = f"{offer.key} right" if panel.goes_on else offer.key
+        return self._offer("button.main", offer, marked(offer.label), data_focus=offer.label, data_keys=keys)
+
+    def _options(self, *offers: Offer) -> Element:
+        tiles = (
+            self._offer(
+                "tile", it, tag("i", it.key.isdigit() and it.key, aria_hidden="true"), tag("b", it.label), " ",
+                tag("span", marked(it.note)), " ", tag("small", it.badge),
+                data_look=it.look, style=f"--term:{term_colour(number)}",
+            )
+            for number, it in enumerate(offers, 1)
+        )  # fmt: skip
+        return tag("div.tiles", tiles)
+
+    def _card(self, panel: Panel) -> Element:
+        if panel.player:
+            return self._story(panel.player, can_act=panel.can_act)
+        body = self._options(*panel.options) if panel.options else _bars(panel)
+        return tag("div.card", tag("h2", panel.heading), body, id=f"card-{panel.id}")
+
+    def _story(self, player: Player, *, can_act: bool) -> Element:
+        scene = player.scene()
+        picture = self._acting.picture(self._stage, player.scene) if can_act else self._stage.view(player.scene)
+        marks = (
+            tag(
+                "button", on_click=partial(player.go, place), style=f"--term:{term_colour(term)}", tabindex=-1,
+                aria_label=f"Step {place + 1} of {len(scene.terms)}", aria_current=place == scene.beat and "step",
+            )
+            for place, term in enumerate(scene.terms)
+        )  # fmt: skip
+        return tag("div.card.playing", caption(scene), tag("div.floor", picture), tag("div.beat-marks", marks))
+
+
+def _switch(sentence: str, is_on: bool) -> Element:
+    state = "This rule is on" if is_on else "This rule is off"
+    return tag(
+        "div.tile", tag("i"), tag("b", state), " ", tag("span", sentence), data_look="switch", data_off=not is_on
+    )
+
+
+def _bars(panel: Panel) -> Element:
+    most = max([1, *(count for _, count in panel.bars)])
+    rows = (
+        tag("li", tag("span.muted", label), " ", tag("i", style=f"--part:{count / most:.3f}"), f"{count:,}")
+        for label, count in panel.bars
+    )
+    return tag("ul.levels", rows)

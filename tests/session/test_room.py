@@ -1,0 +1,104 @@
+"""The Break Raft room, in the terminal and on the site."""
+
+from __future__ import annotations
+
+import pytest
+
+from raftlab.core.commands import Propose
+from raftlab.core.errors import CommandError
+from raftlab.session.experiment import VARIANTS
+from raftlab.session.room import Room, trial
+from raftlab.session.room.content import content
+from raftlab.session.room.game import Game, suspects
+from raftlab.tui.home import HomeScreen
+from tests.tui.screens import SMALL, showing, words_on
+from tests.web.reader import Reader
+
+
+def press(room: Room, *keys: str) -> None:
+    for key in keys:
+        panel = room.panel()
+        room.take(next(it for it in (*panel.options, *panel.buttons) if key in it.key.split()))
+
+
+def game_with(secret: str) -> Room:
+    room = Room("game")
+    room.game = Game([secret])
+    return room
+
+
+def test_each_rule_protects_a_guarantee_that_its_variant_breaks() -> None:
+    for name, rule in content().rules.items():
+        assert rule.protects in VARIANTS[name].breaks
+        assert rule.protects in content().symptoms
+
+
+@pytest.mark.parametrize(("guess", "verdict"), [("two leaders", "You were right"), ("old value", "another problem")])
+def test_a_reader_predicts_watches_and_checks_the_true_rule(guess: str, verdict: str) -> None:
+    reader = Reader("#/break/double-vote")
+    reader.use(guess)
+    reader.wait()
+    reader.use("Watch the run")
+    while "Why the rule exists" not in reader.view.text:
+        reader.use("Next")
+    assert verdict in reader.view.text
+    reader.use("with the rule on")
+    reader.wait()
+    assert "No run within the limits breaks" in reader.view.text
+    reader.use("Back")
+    assert verdict in reader.view.text
+
+
+def test_a_search_works_in_slices_and_stops_at_its_limit(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(trial, "SLICE_S", 0)
+    monkeypatch.setattr(trial, "MOST_STATES", 300)
+    room = Room("figure-8")
+    press(room, "1")
+    room.tick(0)
+    press(room, "enter")
+    assert not room.is_moving()
+    press(room, "enter")
+    while room.is_moving():
+        room.tick(0)
+    assert "partial" in room.panel().news
+
+
+@pytest.mark.parametrize("secret", suspects())
+def test_the_experiments_show_the_secret_but_never_name_it(secret: str) -> None:
+    room, recipes = game_with(secret), content().experiments
+    own = next(it for it in recipes if it.finds == secret)
+    for number, recipe in enumerate(recipes, 1):
+        press(room, str(number))
+        while not room.panel().news:
+            press(room, "enter")
+            seen = f"{room.game.run.player.scene()} {room.panel().text} {room.panel().news}"
+            assert not any(it in seen for it in (secret, VARIANTS[secret].sentence, "broken rule"))
+        if recipe is own:
+            assert room.game.run.broken == content().rules[secret].protects
+        elif room.game.run.broken:  # the answer to this wrong guess speaks of a shorter experiment
+            assert len(own.moves) < len(recipe.moves)
+        press(room, "escape")
+    right = suspects().index(secret) + 1
+    press(room, "n", str(right % 6 + 1))
+    assert "Not yet" in room.panel().news
+    press(room, str(right))
+    assert content().rules[secret].why in room.panel().news
+    with pytest.raises(CommandError):
+        room.game.give(Propose("x=9", "n1"))
+
+
+def test_an_own_action_leaves_the_experiment_and_undo_returns_to_it() -> None:
+    room = game_with("vote-twice")
+    press(room, "3")
+    room.game.give(Propose("x=1", "n2"))
+    assert "doesn't store" in room.game.run.player.scene().sentence
+    assert room.panel().title == "Your own experiment"
+    press(room, "u")
+    assert room.panel().title == "Two candidates"
+
+
+async def test_the_home_screen_leads_to_the_game() -> None:
+    async with showing(HomeScreen, SMALL) as (app, pilot):
+        await pilot.press("b", "c", "enter", "7", "e", "1")
+        await pilot.pause()
+        assert "n1 starts an election" in words_on(app)
