@@ -117,7 +117,7 @@ class Game:
         if SecretRun(self._secret, [command for _, command in moves_of(recipe)]).broken:
             self._news = f"**Not yet.** Experiment {number} does go wrong, but a shorter experiment goes wrong, too."
         else:
-            self._news = f"**Not yet.** The nodes follow this rule. You can see it in experiment {number}."
+            self._news = f"**Not yet.** Without this rule, experiment {number} would go wrong. But it goes well."
 
     # -- what the player sees -----------------------------------------------------------------------------------------
 
@@ -170,7 +170,7 @@ class Game:
         for number, name in enumerate(suspects(), 1):
             rule = content().rules[name]
             offer = partial(Offer, rule.title, partial(self._guess, name), str(number), rule.sentence)
-            options.append(offer("this rule is on", "good") if name in self._wrong else offer())
+            options.append(offer("not this rule", "good") if name in self._wrong else offer())
         seen = [f"- {content().symptoms.get(name, name)} ({it.title})" for it, name in self._results.items() if name]
         text = paragraphs("You have found this:", "\n".join(seen)) if seen else "No experiment has gone wrong yet."
         buttons, heading = [self._help()[1], self._back()], "Which rule do the nodes ignore?"
