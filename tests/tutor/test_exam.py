@@ -122,6 +122,8 @@ async def test_keys_lead_from_the_proof_to_a_report(tmp_path: Path, monkeypatch:
         await pilot.press(*"2293", "enter", "backspace", *"4153", "enter", "h")
         assert (len(it.hints_shown), it.credit) == (1, 3)
         await pilot.press("enter", "3", "enter", "enter", *"4,2 3 ", "enter", *"nnneAda", "enter")
+        await pilot.press("g")
+        assert pilot.app.screen.room.name == "game"
 
     assert "2 of 13" in it.boards[-1].sheet().sentence
     assert "<h1>Ada</h1>" in (tmp_path / "raftlab-report-2.html").read_text("utf-8")
