@@ -27,6 +27,7 @@ soak: $(VENV)/.installed-dev
 	$(BIN)/python -m tests.importers.mutating --inputs 10000 --seed 1
 	$(BIN)/python -m tests.tui.random_keys --runs 20 --seed 1
 	$(BIN)/python -m tests.explore.test_reference
+	$(BIN)/python -m tests.explore.test_jobs
 	$(BIN)/python -m tests.web.learner
 	$(BIN)/python -m tests.own_raft.recordings 0 2000
 	$(BIN)/python -m tests.lab.reality compare demos

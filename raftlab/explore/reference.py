@@ -35,8 +35,12 @@ class ReferenceModel:
         self._shifts = [BITS * (name + 1) for name in range(limits.nodes)]
         self.start = self._networks[frozenset()]
         self.start += sum(self._field(Node(name, (Peer(),) * limits.nodes)) for name in range(limits.nodes))
+        self._steps: Memo[int, list[tuple[int, Memo[int, list[int]]]]]
         self._steps = Memo(lambda network: [(it, Memo(partial(self._differences, network))) for it in self._shifts])
-        self._outcomes = Memo(lambda key: [(self._difference(key[0], it.node), it) for it in steps(*key)])
+        self._arriving = Memo(self._messages_to)
+        self._outcomes = Memo(self._steps_of)
+        self._network_changes: Memo[tuple[Message | None, Message | None], Memo[int, int | None]]
+        self._network_changes = Memo(lambda change: Memo(partial(self._change_network, *change)))
         self._verdicts = Memo(self._check)
         self._first_table = self._verdicts[()]
 
@@ -59,21 +63,28 @@ class ReferenceModel:
     def _field(self, node: Node) -> int:
         return self._nodes[node] << self._shifts[node.name]
 
-    def _difference(self, old: Node, new: Node) -> int | None:
-        within = new.term <= self._limits.terms and len(new.log) <= self._limits.commands
-        return self._field(new) - self._field(old) if within else None
+    def _differences(self, network: int, node: int) -> list[int]:
+        outcomes = self._outcomes[node, self._arriving[network, self._nodes.key[node].name]]
+        return [0 if own is None or (more := changes[network]) is None else own + more for own, changes in outcomes]
 
-    def _differences(self, network_number: int, node_number: int) -> list[int]:
-        node, network = self._nodes.key[node_number], self._networks.key[network_number]
-        arriving = tuple(sorted([it for it in network if it.to == node.name], key=repr))
-        differences = []
-        for difference, (_, sent, removed) in self._outcomes[node, arriving]:
-            rest = network - {removed} if removed else network
-            if difference is None or (sent and (len(rest) == self._limits.messages or sent in rest)):
-                differences.append(0)
-            else:
-                differences.append(difference + self._networks[rest | {sent} if sent else rest] - network_number)
-        return differences
+    def _messages_to(self, key: tuple[int, int]) -> tuple[Message, ...]:
+        network, name = key
+        return tuple(sorted([it for it in self._networks.key[network] if it.to == name], key=repr))
+
+    def _steps_of(self, key: tuple[int, tuple[Message, ...]]) -> list[tuple[int | None, Memo[int, int | None]]]:
+        """Return what each step adds to a state for the node, and for each network (None: beyond the limits)."""
+        old, outcomes = self._nodes.key[key[0]], []
+        for new, sent, removed in steps(old, key[1]):
+            within = new.term <= self._limits.terms and len(new.log) <= self._limits.commands
+            difference = self._field(new) - self._field(old) if within else None
+            outcomes.append((difference, self._network_changes[sent, removed]))
+        return outcomes
+
+    def _change_network(self, sent: Message | None, removed: Message | None, network: int) -> int | None:
+        rest = self._networks.key[network] - {removed}
+        if sent and (len(rest) == self._limits.messages or sent in rest):
+            return None
+        return self._networks[rest | {sent} if sent else rest] - network
 
     def _check(self, nodes: tuple[Node, ...]) -> Any:
         """Return the verdict about all nodes. If some are missing, return a table that takes the next node's number."""

@@ -49,14 +49,15 @@ def picture(runs: AllRuns) -> str:
     shapes.append(_text(20, 52, "A dot is a state of the cluster. A line is a step to the next row."))
     if path:
         shapes.append(_text(20, 74, "The thick red line is the found run.", _RED))
-    box = f"0 0 1200 {120 + (runs.search.depth + 1) * height - height // 2}"
+    box = f"0 0 1280 {120 + (runs.search.depth + 1) * height - height // 2}"
     begin = f'<svg xmlns="http://www.w3.org/2000/svg" viewBox="{box}" font-family="sans-serif" font-size="14">'
     return "\n".join([begin, '<rect width="100%" height="100%" fill="white"/>', *shapes, "</svg>\n"])
 
 
 def _nodes(runs: AllRuns, state: int) -> list[str]:
     return [
-        f"{it.name}: {it.role.value}, term {it.current_term}, last index {it.log.last_index}, commit {it.commit_index}"
+        f"{it.name}: {it.role.value}, term {it.current_term}, vote {it.voted_for or '–'}, "
+        f"last index {it.log.last_index}, commit {it.commit_index}"
         for it in runs.model.cluster(state).nodes.values()
     ]
 

@@ -8,7 +8,7 @@ model, and so learns its own numbers for the new values.
 from __future__ import annotations
 
 from itertools import repeat
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Literal
 
 import numpy as np
 from msgspec import Struct
@@ -21,6 +21,8 @@ if TYPE_CHECKING:
     from numpy.typing import NDArray
 
     from raftlab.explore import Search
+
+_LITTLE: repeat[Literal["little"]] = repeat("little")
 
 
 class Packet(Struct, frozen=True):
@@ -65,7 +67,7 @@ class Translator:
 
     def pack(self, states: Sequence[int]) -> Packet:
         """Return a packet with states that the search knows."""
-        data = b"".join([*map(int.to_bytes, states, repeat(self._size), repeat("little")), bytes(8)])
+        data = b"".join([*map(int.to_bytes, states, repeat(self._size), _LITTLE), bytes(8)])
         for shift, explained in self._explained.items():
             numbers = self._words(data, shift) >> shift % 8 & FIELD
             new = np.flatnonzero(explained.many(numbers) < 0)
@@ -87,7 +89,7 @@ class Translator:
                 raise ValueError("a number has no example")
             words = self._words(data, shift)
             words |= numbers << shift % 8
-        return list(map(int.from_bytes, np.frombuffer(data[:-8], f"V{self._size}").tolist(), repeat("little")))
+        return list(map(int.from_bytes, np.frombuffer(data[:-8], f"V{self._size}").tolist(), _LITTLE))
 
     def _words(self, data: bytes | bytearray, shift: int) -> NDArray[np.int64]:
         """Return the 8 bytes around one field of each state, without a copy. `data` ends with 8 spare bytes."""

@@ -9,6 +9,7 @@ from __future__ import annotations
 
 import gc
 import sys
+from collections import deque
 from concurrent.futures import BrokenExecutor, ProcessPoolExecutor
 from contextlib import suppress
 from itertools import islice
@@ -97,11 +98,10 @@ class SharedSearch(Search):
         self._own_part = min(max(self._own_part * ratio**0.6, 0.01), 4)
 
     def _add(self, worker: Executor, piece: list[int], answer: Answer) -> None:
-        parents, keep = self.parents, self.following.append
-        for state, place in zip(self._workers[worker].unpack(answer.packet), answer.parents, strict=True):
-            if state not in parents:
-                parents[state] = piece[place]
-                keep(state)
+        states, known = self._workers[worker].unpack(answer.packet), self.distinct
+        # This is a loop without Python code in it, because no worker can take this work from us.
+        deque(map(self.parents.setdefault, states, map(piece.__getitem__, answer.parents)), maxlen=0)
+        self.following += list(islice(reversed(self.parents), self.distinct - known))[::-1]
         if answer.found:
             self.found = self.following[-1]
         self.generated += answer.generated

@@ -19,7 +19,7 @@ from click.testing import CliRunner, Result
 from raftlab.cli import main
 from raftlab.cli.explore_work import progress_line
 from raftlab.core.errors import RaftlabError
-from raftlab.explore import Limits, Progress, Search
+from raftlab.explore import Limits, Progress, Search, defaults
 from raftlab.explore.reference import LIMITS
 from raftlab.exports.state_graph import state_graph
 from raftlab.jobs import checkpoint, shared
@@ -156,3 +156,13 @@ def test_the_graph_has_each_state_and_the_shortest_run(tmp_path: Path) -> None:
 
     assert nx.shortest_path_length(state_graph(search), search.model.start, search.found) == 2
     assert len(ElementTree.parse(tmp_path / "states.svg").findall("{*}circle")) == search.distinct + 3
+
+
+if __name__ == "__main__":  # `make soak` tries the limits of each variant
+    shared.FEWEST_STATES = 0
+    with workers(2) as started:
+        for variant in defaults.LIMITS:
+            asked = Question((variant,))
+            with closing(shared.SharedSearch(asked.search(), asked, started)) as together:
+                assert finished(together) == finished(asked.search()), variant
+            print(f"{variant}: the same {together.distinct:,} states with 3 processes", flush=True)
