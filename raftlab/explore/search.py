@@ -80,7 +80,7 @@ class Search:
             reached = successors(state)
             self.generated += len(reached)
             for new in reached:
-                if new not in parents:
+                if new is not state and new not in parents:
                     parents[new] = state
                     keep(new)
                     if broken(new):

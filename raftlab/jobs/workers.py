@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import os
+import re
 import resource
 import signal
 import sys
@@ -78,6 +79,8 @@ def _end_with_parent() -> None:
 
 
 def _connect(address: str, stack: ExitStack) -> list[Executor]:
+    if not re.fullmatch(r"((tcp|tls)://)?([\w.-]+|\[[\w:]+\]):\d{1,5}", address):
+        raise RaftlabError(f"--dask needs an address such as tcp://127.0.0.1:8786, not {address!r}")
     try:
         from distributed import Client
     except ImportError:

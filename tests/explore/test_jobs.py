@@ -134,6 +134,7 @@ def test_a_wrong_file_stays_as_it_is(change: Callable[[bytes], bytes], more: str
         ("--model tla --limit reads=1", 2, "only these limits"),
         ("--model tla --off vote-twice", 2, "engine's rules"),
         ("--checkpoint no/folder", 2, "no folder"),
+        ("--dask nowhere", 2, "such as tcp"),
         ("--graph states.png", 2, ".svg"),
     ],
 )
