@@ -22,6 +22,7 @@ DATA = {
     "lessons/scenarios/*.yaml": r"title|topic|teaches|beats\.(say|why)",
     #
     # The diagnosis
+    "raftlab/diagnose/playbook/*.yaml": r"[\w-]+\.(headline|together|effect|steps\.\w+)|advice\.[\w-]+\.(text|reason)",
     #
     # Real systems
 }
@@ -58,9 +59,16 @@ def in_data(value: object, keys: str, place: str = "") -> Iterator[Key]:
         yield None, value
 
 
+def in_format(path: Path) -> Iterator[Key]:
+    """Yield the reasons that a log format stores in a trace. A reason of one word is an id."""
+    texts = in_data(yaml.load(path.read_bytes(), yaml.CSafeLoader), r"events\.(then\.)?(skip|steps_down|with\.reason)")
+    return ((STORED, text) for _, text in texts if " " in text)
+
+
 def all_texts() -> dict[Key, list[str]]:
     """Return each text, and the files that have it."""
     files = {path: in_code(path) for path in sorted(ROOT.glob("raftlab/**/*.py"))}
+    files |= {path: in_format(path) for path in sorted(ROOT.glob("raftlab/importers/formats/*.yaml"))}
     for pattern, keys in DATA.items():
         files |= {it: in_data(yaml.load(it.read_bytes(), yaml.CSafeLoader), keys) for it in sorted(ROOT.glob(pattern))}
     found: dict[Key, list[str]] = {}

@@ -13,12 +13,12 @@ from raftlab.core.model import UNKNOWN
 from raftlab.core.origin import OWN_RAFT
 from raftlab.core.times import format_us
 from raftlab.diagnose.chains import find_cases
-from raftlab.diagnose.ending import SENTENCES, state_at_the_end
+from raftlab.diagnose.ending import LAST_LEADER, SENTENCES, state_at_the_end
 from raftlab.diagnose.history import UNNAMED, History
 from raftlab.diagnose.playbook import Action, Sentences, System, kinds, system_of
 from raftlab.diagnose.signs import SECOND, Sign, read_signs
+from raftlab.language import listed, sentences, shown, tr, tr_as, tr_count
 from raftlab.view.clock_words import clock_sentences, span
-from raftlab.view.describe.phrases import listed
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
@@ -29,10 +29,14 @@ if TYPE_CHECKING:
 
 MOST_STEPS: Final = 4
 _LONGEST_VALUE: Final = 160
-_NO_TROUBLE: Final = "raftlab found no trouble in these files. They can't show every pause or failed request."
+_NO_TROUBLE: Final = tr("raftlab found no trouble in these files. They can't show every pause or failed request.")
 _ABOUT_REMOVALS: Final = ("forced-new-cluster", "removed-still-running", "majority-removed", "needed-voter-removed")
 _VALUE: Final = re.compile(r"\{(\??)([a-z_.]+)\}")
-_NO_PERIOD: Final = re.compile(r"\b([Ff])rom (\d\d:\d\d:\d\d) to \2")
+_NO_PERIODS: Final = {
+    tr_as("no period", "From {time} to {time}"): tr_as("no period", "At {time}"),
+    tr_as("no period", "from {time} to {time}"): tr_as("no period", "at {time}"),
+}
+_SPACE_IN_CHINESE: Final = re.compile(r"(?<=[\u4e00-\u9fff]) (?=[\u4e00-\u9fff])")
 _TIME_ZONE: Final = re.compile(r"[+-](?!00:?00)\d\d:?\d\d$")
 _CHOICE: Final = re.compile(r"\[([\w' ]+)\|([\w' ]+)\]|<(\w+):([\w' ]+)\|([\w' ]+)>")
 
@@ -118,9 +122,7 @@ def diagnose(
     findings = tuple(writer.joined(groups) for groups in alike.values())
     if findings:
         remarks = writer.last_state(findings), writer.remarks(), writer.zone(findings)
-        return Diagnosis(
-            False, findings[0].headline, findings, " ".join(filter(None, remarks)), writer.surely_missing()
-        )
+        return Diagnosis(False, findings[0].headline, findings, sentences(*remarks), writer.surely_missing())
     return writer.without_findings()
 
 
@@ -145,24 +147,32 @@ def diagnose_clusters(timelines: dict[str, Timeline]) -> Diagnosis:
     return Diagnosis(None, finding.headline, (finding,))
 
 
-def fill(sentences: Sentences, values: dict[str, Any]) -> str:
-    """Return the first sentence whose values are all known, or "". The top of kinds.yaml explains the brackets."""
+def fill(choices: Sentences, values: dict[str, Any]) -> str:
+    """Translate the first sentence whose values are all known, or return "". kinds.yaml explains the brackets."""
 
     def choose(found: re.Match[str]) -> str:
         if found[1]:
             return found[2 if "back" in values else 1]
         return found[4 if len(values[found[3]]) == 1 else 5]
 
-    for sentence in (sentences,) if isinstance(sentences, str) else sentences:
+    for sentence in (choices,) if isinstance(choices, str) else choices:
         if all(values.get(key) for _, key in _VALUE.findall(sentence)):
-            text = _VALUE.sub(lambda it: "" if it[1] else _words(values[it[2]]), _CHOICE.sub(choose, sentence))
-            text = _NO_PERIOD.sub(lambda it: f"{'At' if it[1] == 'F' else 'at'} {it[2]}", text)
-            return re.sub(r"(^|\. )the node in", r"\1The node in", text)
+            text = _VALUE.sub(lambda it: "" if it[1] else _words(values[it[2]]), _CHOICE.sub(choose, tr(sentence)))
+            return _tidy(text)
     return ""
 
 
+def _tidy(text: str) -> str:
+    """Repair what values can do to a sentence: a period without a length, a small first letter, or a needless space."""
+    for time in re.findall(r"\d\d:\d\d:\d\d", text):
+        for period, moment in _NO_PERIODS.items():
+            text = text.replace(period.format(time=time), moment.format(time=time))
+    return _SPACE_IN_CHINESE.sub("", re.sub(rf"(^|\. ){UNNAMED}", rf"\1{UNNAMED.capitalize()}", text))
+
+
 def _words(value: object) -> str:
-    text = listed(value) if isinstance(value, list) else str(value)
+    items = value if isinstance(value, list) else [str(value)]
+    text = listed(shown(it) if it.startswith(UNNAMED) else it for it in items)
     text = text.replace("\n", " ")
     while text.endswith(")") and text.count(")") > text.count("("):
         text = text[:-1]
@@ -170,7 +180,7 @@ def _words(value: object) -> str:
 
 
 def _times(count: int) -> str:
-    return {0: "", 1: "once"}.get(count, f"{count:,} times")
+    return tr_count("once", "{count:,} times", count) if count else ""
 
 
 class _Writer:
@@ -193,10 +203,11 @@ class _Writer:
         steps.sort(key=lambda it: (it.at_us, it.event))
         values = {**groups[0][-1].values, "nodes": nodes, "node": groups[0][-1].node}
         values["rest"] = [it for it in nodes if it not in first.nodes]
-        names_one = any(node in it.text for it in first.do_first for node in first.nodes)
-        more = [Action(fill("For {rest}, repeat only the steps that name {node}.", values))] if names_one else []
+        names_one = any(node.removeprefix(UNNAMED) in it.text for it in first.do_first for node in first.nodes)
+        more = [Action(fill(tr("For {rest}, repeat only the steps that name {node}."), values))] if names_one else []
+        effect = fill(tr("The first sign is at {time}."), {"time": steps[0].when})
         return replace(
-            first, headline=fill(kinds()[first.kind].together, values), effect=f"The first sign is at {steps[0].when}.",
+            first, headline=fill(kinds()[first.kind].together, values), effect=effect,
             nodes=tuple(nodes), from_us=min(it.from_us for it in found), to_us=max(it.to_us for it in found),
             steps=tuple(steps[:MOST_STEPS]), main=steps[0].event, do_first=(*first.do_first, *more),
         )  # fmt: skip
@@ -209,14 +220,15 @@ class _Writer:
         )
         kind, values = kinds()[case.kind], self._values(case)
         steps: dict[int, Step] = {}
-        for mark, sentences in kind.steps.items():
+        for mark, choices in kind.steps.items():
             sign = case.marks.get(mark.removesuffix("_begins"))
-            if sign and len(steps) < MOST_STEPS and (text := fill(sentences, values)):
+            if sign and len(steps) < MOST_STEPS and (text := fill(choices, values)):
                 at_us = sign.start_us if mark.endswith("_begins") else sign.at_us
                 steps.setdefault(sign.position, self.step(text, sign, at_us))
-        effect = fill(kind.effect, values) or fill("The first sign is at {time}.", values)
+        effect = fill(kind.effect, values) or fill(tr("The first sign is at {time}."), values)
         if len(cases) > 1:
-            effect += f" This happened {len(cases):,} times, first at {self._time(cases[0].start_us)}."
+            again = tr("This happened {count:,} times, first at {time}.")
+            effect = sentences(effect, again.format(count=len(cases), time=self._time(cases[0].start_us)))
         # A command is copied into a shell, so it gets only harmless words from the log file.
         words = {key: it if re.fullmatch(r"[\w./:@-]+", str(it)) else key.upper() for key, it in values.items()}
         actions = tuple(
@@ -237,31 +249,34 @@ class _Writer:
         searches = history.all("search", start_us=leader.at_us) if leader else []
         healthy = None
         if not leader or any("back" not in it.marks and not history.first("removed", it.node) for it in searches):
-            said = ["These files can't tell if the cluster is healthy: they show no leader at the end."]
+            said = [tr("These files can't tell if the cluster is healthy: they show no leader at the end.")]
             if error := history.last("error"):
-                said.append(fill("{node} logs `{text}`.", {"node": error.node, **error.values}))
+                said.append(fill(tr("{node} logs `{text}`."), {"node": error.node, **error.values}))
             if not history.simulated:
-                said.append("Collect the log files of all nodes, from before the last election until now.")
+                said.append(tr("Collect the log files of all nodes, from before the last election until now."))
         elif error := history.last("error", start_us=leader.at_us):
             values = {"node": error.node, **error.values}
-            said = [fill("These files can't tell if the cluster is healthy. {node} logs `{text}`.", values)]
+            said = [fill(tr("These files can't tell if the cluster is healthy. {node} logs `{text}`."), values)]
         elif self.timeline.cut_short:
-            said = ["These files can't tell if the cluster is healthy: a part of them is missing."]
+            said = [tr("These files can't tell if the cluster is healthy: a part of them is missing.")]
         else:
             healthy = None if self.missing or (len(history.files) == 1 and not history.voters()) else True
-            sure = "Nothing went wrong." if history.simulated else _NO_TROUBLE
-            unsure = "These files show no trouble, but they don't show the state of every node."
+            sure = tr("Nothing went wrong.") if history.simulated else _NO_TROUBLE
+            unsure = tr("These files show no trouble, but they don't show the state of every node.")
             said = [sure if healthy else unsure]
-            said.append(fill(("{node} leads term {term}.", "{node} leads."), {**leader.values, "node": leader.node}))
+            said.append(
+                fill((tr("{node} leads term {term}."), tr("{node} leads.")), {**leader.values, "node": leader.node})
+            )
         removed = sorted({it.node for it in history.all("removed")})
-        said.append(fill("Somebody removed {nodes}.", {"nodes": removed}))
+        said.append(fill(tr("Somebody removed {nodes}."), {"nodes": removed}))
         restarted = sorted({it.node for it in history.all("started") if it.values.get("term")})
-        said.append(fill("The files don't show why {nodes} restarted.", {"nodes": restarted}))
+        said.append(fill(tr("The files don't show why {nodes} restarted."), {"nodes": restarted}))
         if broke := history.last("connection-broke"):
-            said.append(f"At the very end, {broke.node} loses its connection to {broke.peer}.")
+            node, peer = _words(broke.node), _words(broke.peer)
+            said.append(tr("At the very end, {node} loses its connection to {peer}.", node=node, peer=peer))
         if history.shutdown:
-            said.append(f"A shutdown begins at {self._time(history.shutdown.at_us)}.")
-        return Diagnosis(healthy, " ".join(filter(None, [*said, self.remarks()])), missing=self.surely_missing())
+            said.append(tr("A shutdown begins at {time}.", time=self._time(history.shutdown.at_us)))
+        return Diagnosis(healthy, sentences(*said, self.remarks()), missing=self.surely_missing())
 
     def last_state(self, findings: Sequence[Finding]) -> str:
         """Say if the cluster works at the end, and name removed nodes that no finding is about."""
@@ -270,8 +285,8 @@ class _Writer:
             return ""
         is_said = any(it.kind in _ABOUT_REMOVALS for it in findings)
         removed = set() if is_said else {it.node for it in history.all("removed")}
-        removal = fill("{nodes} <nodes:was|were> removed from the cluster.", {"nodes": sorted(removed)})
-        return f"{fill(SENTENCES, self.ending)} {removal}".strip()
+        removal = fill(tr("{nodes} <nodes:was|were> removed from the cluster."), {"nodes": sorted(removed)})
+        return sentences(fill(SENTENCES, self.ending), fill(LAST_LEADER, self.ending), removal)
 
     def surely_missing(self) -> tuple[str, ...]:
         """Return the voters that have no lines in the files."""
@@ -282,14 +297,14 @@ class _Writer:
 
     def remarks(self) -> str:
         """Return the sentences about missing files and corrected clocks."""
-        missing = fill("raftlab found no log lines from {nodes}.", {"nodes": list(self.surely_missing())})
-        return " ".join([missing, *(f"{it}." for it in clock_sentences(self.timeline.header.clocks))]).strip()
+        missing = fill(tr("raftlab found no log lines from {nodes}."), {"nodes": list(self.surely_missing())})
+        return sentences(missing, *(tr("{text}.", text=it) for it in clock_sentences(self.timeline.header.clocks)))
 
     def zone(self, findings: Sequence[Finding]) -> str:
         """Return a sentence about the time zone, if the lines of the steps don't use UTC."""
         origins = (self.timeline.origin(step.event) for it in findings for step in it.steps)
         zone = next((found[0] for it in origins if it and (found := _TIME_ZONE.search(it.stamp))), "")
-        return fill("These times are in UTC. The log file uses {zone}.", {"zone": zone})
+        return fill(tr("These times are in UTC. The log file uses {zone}."), {"zone": zone})
 
     def _values(self, case: Case) -> dict[str, Any]:
         history = self.history
@@ -337,7 +352,7 @@ class _Writer:
     def _time(self, at_us: int) -> str:
         unit, day_us = self.timeline.header.unit, 86_400 * SECOND
         if unit != "clock":
-            return format_us(at_us) if unit == "us" else f"step {at_us}"
+            return format_us(at_us) if unit == "us" else tr("step {number}", number=at_us)
         moment = datetime(1970, 1, 1, tzinfo=UTC) + timedelta(microseconds=max(0, at_us))
         is_one_day = self.timeline.time_of(0) // day_us == self.timeline.end_us // day_us
         return f"{moment:%H:%M:%S}" if is_one_day else f"{moment:%Y-%m-%d %H:%M:%S}"

@@ -242,7 +242,8 @@ def peer_sleeps(case: Case) -> bool:
     """The peer doesn't answer and logs nothing, but it goes on later. A node that is cut off would start elections."""
     history, node = case.history, case.node
     error = case.marks["first"].values.get("error", "timeout")
-    if not history.is_etcd or "timeout" not in error or "dial tcp" in error:  # a paused process still gets connections
+    # A paused process still gets connections.
+    if not history.is_etcd or "timeout" not in error or "dial tcp" in error:  # not for people
         return False
     wakes = history.first("line", node, case.start_us - 3 * SECOND)
     wakes_us = wakes.at_us if wakes else history.last_us.get(node, -EVER)
@@ -271,7 +272,7 @@ def until_resumed(case: Case) -> bool:
         ends = {(it.values["source"], it.peer): it for it in reversed(history.all("healed", "", case.end_us + 1))}
         links = {(it.values["source"], it.peer) for it in case.signs}
         back = max((ends[link] for link in links), key=lambda it: it.position) if links <= ends.keys() else None
-        case.values["links"] = _links_in_words(links)
+        case.values |= _sides_or_links(links)
     case.mark("back", back)
     case.end_us = back.at_us if back else history.end_us
     leader = history.last("new-leader", end_us=case.start_us)
@@ -279,13 +280,13 @@ def until_resumed(case: Case) -> bool:
     return True
 
 
-def _links_in_words(links: set[tuple[str, str]]) -> str:
+def _sides_or_links(links: set[tuple[str, str]]) -> dict[str, str]:
     far = sorted({b for a, b in links if a == min(links)[0]})
     near = sorted({name for link in links for name in link}.difference(far))
     if links == {link for a in near for b in far for link in ((a, b), (b, a))}:
-        return f"between {'+'.join(near)} and {'+'.join(far)}"
+        return {"near": "+".join(near), "far": "+".join(far)}
     arrows = (f"{a}↔{b}" if (b, a) in links else f"{a}→{b}" for a, b in sorted(links) if a < b or (b, a) not in links)
-    return f"at {', '.join(arrows)}"
+    return {"links": ", ".join(arrows)}
 
 
 def all_end_together(case: Case) -> bool:
@@ -630,7 +631,7 @@ def gets_plain_http(case: Case) -> bool:
     history, at_us = case.history, case.marks["first"].at_us
     flags = history.last("flags", case.node, end_us=at_us)
     rejected = history.all("connection-rejected", case.node, flags.at_us if flags else -EVER, case.end_us + OLD_NEWS)
-    plain = [it for it in rejected if "not look like a TLS" in it.values["error"]]
+    plain = [it for it in rejected if "not look like a TLS" in it.values["error"]]  # not for people
     if sum(abs(it.at_us - at_us) < SECOND for it in plain) < 3 or (flags and flags.values["url"].startswith("http:")):
         return False
     case.marks["plain"], case.start_us, case.end_us = plain[0], plain[0].at_us, plain[-1].at_us

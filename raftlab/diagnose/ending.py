@@ -5,25 +5,31 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Any, Final
 
 from raftlab.diagnose.signs import SECOND
+from raftlab.language import tr
 
 if TYPE_CHECKING:
     from raftlab.diagnose.history import History
 
 _NO_LONGER_LEADS: Final = ("down", "search", "follower", "removed")
 SENTENCES: Final = (
-    "{?too_few}{at_the_end}, nobody can write: {down} <down:is|are> down.",
-    "{?too_few}{at_the_end}, nobody can write: {searching} <searching:has|have> no leader.",
-    "{at_the_end}, {searching} <searching:has|have> no leader. The last known leader is {leader}.",
-    "{at_the_end}, {searching} <searching:has|have> no leader.",
-    "{at_the_end}, {down} <down:is|are> down. The last known leader is {leader}.",
-    "{at_the_end}, {down} <down:is|are> down.",
-    "The last known leader is {leader}.",
-    "These files don't show if the cluster has a leader at the end.",
+    tr("{?too_few}{?shutdown}Before the shutdown at the end, nobody can write: {down} <down:is|are> down."),
+    tr("{?too_few}At the end of these files, nobody can write: {down} <down:is|are> down."),
+    tr(
+        "{?too_few}{?shutdown}Before the shutdown at the end, nobody can write: {searching} "
+        "<searching:has|have> no leader."
+    ),
+    tr("{?too_few}At the end of these files, nobody can write: {searching} <searching:has|have> no leader."),
+    tr("{?shutdown}Before the shutdown at the end, {searching} <searching:has|have> no leader."),
+    tr("At the end of these files, {searching} <searching:has|have> no leader."),
+    tr("{?shutdown}Before the shutdown at the end, {down} <down:is|are> down."),
+    tr("At the end of these files, {down} <down:is|are> down."),
+    tr("{?no_leader}These files don't show if the cluster has a leader at the end."),
 )
+LAST_LEADER: Final = tr("{?enough}The last known leader is {leader}.")
 
 
 def state_at_the_end(history: History) -> dict[str, Any]:
-    """Return the values for SENTENCES. `too_few` means that the voters without known trouble are no majority."""
+    """Return the values for the texts. `too_few` means that the voters without known trouble are no majority."""
     leader = history.last("new-leader")
     voters = set(history.voters(leader.node if leader else ""))
     nodes = [name for name in history.files if not history.first("removed", name)]
@@ -35,10 +41,13 @@ def state_at_the_end(history: History) -> dict[str, Any]:
     if history.first("wrong-id"):  # two processes can write lines with the same id
         down, leader = [], None
     too_few = bool(voters) and 2 * len(voters.difference(down, searching)) <= len(voters)
+    name = leader.node if leader and (leader.node in history.files or not searching) else ""
     return {
-        "at_the_end": "Before the shutdown at the end" if history.shutdown else "At the end of these files",
+        "shutdown": bool(history.shutdown),
         "too_few": too_few,
+        "enough": not too_few,
         "down": [] if too_few and 2 * len(voters.difference(down)) > len(voters) else down,
         "searching": searching,
-        "leader": leader.node if leader and (leader.node in history.files or not searching) else "",
+        "leader": name,
+        "no_leader": not name,
     }

@@ -19,11 +19,13 @@ from typing import TYPE_CHECKING, Final
 from msgspec.structs import replace
 
 from raftlab.diagnose.signs import SECOND, Sign
+from raftlab.language import stored
 
 if TYPE_CHECKING:
     from raftlab.trace import Timeline
 
-UNNAMED: Final = "the node in"
+UNNAMED: Final = stored("the node in {file}", file="")
+"""So begins the name of a node that has none. It is the same in all languages, and `shown` translates it."""
 EVER: Final = 1 << 62
 MOMENT: Final = 300_000
 """Lines of different threads or nodes can be so far apart, and still mean the same moment."""
@@ -276,7 +278,7 @@ def _renamed(timeline: Timeline, signs: list[Sign]) -> list[Sign]:
             continue
         before, name = writers.get(origin.file), sign.node
         if name.startswith("unnamed") or (not name and "text" in sign.values):
-            name = f"{UNNAMED} {PurePath(origin.file).name}"
+            name = UNNAMED + PurePath(origin.file).name
         elif (
             before
             and last.get(before, 0) < sign.position

@@ -8,6 +8,7 @@ from raftlab.core.events import InvariantBroken
 from raftlab.core.times import format_us
 from raftlab.diagnose.answer import Diagnosis, Finding, Step
 from raftlab.diagnose.playbook import Action
+from raftlab.language import shown, tr
 from raftlab.own_raft import timers
 from raftlab.own_raft.rules import RULES
 
@@ -31,30 +32,38 @@ def diagnose_recording(timeline: Timeline, name: str) -> Diagnosis:
     for position in timeline.postings("InvariantBroken"):
         event = timeline.event(position)
         if isinstance(event, InvariantBroken) and event.proofs and (rule := RULES.get(event.invariant)):
-            effect = f"This breaks the rule {event.invariant}: {rule.sentence}"
+            effect = tr(
+                "This breaks the rule {invariant}: {sentence}", invariant=event.invariant, sentence=rule.sentence
+            )
             action = Action(rule.look_at, reason=rule.advice)
-            return found("broken-rule", f"{event.text}.", effect, event.proofs, position, action)
+            return found("broken-rule", _sentence(event.text), effect, event.proofs, position, action)
     for position in timeline.postings("InvariantBroken"):
         if isinstance(event := timeline.event(position), InvariantBroken) and event.invariant == "Linearizability":
-            effect = "Porcupine found no order of the requests that explains all answers."
-            reason = "Answer only after you apply the entry. Apply a repeated request only once."
-            action = Action("Look at the code that answers clients.", reason=reason)
-            proofs = [(position, f"{event.text}.")]
+            effect = tr("Porcupine found no order of the requests that explains all answers.")
+            reason = tr("Answer only after you apply the entry. Apply a repeated request only once.")
+            action = Action(tr("Look at the code that answers clients."), reason=reason)
+            proofs = [(position, _sentence(event.text))]
             return found(
-                "broken-rule", "The answers to the clients don't fit together.", effect, proofs, position, action
+                "broken-rule", tr("The answers to the clients don't fit together."), effect, proofs, position, action
             )
     if not timeline.header.nodes:
-        return Diagnosis(None, "To see the states of the nodes, also name the recording of the same run.")
+        return Diagnosis(None, tr("To see the states of the nodes, also name the recording of the same run."))
     if timeline.header.unit == "clock" and (unrest := timers.find_unrest(timeline.events(0, len(timeline)))):
         action = Action(timers.LOOK_AT, reason=timers.ADVICE)
         return found("timer-not-reset", timers.HEADLINE, unrest.effect, unrest.steps, unrest.steps[1][0], action)
     if not timeline.postings("BecameLeader"):
-        return Diagnosis(None, "raftlab finds no broken rule in this recording, but no node becomes the leader.")
-    return Diagnosis(True, "raftlab finds no broken rule in this recording.")
+        return Diagnosis(None, tr("raftlab finds no broken rule in this recording, but no node becomes the leader."))
+    return Diagnosis(True, tr("raftlab finds no broken rule in this recording."))
+
+
+def _sentence(text: str) -> str:
+    return tr("{text}.", text=shown(text))
 
 
 def _step(timeline: Timeline, name: str, position: int, text: str) -> Step:
     at_us, origin = timeline.time_of(position), timeline.origin(position)
-    when = format_us(at_us - timeline.time_of(0)) if timeline.header.unit == "clock" else f"step {at_us}"
+    when = (
+        format_us(at_us - timeline.time_of(0)) if timeline.header.unit == "clock" else tr("step {number}", number=at_us)
+    )
     file, line = (origin.file, origin.line) if origin else (name, position + 2)
-    return Step(text, position, at_us, when, file, line)
+    return Step(shown(text), position, at_us, when, file, line)

@@ -5,8 +5,11 @@ from __future__ import annotations
 import re
 from collections import Counter
 from pathlib import PurePath
-from textwrap import indent, wrap
+from textwrap import indent
 from typing import TYPE_CHECKING, Final
+
+from raftlab.core.widths import cells, wrap
+from raftlab.language import tr
 
 if TYPE_CHECKING:
     from raftlab.diagnose.answer import Diagnosis, Finding
@@ -20,7 +23,7 @@ def as_text(diagnosis: Diagnosis, width: int = 100) -> str:
     lines: list[str] = []
 
     def add(text: str, head: str = "") -> None:
-        more = " " * len(head)
+        more = " " * cells(head)
         lines.extend(
             wrap(
                 text, width, initial_indent=head, subsequent_indent=more, break_long_words=False, break_on_hyphens=False
@@ -28,18 +31,18 @@ def as_text(diagnosis: Diagnosis, width: int = 100) -> str:
         )
 
     for number, finding in enumerate(diagnosis.findings):
-        lines += ["", f"Also found: {finding.headline}"] if number else [finding.headline]
+        lines += ["", tr("Also found: {headline}", headline=finding.headline)] if number else [finding.headline]
         add(finding.effect)
         add("" if number else diagnosis.remarks)
         if number >= _IN_FULL:
-            add(f"See {', '.join(_places(finding))}.")
+            add(tr("See {places}.", places=", ".join(_places(finding))))
             continue
         lines.append("")
         for count, (step, place) in enumerate(zip(finding.steps, _places(finding), strict=True), 1):
             add(f"{step.text}  ({place})", f"  {count}  {step.when}  ")
         lines.append("")
         for count, action in enumerate(finding.do_first):
-            add(f"{'Then' if count else 'Do this first'}: {action.text}", "  ")
+            add(tr("Then: {text}", text=action.text) if count else tr("Do this first: {text}", text=action.text), "  ")
             lines += indent(action.command, " " * 6).splitlines()
             add(action.reason, "    ")
     return "\n".join(lines) or diagnosis.headline
@@ -49,12 +52,14 @@ def as_markdown(diagnosis: Diagnosis) -> str:
     """Return the answer as Markdown, with all findings in full."""
     parts = []
     for number, finding in enumerate(diagnosis.findings):
-        parts += [f"{'## Also found:' if number else '#'} {_escaped(finding.headline)}", _escaped(finding.effect)]
+        headline = tr("Also found: {headline}", headline=finding.headline) if number else finding.headline
+        parts += [f"{'##' if number else '#'} {_escaped(headline)}", _escaped(finding.effect)]
         parts.append("" if number else _escaped(diagnosis.remarks))
         steps = enumerate(zip(finding.steps, _places(finding), strict=True), 1)
         parts.append("\n".join(f"{count}. {it.when} {_escaped(it.text)} (`{place}`)" for count, (it, place) in steps))
         for count, action in enumerate(finding.do_first):
-            parts.append(f"**{'Then' if count else 'Do this first'}:** {_escaped(action.text)}")
+            form = tr("**Then:** {text}") if count else tr("**Do this first:** {text}")
+            parts.append(form.format(text=_escaped(action.text)))
             parts += [indent(action.command, " " * 4), _escaped(action.reason)]
     return "\n\n".join(filter(None, parts)) or _escaped(diagnosis.headline)
 

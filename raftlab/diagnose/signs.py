@@ -12,6 +12,7 @@ from raftlab.core import events as e
 from raftlab.core import messages as m
 from raftlab.core.model import LEADER, UNKNOWN
 from raftlab.diagnose.playbook import System, pattern_of
+from raftlab.language import shown, tr
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Sequence
@@ -89,8 +90,8 @@ _MEANINGS: Final[dict[str, Callable[[Any], Meaning]]] = {
     ),
     "DiskChanged": lambda it: ("disk-stalled" if it.stalled_us > it.at_us else "", {}),
     "ClockChanged": lambda it: ("clock-speed" if it.rate_ppm != 1_000_000 else "", {}),
-    "DiskFoundTorn": lambda it: ("damaged-files", {"error": "its disk lost data after an fsync"}),
-    "InvariantBroken": lambda it: ("broken-rule", {"rule": it.invariant, "text": it.text.rstrip(".")}),
+    "DiskFoundTorn": lambda it: ("damaged-files", {"error": tr("its disk lost data after an fsync")}),
+    "InvariantBroken": lambda it: ("broken-rule", {"rule": it.invariant, "text": shown(it.text).rstrip(".。")}),
 }
 
 
@@ -130,7 +131,7 @@ def read_signs(timeline: Timeline, system: System, broken: Sequence[Broken]) -> 
             signs.append(_sign(name, position, event, values))
     if not timeline.postings("InvariantBroken"):
         for it in broken:
-            values = {"rule": it.invariant, "text": it.text.rstrip(".")}
+            values = {"rule": it.invariant, "text": shown(it.text).rstrip(".。")}
             signs.append(_sign("broken-rule", it.position, timeline.event(it.position), values))
     return sorted(signs, key=lambda sign: sign.position)
 

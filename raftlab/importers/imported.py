@@ -17,6 +17,7 @@ from raftlab.core.events import ClusterCreated, Event, MessageDropped, MessageRe
 from raftlab.core.origin import Origin
 from raftlab.importers.printable import printable
 from raftlab.importers.stamps import LAST_S
+from raftlab.language import shown, stored, tr_as
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterable, Iterator
@@ -25,8 +26,8 @@ if TYPE_CHECKING:
     from raftlab.importers.fact import Fact
 
 
-A_COPY: Final = "the same bytes as"
-"""So begins the reason why a second copy of a file isn't read."""
+A_COPY: Final = stored("the same bytes as {file}")
+"""The reason why a second copy of a file isn't read."""
 
 
 class FileReport(Struct):
@@ -50,11 +51,12 @@ class FileReport(Struct):
     @property
     def is_copy(self) -> bool:
         """Whether the file wasn't read because another one has the same bytes."""
-        return any(reason.startswith(A_COPY) for reason in self.skipped)
+        return any(reason.startswith(A_COPY.format(file="")) for reason in self.skipped)
 
     def reasons(self) -> str:
         """Return the reasons for skipped lines as text, each with its count."""
-        return ", ".join(f"{count} {reason}" for reason, count in self.skipped.items())
+        form = tr_as("skipped lines", "{count} {reason}")
+        return tr_as("list", ", ").join(form.format(count=n, reason=shown(it)) for it, n in self.skipped.items())
 
 
 class Imported(Struct):

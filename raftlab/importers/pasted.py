@@ -10,6 +10,7 @@ from itertools import chain, groupby, islice, pairwise
 from typing import TYPE_CHECKING, Final
 
 from raftlab.importers.stamps import MONTHS, STAMP, micros_without_date
+from raftlab.language import stored
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator
@@ -66,7 +67,7 @@ def _without_copies(lines: Iterable[tuple[int, bytes]], report: FileReport) -> I
             continue
         for _ in piece:
             report.lines += 1
-            report.skip("a copy of an earlier line")
+            report.skip(stored("a copy of an earlier line"))
 
 
 def read_prefix(prefix: str) -> tuple[str, str]:

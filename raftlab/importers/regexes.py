@@ -10,6 +10,7 @@ from contextlib import contextmanager
 from typing import TYPE_CHECKING, Final
 
 from raftlab.core.errors import TraceError
+from raftlab.language import tr
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator
@@ -41,8 +42,10 @@ def patience(lines: Callable[[], int], file: str) -> Iterator[None]:
         nonlocal seen
         if lines() == seen:
             raise TraceError(
-                "a regular expression takes too long here. Look for a repetition inside a repetition, such as (a+)+, "
-                "and remove one of them",
+                tr(
+                    "a regular expression takes too long here. Look for a repetition inside a repetition, such as "
+                    "(a+)+, and remove one of them"
+                ),
                 file=file,
                 line=seen,
             )
@@ -61,11 +64,13 @@ def user_pattern(text: str, flags: int = 0) -> re.Pattern[str]:
     """Compile a pattern that can have groups such as `(?<name>...)`. Raise ValueError if the text is no pattern."""
     try:
         if found := re.search(_POSIX_CLASS, text):
-            raise ValueError(rf"raftlab doesn't know {found[0]}. Use \d, \s, \w or a range such as [a-z]")
+            raise ValueError(
+                tr("raftlab doesn't know {found}. Use \\d, \\s, \\w or a range such as [a-z]", found=found[0])
+            )
         with warnings.catch_warnings(action="ignore"):  # Python warns of correct patterns such as [[(]
             return re.compile(re.sub(r"\(\?<(?=[A-Za-z_])", "(?P<", text), flags)
     except (re.error, RecursionError, OverflowError, ValueError) as error:
-        raise ValueError(f"{text!r} isn't a regular expression: {error}") from None
+        raise ValueError(tr("{text!r} isn't a regular expression: {error}", text=text, error=error)) from None
 
 
 def compiled(text: str, file: str, line: int, column: int | None = None) -> re.Pattern[str]:

@@ -29,6 +29,7 @@ from raftlab.importers.patterns.events import check_samples, read_with
 from raftlab.importers.patterns.format_file import read_detect, read_format
 from raftlab.importers.source import Source, Unread, gather_sources, head_of
 from raftlab.importers.text_log import INCOMPLETE
+from raftlab.language import sentences, shown, stored, tr
 from raftlab.own_raft import reader as own_raft
 
 if TYPE_CHECKING:
@@ -99,8 +100,9 @@ ALIASES: Final = {"etcd-zap": "etcd-log", "etcd-capnslog": "etcd-log"}
 """Other names for kinds, as people may type them."""
 
 KINDS: Final = tuple(each.KIND for each in _ALL)
-_KNOWN: Final = (
-    f"It knows {', '.join(KINDS)}. For other formats, write a YAML file of patterns, and name it with --import-kind"
+_KNOWN: Final = tr(
+    "It knows {kinds}. For other formats, write a YAML file of patterns, and name it with --import-kind",
+    kinds=", ".join(KINDS),
 )
 
 
@@ -141,7 +143,7 @@ def read(
     `skip` leaves out this part (0 to 1) at the beginning of each text file.
     """
     if not paths:
-        raise TraceError("name at least one log file")
+        raise TraceError(tr("name at least one log file"))
     sources, unread = gather_sources(paths)
     for source in sources:
         source.skip_bytes = int(source.size * skip)
@@ -151,14 +153,16 @@ def read(
         return _accounted(read_with(own, sources, progress), sources, unread)
     kind = ALIASES.get(kind, kind) if kind is not None else None
     if kind is not None and kind not in KINDS:
-        raise TraceError(f"raftlab doesn't know the format {kind!r}. {_KNOWN}", file=str(paths[0]))
+        raise TraceError(
+            sentences(tr("raftlab doesn't know the format {kind!r}.", kind=kind), _KNOWN), file=str(paths[0])
+        )
     chosen: list[tuple[Source, Importer | Part]] = []
     for source in sources:
         found = _ALL[KINDS.index(kind)] if kind else _reader_for(source.head)
         if found is not None:
             chosen.append((source, found))
         elif source.found_in_directory:
-            unread.append(Unread(source.name, "raftlab doesn't know its format"))
+            unread.append(Unread(source.name, stored("raftlab doesn't know its format")))
         else:
             raise _no_kind(source)
     if not chosen:
@@ -173,11 +177,17 @@ def _accounted(imported: Imported, sources: Sequence[Source], unread: list[Unrea
             assert source.name == report.file, f"{source.name} is reported as {report.file}"
             report.lines += 1
             report.skip(source.cut_short)
-            imported.cut_short = f"{source.name} is damaged after line {source.line_count}. Copy the file again"
+            imported.cut_short = stored(
+                "{name} is damaged after line {line_count}. Copy the file again",
+                name=source.name,
+                line_count=source.line_count,
+            )
         elif source.skip_bytes:
-            imported.cut_short = "raftlab has read only the end of each file"
+            imported.cut_short = stored("raftlab has read only the end of each file")
         elif (count := report.skipped.get(INCOMPLETE, 0)) > 1:  # a running node can be in the middle of one line
-            imported.cut_short = f"{count} lines of {source.name} are incomplete, so events can be missing"
+            imported.cut_short = stored(
+                "{count} lines of {name} are incomplete, so events can be missing", count=count, name=source.name
+            )
     imported.files.extend(FileReport(it.file, "unknown", 1, skipped={it.reason: 1}) for it in unread)
     return imported
 
@@ -190,8 +200,14 @@ def _read_all(chosen: list[tuple[Source, Importer | Part]], progress: Progress |
     for source, each in chosen:
         if each is not first:
             raise TraceError(
-                f"this file has the format {each.KIND}, but {first_source.name} has the format {first.KIND}. "
-                f"Only these formats can be mixed: {', '.join(part.KIND for part in PARTS)}",
+                tr(
+                    "this file has the format {kind}, but {name} has the format {first_kind}. Only these formats can "
+                    "be mixed: {kinds}",
+                    kind=each.KIND,
+                    name=first_source.name,
+                    first_kind=first.KIND,
+                    kinds=", ".join(part.KIND for part in PARTS),
+                ),
                 file=source.name,
             )
     return cast("Importer", first).read([source for source, _ in chosen], progress)
@@ -199,16 +215,21 @@ def _read_all(chosen: list[tuple[Source, Importer | Part]], progress: Progress |
 
 def _no_kind(source: Source) -> TraceError:
     if source.head.startswith(b"PK\x03\x04"):
-        return TraceError("this is a zip file. Unpack it, and use the log files in it", file=source.name)
+        return TraceError(tr("this is a zip file. Unpack it, and use the log files in it"), file=source.name)
     if source.binary:
-        return TraceError("raftlab doesn't know this kind of binary file. Use a text file", file=source.name)
-    return UnknownFormatError(f"raftlab doesn't know the format of this log. {_KNOWN}", file=source.name, line=1)
+        return TraceError(tr("raftlab doesn't know this kind of binary file. Use a text file"), file=source.name)
+    return UnknownFormatError(
+        sentences(tr("raftlab doesn't know the format of this log."), _KNOWN), file=source.name, line=1
+    )
 
 
 def _nothing_in(unread: list[Unread]) -> str:
-    seen = "; ".join(f"{it.file}: {it.reason}" for it in unread[:5])
-    more = f" and {len(unread) - 5} more" if len(unread) > 5 else ""
-    return f"this folder has no log that raftlab can read ({seen}{more})" if unread else "this folder is empty"
+    seen = "; ".join(f"{it.file}: {shown(it.reason)}" for it in unread[:5])
+    if (more := len(unread) - 5) > 0:
+        return tr("this folder has no log that raftlab can read ({seen} and {more} more)", seen=seen, more=more)
+    return (
+        tr("this folder has no log that raftlab can read ({seen})", seen=seen) if unread else tr("this folder is empty")
+    )
 
 
 def _read_cluster(parts: Sequence[tuple[Source, Part]], progress: Progress | None = None) -> Imported:
@@ -237,11 +258,17 @@ def _check_one_cluster(names: Names) -> None:
     files = [file for found in clusters.values() for file in found]
     if len(clusters) < 2 or len(set(files)) < len(files):
         return
-    told = "; ".join(f"cluster {cluster}: {', '.join(found)}" for cluster, found in clusters.items())
+    told = "; ".join(
+        tr("cluster {cluster}: {found}", cluster=cluster, found=", ".join(found)) for cluster, found in clusters.items()
+    )
     raise SeveralClustersError(
-        f"these files are from {len(clusters)} clusters. Name the files of one cluster only: {told}. "
-        "If these nodes should be one cluster, their data can differ: stop the clients, and keep all data. "
-        "Then compare `--initial-cluster` and `--initial-cluster-token` on all nodes",
+        tr(
+            "these files are from {count} clusters. Name the files of one cluster only: {told}. If these "
+            "nodes should be one cluster, their data can differ: stop the clients, and keep all data. Then "
+            "compare `--initial-cluster` and `--initial-cluster-token` on all nodes",
+            count=len(clusters),
+            told=told,
+        ),
         file=files[0],
         clusters=clusters,
     )

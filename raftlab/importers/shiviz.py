@@ -22,6 +22,7 @@ from raftlab.importers.imported import FileReport, Imported, TraceBuilder
 from raftlab.importers.regexes import compiled, patience
 from raftlab.importers.text_log import Line, wait_for_known
 from raftlab.importers.weave import weave
+from raftlab.language import stored, tr
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Sequence
@@ -44,7 +45,7 @@ _DEFAULTS: Final = (
 )
 """GoVector's order, and ShiViz's own when a file's first line is empty, and the one-line form."""
 
-_OUTSIDE: Final = "text that the regular expression doesn't match"
+_OUTSIDE: Final = stored("text that the regular expression doesn't match")
 _clock: Final = msgspec.json.Decoder(dict[str, int]).decode
 
 
@@ -75,7 +76,7 @@ def read(sources: Sequence[Source], progress: Progress | None = None) -> Importe
     return trace.imported(
         reports,
         (),
-        'this file has no events. An event needs a line such as `n1 {"n1":1}`, and then a line of text',
+        tr('this file has no events. An event needs a line such as `n1 {"n1":1}`, and then a line of text'),
         unit="step",
     )
 
@@ -85,12 +86,12 @@ def _records(source: Source, number: int, report: FileReport, progress: Progress
     starts = [0, *(found.end() for found in re.finditer("\n", text))]
     pattern, cut, begin = _how(text, source.name)
     if begin:
-        report.skip("describes the format of the log", bisect_right(starts, begin) - 1)
+        report.skip(stored("describes the format of the log"), bisect_right(starts, begin) - 1)
     end = len(text)
     opening = pattern.search(text, begin)  # the first run can have a delimiter before it, too
     if cut and opening and (delimiter := cut.search(text, opening.end())):
         end = delimiter.start()
-        report.skip("not from the first run in this file", report.lines - (bisect_right(starts, end) - 1))
+        report.skip(stored("not from the first run in this file"), report.lines - (bisect_right(starts, end) - 1))
     reached = bisect_right(starts, begin) - 1
     for found in pattern.finditer(text, begin, end):
         first, last = bisect_right(starts, found.start()) - 1, bisect_right(starts, max(found.end() - 1, 0)) - 1
@@ -117,7 +118,7 @@ def _text(source: Source, report: FileReport, progress: Progress | None) -> str:
         size += len(line)
         if size > MOST_BYTES:
             raise TraceError(
-                f"this log has more than {MOST_BYTES >> 20} MiB. Keep only the part that you need",
+                tr("this log has more than {limit} MiB. Keep only the part that you need", limit=MOST_BYTES >> 20),
                 file=source.name,
                 line=count,
             )
@@ -148,10 +149,10 @@ def _record(found: re.Match[str], source: int, line: int) -> Line | str:
     try:
         clock = _clock((found["clock"] or "").encode())
     except msgspec.MsgspecError:
-        return "a vector clock that isn't JSON with a number for each host"
+        return stored("a vector clock that isn't JSON with a number for each host")
     own = clock.get(host)
     if not host or own is None:
-        return "a vector clock without a count for its own host"
+        return stored("a vector clock without a count for its own host")
     return Line(str(own), line, host, text, source=source, line=line, clock=clock)
 
 

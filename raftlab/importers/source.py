@@ -19,6 +19,7 @@ from typing import TYPE_CHECKING, Any, Final, NamedTuple, cast
 from raftlab.core.errors import TraceError
 from raftlab.files import check_unpacked
 from raftlab.importers.imported import A_COPY
+from raftlab.language import shown, stored, tr
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator, Sequence
@@ -64,17 +65,21 @@ class Source:
         try:
             self.size = sum(segment.stat().st_size for segment in self.segments)
             if self.path.is_dir():
-                raise TraceError("this is a folder. Name the log files in it, one for each node", file=self.name)
+                raise TraceError(tr("this is a folder. Name the log files in it, one for each node"), file=self.name)
             with open_unpacked(self.path) as file:
                 self.head = _beginning(file)
         except FileNotFoundError:
-            raise TraceError("there is no such file", file=self.name) from None
+            raise TraceError(tr("there is no such file"), file=self.name) from None
         except (gzip.BadGzipFile, zlib.error, EOFError) as error:
-            raise TraceError(f"this packed file is damaged ({error}). Copy it again", file=self.name) from None
+            raise TraceError(
+                tr("this packed file is damaged ({error}). Copy it again", error=shown(str(error))), file=self.name
+            ) from None
         except OSError as error:
-            raise TraceError(f"this file can't be read: {error.strerror or error}", file=self.name) from None
+            raise TraceError(
+                tr("this file can't be read: {error}", error=error.strerror or error), file=self.name
+            ) from None
         if not self.head:
-            raise TraceError("this file is empty. Use a log file with at least one line", file=self.name)
+            raise TraceError(tr("this file is empty. Use a log file with at least one line"), file=self.name)
         self.binary = b"\0" in self.head[:8192]
 
     def lines(self, progress: Progress | None = None) -> Iterator[tuple[int, bytes]]:
@@ -97,7 +102,11 @@ class Source:
                     if progress is not None and number % _EVERY < len(lines):
                         progress(min(raw.tell(), self.size - 1), self.size)
             except _DAMAGES as error:
-                self.cut_short = f"the packed file breaks off here, after line {number} ({error}): copy it again"
+                self.cut_short = stored(
+                    "the packed file breaks off here, after line {number} ({error}): copy it again",
+                    number=number,
+                    error=error,
+                )
         self.line_count = number
         if progress is not None:
             progress(self.size, self.size)
@@ -156,7 +165,7 @@ def _zstd() -> tuple[Callable[[], Any], type[Exception]]:
     with suppress(ImportError):
         zstd = import_module("compression.zstd")
         return zstd.ZstdDecompressor, zstd.ZstdError
-    raise TraceError("this Python can't unpack zstd. Unpack the file with `unzstd` first")
+    raise TraceError(tr("this Python can't unpack zstd. Unpack the file with `unzstd` first"))
 
 
 class _Zstd(io.RawIOBase):
@@ -176,7 +185,7 @@ class _Zstd(io.RawIOBase):
             packed = self._frame.unused_data or self._raw.read(_PIECE)
             if not packed:
                 if self._started and not self._frame.eof:
-                    raise EOFError("its last frame is incomplete")
+                    raise EOFError(stored("its last frame is incomplete"))
                 return 0
             if self._frame.eof:
                 self._frame = self._new()
@@ -209,7 +218,7 @@ def head_of(data: bytes) -> bytes:
     try:
         return _beginning(unpacked(io.BytesIO(data)))
     except (*_DAMAGES, ValueError) as error:
-        raise TraceError(f"this packed data is damaged ({error}). Copy it again") from None
+        raise TraceError(tr("this packed data is damaged ({error}). Copy it again", error=shown(str(error)))) from None
 
 
 def _beginning(file: BinaryIO) -> bytes:
@@ -227,11 +236,11 @@ def _beginning(file: BinaryIO) -> bytes:
 
 _SEGMENT: Final = re.compile(r"[0-9a-f]{16}-[0-9a-f]{16}\.wal(\.gz|\.zst)?")
 _NO_LOG: Final = {
-    ".db": "etcd's database: it holds keys and values, not Raft's log",
-    ".tmp": "a temporary file of etcd",
-    ".broken": "a file that etcd has marked as broken",
-    ".snap": "a snapshot file: its index and term are also in the WAL",
-    ".notes.yaml": "raftlab's own notes on a trace",
+    ".db": stored("etcd's database: it holds keys and values, not Raft's log"),
+    ".tmp": stored("a temporary file of etcd"),
+    ".broken": stored("a file that etcd has marked as broken"),
+    ".snap": stored("a snapshot file: its index and term are also in the WAL"),
+    ".notes.yaml": stored("raftlab's own notes on a trace"),
 }
 
 
@@ -274,7 +283,7 @@ def gather_sources(paths: Sequence[Path | str]) -> tuple[list[Source], list[Unre
         if same is None:
             different.append(source)
         else:
-            unread.append(Unread(source.name, f"{A_COPY} {same}"))
+            unread.append(Unread(source.name, A_COPY.format(file=same)))
     return different, unread
 
 
@@ -296,7 +305,7 @@ def _files(paths: Sequence[Path | str]) -> Iterator[tuple[Path, bool]]:
             if found.is_file() and not _hidden(found.relative_to(path)):
                 yield found, True
         if not any(path.iterdir()):
-            raise TraceError("this folder is empty. Name log files, or a folder with log files", file=str(name))
+            raise TraceError(tr("this folder is empty. Name log files, or a folder with log files"), file=str(name))
 
 
 def _hidden(path: Path) -> bool:
@@ -307,11 +316,11 @@ def _hidden(path: Path) -> bool:
 def _reason_not_to(path: Path) -> str:
     try:
         if not path.stat().st_size:
-            return "empty"
+            return stored("empty")
         with path.open("rb"):
             pass
     except OSError as error:
-        return f"can't be read: {error.strerror or error}"
+        return stored("can't be read: {error}", error=error.strerror or error)
     if path.name == "db":
         return _NO_LOG[".db"]
     return next((reason for ending, reason in _NO_LOG.items() if path.name.endswith(ending)), "")

@@ -10,17 +10,18 @@ from msgspec import Struct
 from raftlab.importers.clocks import Delay, find_offsets
 from raftlab.importers.imported import FileReport
 from raftlab.importers.weave import weave
+from raftlab.language import stored
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterable, Iterator, Sequence
 
     from raftlab.importers.source import Progress, Source
 
-NOT_RAFT: Final = "not about raft"
-INCOMPLETE: Final = "the end of the line is missing"
-NO_TIME: Final = "a line without a readable time"
-NAMES_ONLY: Final = "only names a node"
-NOTHING_NEW: Final = "repeats what other lines say"
+NOT_RAFT: Final = stored("not about raft")
+INCOMPLETE: Final = stored("the end of the line is missing")
+NO_TIME: Final = stored("a line without a readable time")
+NAMES_ONLY: Final = stored("only names a node")
+NOTHING_NEW: Final = stored("repeats what other lines say")
 
 
 class Line(Struct, eq=False):

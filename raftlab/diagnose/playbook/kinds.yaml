@@ -12,6 +12,7 @@
 #
 # Of a list of sentences, the first one whose {values} are all known is used. {?value} must be known, but isn't shown.
 # {mark} is the node of a mark. [is|was] depends on the mark `back`. <nodes:is|are> depends on the number of `nodes`.
+# A translation needs the same {values}. It can leave out the other brackets.
 
 # -- lost data ---------------------------------------------------------------------------------------------------
 swapped:
@@ -589,7 +590,7 @@ cut:
   about: cluster
   each: time
   when: [until_resumed]
-  headline: "The network was cut {links}."
+  headline: ["The network was cut between {near} and {far}.", "The network was cut at {links}."]
   effect: *lasts
   steps: {first: "The network is cut.", new_leader: *leads, back: "Messages pass again."}
 one-way-network:

@@ -7,6 +7,7 @@ a text that looks like raft's but matches nothing is the form "unknown".
 Identifiers are printed with `%x`, without leading zeros; `0` means nobody.
 """
 
+# not for people: these are the words of etcd
 from __future__ import annotations
 
 import re

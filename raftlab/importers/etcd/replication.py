@@ -9,6 +9,7 @@ from raftlab.core import events as e
 from raftlab.core import messages as m
 from raftlab.core.model import UNKNOWN, Config
 from raftlab.importers.etcd.roles import NO_STATE, REPEATS
+from raftlab.language import stored
 
 if TYPE_CHECKING:
     from raftlab.importers.etcd.cluster import Builder, Member
@@ -52,7 +53,7 @@ def conflict(builder: Builder, member: Member, fact: Fact) -> str | None:
         return builder.observer.replicas.conflict(member, index, int(fact.args[1]), member.because(fact))
     if member.wal and member.last is not None:
         if index > member.last:
-            return "entries that were overwritten before they were on disk"
+            return stored("entries that were overwritten before they were on disk")
         member.emit(e.LogTruncated, member.because(fact), from_index=index, last_index=member.last)
         member.last = index - 1
         return None
@@ -121,7 +122,7 @@ def timeout_now_received(builder: Builder, member: Member, fact: Fact) -> None:
         member.handed_over = True
     else:
         cause = builder.arrive(member, fact.args[0], m.TimeoutNow(member.term or 0), fact)
-        member.emit(e.SourceNoted, cause, text="it is asked to start an election, but can't be elected")
+        member.emit(e.SourceNoted, cause, text=stored("it is asked to start an election, but can't be elected"))
 
 
 def snapshot_sent(builder: Builder, member: Member, fact: Fact) -> None:

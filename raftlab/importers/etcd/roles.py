@@ -11,13 +11,14 @@ from typing import TYPE_CHECKING, Any, Final
 from raftlab.core import events as e
 from raftlab.core.model import CANDIDATE, FOLLOWER, PRE_CANDIDATE, UNKNOWN, UP
 from raftlab.importers.etcd.messages import FROM_LEADER
+from raftlab.language import stored
 
 if TYPE_CHECKING:
     from raftlab.importers.etcd.cluster import Builder, Member
     from raftlab.importers.fact import Fact
 
-REPEATS: Final = "raft line that repeats earlier lines"
-NO_STATE: Final = "raft line that says nothing about the state"
+REPEATS: Final = stored("raft line that repeats earlier lines")
+NO_STATE: Final = stored("raft line that says nothing about the state")
 
 
 def process_started(builder: Builder, member: Member, fact: Fact) -> str | None:
@@ -28,7 +29,7 @@ def process_started(builder: Builder, member: Member, fact: Fact) -> str | None:
         member.emit(e.SourceNoted, text=fact.args[1])
     for text in fact.args[2:]:
         builder.trace.emit(e.SourceNoted, member.name, text=text)
-    return "a process starts (Raft reports its start in another line)"
+    return stored("a process starts (Raft reports its start in another line)")
 
 
 def process_ended(builder: Builder, member: Member, fact: Fact) -> str | None:
@@ -75,18 +76,22 @@ def _why_follower(builder: Builder, member: Member, fact: Fact, term: int) -> tu
     if heard is not None and cause is not None and heard.form == "higher_term" and heard.args[3] == fact.args[0]:
         _, kind, sender, _ = heard.args
         name = builder.name(sender)
-        return (name if kind in FROM_LEADER else None), f"{kind} of a higher term from {name}", cause
+        return (
+            (name if kind in FROM_LEADER else None),
+            stored("{kind} of a higher term from {name}", kind=kind, name=name),
+            cause,
+        )
     if previous is not None and previous.form == "quorum_not_active":
-        return None, "no majority (quorum) answered it in time", cause
+        return None, stored("no majority (quorum) answered it in time"), cause
     if member["role"] in (CANDIDATE, PRE_CANDIDATE) and term == member.term:
         if previous is not None and previous.form == "tally" and _is_lost(member, previous):
-            return None, "it lost the election", cause
+            return None, stored("it lost the election"), cause
         elected = builder.leaders.get(fact.args[0])
         if elected is not None:
             node, cause = (elected, None) if isinstance(elected, str) else (elected.node, elected.position)
-            return builder.name(node), "another node leads this term", cause
+            return builder.name(node), stored("another node leads this term"), cause
         return None, "", cause
-    return None, ("it starts" if member.booting else ""), None
+    return None, (stored("it starts") if member.booting else ""), None
 
 
 def _is_lost(member: Member, tally: Fact) -> bool:
@@ -132,7 +137,7 @@ def leader_lost(builder: Builder, member: Member, fact: Fact) -> str | None:
         same_term = member["role"] is PRE_CANDIDATE or fact.args[0] == member.id
         if all(int(term) >= int(fact.args[1]) + same_term for term in builder.leaders):
             # The files begin after the election, so only this line names the leader.
-            member.emit(e.SourceNoted, text=f"lost leader {builder.name(fact.args[0])}")
+            member.emit(e.SourceNoted, text=stored("lost leader {leader}", leader=builder.name(fact.args[0])))
         return REPEATS
     member.emit(e.LeaderLearned, member.because(fact), leader=None, term=int(fact.args[1]))
     member.known["leader"] = None
@@ -157,7 +162,7 @@ def election_due(builder: Builder, member: Member, fact: Fact) -> str | None:
 
 def quorum_not_active(builder: Builder, member: Member, fact: Fact) -> None:
     """A leader that hears of no majority steps down: its next line says so."""
-    text = "no majority has answered it for an election timeout, so it steps down"
+    text = stored("no majority has answered it for an election timeout, so it steps down")
     member.triggered(member.emit(e.SourceNoted, text=text, rule="check_quorum"), fact)
 
 
@@ -167,7 +172,7 @@ def removed(builder: Builder, member: Member, fact: Fact) -> str | None:
     if gone.removed or (gone.id in builder.speaking and gone.id != member.id):
         return REPEATS
     if fact.form == "removed" and gone.id == member.id:
-        return "a node applies its own removal (it reports this again when it stops)"
+        return stored("a node applies its own removal (it reports this again when it stops)")
     gone.removed, gone.up = True, False
     gone.emit(e.NodeRemoved)
     gone.known.update(role=UNKNOWN, leader=None)
@@ -180,9 +185,9 @@ def note(builder: Builder, member: Member, fact: Fact) -> None:
     (Go ends it a moment later; lines of its other threads may follow.)
     """
     text = builder.readable(fact.args[0])
-    member.got_signal |= member.up and text.startswith("received signal")
+    member.got_signal |= member.up and text.startswith("received signal")  # not for people
     if fact.form == "fatal":
-        member.emit(e.SourceNoted, text=f"fatal: {text}")
+        member.emit(e.SourceNoted, text=f"fatal: {text}")  # not for people
         builder.crash(member)
     elif member.booting:  # the node counts as running only when Raft starts
         builder.trace.emit(e.SourceNoted, member.name, text=text)

@@ -10,6 +10,7 @@ from pathlib import PurePath
 from typing import TYPE_CHECKING, Final
 
 from raftlab.importers.fact import Stream
+from raftlab.language import stored
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Sequence
@@ -19,7 +20,7 @@ if TYPE_CHECKING:
 _SLACK_US: Final = 10_000
 """Several threads write a log: where it is cut, a stamp may be a little before the last one of the file before."""
 
-NO_OWNER: Final = "a line about a node with an unknown id"
+NO_OWNER: Final = stored("a line about a node with an unknown id")
 
 _CUT: Final = re.compile(r"(?<=\.log)[.-]\d+(?=\.|$)|[.-]\d{4}-?\d\d-?\d\d(?:[T_-][\d.:-]*\d)?|\.(?:gz|zst)$")
 """What a rotated file has beside its log's name: a number after the ending, or a day, perhaps with a time."""

@@ -11,6 +11,7 @@ from raftlab.core.events import SourceNoted
 from raftlab.core.origin import Origin
 from raftlab.importers.imported import FileReport, Imported
 from raftlab.importers.printable import printable
+from raftlab.language import shown, stored, tr
 
 if TYPE_CHECKING:
     from raftlab.importers.source import Progress, Source
@@ -39,22 +40,26 @@ def read(sources: Sequence[Source], progress: Progress | None = None) -> Importe
     from raftlab.dialect import run_script  # No other format needs the engine.
 
     if len(sources) > 1:
-        raise TraceError("a script contains a whole cluster. Open one script at a time", file=sources[1].name)
+        raise TraceError(tr("a script contains a whole cluster. Open one script at a time"), file=sources[1].name)
     file = sources[0].name
     texts = [line.removesuffix(b"\n").decode(errors="replace") for _, line in sources[0].lines(progress)]
     text = "\n".join(printable(text.expandtabs().removesuffix("\r")) for text in texts)
     run = run_script(text, file, only_agreeing=True)
     events, lines = list(run.events), list(run.lines[1:])
     nodes = tuple(dict.fromkeys(event.node for event in events if event.node is not None))
-    stop = printable(f"raftlab can't follow the script at line {run.line} ({run.text})")
+    stop = printable(stored("raftlab can't follow the script at line {line} ({text})", line=run.line, text=run.text))
     if not nodes:
-        no_nodes = "this script creates no nodes. It needs a command such as: add-nodes 3"
-        raise TraceError(no_nodes if run.line is None else stop, file=file, line=run.line)
+        no_nodes = tr("this script creates no nodes. It needs a command such as: add-nodes 3")
+        raise TraceError(no_nodes if run.line is None else shown(stop), file=file, line=run.line)
     if run.line is not None:
-        events.append(SourceNoted(len(events), None, None, None, f"The trace ends here: {stop}"))
+        events.append(SourceNoted(len(events), None, None, None, stored("The trace ends here: {stop}", stop=stop)))
         lines.append(run.line)
     report = FileReport(file, KIND, len(texts), len(set(lines)), len(lines))
     for line in sorted(set(range(1, len(texts) + 1)) - set(lines)):
         is_unread = run.line is not None and line > run.line
-        report.skip(f"not read, because {stop}" if is_unread else "output, a comment or a command without events")
+        report.skip(
+            stored("not read, because {stop}", stop=stop)
+            if is_unread
+            else stored("output, a comment or a command without events")
+        )
     return Imported(events, [None, *(Origin(file, line, "") for line in lines)], KNOWS, nodes, "step", [report])

@@ -16,6 +16,7 @@ from raftlab.importers.etcd.wire import joining
 from raftlab.importers.etcd.wire.events import OF_OBSERVERS, add_observer, wire
 from raftlab.importers.imported import FileReport, Imported
 from raftlab.importers.weave import weave
+from raftlab.language import stored, tr
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
@@ -42,7 +43,7 @@ HANDLERS: Final[dict[str, Handler | str]] = {
     "fatal": roles.note,
     "note": roles.note,
     "no_state": NO_STATE,
-    "unknown": "raft line of an unknown form",
+    "unknown": stored("raft line of an unknown form"),
     "vote_sent": votes.vote_sent,
     "vote_cast": votes.vote_cast,
     "vote_rejected": votes.vote_refused,
@@ -100,8 +101,11 @@ def build_trace(streams: Sequence[Stream], names: Names, reports: list[FileRepor
     imported = builder.trace.imported(
         reports,
         _known(builder, logged, has_clock, any(wals)),
-        f"this file has no lines about Raft (skipped: {reports[0].reasons()}). "
-        'A log of etcd has lines such as "cfef663973881f92 became follower at term 2", with the level info',
+        tr(
+            "this file has no lines about Raft (skipped: {reasons}). A log of etcd has lines such as "
+            '"cfef663973881f92 became follower at term 2", with the level info',
+            reasons=reports[0].reasons(),
+        ),
         "clock" if has_clock else "step",
     )
     imported.clocks = {names.key(clock): offset for clock, offset in offsets.items()}

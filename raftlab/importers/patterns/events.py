@@ -21,6 +21,7 @@ from raftlab.importers.patterns.lines import Log, LogLine, groups_of
 from raftlab.importers.patterns.pairing import ANY_SENDER, Planned, pair_by_time, pair_votes
 from raftlab.importers.regexes import patience
 from raftlab.importers.text_log import NOTHING_NEW, correct_clocks, in_order
+from raftlab.language import listed, stored, tr
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Sequence
@@ -64,9 +65,13 @@ def read_with(format_: Format, sources: Sequence[Source], progress: Progress | N
             log.add(number, clean_lines(source, report, progress))
     maker = _EventMaker(log)
     trace = maker.run()
-    lacks = f"these patterns find no event (skipped: {reports[0].reasons()})"
+    lacks = tr("these patterns find no event (skipped: {reasons})", reasons=reports[0].reasons())
     if format_.samples:
-        lacks = f"this file has no lines about Raft. {format_.name} has lines such as `{format_.samples[0].text}`"
+        lacks = tr(
+            "this file has no lines about Raft. {name} has lines such as `{sample}`",
+            name=format_.name,
+            sample=format_.samples[0].text,
+        )
     unit = (
         "step" if not log.has_times else "us" if 0 <= trace.now_us < _YEAR_US and format_.time in UNITS_US else "clock"
     )
@@ -82,8 +87,9 @@ def check_samples(format_: Format) -> None:
         found = [_as_texts(event) for event in _EventMaker(log).run().events[1:]]
         if not any(sample.gives.items() <= event.items() for event in found):
             texts = (", ".join(f"{key}: {it[key]}" for key in sample.gives if key in it) for it in found)
-            shown = " and ".join(f"{{{text}}}" for text in texts if text)
-            message = f"this sample gives {shown or 'no such event'}. Correct the pattern or the sample"
+            message = tr("this sample gives no such event. Correct the pattern or the sample")
+            if events := listed(f"{{{text}}}" for text in texts if text):
+                message = tr("this sample gives {events}. Correct the pattern or the sample", events=events)
             raise TraceError(message, file=format_.file, line=sample.line)
 
 
@@ -134,7 +140,7 @@ class _EventMaker:
         return self.format.knows if not proof or any(proof.search(line.text) for line in self.log.lines) else ()
 
     def _plan(self, line: LogLine, rules: list[Rule]) -> None:
-        values, reason = line.values, "matches no pattern"
+        values, reason = line.values, stored("matches no pattern")
         matched: list[tuple[Rule, dict[str, str]]] = []
         for rule in rules:
             if found := rule.match.search(line.text):
@@ -155,7 +161,8 @@ class _EventMaker:
             if "clock" in values:
                 line.clock = _clock(values["clock"])
         except ValueError as error:
-            state, events, reason = {}, [], f"a value that doesn't fit its field ({error})"[:200]
+            state, events = {}, []
+            reason = stored("a value that doesn't fit its field ({error})", error=str(error)[:163])
         if state or events or line.trouble:
             self.plans[line] = (state, events, reason)
         else:

@@ -11,6 +11,7 @@ import msgspec
 from raftlab.core.log import Entry
 from raftlab.core.messages import PreVote, PreVoteReply, RequestVote, RequestVoteReply
 from raftlab.core.model import Config
+from raftlab.language import stored, tr
 
 if TYPE_CHECKING:
     from collections.abc import Callable
@@ -42,7 +43,9 @@ class Fields:
 
     def __init__(self, event: type[Event], message: type[Message] | None) -> None:
         self.event, self.message = event, message
-        self.title = event.__name__ + (f" of {message.__name__}" if message else "")
+        self.title = event.__name__
+        if message:
+            self.title = tr("{event} of {message}", event=event.__name__, message=message.__name__)
         fields = _fields_of(event) + (_fields_of(message) if message else ())
         self.groups = {group for it in fields for group in _GROUPS.get(it.name, (it.name,))}
         self.needed = {group for it in fields if it.required for group in _NEEDED.get(it.name, (it.name,))}
@@ -50,7 +53,7 @@ class Fields:
     def build(self, values: dict[str, str], name_of: Callable[[str], str]) -> dict[str, Any]:
         """Return the fields of the event. Raise ValueError if a value is missing or doesn't fit."""
         if not self.needed <= values.keys():
-            raise ValueError(f"{min(self.needed - values.keys())} is missing")
+            raise ValueError(stored("the field `{name}` is missing", name=min(self.needed - values.keys())))
         fields = _build(self.event, values, name_of)
         if self.message is not None:
             pre = "pre" in values and _value("pre", bool, values["pre"], name_of)
@@ -96,7 +99,7 @@ def _value(name: str, kind: Any, text: str, name_of: Callable[[str], str]) -> An
         if text.lower() not in _NOBODY:
             return name_of(text)
         if kind is str:
-            raise ValueError(f"the field `{name}` must name a node, not {text!r}")
+            raise ValueError(stored("the field `{name}` must name a node, not {text!r}", name=name, text=text))
         return None
     if name == "pre" and text.lower().startswith("pre"):
         return True
@@ -105,13 +108,13 @@ def _value(name: str, kind: Any, text: str, name_of: Callable[[str], str]) -> An
     try:
         return msgspec.convert(split_names(text) if name == "unknown" else text, kind, strict=False)
     except msgspec.ValidationError as error:
-        raise ValueError(f"{name} can't be {text!r}: {error}") from None
+        raise ValueError(stored("{name} can't be {text!r}: {error}", name=name, text=text, error=error)) from None
 
 
 @lru_cache(maxsize=1024)
 def _number(text: str) -> int:
     if not text.removeprefix("-").isdecimal() or len(text) > 18:
-        raise ValueError("a term or an index must be a whole number of at most 18 digits")
+        raise ValueError(stored("a term or an index must be a whole number of at most 18 digits"))
     return int(text)
 
 

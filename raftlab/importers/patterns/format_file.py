@@ -16,6 +16,7 @@ from raftlab.documents.yaml_reader import Document
 from raftlab.files import read_text_file
 from raftlab.importers.patterns.fields import LOG_ENDS, OWN, Fields
 from raftlab.importers.regexes import user_pattern
+from raftlab.language import stored, tr
 from raftlab.trace.codec import EVERYTHING
 
 if TYPE_CHECKING:
@@ -111,10 +112,10 @@ def read_format(path: Path | str) -> Format:
     try:
         text = read_text_file(path, TraceError)
     except FileNotFoundError:
-        message = "there is no such file. --kind needs a log format, or a YAML file with patterns"
+        message = tr("there is no such file. --kind needs a log format, or a YAML file with patterns")
         raise TraceError(message, file=file) from None
     except OSError as error:
-        raise TraceError(f"this file can't be read: {error.strerror or error}", file=file) from None
+        raise TraceError(tr("this file can't be read: {error}", error=error.strerror or error), file=file) from None
     document = Document(text, file, TraceError)
     keys = document.reader().fields(("events",), (*_KEYS, *_SEARCH_KEYS, "detect", "trouble", "knows", "samples"))
     parts = _texts(keys.get("parts"))
@@ -122,7 +123,7 @@ def read_format(path: Path | str) -> Format:
     shared = {"text", "node"}.union(*(line.groupindex for line in lines))
     rules = tuple(_rule(item, parts, shared) for item in _items(keys.get("events")))
     if "events" in keys and not rules:
-        keys["events"].wrong("this list is empty: add at least one event")
+        keys["events"].wrong(tr("this list is empty: add at least one event"))
     found = Format(
         file=file,
         name=keys["patterns"].text() if "patterns" in keys else Path(file).stem,
@@ -168,7 +169,7 @@ def _regex(reader: Reader, parts: dict[str, str], *needed: str) -> re.Pattern[st
     text = reader.text()
     for name in re.findall(r"%\{([A-Z_]+)\}", text):
         if name not in parts:
-            reader.wrong(f"there is no part {name}. Add it to 'parts'")
+            reader.wrong(tr("there is no part {name}. Add it to 'parts'", name=name))
         text = text.replace(f"%{{{name}}}", parts.get(name, ""))
     try:
         pattern = user_pattern(text)
@@ -177,7 +178,7 @@ def _regex(reader: Reader, parts: dict[str, str], *needed: str) -> re.Pattern[st
         return re.compile("")
     for group in needed:
         if group not in pattern.groupindex:
-            reader.wrong(f"this pattern needs a group (?<{group}>...)")
+            reader.wrong(tr("this pattern needs a group (?<{group}>...)", group=group))
     return pattern
 
 
@@ -187,10 +188,10 @@ def _rule(reader: Reader, parts: dict[str, str], shared: set[str]) -> Rule:
     unless = _regex(keys["unless_log_has"], parts) if "unless_log_has" in keys else None
     if "skip" in keys:
         if "event" in keys:
-            keys["skip"].wrong("use 'event' or 'skip', not both")
-        return Rule(match, (), keys["skip"].text() or "skipped by the patterns", unless)
+            keys["skip"].wrong(tr("use 'event' or 'skip', not both"))
+        return Rule(match, (), keys["skip"].text() or stored("skipped by the patterns"), unless)
     if "event" not in keys:
-        reader.wrong("this pattern needs the key 'event', or the key 'skip' with a reason")
+        reader.wrong(tr("this pattern needs the key 'event', or the key 'skip' with a reason"))
     written = [keys, *(item.fields(("event",), _STEP_KEYS) for item in _items(keys.get("then")))]
     steps = tuple(_step(each, parts, shared.union(match.groupindex)) for each in written if "event" in each)
     texts = " ".join(text for step in steps for text in (*step.given.values(), step.steps_down))
@@ -204,9 +205,9 @@ def _step(keys: dict[str, Reader], parts: dict[str, str], groups: set[str]) -> S
     event = _EVENTS[keys["event"].choice(_EVENTS)]
     message = _MESSAGES[keys["message"].choice(_MESSAGES)] if "message" in keys else None
     if message is not None and "message" not in event.__struct_fields__:
-        keys["message"].wrong(f"{event.__name__} has no message: remove the key 'message'")
+        keys["message"].wrong(tr("{name} has no message: remove the key 'message'", name=event.__name__))
     elif message is None and event is MessageSent:
-        keys["event"].wrong("MessageSent needs the key 'message' with the kind of message")
+        keys["event"].wrong(tr("MessageSent needs the key 'message' with the kind of message"))
     fields = Fields(event, message)
     given, find_all = (keys[key].pairs() if key in keys else {} for key in ("with", "find_all"))
     for name, value in (given | find_all).items():
@@ -214,10 +215,10 @@ def _step(keys: dict[str, Reader], parts: dict[str, str], groups: set[str]) -> S
             value.wrong(_no_field(fields, name))
     for value in given.values():
         for group in sorted(set(re.findall(r"\{(\w+)\}", value.text())) - groups):
-            value.wrong(f"the pattern has no group {group!r}: add (?<{group}>...) to it")
+            value.wrong(tr("the pattern has no group {group!r}: add (?<{group}>...) to it", group=group))
     if missing := sorted(fields.needed.difference(groups, given, find_all)):
-        advice = f"Add a group (?<{missing[0]}>...), or use 'with'"
-        keys["event"].wrong(f"{event.__name__} needs {', '.join(missing)}. {advice}")
+        problem = tr("{event} needs {fields}. Add a group (?<{field}>...), or use 'with'")
+        keys["event"].wrong(problem.format(event=event.__name__, fields=", ".join(missing), field=missing[0]))
     return Step(
         event,
         fields,
@@ -229,6 +230,10 @@ def _step(keys: dict[str, Reader], parts: dict[str, str], groups: set[str]) -> S
 
 
 def _no_field(fields: Fields, name: str) -> str:
-    close = get_close_matches(name, fields.groups, 1)
-    hint = f"Did you mean {close[0]!r}?" if close else f"It has {', '.join(sorted(fields.groups)) or 'none'}"
-    return f"{fields.title} has no field {name!r}. {hint}"
+    if close := get_close_matches(name, fields.groups, 1):
+        return tr(
+            "{title} has no field {name!r}. Did you mean {close!r}?", title=fields.title, name=name, close=close[0]
+        )
+    if known := ", ".join(sorted(fields.groups)):
+        return tr("{title} has no field {name!r}. It has {known}", title=fields.title, name=name, known=known)
+    return tr("{title} has no field {name!r}. It has none", title=fields.title, name=name)

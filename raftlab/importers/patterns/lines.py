@@ -14,6 +14,7 @@ from raftlab.importers.pasted import read_prefix
 from raftlab.importers.patterns.format_file import UNITS_US
 from raftlab.importers.stamps import STAMP, micros, micros_without_date
 from raftlab.importers.text_log import NAMES_ONLY, NO_TIME, NOT_RAFT, Line
+from raftlab.language import stored
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Sequence
@@ -62,7 +63,7 @@ class Log:
             report.lines += 1
             text = raw[:_LONGEST].decode("utf-8", "replace")
             if new_run and new_run.search(text.rstrip("\r\n")):
-                run = f"the run from line {number}"
+                run = stored("the run from line {number}", number=number)
             for word in words:
                 if word in text:
                     break
@@ -152,11 +153,13 @@ class Log:
             if line.group in (chosen, ""):
                 kept.append(line)
             elif line.trouble or (notable and notable.search(line.text)):
-                line.text = f"in another group ({line.group}): {line.text}"
+                line.text = stored("in another group ({group}): {text}", group=line.group, text=line.text)
                 line.node, line.values, line.trouble, line.about_raft = "", {}, True, False
                 kept.append(line)
             else:
-                self.reports[line.source].skip(f"not from {chosen}, the group with the most lines")
+                self.reports[line.source].skip(
+                    stored("not from {chosen}, the group with the most lines", chosen=chosen)
+                )
         self.lines = kept
 
     def _find_nodes(self) -> None:

@@ -13,6 +13,7 @@ from raftlab.importers.etcd.rotation import NO_OWNER
 from raftlab.importers.fact import Fact, Stream
 from raftlab.importers.stamps import micros
 from raftlab.importers.text_log import NAMES_ONLY, NO_TIME
+from raftlab.language import stored
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
@@ -88,7 +89,9 @@ class FileFacts:
         if "" in by_node and len(by_node) > 1:
             several = len(by_node) > 2
             unowned = len(by_node.pop(""))
-            self.report.skip(f"{NO_OWNER}, in a file with several nodes" if several else NO_OWNER, unowned)
+            self.report.skip(
+                stored("{reason}, in a file with several nodes", reason=NO_OWNER) if several else NO_OWNER, unowned
+            )
         # Writers that say nothing of raft's keep the time too, as long as they must be the same node.
         silent = set(self.fine) - {each.key for each in said} if len(by_node) == 1 else set()
         return [self._stream(node, lines, silent) for node, lines in by_node.items()]
@@ -106,7 +109,14 @@ class FileFacts:
         told = self.names.group
         for channel, count in counts.items():
             if channel != told:
-                self.report.skip(f"from channel {channel}, which is another Raft group (raftlab shows {told})", count)
+                self.report.skip(
+                    stored(
+                        "from channel {channel}, which is another Raft group (raftlab shows {told})",
+                        channel=channel,
+                        told=told,
+                    ),
+                    count,
+                )
         return [each for each in self.said if each.channel in ("", told)]
 
     def _date(self, said: list[FactLine]) -> None:

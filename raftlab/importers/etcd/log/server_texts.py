@@ -3,6 +3,7 @@
 Every warning and error becomes a note, apart from the NOISE. The most common ones have zap's words for both loggers.
 """
 
+# not for people: these are the words of etcd
 from __future__ import annotations
 
 import re

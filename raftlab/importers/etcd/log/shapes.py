@@ -13,8 +13,9 @@ from typing import Final
 
 from raftlab.importers.etcd.log.server_texts import TEXTS, ZAP_TEXTS
 from raftlab.importers.etcd.raft_lines import LINE_STARTS, form_of
+from raftlab.language import stored
 
-NOT_ETCDS: Final = "not a line of an etcd log"
+NOT_ETCDS: Final = stored("not a line of an etcd log")
 ZAP_START: Final = b'{"level"'
 
 _DAY: Final = rb"\d{4}-\d\d-\d\d \d\d:\d\d:\d\d"

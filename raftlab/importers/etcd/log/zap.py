@@ -1,5 +1,6 @@
 """Read a line of zap's JSON. Only the message decides what it means, never the caller."""
 
+# not for people: these are the words of etcd
 from __future__ import annotations
 
 import re

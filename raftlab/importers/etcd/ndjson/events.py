@@ -13,6 +13,7 @@ from raftlab.core.model import CANDIDATE, FOLLOWER, LEADER, PRE_CANDIDATE, UNKNO
 from raftlab.importers.etcd.messages import FROM_LEADER, ROLES, message_of
 from raftlab.importers.imported import TraceBuilder
 from raftlab.importers.known_node import KnownNode
+from raftlab.language import stored
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Sequence
@@ -21,9 +22,9 @@ if TYPE_CHECKING:
 
 _COUNTED_BY: Final = {"MsgVoteResp": CANDIDATE, "MsgPreVoteResp": PRE_CANDIDATE}
 _SAYS_NOTHING: Final = {
-    "Ready": "Ready: this event changes no state",
-    "Commit": "Commit: the new commit index is in the node's next line",
-    "ApplyConfChange": "ApplyConfChange: a configuration that the node has used before",
+    "Ready": stored("Ready: this event changes no state"),
+    "Commit": stored("Commit: the new commit index is in the node's next line"),
+    "ApplyConfChange": stored("ApplyConfChange: a configuration that the node has used before"),
 }
 
 
@@ -160,7 +161,7 @@ class TracedNode(KnownNode):
             self._send(line, line.msg)
         elif line.msg is not None and line.name.startswith("Receive"):
             self._receive(line, line.msg)
-        return _SAYS_NOTHING.get(line.name, f"{line.name}: nothing new")
+        return _SAYS_NOTHING.get(line.name) or stored("{name}: nothing new", name=line.name)
 
     def _catch_up(self, line: Line) -> None:
         role, term = ROLES[line.role], line.state.term

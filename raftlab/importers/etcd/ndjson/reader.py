@@ -19,6 +19,7 @@ from raftlab.importers.imported import FileReport, Imported, TraceBuilder
 from raftlab.importers.stamps import micros
 from raftlab.importers.text_log import NO_TIME, read_objects
 from raftlab.importers.weave import weave
+from raftlab.language import stored, tr
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
@@ -70,7 +71,7 @@ def read(sources: Sequence[Source], progress: Progress | None = None) -> Importe
 
     def emit(line: Line) -> str:
         if line.role not in ROLES:
-            return f"an unknown role: {line.role}"
+            return stored("an unknown role: {role}", role=line.role)
         if line.name == "InitState" and line.node in nodes:
             del nodes[line.node]
             trace.emit(NodeCrashed, line.node)
@@ -82,13 +83,15 @@ def read(sources: Sequence[Source], progress: Progress | None = None) -> Importe
     for line in weave(list(streams.values())):
         trace.add_line(reports[line.source], line, emit)
     return trace.imported(
-        reports, KNOWS, 'this file has no events of Raft. Such a line has "event":{"name":"BecomeLeader","nid":"1",...}'
+        reports,
+        KNOWS,
+        tr('this file has no events of Raft. Such a line has "event":{"name":"BecomeLeader","nid":"1",...}'),
     )
 
 
 def _lines(source: Source, number: int, report: FileReport, progress: Progress | None) -> list[Line]:
     found = []
-    for count, envelope in read_objects(source, report, _decode, "JSON without an event", progress):
+    for count, envelope in read_objects(source, report, _decode, stored("JSON without an event"), progress):
         at_us = micros(envelope.ts)
         if at_us is None:
             report.skip(NO_TIME)
@@ -98,10 +101,10 @@ def _lines(source: Source, number: int, report: FileReport, progress: Progress |
                 {"source": number, "line": count, "at_us": at_us, "stamp": str(envelope.ts), **envelope.event}, Line
             )
         except msgspec.ValidationError:
-            report.skip("an event without node, state or role")
+            report.skip(stored("an event without node, state or role"))
             continue
         if line.msg is not None and not 0 <= line.msg.entries <= _MOST_ENTRIES:
-            report.skip(f"a message with {line.msg.entries} entries, which is impossible")
+            report.skip(stored("a message with {entries} entries, which is impossible", entries=line.msg.entries))
         else:
             found.append(line)
     return found

@@ -7,15 +7,16 @@ from typing import TYPE_CHECKING, Any
 from raftlab.core import events as e
 from raftlab.core.model import CANDIDATE, LEADER, UNKNOWN, Node, Role
 from raftlab.importers.etcd.status.reader import ROLES, Poll, RaftStatus
+from raftlab.language import stored
 
 if TYPE_CHECKING:
     from raftlab.importers.etcd.cluster import Builder, Member
     from raftlab.importers.etcd.wire.events import Observer
     from raftlab.importers.fact import Fact
 
-SAYS_NOTHING_NEW = "a poll that says nothing new"
-STILL_SILENT = "another poll without an answer"
-LATE = "a poll whose answer is already out of date"
+SAYS_NOTHING_NEW = stored("a poll that says nothing new")
+STILL_SILENT = stored("another poll without an answer")
+LATE = stored("a poll whose answer is already out of date")
 
 
 def poll_error(builder: Builder, member: Member, fact: Fact) -> str | None:
@@ -29,7 +30,7 @@ def poll_error(builder: Builder, member: Member, fact: Fact) -> str | None:
     if not member.introduced and before is None:
         known = UNKNOWN if member.id == member.name else member.id
         builder.trace.emit(e.NodeObserved, member.name, id=known)
-    builder.trace.emit(e.SourceNoted, member.name, text=f"it does not answer a poll: {poll.error}")
+    builder.trace.emit(e.SourceNoted, member.name, text=stored("it does not answer a poll: {error}", error=poll.error))
     return None
 
 
@@ -39,7 +40,7 @@ def poll(builder: Builder, member: Member, fact: Fact) -> str | None:
     observer = _observer(builder)
     logged = member.id in observer.logged
     if observer.silent.pop(member.id, None) is not None:
-        builder.trace.emit(e.SourceNoted, member.name, text="it answers polls again")
+        builder.trace.emit(e.SourceNoted, member.name, text=stored("it answers polls again"))
     if logged and not member.up:
         return LATE
     member.introduce()

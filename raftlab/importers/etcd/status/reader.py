@@ -11,6 +11,7 @@ from raftlab.importers.etcd import messages as etcd_message
 from raftlab.importers.etcd.wire.reader import MOST, member_id, time_of
 from raftlab.importers.fact import Fact, Stream
 from raftlab.importers.text_log import NO_TIME, read_objects
+from raftlab.language import stored
 
 if TYPE_CHECKING:
     from raftlab.importers.etcd.names import Names
@@ -98,7 +99,7 @@ def gather(
     """Return one stream of polls for each node."""
     members: dict[str, list[Fact]] = {}
     ids: dict[str, str] = {}
-    lacks = "JSON that isn't a poll: a poll needs a time, a member and valid numbers"
+    lacks = stored("JSON that isn't a poll: a poll needs a time, a member and valid numbers")
     for line, poll in read_objects(source, report, _decode, lacks, progress):
         fact = _fact(poll, number, line)
         if isinstance(fact, str):
@@ -119,16 +120,16 @@ def _fact(poll: Poll, number: int, line: int) -> Fact | str:
     if at_us is None:
         return NO_TIME
     if not (poll.n or poll.id):
-        return "a poll that doesn't name its node"
+        return stored("a poll that doesn't name its node")
     took_us = round(poll.dt * 1_000_000) if 0 <= poll.dt < _LONGEST_US / 1_000_000 else 0
     fact = Fact(number, line, max(0, at_us - took_us // 2), str(poll.t), "", "poll", payload=poll)
     if poll.error:
         fact.form, fact.at_us = "poll_error", at_us
     elif poll.raft is not None:
         if not poll.raft.is_possible():
-            return "a poll with an impossible state"
+            return stored("a poll with an impossible state")
     elif poll.leader is None and poll.index is None and poll.applied is None:
-        return "neither an answer nor an error"
+        return stored("neither an answer nor an error")
     elif not all(0 <= number < MOST for number in (poll.index or 0, poll.applied or 0)):
-        return "a poll with an impossible state"
+        return stored("a poll with an impossible state")
     return fact

@@ -5,6 +5,7 @@ from raftlab.core.model import UNKNOWN, UP, Entry
 from raftlab.importers.etcd.cluster import Builder, Member
 from raftlab.importers.etcd.wal.records import REPEATS, HardState, Payload, SnapshotMark, State, Stored
 from raftlab.importers.fact import Fact
+from raftlab.language import stored
 
 
 def record(builder: Builder, member: Member, fact: Fact) -> str:
@@ -18,7 +19,7 @@ def record(builder: Builder, member: Member, fact: Fact) -> str:
     match payload:
         case Stored(entry):
             if builder.observer is not None and builder.observer.state(member).log.entry(entry.index) == entry:
-                return "an entry that a recorded message already shows"
+                return stored("an entry that a recorded message already shows")
             _store(builder, member, entry)
         case HardState():
             _commit(builder, member, payload)

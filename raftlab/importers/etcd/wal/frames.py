@@ -17,12 +17,13 @@ from typing import TYPE_CHECKING, BinaryIO, Final, NamedTuple
 from raftlab.importers.etcd.wal.crc32c import fastest_extend
 from raftlab.importers.etcd.wal.proto import integer, message, octets
 from raftlab.importers.source import open_unpacked
+from raftlab.language import stored
 
 if TYPE_CHECKING:
     from raftlab.importers.source import Progress
 
 METADATA, ENTRY, HARD_STATE, CRC, SNAPSHOT = 1, 2, 3, 4, 5
-GAP: Final = "segments are missing"
+GAP: Final = stored("segments are missing")
 
 _SEGMENT_BYTES: Final = 64 << 20
 _CHUNK_BYTES: Final = 1 << 20
@@ -71,27 +72,36 @@ class Frames:
             sequence = sequence_of(path)
             if sequence is not None and before is not None and (missing := sequence - before - 1):
                 self._crc = None
-                noun, verb = ("segments", "are") if missing > 1 else ("segment", "is")
-                yield Trouble(GAP, f"{missing} {noun} of the WAL before {path.name} {verb} missing")
+                one = stored("1 segment of the WAL before {file} is missing", file=path.name)
+                many = stored("{count} segments of the WAL before {file} are missing", count=missing, file=path.name)
+                yield Trouble(GAP, many if missing > 1 else one)
             before, self._name, self._offset = sequence, path.name, 0
             self.unread -= 1
             try:
                 with open_unpacked(path) as file:
                     yield from self._segment(file)
             except (OSError, EOFError, zlib.error, ValueError) as error:
-                text = f"{path.name} can't be read to its end: {error}"
-                raise Trouble("the file can't be read to its end", text) from None
+                text = stored("{name} can't be read to its end: {error}", name=path.name, error=error)
+                raise Trouble(stored("the file can't be read to its end"), text) from None
             if progress is not None:
                 progress(len(self._segments) - self.unread, len(self._segments))
 
     def damage(self, why: str, *, looks_torn: bool = False) -> Trouble:
         """Return the trouble with the current record. A crash can tear a record only in the last segment."""
-        record = f"{self._name}: record {self._number}, at offset {self._offset},"
+        place = {"file": self._name, "number": self._number, "offset": self._offset}
         if looks_torn and not self.unread:
-            return Trouble(
-                "incomplete last record", f"{record} is incomplete: etcd didn't finish it (normal after a crash)"
+            text = stored(
+                "{file}: record {number}, at offset {offset}, is incomplete: "
+                "etcd didn't finish it (normal after a crash)",
+                **place,
             )
-        return Trouble("damaged from here on", f"{record} is damaged ({why}). raftlab ignores it and all later records")
+            return Trouble(stored("incomplete last record"), text)
+        text = stored(
+            "{file}: record {number}, at offset {offset}, is damaged ({why}). raftlab ignores it and all later records",
+            why=why,
+            **place,
+        )
+        return Trouble(stored("damaged from here on"), text)
 
     def new_records(self, segments: Sequence[Path]) -> Iterator[Record]:
         """Yield the records that a running node has completed since the last call."""
@@ -107,10 +117,10 @@ class Frames:
         while any(word := file.read(8)):
             length, padding = int.from_bytes(word[:7], "little"), word[-1] & 7 if word[-1] & 128 else 0
             if not 0 < length <= _SEGMENT_BYTES:
-                raise self.damage(f"it claims a length of {length:,} bytes")
+                raise self.damage(stored("it claims a length of {length:,} bytes", length=length))
             frame = b"".join(_chunks(file, length + padding))
             if len(frame) < length + padding:
-                raise self.damage("it is incomplete", looks_torn=True)
+                raise self.damage(stored("it is incomplete"), looks_torn=True)
             yield self._checked(frame[:length], file)
             self._number += 1
             self._offset += 8 + len(frame)
@@ -118,8 +128,13 @@ class Frames:
     def _segment(self, file: BinaryIO) -> Iterator[Record | Trouble]:
         yield from self._frames(file)
         if rest := sum(len(chunk) - chunk.count(0) for chunk in _chunks(file, 2 * _SEGMENT_BYTES)):
-            text = f"{self._name}: after its end, at offset {self._offset}, there are {rest} bytes that aren't zero"
-            yield Trouble("bytes after the end", text)
+            text = stored(
+                "{name}: after its end, at offset {offset}, there are {rest} bytes that aren't zero",
+                name=self._name,
+                offset=self._offset,
+                rest=rest,
+            )
+            yield Trouble(stored("bytes after the end"), text)
 
     def _checked(self, frame: bytes, file: BinaryIO) -> Record:
         try:
@@ -131,7 +146,7 @@ class Frames:
         expected = self._crc if kind == CRC else self._extend(self._crc or 0, data)
         if crc >> 32 or expected not in (None, crc):
             is_last = not any(file.read(8))
-            raise self.damage("its checksum is wrong", looks_torn=is_last and self._has_zero_sector(frame))
+            raise self.damage(stored("its checksum is wrong"), looks_torn=is_last and self._has_zero_sector(frame))
         self._crc = crc
         return Record(self._number, kind, data)
 

@@ -16,6 +16,7 @@ from raftlab.importers.etcd.wal.landmarks import Landmarks
 from raftlab.importers.etcd.wal.records import HardState, SnapshotMark, State, Stored
 from raftlab.importers.fact import Fact, Stream
 from raftlab.importers.imported import FileReport
+from raftlab.language import tr
 
 _PASSES: Final = 8
 """A leader's entries move those of its followers, and these can be the next leaders. This limits the chain."""
@@ -36,8 +37,12 @@ def wals_of(streams: Sequence[Stream], reports: Sequence[FileReport]) -> list[li
             first = found.setdefault(stream.node, stream.facts)
             if first is not stream.facts:
                 raise TraceError(
-                    f"this file and {reports[first[0].source].file} are both WALs of {stream.node}. Name only one. "
-                    "The files of one WAL belong in one folder",
+                    tr(
+                        "this file and {file} are both WALs of {node}. Name only one. "
+                        "The files of one WAL belong in one folder",
+                        file=reports[first[0].source].file,
+                        node=stream.node,
+                    ),
                     file=reports[stream.facts[0].source].file,
                 )
     return list(found.values())

@@ -1,5 +1,7 @@
 """Read protocol buffers without a schema. Each function raises ValueError if the bytes don't fit."""
 
+from raftlab.language import stored
+
 Value = int | bytes
 Fields = dict[int, list[Value]]
 
@@ -13,7 +15,7 @@ def message(data: bytes) -> Fields:
         key, at = _varint(data, at)
         number, wire = key >> 3, key & 7
         if not number:
-            raise ValueError("a field has the number 0")
+            raise ValueError(stored("a field has the number 0"))
         if wire == 0:
             value, at = _varint(data, at)
         else:
@@ -22,9 +24,9 @@ def message(data: bytes) -> Fields:
             elif wire in (1, 5):
                 length = 8 if wire == 1 else 4
             else:
-                raise ValueError(f"wire type {wire} is not used")
+                raise ValueError(stored("wire type {wire} is not used", wire=wire))
             if length > end - at:
-                raise ValueError("a field is longer than its message")
+                raise ValueError(stored("a field is longer than its message"))
             value = data[at : at + length]
             at += length
         found.setdefault(number, []).append(value)
@@ -40,7 +42,7 @@ def integer(found: Fields, number: int) -> int:
     """Return the last value of an unsigned integer, or 0."""
     value = found[number][-1] if number in found else 0
     if not isinstance(value, int):
-        raise ValueError(f"field {number} is not an integer")
+        raise ValueError(stored("field {number} is not an integer", number=number))
     return value
 
 
@@ -62,7 +64,7 @@ def octets(found: Fields, number: int) -> bytes:
     """Return the last value of a text or a message, or no bytes."""
     value = found[number][-1] if number in found else b""
     if isinstance(value, int):
-        raise ValueError(f"field {number} is an integer")
+        raise ValueError(stored("field {number} is an integer", number=number))
     return value
 
 
@@ -78,8 +80,8 @@ def _varint(data: bytes, at: int) -> tuple[int, int]:
         at += 1
         value |= (byte & 127) << shift
         if shift > 63 or value >> 64:
-            raise ValueError("an integer is longer than 64 bits")
+            raise ValueError(stored("an integer is longer than 64 bits"))
         if byte < 128:
             return value, at
         shift += 7
-    raise ValueError("an integer is incomplete")
+    raise ValueError(stored("an integer is incomplete"))

@@ -9,6 +9,7 @@ from raftlab.importers.etcd.wal.frames import CRC, Frames, Trouble, sequence_of
 from raftlab.importers.etcd.wal.proto import integer, message
 from raftlab.importers.etcd.wal.records import Reading
 from raftlab.importers.fact import Stream
+from raftlab.language import shown, stored
 
 if TYPE_CHECKING:
     from raftlab.importers.etcd.names import Names
@@ -40,10 +41,11 @@ def gather(
     """
     reading = Reading(number, report, names)
     if purged := sequence_of(source.segments[0]):
-        were = f"{purged} segments were" if purged > 1 else "segment was"
-        reading.notes.append(f"the WAL's first {were} deleted, so the oldest records are unknown")
+        one = stored("the WAL's first segment was deleted, so the oldest records are unknown")
+        many = stored("the WAL's first {count} segments were deleted, so the oldest records are unknown", count=purged)
+        reading.notes.append(many if purged > 1 else one)
     frames = Frames(source.segments)
-    why = "no record names its node"
+    why = stored("no record names its node")
     try:
         for record in frames.records(progress):
             reading.take(record)
@@ -52,12 +54,17 @@ def gather(
         why = trouble.text
         reading.take(trouble)
         if frames.unread:
-            reading.take(Trouble("segments after damage", f"{frames.unread} later segments of the WAL aren't used"))
+            reading.take(
+                Trouble(
+                    stored("segments after damage"),
+                    stored("{unread} later segments of the WAL aren't used", unread=frames.unread),
+                )
+            )
     if reading.node:
         return [Stream(reading.finish(), clock=None, node=reading.node)]
-    nothing = f"raftlab can't read any part of this WAL: {why}"
+    nothing = stored("raftlab can't read any part of this WAL: {why}", why=why)
     if not source.found_in_directory:
-        raise TraceError(nothing, file=source.name)
+        raise TraceError(shown(nothing), file=source.name)
     report.lines = report.lines or 1
     report.skipped = {nothing: report.lines}
     return []

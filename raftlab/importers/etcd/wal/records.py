@@ -16,13 +16,14 @@ from raftlab.importers.etcd.wal.frames import Record, Trouble
 from raftlab.importers.etcd.wal.proto import integer, integers, message, octets
 from raftlab.importers.etcd.wal.requests import changes_of, describe
 from raftlab.importers.fact import Fact
+from raftlab.language import stored
 
 if TYPE_CHECKING:
     from raftlab.importers.etcd.names import Names
     from raftlab.importers.imported import FileReport
 
-FRAMEWORK: Final = "a record about the WAL itself (checksum or owner)"
-REPEATS: Final = "a WAL record that repeats earlier records"
+FRAMEWORK: Final = stored("a record about the WAL itself (checksum or owner)")
+REPEATS: Final = stored("a WAL record that repeats earlier records")
 
 
 class State(Struct):
@@ -96,7 +97,7 @@ class Reading:
             case Record(kind=frames.SNAPSHOT):
                 self._snapshot(record)
             case _:
-                raise ValueError(f"there is no record of type {record.kind}")
+                raise ValueError(stored("there is no record of type {kind}", kind=record.kind))
         self._report.lines += 1
 
     def _trouble(self, trouble: Trouble) -> None:
@@ -126,7 +127,13 @@ class Reading:
         node = f"{integer(found, 1):x}"
         self._names.belongs(self._report.file, f"{integer(found, 2):x}")
         if self.node and node != self.node:
-            raise ValueError(f"it belongs to {node}, but the records before it belong to {self.node}")
+            raise ValueError(
+                stored(
+                    "it belongs to {node}, but the records before it belong to {other_node}",
+                    node=node,
+                    other_node=self.node,
+                )
+            )
         self.node = node
         self._report.skip(FRAMEWORK)
 
@@ -135,37 +142,41 @@ class Reading:
         entry_type, term, index, data = integer(found, 1), integer(found, 2), integer(found, 3), octets(found, 4)
         last = index - 1 if self._last is None else self._last
         if not index or not term:
-            raise ValueError(f"there is no entry {index} of term {term}")
+            raise ValueError(stored("there is no entry {index} of term {term}", index=index, term=term))
         if index <= self._commit and self._terms.get(index, term) != term:
-            raise ValueError(f"it overwrites entry {index}, which is committed")
+            raise ValueError(stored("it overwrites entry {index}, which is committed", index=index))
         kind, text, member = describe(entry_type, data)
         if member is not None:
             self._names.say(member.id, member.name)
             self._names.lives_at(member.id, member.urls)
         if index > last + 1:
-            self.notes.append(f"the WAL lacks the entries {last + 1} to {index - 1}")
+            self.notes.append(stored("the WAL lacks the entries {first} to {last}", first=last + 1, last=index - 1))
         if index <= last:
             for old in [each for each in self._terms if each >= index]:
                 del self._terms[old]
                 self._changes.pop(old, None)
-        stored = Stored(Entry(index, term, kind, text), overwrites=index <= last)
+        added = Stored(Entry(index, term, kind, text), overwrites=index <= last)
         if term > self._state.term and self._ahead is None:
-            self._ahead = stored
+            self._ahead = added
         self._terms[index] = term
         self._last = index
         if entry_type:
             self._changes[index] = entry_type, data
-        self._add(record, stored)
+        self._add(record, added)
 
     def _hard_state(self, record: Record) -> None:
         found = message(record.data)
         state, commit = State(integer(found, 1), f"{integer(found, 2):x}"), integer(found, 3)
         if state.term < self._state.term or (commit < self._commit and self._state_known):
-            raise ValueError("the term or the commit index goes down")
+            raise ValueError(stored("the term or the commit index goes down"))
         if self._ahead is not None:
             if state.term < self._ahead.entry.term:
                 raise ValueError(
-                    f"its term is {state.term}, but an entry before it is of term {self._ahead.entry.term}"
+                    stored(
+                        "its term is {term}, but an entry before it is of term {entry_term}",
+                        term=state.term,
+                        entry_term=self._ahead.entry.term,
+                    )
                 )
             self._ahead.state, self._ahead = state, None
         same = (state, commit) == (self._state, self._commit) and self._state_known

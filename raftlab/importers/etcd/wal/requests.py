@@ -13,6 +13,7 @@ check that it is this one. Passwords and their hashes are never shown. Not shown
 change what is answered and not what is stored.
 """
 
+# not for people: the text of an entry is a command, as in etcdctl
 from __future__ import annotations
 
 import hashlib

@@ -16,6 +16,7 @@ from raftlab.importers.etcd.wal.records import Stored
 from raftlab.importers.etcd.wire import roles
 from raftlab.importers.etcd.wire.reader import BY_LEADER, HEARTBEAT_US, WITHOUT_TERM, Wire, message_of
 from raftlab.importers.etcd.wire.replication import Replicas
+from raftlab.language import stored
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Sequence
@@ -193,7 +194,7 @@ class Observer:
         member.emit(NodeObserved, unknown=_STATE)
 
 
-IN_LOG_FILES = "a message that the log files have, too"
+IN_LOG_FILES = stored("a message that the log files have, too")
 
 
 def wire(builder: Builder, member: Member, fact: Fact) -> str | None:

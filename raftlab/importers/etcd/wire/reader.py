@@ -14,6 +14,7 @@ from raftlab.importers.etcd.messages import FROM_LEADER
 from raftlab.importers.fact import Fact, Stream
 from raftlab.importers.stamps import micros
 from raftlab.importers.text_log import NO_TIME, read_objects
+from raftlab.language import stored
 
 if TYPE_CHECKING:
     from raftlab.importers.etcd.names import Names
@@ -102,7 +103,7 @@ class Wire(Struct, frozen=True):
 def entries_of(wire: Wire) -> tuple[Entry, ...]:
     """Return the entries of a message. A capture has only their sizes."""
     return tuple(
-        Entry(index, term, "config" if kind in _CONFIG_CHANGES else "normal", f"{size} bytes")
+        Entry(index, term, "config" if kind in _CONFIG_CHANGES else "normal", f"{size} bytes")  # not for people
         if size or kind in _CONFIG_CHANGES
         else Entry(index, term, "noop")
         for kind, term, index, size in wire.entries
@@ -155,15 +156,15 @@ def gather(
     """Return one stream of messages for each connection: only there, the order is certain."""
     links: dict[tuple[str, str, str], list[Fact]] = {}
     ids: dict[str, str] = {}
-    lacks = "JSON that isn't a message: a message needs a time, a type and valid numbers"
+    lacks = stored("JSON that isn't a message: a message needs a time, a type and valid numbers")
     for line, wire in read_objects(source, report, _decode, lacks, progress):
         at_us = time_of(wire.t)
         if at_us is None:
             report.skip(NO_TIME)
         elif not ((wire.sender or wire.src) and (wire.to or wire.dst)):
-            report.skip("a message without its sender or receiver")
+            report.skip(stored("a message without its sender or receiver"))
         elif not wire.is_possible():
-            report.skip("a message with impossible numbers")
+            report.skip(stored("a message with impossible numbers"))
         else:
             sender, to = member_id(wire.src, wire.sender, ids, names), member_id(wire.dst, wire.to, ids, names)
             fact = Fact(number, line, at_us, str(wire.t), sender, "wire", (to,), payload=wire)

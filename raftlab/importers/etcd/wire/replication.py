@@ -11,6 +11,7 @@ from typing import TYPE_CHECKING, Any
 from raftlab.core import events as e
 from raftlab.core.model import LEADER, UNKNOWN, Entry
 from raftlab.importers.etcd.wire.reader import Wire, entries_of
+from raftlab.language import stored
 
 if TYPE_CHECKING:
     from collections.abc import Iterable
@@ -185,7 +186,7 @@ class Replicas:
         log = self.observer.state(member).log
         held = log.entry(index)
         if (held is not None and held.term != term) or (log.last_index is not UNKNOWN and log.last_index < index):
-            return "a conflict that the messages have shown before"
+            return stored("a conflict that the messages have shown before")
         self._truncate(member, index, log.last_index, cause)
         return None
 

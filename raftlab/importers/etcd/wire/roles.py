@@ -11,6 +11,7 @@ from raftlab.core import events as e
 from raftlab.core.model import CANDIDATE, FOLLOWER, LEADER, PRE_CANDIDATE, UNKNOWN
 from raftlab.importers.etcd.messages import FROM_LEADER
 from raftlab.importers.etcd.wire.reader import BY_LEADER, Wire
+from raftlab.language import stored
 
 if TYPE_CHECKING:
     from raftlab.importers.etcd.cluster import Member
@@ -59,7 +60,7 @@ def at_term(observer: Observer, member: Member, term: int, cause: int | None) ->
     elif now < term:
         member.emit(e.TermAdvanced, cause, term=term)
         if state.role is not UNKNOWN:
-            member.emit(e.BecameFollower, cause, term=term, reason="a higher term")
+            member.emit(e.BecameFollower, cause, term=term, reason=stored("a higher term"))
     member.known["term"] = term
     observer.trust(member)
     return True
@@ -201,5 +202,5 @@ def _count(observer: Observer, member: Member, voter: Member, wire: Wire, receip
         )
         refusals = sum(not granted for granted in observer.state(member).votes.values())
         if refusals > len(observer.peers) // 2:
-            member.emit(e.BecameFollower, position, term=state.current_term, reason="it lost the election")
+            member.emit(e.BecameFollower, position, term=state.current_term, reason=stored("it lost the election"))
             observer.trust(member)
