@@ -19,6 +19,7 @@ from typing import IO, Final
 from msgspec import MsgspecError
 
 from raftlab.core.errors import Located, RaftlabError, TraceError
+from raftlab.language import tr
 
 JSON_ERRORS = (MsgspecError, RecursionError, UnicodeDecodeError)
 """The errors that damaged JSON can cause."""
@@ -44,7 +45,7 @@ def check_readable(path: Path | str, error: type[Located]) -> None:
     with suppress(OSError, ValueError):
         if path.exists() and not path.is_file() and not path.is_dir():
             raise error(
-                "this is a pipe or a device, not a file. Save its output in a file, or use - for standard input",
+                tr("this is a pipe or a device, not a file. Save its output in a file, or use - for standard input"),
                 file=str(path),
             )
 
@@ -59,8 +60,11 @@ def check_unpacked(unpacked: int, packed: int, file: str) -> None:
     """
     if unpacked > _MANY_UNPACKED and unpacked > _MOST_TIMES * packed:
         raise TraceError(
-            f"this file is more than {_MOST_TIMES} times larger when it is unpacked. That is strange for a log. "
-            "If you trust the file, unpack it yourself",
+            tr(
+                "this file is more than {most_times} times larger when it is unpacked. That is strange for a log. "
+                "If you trust the file, unpack it yourself",
+                most_times=_MOST_TIMES,
+            ),
             file=file,
         )
 
@@ -76,12 +80,18 @@ def read_text_file(path: Path | str, error: type[Located]) -> str:
     with Path(path).open("rb") as file:
         data = file.read(MOST_TEXT_BYTES + 1)
     if len(data) > MOST_TEXT_BYTES:
-        raise error(f"this file is too large: it can have at most {MOST_TEXT_BYTES >> 20} MB", file=str(path))
+        raise error(
+            tr(
+                "this file is too large: it can have at most {most_text_bytes} MB",
+                most_text_bytes=MOST_TEXT_BYTES >> 20,
+            ),
+            file=str(path),
+        )
     try:
         return data.decode("utf-8").removeprefix("\ufeff").replace("\r\n", "\n")
     except UnicodeDecodeError as wrong:
         line = data.count(b"\n", 0, wrong.start) + 1
-        message = "this isn't text in UTF-8. Name a text file, or save this one as UTF-8"
+        message = tr("this isn't text in UTF-8. Name a text file, or save this one as UTF-8")
         raise error(message, file=str(path), line=line) from None
 
 
@@ -95,7 +105,7 @@ def refuse_input(output: Path | str | None, inputs: Iterable[Path | str | None])
         RaftlabError: the output is one of the inputs, or is in a directory that is one.
     """
     if output == "":
-        raise RaftlabError("the name of the output file is empty. Name a file to write to")
+        raise RaftlabError(tr("the name of the output file is empty. Name a file to write to"))
     if output is None or str(output) in STANDARD_OUTPUT:
         return
     target = Path(os.path.realpath(output))
@@ -108,12 +118,19 @@ def refuse_input(output: Path | str | None, inputs: Iterable[Path | str | None])
                 return
             if source.samefile(target):
                 raise RaftlabError(
-                    f"{output}: this is an input file, so raftlab doesn't replace it. Choose another name"
+                    tr(
+                        "{output}: this is an input file, so raftlab doesn't replace it. Choose another name",
+                        output=output,
+                    )
                 )
             if source.is_dir() and source.resolve() in target.resolve().parents:
                 raise RaftlabError(
-                    f"{output}: all files in {name} are input files, so raftlab doesn't replace them. "
-                    "Choose another name"
+                    tr(
+                        "{output}: all files in {name} are input files, so raftlab doesn't replace them. "
+                        "Choose another name",
+                        output=output,
+                        name=name,
+                    )
                 )
 
 
@@ -133,11 +150,13 @@ def whole_file(path: Path | str) -> Iterator[IO[bytes]]:
         return
     target = Path(os.path.realpath(path))
     if target.is_symlink():
-        raise OSError(errno.ELOOP, "this link leads back to itself. Choose another name", str(path))
+        raise OSError(errno.ELOOP, tr("this link leads back to itself. Choose another name"), str(path))
     if target.is_dir():
-        raise IsADirectoryError(errno.EISDIR, "this is a folder. Name a file to write to", str(path))
+        raise IsADirectoryError(errno.EISDIR, tr("this is a folder. Name a file to write to"), str(path))
     if not target.parent.is_dir():
-        raise FileNotFoundError(errno.ENOENT, f"there is no folder {target.parent}. Create it first", str(path))
+        raise FileNotFoundError(
+            errno.ENOENT, tr("there is no folder {parent}. Create it first", parent=target.parent), str(path)
+        )
     is_old = Path(path).exists()
     if is_old and not Path(path).is_file():
         with open(path, "wb") as file:
@@ -160,7 +179,7 @@ def whole_file(path: Path | str) -> Iterator[IO[bytes]]:
             part.unlink()
         if isinstance(error, OSError) and (error.errno in _FULL or error.filename == str(part)):
             is_full = error.errno in _FULL
-            words = "the disk is full: free some space, or write to another disk" if is_full else error.strerror
+            words = tr("the disk is full: free some space, or write to another disk") if is_full else error.strerror
             raise OSError(error.errno, words, str(path)) from None
         raise
 

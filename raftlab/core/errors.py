@@ -6,6 +6,8 @@ and crashes instead.
 
 from __future__ import annotations
 
+from raftlab.language import shown
+
 
 class RaftlabError(Exception):
     """A mistake that a person can correct. `str()` returns the whole message."""
@@ -57,4 +59,7 @@ class QueryError(RaftlabError):
 
 
 class CommandError(RaftlabError):
-    """This cluster can't carry out a command."""
+    """This cluster can't carry out a command. An event can store the English message, `args[0]`."""
+
+    def __str__(self) -> str:
+        return shown(super().__str__())

@@ -28,6 +28,7 @@ from raftlab.core.operations import (
     parse,
     plain_put,
 )
+from raftlab.language import stored
 
 if TYPE_CHECKING:
     from collections.abc import Callable
@@ -75,7 +76,7 @@ def _add(machine: Machine, add: Add) -> Result:
     found = machine.get(add.key)
     number = 0 if found is None else as_integer(found.value)
     if number is None:
-        return Result("error", f"{add.key} is not an integer")
+        return Result("error", stored("{key} is not an integer", key=add.key))
     total = str(number + add.amount)
     return Result("ok", total, (Change(add.key, total, found.lease if found is not None else None),))
 
@@ -109,13 +110,14 @@ def _all_of(machine: Machine, outcome: str, operations: tuple[Simple, ...]) -> R
     if len(read) == 1:
         answer = read[0][1]
     else:
-        answer = "; ".join(f"{key} missing" if value is None else f"{key}={value}" for key, value in read) or None
+        told = (f"{key} missing" if value is None else f"{key}={value}" for key, value in read)  # not for people
+    answer = "; ".join(told) or None
     return Result(outcome, answer, tuple(changes.values()))
 
 
 def _grant(machine: Machine, grant: Grant) -> Result:
     if machine.lease_ttl_us(grant.lease) is not None:
-        return Result("error", f"there is a lease {grant.lease} already")
+        return Result("error", stored("there is a lease {lease} already", lease=grant.lease))
     return Result("ok", None, lease=LeaseChange(grant.lease, grant.ttl_us))
 
 
@@ -130,10 +132,18 @@ def _revoke(machine: Machine, revoke: Revoke) -> Result:
 def _compact(machine: Machine, compact: Compact) -> Result:
     if compact.revision > machine.revision:
         return Result(
-            "error", f"revision {compact.revision} doesn't exist yet. The latest revision is {machine.revision}"
+            "error",
+            stored(
+                "revision {revision} doesn't exist yet. The latest revision is {other_revision}",
+                revision=compact.revision,
+                other_revision=machine.revision,
+            ),
         )
     if compact.revision <= machine.compacted_revision:
-        return Result("error", f"compacted up to {machine.compacted_revision} already")
+        return Result(
+            "error",
+            stored("compacted up to {compacted_revision} already", compacted_revision=machine.compacted_revision),
+        )
     return Result("ok", None, compacted=compact.revision)
 
 
@@ -146,7 +156,7 @@ def _malformed(machine: Machine, malformed: Malformed) -> Result:
 
 
 def _no_lease(lease: str) -> Result:
-    return Result("error", f"there is no lease {lease}")
+    return Result("error", stored("there is no lease {lease}", lease=lease))
 
 
 _OK: Final = Result("ok")

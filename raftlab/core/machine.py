@@ -132,7 +132,7 @@ class Machine(Store):
     __hash__ = None  # type: ignore[assignment]
 
     def __repr__(self) -> str:
-        return f"Machine(revision {self.revision}, {len(self)} keys)"
+        return f"Machine(revision {self.revision}, {len(self)} keys)"  # not for people
 
     # --- applying --------------------------------------------------------------------------------------------------
 

@@ -28,6 +28,7 @@ from typing import Any, Final
 from msgspec import Struct
 
 from raftlab.core.times import parse_duration
+from raftlab.language import stored
 
 __all__ = [
     "Add", "AnyOperation", "Compact", "Comparison", "Delete", "Get", "Grant", "Malformed", "Opaque", "Put", "Revoke",
@@ -194,7 +195,9 @@ def _simple(text: str) -> Simple | None:
 def _read_simple(text: str, words: list[str]) -> AnyOperation:
     if ";" in text:
         return _several(text)
-    return _simple(text) or Malformed(f"{text!r}: write {words[0]} and one key, as in `{words[0]} x`")
+    return _simple(text) or Malformed(
+        stored("{text!r}: write {words} and one key, as in `{words} x`", text=text, words=words[0])
+    )
 
 
 def _several(text: str) -> AnyOperation:
@@ -208,14 +211,14 @@ def _several(text: str) -> AnyOperation:
 def _read_add(text: str, words: list[str]) -> AnyOperation:
     amount = as_integer(words[2]) if len(words) == 3 and _key.fullmatch(words[1]) else None
     if amount is None:
-        return Malformed(f"{text!r}: write add, a key and an integer, as in `add x 1`")
+        return Malformed(stored("{text!r}: write add, a key and an integer, as in `add x 1`", text=text))
     return Add(words[1], amount)
 
 
 def _read_compact(text: str, words: list[str]) -> AnyOperation:
     revision = as_integer(words[1]) if len(words) == 2 else None
     if revision is None:
-        return Malformed(f"{text!r}: write compact and a revision, as in `compact 5`")
+        return Malformed(stored("{text!r}: write compact and a revision, as in `compact 5`", text=text))
     return Compact(revision)
 
 
@@ -229,20 +232,24 @@ def _read_lease(text: str, words: list[str]) -> AnyOperation:
         except ValueError as error:
             return Malformed(str(error))
         if not 0 < ttl_us < _LONGEST_US:
-            return Malformed(f"{parts[3]!r} isn't a valid time for a lease: write a time such as 10s")
+            return Malformed(
+                stored("{parts!r} isn't a valid time for a lease: write a time such as 10s", parts=parts[3])
+            )
         return Grant(parts[2], ttl_us)
-    return Malformed(f"{text!r}: write `lease grant L1 10s` or `lease revoke L1`")
+    return Malformed(stored("{text!r}: write `lease grant L1 10s` or `lease revoke L1`", text=text))
 
 
 def _read_transaction(text: str, words: list[str]) -> AnyOperation:
     head, *branches = _then.split(text[len(words[0]) :].strip(), 1)
     if not branches:
-        return Malformed(f"{text!r}: write `if x==3 then x=4 else z=1`")
+        return Malformed(stored("{text!r}: write `if x==3 then x=4 else z=1`", text=text))
     comparisons = []
     for part in _and.split(head):
         comparison = _comparison(part.strip())
         if comparison is None:
-            return Malformed(f"{part!r} isn't a comparison: write x==3, rev(x)==7, x exists or x missing")
+            return Malformed(
+                stored("{part!r} isn't a comparison: write x==3, rev(x)==7, x exists or x missing", part=part)
+            )
         comparisons.append(comparison)
     then, *others = _else.split(branches[0], 1)
     first, second = _operations(then), _operations(others[0]) if others else ()
@@ -269,13 +276,15 @@ def _operations(text: str) -> tuple[Simple, ...] | Malformed:
     for part in filter(None, map(str.strip, text.split(";"))):
         operation = _simple(part)
         if operation is None:
-            return Malformed(f"{part!r} can't be in a transaction: write `x=3`, `del x` or `get x`")
+            return Malformed(stored("{part!r} can't be in a transaction: write `x=3`, `del x` or `get x`", part=part))
         if not isinstance(operation, Get):
             if operation.key in written:
-                return Malformed(f"one transaction writes {operation.key} twice: keep one")
+                return Malformed(stored("one transaction writes {key} twice: keep one", key=operation.key))
             written.add(operation.key)
         found.append(operation)
-    return tuple(found) if found else Malformed("nothing follows `then` or `else`: write at least one operation")
+    return (
+        tuple(found) if found else Malformed(stored("nothing follows `then` or `else`: write at least one operation"))
+    )
 
 
 _READERS: Final[dict[str, Callable[[str, list[str]], AnyOperation]]] = {

@@ -18,5 +18,5 @@ class Origin(Struct, frozen=True, gc=False):
     stamp: str = ""
 
 
-FOUND_RUN = "shortest run"
+FOUND_RUN = "shortest run"  # not for people
 """The scenario in the header of a run that a search has found. There, a plan has replaced chance."""

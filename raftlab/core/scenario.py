@@ -14,11 +14,12 @@ from raftlab.core.commands import ChangeMembers
 from raftlab.core.errors import ScenarioError
 from raftlab.core.events import ClusterCreated, History
 from raftlab.core.model import DiskModel, LinkModel, Parameters, Scheduled, Workload
+from raftlab.language import tr
 
 MOST_NODES = 9
 """The largest cluster that a picture can show. Real clusters should have 7 nodes at most."""
 
-TOPICS: Final = (
+TOPICS: Final = (  # not for people
     "first steps", "elections", "the log", "members", "snapshots", "reads", "clients and keys", "disks",
     "networks", "broken rules",
 )  # fmt: skip
@@ -105,13 +106,20 @@ class Scenario(Struct, frozen=True):
             ScenarioError: the number is not allowed, or the script names nodes that would be missing.
         """
         if not 1 <= count <= MOST_NODES:
-            raise ScenarioError(f"a cluster can have 1 to {MOST_NODES} nodes, not {count}")
+            raise ScenarioError(
+                tr("a cluster can have 1 to {most_nodes} nodes, not {count}", most_nodes=MOST_NODES, count=count)
+            )
         nodes = tuple(f"n{number}" for number in range(1, count + 1))
         missing = sorted(name for name in names_in(self) - set(nodes) if not is_alias(name))
         if missing:
             raise ScenarioError(
-                f"scenario {self.name!r} needs {', '.join(missing)}, "
-                f"but a cluster of size {count} has only {', '.join(nodes)}"
+                tr(
+                    "scenario {name!r} needs {missing}, but a cluster of size {count} has only {nodes}",
+                    name=self.name,
+                    missing=", ".join(missing),
+                    count=count,
+                    nodes=", ".join(nodes),
+                )
             )
         return replace(self, nodes=nodes)
 

@@ -11,6 +11,8 @@ from typing import TYPE_CHECKING, Final
 from msgspec import Struct
 from msgspec.structs import replace
 
+from raftlab.language import stored
+
 if TYPE_CHECKING:
     from collections.abc import Mapping
 
@@ -103,20 +105,28 @@ def wrong_together(it: Parameters, values: Mapping[str, object]) -> str:
     """
     for name, value in values.items():
         if name not in it.__struct_fields__:
-            return f"there is no parameter {name!r}; the parameters are {', '.join(it.__struct_fields__)}"
+            return stored(
+                "there is no parameter {name!r}; the parameters are {struct_fields}",
+                name=name,
+                struct_fields=", ".join(it.__struct_fields__),
+            )
         known = getattr(it, name)
         if type(value) is not type(known):
-            return f"{name} must be a value such as {known!r}, not {value!r}"
+            return stored(
+                "{name} must be a value such as {known!r}, not {value!r}", name=name, known=known, value=value
+            )
         choices = CHOICES.get(name)
         if choices is not None and value not in choices:
-            return f"{name} must be one of {', '.join(choices)}, not {value!r}"
+            return stored(
+                "{name} must be one of {choices}, not {value!r}", name=name, choices=", ".join(choices), value=value
+            )
         if isinstance(value, int) and value < 0:
-            return f"{name} can't be negative"
+            return stored("{name} can't be negative", name=name)
     changed = replace(it, **values)
     if changed.election_timeout_min_us <= changed.heartbeat_interval_us:
-        return "the heartbeat interval must be shorter than the election timeout"
+        return stored("the heartbeat interval must be shorter than the election timeout")
     if changed.election_timeout_max_us < changed.election_timeout_min_us:
-        return "the longest election timeout must not be shorter than the shortest"
+        return stored("the longest election timeout must not be shorter than the shortest")
     return ""
 
 

@@ -8,6 +8,8 @@ from __future__ import annotations
 
 import re
 
+from raftlab.language import tr
+
 _DURATION = re.compile(r"\s*(\d+(?:\.\d+)?)\s*(us|µs|ms|s|m|h)?\s*")
 _UNITS = {"us": 1, "µs": 1, "ms": 1_000, "s": 1_000_000, "m": 60_000_000, "h": 3_600_000_000}
 
@@ -20,7 +22,7 @@ def parse_duration(text: str) -> int:
     """
     found = _DURATION.fullmatch(text)
     if found is None or (found[2] is None and "." in found[1]):
-        raise ValueError(f"{text!r} isn't a time. Write a time such as 12.345s or 250ms")
+        raise ValueError(tr("{text!r} isn't a time. Write a time such as 12.345s or 250ms", text=text))
     whole, _, part = found[1].partition(".")
     unit = _UNITS[found[2] or "us"]
     fraction = int(part) * unit // 10 ** len(part) if part else 0
@@ -37,7 +39,7 @@ def format_us(time_us: int) -> str:
 def format_span(span_us: int) -> str:
     """Return a duration in a fitting unit: 40 us, 71 ms, 1.3 s."""
     if span_us and span_us < 1_000:
-        return f"{span_us} us"
+        return f"{span_us} us"  # not for people
     if span_us < 1_000_000:
         return f"{span_us / 1000:.0f} ms"
     return f"{span_us / 1_000_000:.1f} s"

@@ -97,7 +97,7 @@ def running_leases(node: Node) -> dict[str, Lease]:
     if not leases:
         return leases
     waiting = {entry.text for entry in node.log.between(node.last_applied + 1, node.log.last_index)}
-    return {name: lease for name, lease in leases.items() if f"lease revoke {name}" not in waiting}
+    return {name: lease for name, lease in leases.items() if f"lease revoke {name}" not in waiting}  # not for people
 
 
 def look_after_leases(step: Step) -> None:
@@ -137,6 +137,6 @@ def expire_leases(step: Step) -> None:
     alive = running_leases(node)  # a second end in the log could hit a new lease with the same name
     for name in [name for name, due_us in node.leases.items() if due_us <= clock_us and name in alive]:
         step.emit(LeaseExpired(*step.stamp, "expire_leases", name))
-        step.rules.accept_batch(step, [f"lease revoke {name}"])
+        step.rules.accept_batch(step, [f"lease revoke {name}"])  # not for people
     if node.role is LEADER:
         step.rules.look_after_leases(step)

@@ -35,6 +35,7 @@ from raftlab.core.messages import (
 )
 from raftlab.core.model import CANDIDATE, FOLLOWER, LEADER
 from raftlab.engine.configuration import config_at
+from raftlab.language import stored
 
 if TYPE_CHECKING:
     from collections.abc import Collection
@@ -48,7 +49,7 @@ def randomize_timeout(step: Step) -> None:
     node, parameters = step.node, step.cluster.parameters
     shortest = parameters.election_timeout_min_us
     # The same as Chance.between, but faster: this runs at every heartbeat.
-    word = step.chance.word("election timeout", node.name, node.timeouts_drawn)
+    word = step.chance.word("election timeout", node.name, node.timeouts_drawn)  # not for people
     after_us = shortest + (word * (parameters.election_timeout_max_us - shortest + 1) >> 64)
     step.timer(step, "election", after_us, "randomize_timeout", True)
 
@@ -59,7 +60,7 @@ def adopt_term(step: Step, term: int, sender: str) -> None:
     if step.node.reads:
         step.rules.abandon_reads(step, "adopt_term")
     if step.node.role is not FOLLOWER:
-        step.rules.step_down(step, "adopt_term", f"{sender} is in term {term}")
+        step.rules.step_down(step, "adopt_term", stored("{sender} is in term {term}", sender=sender, term=term))
 
 
 def reject_stale_term(step: Step, sender: str, message: Message) -> None:
@@ -235,7 +236,7 @@ def is_joint_quorum(step: Step, names: Collection[str]) -> bool:
 
 def fall_back(step: Step, leader: str) -> None:
     """5.2: a candidate hears the leader of its own term, so it has lost and becomes a follower."""
-    reason = f"{leader} leads term {step.node.current_term}"
+    reason = stored("{leader} leads term {current_term}", leader=leader, current_term=step.node.current_term)
     step.emit(BecameFollower(*step.stamp, "fall_back", step.node.current_term, leader, reason))
 
 

@@ -25,6 +25,7 @@ from raftlab.core.events import (
 from raftlab.core.messages import PreVote, PreVoteReply, RequestVote, TimeoutNow
 from raftlab.core.model import LEADER, PRE_CANDIDATE, Entry
 from raftlab.engine.election import refuse_older_log, voting_peers
+from raftlab.language import stored
 
 if TYPE_CHECKING:
     from raftlab.core.model import Cluster, Node
@@ -171,7 +172,7 @@ def check_quorum(step: Step) -> None:
     since_us = step.clock_us - timeout_us
     active = [peer for peer, at_us in node.active_us.items() if node.clock(at_us) >= since_us]
     if not step.rules.is_quorum(step, [node.name, *active]):
-        step.rules.step_down(step, "check_quorum", "no majority has answered for an election timeout")
+        step.rules.step_down(step, "check_quorum", stored("no majority has answered for an election timeout"))
     else:
         step.timer(step, "quorum", timeout_us, "check_quorum", False)
 

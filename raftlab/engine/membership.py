@@ -21,6 +21,7 @@ from raftlab.core.events import (
 )
 from raftlab.core.model import LEADER, Config, Entry
 from raftlab.engine.configuration import config_at
+from raftlab.language import stored
 
 if TYPE_CHECKING:
     from raftlab.core.commands import ChangeMembers
@@ -81,7 +82,7 @@ def change_members(step: Step, command: ChangeMembers) -> None:
         # Only a change without a joint configuration needs these two rules: a joint one needs the old majority anyway.
         changed = set(wanted.voters) ^ set(node.config.voters)
         if not step.rules.commit_before_change(step):
-            reason = "own term"
+            reason = "own term"  # not for people
         elif not step.rules.one_at_a_time(step, changed):
             reason = "several"
     if reason:
@@ -221,7 +222,7 @@ def after_commit(step: Step) -> None:
         elif not config.outgoing and node.name not in config.voters:
             if parameters.max_inflight or parameters.config_on == "apply":
                 send_commit_index(step)  # the others need it to apply the removal
-            step.rules.step_down(step, "leave_cluster", "it is no voter any more")
+            step.rules.step_down(step, "leave_cluster", stored("it is no voter any more"))
             return
     if parameters.max_inflight:
         send_commit_index(step)

@@ -18,6 +18,7 @@ from raftlab.core.linearizability import History, check
 from raftlab.core.linearizability import Outcome as Verdicts
 from raftlab.core.model import LEADER, UP
 from raftlab.core.scenario import Scenario
+from raftlab.language import shown, tr
 from raftlab.sim.simulation import Simulation
 
 if TYPE_CHECKING:
@@ -33,9 +34,9 @@ CALM_TIMEOUTS = 60
 MOST_EVENTS = 500_000
 """Ten times more events than the longest run with the true rules."""
 
-NO_LEADER = "no leader among"
-NO_COMMIT = "committed nothing after the faults"
-RAN_AWAY = "ran away"
+NO_LEADER = tr("no leader among")
+NO_COMMIT = tr("committed nothing after the faults")
+RAN_AWAY = tr("ran away")
 LINEARIZABILITY = "Linearizability"
 """The kinds of problem that are no broken invariant."""
 
@@ -83,12 +84,22 @@ def play(
     problems: list[str] = []
     for calm in what.calms:
         if not run_until(simulation, calm.from_us):
-            problems.append(f"{RAN_AWAY}: {MOST_EVENTS} events by {simulation.cluster.now_us} us")
+            problems.append(
+                tr("ran away: {most_events} events by {now} us", most_events=MOST_EVENTS, now=simulation.cluster.now_us)
+            )
             break
         problems += run_calm(simulation, calm)
-    problems += [f"{it.invariant} at event {it.position}: {it.text}" for it in checker.broken]
+    problems += [
+        tr(
+            "{invariant} at event {position}: {text}",
+            invariant=shown(it.invariant),
+            position=it.position,
+            text=shown(it.text),
+        )
+        for it in checker.broken
+    ]
     verdicts = check(history.operations())
-    problems += [f"{LINEARIZABILITY}: {it.words}" for it in verdicts if it.outcome is not Verdicts.LINEARIZABLE]
+    problems += [f"{shown(LINEARIZABILITY)}: {it.words}" for it in verdicts if it.outcome is not Verdicts.LINEARIZABLE]
     cluster = simulation.cluster
     return Outcome(what.scenario.seed, cluster.position, cluster.now_us, tuple(problems))
 
@@ -123,11 +134,29 @@ def highest_commit(cluster: Cluster) -> int:
 
 def dead(cluster: Cluster, calm: Calm, commit_before: int) -> list[str]:
     """Return what should work by now in a calm and doesn't."""
-    majority = [cluster.nodes[name] for name in calm.majority if name in cluster.nodes]
-    leaders = [node.name for node in majority if node.role is LEADER and node.status is UP]
+    leaders = leaders_in(cluster, calm)
     if not leaders:
-        waited = f"{CALM_TIMEOUTS} election timeouts without a new fault"
-        return [f"{NO_LEADER} {', '.join(calm.majority)} after {waited} (checked up to {cluster.now_us} us)"]
+        return [
+            tr(
+                "no leader among {majority} after {calm_timeouts} election timeouts without a new fault (checked "
+                "up to {now} us)",
+                majority=", ".join(calm.majority),
+                calm_timeouts=CALM_TIMEOUTS,
+                now=cluster.now_us,
+            )
+        ]
     if all(cluster.nodes[name].commit_index <= commit_before for name in leaders):
-        return [f"{', '.join(leaders)} {NO_COMMIT} (checked up to {cluster.now_us} us)"]
+        return [
+            tr(
+                "{leaders} committed nothing after the faults (checked up to {now} us)",
+                leaders=", ".join(leaders),
+                now=cluster.now_us,
+            )
+        ]
     return []
+
+
+def leaders_in(cluster: Cluster, calm: Calm) -> list[str]:
+    """Return the running leaders in the majority of a calm."""
+    majority = [cluster.nodes[name] for name in calm.majority if name in cluster.nodes]
+    return [node.name for node in majority if node.role is LEADER and node.status is UP]

@@ -71,6 +71,7 @@ from raftlab.core.settings import wrong_together
 from raftlab.core.times import format_us
 from raftlab.engine.applying import running_leases
 from raftlab.engine.leadership import promised_us, watch_quorum
+from raftlab.language import stored
 from raftlab.sim import clients, disk
 
 if TYPE_CHECKING:
@@ -78,13 +79,17 @@ if TYPE_CHECKING:
 
     from raftlab.sim.simulation import Simulation
 
+_STATUS = {UP: stored("up"), CRASHED: stored("crashed"), PAUSED: stored("paused"), REMOVED: stored("removed")}
 _NEEDS_STATUS = {
-    Crash: ((UP, PAUSED), "runs"),
-    Restart: ((CRASHED,), "is crashed"),
-    Pause: ((UP,), "runs"),
-    Resume: ((PAUSED,), "is paused"),
-    Remove: ((UP, PAUSED, CRASHED), "is still in the cluster"),
-    TakeSnapshot: ((UP,), "runs"),
+    Crash: ((UP, PAUSED), stored("this command needs a node that runs, but {node} is {status}")),
+    Restart: ((CRASHED,), stored("this command needs a node that is crashed, but {node} is {status}")),
+    Pause: ((UP,), stored("this command needs a node that runs, but {node} is {status}")),
+    Resume: ((PAUSED,), stored("this command needs a node that is paused, but {node} is {status}")),
+    Remove: (
+        (UP, PAUSED, CRASHED),
+        stored("this command needs a node that is still in the cluster, but {node} is {status}"),
+    ),
+    TakeSnapshot: ((UP,), stored("this command needs a node that runs, but {node} is {status}")),
 }
 
 
@@ -118,14 +123,20 @@ def check(cluster: Cluster, command: AnyCommand) -> None:
     """
     for name in _names(command):
         if name not in cluster.nodes:
-            raise CommandError(f"there is no node {name!r}. The nodes are {', '.join(cluster.nodes)}")
+            raise CommandError(
+                stored("there is no node {name!r}. The nodes are {nodes}", name=name, nodes=", ".join(cluster.nodes))
+            )
     needs = _NEEDS_STATUS.get(type(command))
     if needs is not None:
         node = cluster.nodes[command.node]  # type: ignore[union-attr]
         if node.status not in needs[0]:
-            raise CommandError(f"this command needs a node that {needs[1]}, but {node.name} is {node.status.value}")
+            raise CommandError(needs[1].format(node=node.name, status=_STATUS[node.status]))
     if isinstance(command, DropMessage | DuplicateMessage) and command.flight not in cluster.flights:
-        raise CommandError(f"event {command.flight} is not a message on its way. Choose one that hasn't arrived yet")
+        raise CommandError(
+            stored(
+                "event {flight} is not a message on its way. Choose one that hasn't arrived yet", flight=command.flight
+            )
+        )
     if isinstance(command, SetParameters):
         wrong = wrong_together(cluster.parameters, command.values)
         if wrong:
@@ -133,49 +144,67 @@ def check(cluster: Cluster, command: AnyCommand) -> None:
     if isinstance(command, ChangeMembers):
         _check_members(cluster, command)
     if isinstance(command, SetClock) and not 1 <= command.rate_ppm <= 100_000_000:
-        raise CommandError("raftlab can't simulate this clock speed. Choose a speed from 0.0001% to 10000%")
+        raise CommandError(stored("raftlab can't simulate this clock speed. Choose a speed from 0.0001% to 10000%"))
     if isinstance(command, SetTimer):
         _check_timer(cluster, command)
     if isinstance(command, KeepAlive):
         _check_lease(cluster, command.lease)
     if type(command) not in _HANDLERS:
-        raise CommandError(f"raftlab can't simulate the command {type(command).__name__}")
+        raise CommandError(stored("raftlab can't simulate the command {name}", name=type(command).__name__))
 
 
 def _check_lease(cluster: Cluster, lease: str) -> None:
     leader = cluster.leader()
     if leader is not None and lease not in running_leases(leader):
-        raise CommandError(f"leader {leader.name} has no lease {lease} now. Create it first, or use another lease")
+        raise CommandError(
+            stored(
+                "leader {name} has no lease {lease} now. Create it first, or use another lease",
+                name=leader.name,
+                lease=lease,
+            )
+        )
 
 
 def _check_timer(cluster: Cluster, command: SetTimer) -> None:
     node = cluster.nodes[command.node]
     if command.timer not in node.timers:
-        raise CommandError(f"the {command.timer} timer of {command.node} isn't running. Choose another timer or node")
+        raise CommandError(
+            stored(
+                "the {timer} timer of {node} isn't running. Choose another timer or node",
+                timer=command.timer,
+                node=command.node,
+            )
+        )
     if command.timer == "election" and cluster.parameters.read_mode == "lease":
         left_us = promised_us(cluster, node, cluster.now_us)
         if command.after_us < left_us:
             raise CommandError(
-                f"{command.node} must wait {format_us(left_us)} before it starts an election, because of a read lease. "
-                "Choose a longer time, or another read-mode"
+                stored(
+                    "{node} must wait {left} before it starts an election, because of a read lease. Choose a longer "
+                    "time, or another read-mode",
+                    node=command.node,
+                    left=format_us(left_us),
+                )
             )
 
 
 def _check_members(cluster: Cluster, command: ChangeMembers) -> None:
     names = [*command.voters, *command.learners]
     if not command.voters:
-        raise CommandError("a cluster without voters can't commit anything. Name at least one voter")
+        raise CommandError(stored("a cluster without voters can't commit anything. Name at least one voter"))
     if len(set(names)) != len(names):
-        raise CommandError("a node is named twice. Name it once, as a voter or as a learner")
+        raise CommandError(stored("a node is named twice. Name it once, as a voter or as a learner"))
     strangers = [name for name in names if name not in cluster.nodes]
     nobody = [name for name in strangers if is_alias(name)]
     if nobody:
-        raise CommandError(f"there is no {nobody[0]} now. Use the name of a node")
+        raise CommandError(stored("there is no {nobody} now. Use the name of a node", nobody=nobody[0]))
     if len(cluster.nodes) + len(strangers) > MOST_NODES:
-        raise CommandError(f"a cluster can have at most {MOST_NODES} nodes, including removed ones")
+        raise CommandError(
+            stored("a cluster can have at most {most_nodes} nodes, including removed ones", most_nodes=MOST_NODES)
+        )
     gone = [name for name in names if name in cluster.nodes and cluster.nodes[name].status is REMOVED]
     if gone:
-        raise CommandError(f"a removed node can't return: {', '.join(gone)}. Use a new name")
+        raise CommandError(stored("a removed node can't return: {gone}. Use a new name", gone=", ".join(gone)))
 
 
 def can(cluster: Cluster, command: AnyCommand) -> bool:
@@ -188,7 +217,7 @@ def refusal(cluster: Cluster, command: AnyCommand) -> str:
     try:
         check(cluster, command)
     except CommandError as error:
-        return str(error)
+        return str(error.args[0])
     return ""
 
 

@@ -40,7 +40,7 @@ def crash(cluster: Cluster, node: Node, now_us: int, cause: int, chance: Chance,
         if lose:
             last = min(last, sure)  # `lose` counts only durable entries
         elif last > sure:
-            last = chance.between(sure, last, "torn tail", node.name, node.crashes)
+            last = chance.between(sure, last, "torn tail", node.name, node.crashes)  # not for people
             while last > sure and (log.term_at(last) or 0) > held.term:
                 last -= 1  # a term is written before its entries
         saved = (held.term, held.vote)

@@ -15,7 +15,8 @@ from msgspec.structs import replace
 from raftlab.core.commands import SetParameters
 from raftlab.core.invariants import Checker
 from raftlab.core.model import UP, DiskModel
-from raftlab.sim.campaign import MOST_EVENTS, NO_COMMIT, NO_LEADER, RAN_AWAY, Calm, run_calm, run_until
+from raftlab.language import shown, tr
+from raftlab.sim.campaign import MOST_EVENTS, NO_COMMIT, NO_LEADER, RAN_AWAY, Calm, leaders_in, run_calm, run_until
 from raftlab.sim.shrink import PLAIN_LINK, Failure, Shrunk, shrink
 from raftlab.sim.simulation import Simulation
 
@@ -26,7 +27,7 @@ if TYPE_CHECKING:
     from raftlab.engine import Rules
     from raftlab.sim.campaign import Campaign
 
-ASSERTION: Final = "a rule's own assertion"
+ASSERTION: Final = tr("a rule's own assertion")
 """The kind of failure in which an assertion of the engine fails. A broken rule can lead there."""
 
 _RUN_AWAY_COSTS: Final = 20
@@ -70,9 +71,20 @@ class Safety:
         now_us = simulation.cluster.now_us
         if checker.broken:
             first = checker.broken[0]
-            return Failure(first.invariant, f"{first.invariant} at event {first.position}: {first.text}", now_us)
+            return Failure(
+                first.invariant,
+                tr(
+                    "{invariant} at event {position}: {text}",
+                    invariant=shown(first.invariant),
+                    position=first.position,
+                    text=shown(first.text),
+                ),
+                now_us,
+            )
         if simulation.cluster.position >= MOST_EVENTS:
-            return Failure(RAN_AWAY, f"{RAN_AWAY}: {MOST_EVENTS} events by {now_us} us", now_us)
+            return Failure(
+                RAN_AWAY, tr("ran away: {most_events} events by {now} us", most_events=MOST_EVENTS, now=now_us), now_us
+            )
         return None
 
 
@@ -129,10 +141,11 @@ class Life:
         if not run_until(simulation, calm.from_us):
             return None
         majority = self._whole_majority(simulation.cluster, scenario.link)
-        problems = run_calm(simulation, replace(calm, majority=majority)) if majority else []
+        calm = replace(calm, majority=majority or ())
+        problems = run_calm(simulation, calm) if majority else []
         if not problems:
             return None
-        what = NO_COMMIT if NO_COMMIT in problems[0] else NO_LEADER
+        what = NO_COMMIT if leaders_in(simulation.cluster, calm) else NO_LEADER
         if what == NO_COMMIT and all(load.reads or load.node is not None for load in scenario.workloads):
             return None  # no client wrote anything, or only at a node that doesn't have to be the leader
         return Failure(what, problems[0], calm.to_us)

@@ -11,6 +11,7 @@ from typing import TYPE_CHECKING, Final
 
 from raftlab.core.events import ClientAnswered, ClientAsked
 from raftlab.core.rulebook import RULES
+from raftlab.language import tr, tr_count
 
 if TYPE_CHECKING:
     from collections.abc import Iterable
@@ -64,9 +65,21 @@ class LateWrites:
     def words(self) -> str:
         """Return the result as a sentence without its full stop."""
         if not self.asked:
-            return "no client sent a command in the last third of the run, so raftlab can't tell if the cluster works"
-        sent = f"clients sent {self.asked} command{'s' * (self.asked != 1)} in the last third of the run"
-        return f"{sent}. The cluster confirmed {self.done or 'none'}"
+            return tr(
+                "no client sent a command in the last third of the run, so raftlab can't tell if the cluster works"
+            )
+        if not self.done:
+            return tr_count(
+                "clients sent {count} command in the last third of the run. The cluster confirmed none",
+                "clients sent {count} commands in the last third of the run. The cluster confirmed none",
+                self.asked,
+            )
+        return tr_count(
+            "clients sent {count} command in the last third of the run. The cluster confirmed {done}",
+            "clients sent {count} commands in the last third of the run. The cluster confirmed {done}",
+            self.asked,
+            done=self.done,
+        )
 
 
 def costs_life(variants: Iterable[str]) -> bool:

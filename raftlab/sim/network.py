@@ -37,7 +37,7 @@ Fate = tuple[int, str, int | None, int]
 """When a message arrives (or would arrive); "deliver", "lose" or "cut"; when a second copy arrives (None: never); when
 the link has sent its last byte (0: at once)."""
 
-Drawer = Callable[["tuple[int, int, int] | None", int, "Message"], Fate]
+Drawer = Callable[["tuple[int, int, int] | None", int, "Message"], Fate]  # not for people
 """A function from what a link has carried (Node.sent), the time and a message to the fate of that message."""
 
 

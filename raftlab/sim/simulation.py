@@ -32,6 +32,7 @@ from raftlab.core.events import (
 )
 from raftlab.core.model import CRASHED, PAUSED, REMOVED, UP, Cluster
 from raftlab.engine import Rules, Step, receive, timer_fired
+from raftlab.language import tr
 from raftlab.sim import clients, commands, disk
 from raftlab.sim.network import Network
 
@@ -249,7 +250,9 @@ class Simulation:
         while self._heap and self._heap[0][0] <= until_us:
             self.take_next()
             if self.cluster.position > most:
-                raise ScenarioError(f"this scenario has more than {most:,} events. Choose a shorter time for 'until'")
+                raise ScenarioError(
+                    tr("this scenario has more than {most:,} events. Choose a shorter time for 'until'", most=most)
+                )
 
     def run_events(self, count: int) -> None:
         """Continue for so many events, and then to the end of the step."""

@@ -4,6 +4,8 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
+from raftlab.language import tr
+
 if TYPE_CHECKING:
     from collections.abc import Mapping
 
@@ -14,15 +16,18 @@ def clock_sentences(clocks: Mapping[str, int]) -> list[str]:
     """Return a sentence for each node with a wrong clock. `clocks` says by how many microseconds each was ahead."""
     found = []
     for node, offset in clocks.items():
-        way = "ahead of" if offset > 0 else "behind"
-        found.append(f"{node}'s clock is {span(abs(offset))} {way} the others. raftlab corrects the times of {node}")
+        if offset > 0:
+            sentence = tr("{node}'s clock is {time} ahead of the others. raftlab corrects the times of {node}")
+        else:
+            sentence = tr("{node}'s clock is {time} behind the others. raftlab corrects the times of {node}")
+        found.append(sentence.format(node=node, time=span(abs(offset))))
     return found
 
 
 def clock_note(clocks: Mapping[str, int]) -> str:
     """Return the same in a few words, for a title, or "" if all clocks agree."""
     told = (f"{node} {'+' if offset > 0 else '−'}{span(abs(offset))}" for node, offset in clocks.items())
-    return f"corrected clocks: {', '.join(told)}" if clocks else ""
+    return tr("corrected clocks: {told}", told=", ".join(told)) if clocks else ""
 
 
 def span(time_us: int) -> str:

@@ -7,6 +7,13 @@ from typing import TYPE_CHECKING, Any
 from raftlab.core import commands as c
 from raftlab.core.log import UNKNOWN
 from raftlab.core.times import format_span
+from raftlab.language import tr, tr_as, tr_count
+from raftlab.view.clauses import (
+    close_gaps,
+    with_and,
+    with_commas,
+    with_semicolons,
+)
 from raftlab.view.message_words import code
 
 if TYPE_CHECKING:
@@ -17,12 +24,27 @@ if TYPE_CHECKING:
 
 def describe_command(command: c.Command) -> str:
     """Return a command in words: "crash n1"."""
-    return _WORDS[type(command)](command)
+    return close_gaps(_WORDS[type(command)](command))
 
 
 def groups_text(groups: tuple[tuple[str, ...], ...]) -> str:
     """Return the sides of a partition: "n1, n2 | n3, n4, n5"."""
     return " | ".join(", ".join(group) for group in groups)
+
+
+def timer_name(timer: str) -> str:
+    """Return "election timer"."""
+    return _TIMERS.get(timer) or tr("{timer} timer", timer=timer)
+
+
+_TIMERS = {
+    "election": tr("election timer"),
+    "heartbeat": tr("heartbeat timer"),
+    "quorum": tr("CheckQuorum timer"),
+    "lease": tr("lease timer"),
+    "batch": tr("batch timer"),
+    "transfer": tr("transfer timer"),
+}
 
 
 def parameter_name(name: str) -> str:
@@ -31,17 +53,17 @@ def parameter_name(name: str) -> str:
 
 
 _PARAMETERS = {
-    "pre_vote": "PreVote", "check_quorum": "CheckQuorum", "noop_on_election": "the no-op after an election",
-    "election_timeout_min_us": "the shortest election timeout",
-    "election_timeout_max_us": "the longest election timeout",
-    "max_inflight": "the limit for unanswered messages", "catch_up_entries": "`snapshot-catchup-entries`",
+    "pre_vote": "PreVote", "check_quorum": "CheckQuorum", "noop_on_election": tr('the no-op after an election'),
+    "election_timeout_min_us": tr('the shortest election timeout'),
+    "election_timeout_max_us": tr('the longest election timeout'),
+    "max_inflight": tr('the limit for unanswered messages'), "catch_up_entries": "`snapshot-catchup-entries`",
 }  # fmt: skip
 
 
 def parameter_value(name: str, value: Any) -> str:
     """Return a parameter's value with its unit, which is part of the name: "50 ms", "1%", "on"."""
     if isinstance(value, bool):
-        return "on" if value else "off"
+        return tr_as("setting", "on") if value else tr_as("setting", "off")
     if name.endswith("_us") and isinstance(value, int):
         return format_span(value)
     return f"{value / 10_000:g}%" if name.endswith("_ppm") and isinstance(value, int) else str(value)
@@ -51,112 +73,161 @@ def clock_text(rate_ppm: int) -> str:
     """Return how a clock runs: "2% too fast", "at the right speed", "3 times too fast"."""
     off_ppm = rate_ppm - 1_000_000
     if off_ppm == 0:
-        return "at the right speed"
+        return tr("at the right speed")
     if abs(off_ppm) <= 500_000:
-        return f"{abs(off_ppm) / 10_000:g}% too {'fast' if off_ppm > 0 else 'slow'}"
+        percent = abs(off_ppm) / 10_000
+        return (
+            tr("{percent:g}% too fast", percent=percent)
+            if off_ppm > 0
+            else tr("{percent:g}% too slow", percent=percent)
+        )
     times = rate_ppm / 1_000_000 if off_ppm > 0 else 1_000_000 / max(rate_ppm, 1)
-    return f"{times:.3g} times too {'fast' if off_ppm > 0 else 'slow'}"
+    return (
+        tr("{times:.3g} times too fast", times=times) if off_ppm > 0 else tr("{times:.3g} times too slow", times=times)
+    )
 
 
 def disk_text(model: DiskModel | c.SetDisk) -> str:
     """Return how a disk behaves: "needs 10 us to write an entry and 1 ms for an fsync"."""
     if not (model.write_us or model.fsync_us or model.jitter_us):
-        return "needs no time"
+        return tr("needs no time")
     write, fsync, most = (format_span(it) for it in (model.write_us, model.fsync_us, model.fsync_us + model.jitter_us))
-    return f"needs {write} to write an entry and {fsync}{f' to {most}' if model.jitter_us else ''} for an fsync"
+    if model.jitter_us:
+        return tr(
+            "needs {write} to write an entry and {fsync} to {most} for an fsync", write=write, fsync=fsync, most=most
+        )
+    return tr("needs {write} to write an entry and {fsync} for an fsync", write=write, fsync=fsync)
 
 
 def keys_text(key: str) -> str:
     """Return what a watch is for: "`x`", "all keys that start with `jobs/`"."""
-    return f"all keys that start with {code(key[:-1])}" if key.endswith("*") else code(key)
+    return tr("all keys that start with {key}", key=code(key[:-1])) if key.endswith("*") else code(key)
 
 
 def _set_link(command: c.SetLink) -> str:
-    arrow = "and" if command.both else "to"
-    link = f"the link {'between' if command.both else 'from'} {command.source} {arrow} {command.target}"
     changes = []
     if command.cut is not UNKNOWN:
-        changes.append("is cut" if command.cut else "works")
-    for value, word in ((command.latency_us, "takes"), (command.jitter_us, "varies by")):
-        if value is not UNKNOWN:
-            changes.append(f"{word} {format_span(value)}")
-    for value, word in ((command.loss_ppm, "loses"), (command.duplicate_ppm, "repeats")):
-        if value is not UNKNOWN:
-            changes.append(f"{word} {value / 10_000:g}% of the messages")
+        changes.append(tr_as("link", "is cut") if command.cut else tr_as("link", "works"))
+    if command.latency_us is not UNKNOWN:
+        changes.append(tr("takes {latency}", latency=format_span(command.latency_us)))
+    if command.jitter_us is not UNKNOWN:
+        changes.append(tr("varies by {jitter}", jitter=format_span(command.jitter_us)))
+    if command.loss_ppm is not UNKNOWN:
+        changes.append(tr("loses {loss:g}% of the messages", loss=command.loss_ppm / 10000))
+    if command.duplicate_ppm is not UNKNOWN:
+        changes.append(tr("repeats {duplicate:g}% of the messages", duplicate=command.duplicate_ppm / 10000))
     if command.reorder is not UNKNOWN:
-        changes.append("can reorder messages" if command.reorder else "keeps the order")
+        changes.append(tr("can reorder messages") if command.reorder else tr("keeps the order"))
     if command.distribution is not UNKNOWN:
-        changes.append(f"varies at random ({command.distribution})")
+        changes.append(tr("varies at random ({distribution})", distribution=command.distribution))
     if command.bandwidth is not UNKNOWN:
-        changes.append(f"carries {command.bandwidth:,} bytes per second" if command.bandwidth else "has no speed limit")
-    return f"{link} {' and '.join(changes) or 'stays as it is'}"
+        changes.append(
+            tr("carries {bandwidth:,} bytes per second", bandwidth=command.bandwidth)
+            if command.bandwidth
+            else tr("has no speed limit")
+        )
+    behaviour = with_and(*changes) or tr("stays as it is")
+    if command.both:
+        return tr(
+            "the link between {source} and {target} {behaviour}",
+            source=command.source,
+            target=command.target,
+            behaviour=behaviour,
+        )
+    return tr(
+        "the link from {source} to {target} {behaviour}",
+        source=command.source,
+        target=command.target,
+        behaviour=behaviour,
+    )
 
 
 def _set_parameter(name: str, value: Any) -> str:
+    parameter = parameter_name(name)
     if isinstance(value, bool):
-        return f"turn {parameter_value(name, value)} {parameter_name(name)}"
-    return f"set {parameter_name(name)} to {parameter_value(name, value)}"
+        return (
+            tr("turn on {parameter}", parameter=parameter) if value else tr("turn off {parameter}", parameter=parameter)
+        )
+    return tr("set {parameter} to {value}", parameter=parameter, value=parameter_value(name, value))
 
 
 def _members(command: c.ChangeMembers) -> str:
-    learners = f"; learners {', '.join(command.learners)}" if command.learners else ""
-    way = {"joint": ", with a joint configuration", "single": ", one voter at a time"}.get(command.mode or "", "")
-    stays = ", and stay in the joint configuration" if command.leave == "explicit" else ""
-    return f"change the membership (voters {', '.join(command.voters)}{learners}){way}{stays}"
+    learners = tr("learners {learners}", learners=", ".join(command.learners)) if command.learners else ""
+    way = {"joint": tr("with a joint configuration"), "single": tr("one voter at a time")}.get(command.mode or "", "")
+    stays = tr("and stay in the joint configuration") if command.leave == "explicit" else ""
+    members = with_semicolons(tr("voters {voters}", voters=", ".join(command.voters)), learners)
+    return with_commas(tr("change the membership ({members})", members=members), way, stays)
 
 
 def _crash(command: c.Crash) -> str:
     if command.never_ran:
-        return f"don't start {command.node} yet"
+        return tr("don't start {node} yet", node=command.node)
     if not command.lose:
-        return f"crash {command.node}"
-    entries = "saved entry" if command.lose == 1 else f"{command.lose} saved entries"
-    return f"crash {command.node}, and delete its last {entries}"
+        return tr("crash {node}", node=command.node)
+    return tr_count(
+        "crash {node}, and delete its last saved entry",
+        "crash {node}, and delete its last {count} saved entries",
+        command.lose,
+        node=command.node,
+    )
 
 
 def _read(command: c.Read) -> str:
-    old = ", even if the answer is old" if command.consistency == "serializable" else ""
-    return f"{_client(command, 'read')} {code(command.key)} from {_asked(command)}{old}"
+    old = tr("even if the answer is old") if command.consistency == "serializable" else ""
+    words = tr("read {key} from {node}") if command.client == "you" else tr("{client} reads {key} from {node}")
+    return with_commas(words.format(client=command.client, key=code(command.key), node=_asked(command)), old)
 
 
 def _propose(command: c.Propose) -> str:
-    again = "" if command.retry_us is None else f", with a retry if no answer comes in {format_span(command.retry_us)}"
-    return f"{_client(command, 'send')} {code(command.text)} to {_asked(command)}{again}"
+    again = (
+        ""
+        if command.retry_us is None
+        else tr("with a retry if no answer comes in {retry}", retry=format_span(command.retry_us))
+    )
+    words = tr("send {text} to {node}") if command.client == "you" else tr("{client} sends {text} to {node}")
+    return with_commas(words.format(client=command.client, text=code(command.text), node=_asked(command)), again)
 
 
-def _client(command: Any, does: str) -> str:
-    """Return who does something: "alice sends"; for the person at the keyboard only "send"."""
-    if command.client == "you":
-        return does
-    return f"{command.client} {does}{'es' if does.endswith('ch') else 's'}"
+def _watch(command: c.Watch) -> str:
+    words = tr("watch {key} at {node}") if command.client == "you" else tr("{client} watches {key} at {node}")
+    return words.format(client=command.client, key=keys_text(command.key), node=_asked(command))
 
 
 def _asked(command: Any) -> str:
-    return command.node or "the leader"
+    return command.node or tr("the leader")
 
 
 _WORDS: dict[type[c.Command], Callable[[Any], str]] = {
     c.Propose: _propose,
     c.Read: _read,
     c.Crash: _crash,
-    c.Restart: lambda command: f"restart {command.node}",
-    c.Pause: lambda command: f"pause {command.node}",
-    c.Resume: lambda command: f"let {command.node} run again",
-    c.Partition: lambda command: f"cut the network into groups: {groups_text(command.groups)}",
-    c.Heal: lambda command: "repair all links",
+    c.Restart: lambda command: tr("restart {node}", node=command.node),
+    c.Pause: lambda command: tr("pause {node}", node=command.node),
+    c.Resume: lambda command: tr("let {node} run again", node=command.node),
+    c.Partition: lambda command: tr("cut the network into groups: {groups}", groups=groups_text(command.groups)),
+    c.Heal: lambda command: tr("repair all links"),
     c.SetLink: _set_link,
-    c.DropMessage: lambda command: f"drop the message of event {command.flight}",
-    c.DuplicateMessage: lambda command: f"repeat the message of event {command.flight}",
-    c.SetTimer: lambda command: f"set {command.node}'s {command.timer} timer to {format_span(command.after_us)}",
-    c.SetParameters: lambda command: " and ".join(_set_parameter(*item) for item in command.values.items()),
-    c.TransferLeadership: lambda command: f"transfer the leadership to {command.target}",
+    c.DropMessage: lambda command: tr("drop the message of event {flight}", flight=command.flight),
+    c.DuplicateMessage: lambda command: tr("repeat the message of event {flight}", flight=command.flight),
+    c.SetTimer: lambda command: tr(
+        "set {node}'s {timer} to {time}",
+        node=command.node,
+        timer=timer_name(command.timer),
+        time=format_span(command.after_us),
+    ),
+    c.SetParameters: lambda command: with_and(*(_set_parameter(*item) for item in command.values.items())),
+    c.TransferLeadership: lambda command: tr("transfer the leadership to {target}", target=command.target),
     c.ChangeMembers: _members,
-    c.LeaveJoint: lambda command: "leave the joint configuration",
-    c.Remove: lambda command: f"stop {command.node} for ever",
-    c.SetClock: lambda command: f"the clock of {command.node} runs {clock_text(command.rate_ppm)}",
-    c.SetDisk: lambda command: f"the disk of {command.node} {disk_text(command)}",
-    c.StallDisk: lambda command: f"the disk of {command.node} hangs for {format_span(command.for_us)}",
-    c.Watch: lambda command: f"{_client(command, 'watch')} {keys_text(command.key)} at {_asked(command)}",
-    c.KeepAlive: lambda command: f"keep lease {command.lease} alive",
-    c.TakeSnapshot: lambda command: f"take a snapshot on {command.node}",
+    c.LeaveJoint: lambda command: tr("leave the joint configuration"),
+    c.Remove: lambda command: tr("stop {node} for ever", node=command.node),
+    c.SetClock: lambda command: tr(
+        "the clock of {node} runs {rate}", node=command.node, rate=clock_text(command.rate_ppm)
+    ),
+    c.SetDisk: lambda command: tr("the disk of {node} {command}", node=command.node, command=disk_text(command)),
+    c.StallDisk: lambda command: tr(
+        "the disk of {node} hangs for {time}", node=command.node, time=format_span(command.for_us)
+    ),
+    c.Watch: _watch,
+    c.KeepAlive: lambda command: tr("keep lease {lease} alive", lease=command.lease),
+    c.TakeSnapshot: lambda command: tr("take a snapshot on {node}", node=command.node),
 }

@@ -5,6 +5,10 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from raftlab.core.linearizability import Outcome
+from raftlab.language import tr, tr_as, tr_count
+from raftlab.view.clauses import (
+    with_semicolons,
+)
 
 if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence
@@ -20,25 +24,30 @@ def histories_line(verdicts: Sequence[Verdict], left_out: Mapping[str, str]) -> 
     violated = [it for it in verdicts if it.outcome is Outcome.VIOLATED]
     unknown = [key for it in verdicts if it.outcome is Outcome.UNKNOWN for key in it.keys]
     if not verdicts:
-        said = "nothing to check"
+        said = tr("nothing to check")
     elif violated:
-        said = f"NOT linearizable ({_keys([key for it in violated for key in it.keys])})"
+        keys = _keys([key for it in violated for key in it.keys])
+        said = tr("NOT linearizable ({keys})", keys=keys)
     elif len(unknown) == sum(len(it.keys) for it in verdicts):
-        said = "unknown, because the search gave up"
+        said, unknown = tr("unknown, because the search gave up"), []
     else:
-        said = "linearizable"
+        said = tr_as("verdict", "linearizable")
     if verdicts:
         count = sum(it.operations for it in verdicts)
-        said += f" ({count:,} operation{'s' * (count != 1)})"
-    if unknown and not said.startswith("unknown"):
-        said += f"; unknown for {_keys(unknown)}"
+        said = tr_count("{verdict} ({count:,} operation)", "{verdict} ({count:,} operations)", count, verdict=said)
+    if unknown:
+        said = with_semicolons(said, tr("unknown for {unknown}", unknown=_keys(unknown)))
     if left_out:
-        reasons = "; ".join(dict.fromkeys(left_out.values()))
-        said += f"; not checked: {_keys(list(left_out))} ({reasons})"
-    return f"client histories: {said}"
+        reasons = with_semicolons(*dict.fromkeys(left_out.values()))
+        said = with_semicolons(
+            said, tr("not checked: {left_out} ({reasons})", left_out=_keys(list(left_out)), reasons=reasons)
+        )
+    return tr("client histories: {said}", said=said)
 
 
 def _keys(keys: Sequence[str]) -> str:
     """Return the first few keys, and how many more there are."""
     few = ", ".join(keys[:4])
-    return f"key {few}" if len(keys) == 1 else f"keys {few}{f' and {len(keys) - 4} more' if len(keys) > 4 else ''}"
+    if len(keys) > 4:
+        return tr("keys {few} and {count} more", few=few, count=len(keys) - 4)
+    return tr_count("key {keys}", "keys {keys}", len(keys), keys=few)

@@ -9,16 +9,17 @@ from enum import Enum
 from typing import TYPE_CHECKING
 
 from raftlab.core.model import CRASHED, FOLLOWER, LEADER, PAUSED, REMOVED, UNKNOWN
+from raftlab.language import tr, tr_as
 
 if TYPE_CHECKING:
-    from raftlab.core.model import Cluster, Node
+    from raftlab.core.model import Cluster, Node, Role, Status
 
 
 class Look(Enum):
     """A look and its word. The look of a role or a status has the same name as in `Role` or `Status`."""
 
     LEADER = "leader"
-    OLD_LEADER = "old leader"
+    OLD_LEADER = "old leader"  # not for people
     CANDIDATE = "candidate"
     PRE_CANDIDATE = "pre-candidate"
     FOLLOWER = "follower"
@@ -28,6 +29,13 @@ class Look(Enum):
     REMOVED = "removed"
     UNKNOWN = "unknown"
 
+
+_WORDS = {
+    "LEADER": tr("leader"), "OLD_LEADER": tr("old leader"), "CANDIDATE": tr("candidate"),
+    "PRE_CANDIDATE": tr("pre-candidate"), "FOLLOWER": tr("follower"), "LEARNER": tr("learner"),
+    "CRASHED": tr("crashed"), "PAUSED": tr("paused"), "REMOVED": tr("removed"), "UNKNOWN": tr("unknown"),
+    "UP": tr_as("state", "up"),
+}  # fmt: skip
 
 GLYPHS: dict[Look, str] = {
     Look.LEADER: "♛",
@@ -57,18 +65,23 @@ def look_of(cluster: Cluster, node: Node) -> Look:
     return Look.LEARNER if node.role is FOLLOWER and not _has_vote(cluster, node) else Look[node.role.name]
 
 
+def state_word(state: Look | Role | Status) -> str:
+    """Return the word for a look, a role or a status."""
+    return _WORDS[state.name]
+
+
 def word_for(cluster: Cluster, node: Node) -> str:
     """Return the label under a node, such as "leader", "voted n2" or "leader → n3"."""
     look = look_of(cluster, node)
     if node.never_ran:
-        return "not started"
+        return tr("not started")
     if look is Look.FOLLOWER and node.leader is None and node.voted_for not in (None, UNKNOWN, node.name):
-        return f"voted {node.voted_for}"
+        return tr("voted {voted_for}", voted_for=node.voted_for)
     if look is Look.LEADER and node.transfer_to:
-        return f"leader → {node.transfer_to}"
+        return tr("leader → {transfer_to}", transfer_to=node.transfer_to)
     if look is Look.LEARNER and node.name not in (*node.config.learners, *_learners(cluster)):
-        return "new node" if not node.config.voters else "not a voter"
-    return look.value
+        return tr("new node") if not node.config.voters else tr("not a voter")
+    return state_word(look)
 
 
 def _has_vote(cluster: Cluster, node: Node) -> bool:

@@ -10,6 +10,13 @@ from typing import TYPE_CHECKING, Any
 from raftlab.core import messages as m
 from raftlab.core.log import UNKNOWN
 from raftlab.core.model import Config
+from raftlab.language import tr, tr_as, tr_count
+from raftlab.view.clauses import (
+    followed_by,
+    in_term,
+    of_term,
+    with_semicolons,
+)
 
 if TYPE_CHECKING:
     from collections.abc import Callable
@@ -48,16 +55,18 @@ def message_parts(message: m.Message | None) -> tuple[str, str]:
     The second part can be "". An answer is ("an answer", "ok up to entry 5").
     """
     if message is None:
-        return "a message", ""
+        return tr("a message"), ""
     said = _PARTS[type(message)](message)
-    return said if isinstance(said, tuple) else ("an answer", said) if is_reply(message) else (said, "")
+    return said if isinstance(said, tuple) else (tr("an answer"), said) if is_reply(message) else (said, "")
 
 
 def entry_text(entry: Entry) -> str:
     """Return what an entry contains, for a slot of a log: "x=9", "no-op", "config", "joint"."""
     if entry.kind == "config":
-        return "joint" if "outgoing" in entry.text.split() else "config"
-    return entry.text or ("no-op" if entry.kind == "noop" else "")
+        return tr_as("entry", "joint") if "outgoing" in entry.text.split() else tr_as("entry", "config")
+    if entry.text.endswith(" bytes") and (size := entry.text.removesuffix(" bytes")).isdecimal():
+        return tr("{size} bytes", size=size)
+    return entry.text or (tr_as("entry", "no-op") if entry.kind == "noop" else "")
 
 
 def entry_words(entry: Entry) -> str:
@@ -67,18 +76,23 @@ def entry_words(entry: Entry) -> str:
         return code(entry.text) if entry.text and not entry.text.endswith(" bytes") else entry_text(entry)
     config = Config.parse(entry.text)
     if not config.voters:
-        return f"configuration {entry.text}".rstrip()  # a foreign source has its own format
-    return f"{'joint ' if config.outgoing else ''}configuration ({config_text(config)})"
+        return tr("configuration {text}", text=entry.text).rstrip()  # a foreign source has its own format
+    if config.outgoing:
+        return tr("joint configuration ({config})", config=config_text(config))
+    return tr("configuration ({config})", config=config_text(config))
 
 
 def config_text(config: Config) -> str:
     """Return who is in a configuration: "voters n1, n2; learner n3"."""
-    joint = "new " if config.outgoing else ""
+    new, old, learners, future = config.voters, config.outgoing, config.learners, config.learners_next
     groups = (
-        (f"{joint}voter", config.voters), ("old voter", config.outgoing), ("learner", config.learners),
-        ("future learner", config.learners_next),
-    )  # fmt: skip
-    return "; ".join(f"{name}{'s' * (len(who) > 1)} {', '.join(who)}" for name, who in groups if who) or "no voters"
+        () if old else new and tr_count("voter {nodes}", "voters {nodes}", len(new), nodes=", ".join(new)),
+        old and new and tr_count("new voter {nodes}", "new voters {nodes}", len(new), nodes=", ".join(new)),
+        old and tr_count("old voter {nodes}", "old voters {nodes}", len(old), nodes=", ".join(old)),
+        learners and tr_count("learner {nodes}", "learners {nodes}", len(learners), nodes=", ".join(learners)),
+        future and tr_count("future learner {nodes}", "future learners {nodes}", len(future), nodes=", ".join(future)),
+    )
+    return with_semicolons(*(str(group) for group in groups if group)) or tr("no voters")
 
 
 def code(text: str) -> str:
@@ -88,19 +102,16 @@ def code(text: str) -> str:
 
 def indices(first: int, last: int) -> str:
     """Return "entry 4" or "entries 4 to 6"."""
-    return f"entry {first}" if first == last else f"entries {first} to {last}"
-
-
-def of_term(term: Any, word: str = "of") -> str:
-    """Return " of term 3", or "" when the term isn't known."""
-    return "" if term is UNKNOWN or term is None else f" {word} term {term}"
+    return (
+        tr("entry {first}", first=first) if first == last else tr("entries {first} to {last}", first=first, last=last)
+    )
 
 
 def _place(index: Any, term: Any) -> str:
     """Return "entry 6 of term 2", as far as it is known."""
     if index is UNKNOWN or index is None:
-        return "an unknown entry"
-    return f"entry {index}{of_term(term)}"
+        return tr("an unknown entry")
+    return of_term(tr("entry {index}", index=index), term)
 
 
 def _or_mark(value: Any) -> str:
@@ -117,102 +128,133 @@ def _entries_label(entries: tuple[Entry, ...]) -> str:
 
 def _append_reply_label(message: m.AppendEntriesReply) -> str:
     if message.success:
-        return f"ok {_or_mark(message.match_index)}"
-    return f"no {_or_mark(message.rejected_index)}"
+        return tr("ok {match_index}", match_index=_or_mark(message.match_index))
+    return tr("no {rejected_index}", rejected_index=_or_mark(message.rejected_index))
 
 
 def _append_parts(message: m.AppendEntries) -> tuple[str, str]:
     if not message.entries:
-        return "a heartbeat", ""
+        return tr("a heartbeat"), ""
     previous = _place(message.prev_log_index, message.prev_log_term)
-    before = "" if message.prev_log_index == 0 else f", to store after {previous}"
-    return "AppendEntries", f"{indices(message.entries[0].index, message.entries[-1].index)}{before}"
+    entries = indices(message.entries[0].index, message.entries[-1].index)
+    return "AppendEntries", entries if message.prev_log_index == 0 else tr(
+        "{entries}, to store after {previous}", entries=entries, previous=previous
+    )
 
 
 def _append_answer(message: m.AppendEntriesReply) -> str:
     if message.success:
         matched = message.match_index
-        return f"ok up to entry {matched}" if matched and matched is not UNKNOWN else "ok"
+        return (
+            tr("ok up to entry {matched}", matched=matched)
+            if matched and matched is not UNKNOWN
+            else tr_as("message", "ok")
+        )
     # The log is one reason to refuse, an old term is another. The answer doesn't say which.
     rejected = message.rejected_index
-    return f"no, refused at index {rejected}" if rejected and rejected is not UNKNOWN else "no"
+    return (
+        tr("no, refused at index {rejected}", rejected=rejected)
+        if rejected and rejected is not UNKNOWN
+        else tr_as("message", "no")
+    )
 
 
 def _snapshot_label(message: m.InstallSnapshot) -> str:
     """The whole of it, or which piece: "snap 12", "snap 12+400"."""
     piece = f"+{message.offset}" if message.offset else ""
-    return f"snap {_or_mark(message.last_index)}{piece or ('' if message.done else '+0')}"
+    index = _or_mark(message.last_index) + (piece or ("" if message.done else "+0"))
+    return tr("snap {index}", index=index)
 
 
 def _snapshot_parts(message: m.InstallSnapshot) -> tuple[str, str]:
-    upto = f"up to {_place(message.last_index, message.last_term)}"
+    upto = tr("up to {last_index}", last_index=_place(message.last_index, message.last_term))
     if message.done and not message.offset:
-        return "a snapshot", upto
+        return tr("a snapshot"), upto
     first, last = message.offset + 1, message.offset + len(message.data)
-    return f"{'the last' if message.done else 'a'} piece of a snapshot", f"{upto}, characters {first} to {last}"
+    name = tr("the last piece of a snapshot") if message.done else tr("a piece of a snapshot")
+    return name, tr("{upto}, characters {first} to {last}", upto=upto, first=first, last=last)
 
 
 def _snapshot_reply_label(message: m.InstallSnapshotReply) -> str:
-    return f"snap ok {_or_mark(message.match_index)}" if message.match_index else f"snap +{message.stored}"
+    return (
+        tr("snap ok {match_index}", match_index=_or_mark(message.match_index))
+        if message.match_index
+        else tr_as("message", "snap +{stored}", stored=message.stored)
+    )
 
 
 def _snapshot_answer(message: m.InstallSnapshotReply) -> str:
     if message.match_index:
-        return "ok" if message.match_index is UNKNOWN else f"ok up to entry {message.match_index}"
-    return f"ok, {message.stored} characters are stored" if message.stored else "no, nothing is stored"
+        return (
+            tr_as("message", "ok")
+            if message.match_index is UNKNOWN
+            else tr("ok up to entry {match_index}", match_index=message.match_index)
+        )
+    return (
+        tr("ok, {stored} characters are stored", stored=message.stored)
+        if message.stored
+        else tr("no, nothing is stored")
+    )
 
 
 def _read_answer(message: m.ReadIndexReply) -> str:
     if message.read_index is UNKNOWN:
-        return "no read index, ask again"
-    return f"apply entry {message.read_index} before the read"
+        return tr("no read index, ask again")
+    return tr("apply entry {read_index} before the read", read_index=message.read_index)
 
 
 def _vote_parts(message: m.RequestVote | m.PreVote) -> tuple[str, str]:
     # A PreVote is about the next term, but some sources give it the current one. So its name has no term.
-    name = f"RequestVote{of_term(message.term, 'in')}" if isinstance(message, m.RequestVote) else "PreVote"
+    name = in_term("RequestVote", message.term) if isinstance(message, m.RequestVote) else "PreVote"
     if message.last_log_index is UNKNOWN:
         return name, ""
-    end = "is empty"
+    said = tr("the candidate's log is empty")
     if message.last_log_index:
-        end = f"ends at {_place(message.last_log_index, message.last_log_term)}"
-    asked = ". The leader asked for this election" if isinstance(message, m.RequestVote) and message.transfer else ""
-    return name, f"the candidate's log {end}{asked}"
+        said = tr(
+            "the candidate's log ends at {last_log_index}",
+            last_log_index=_place(message.last_log_index, message.last_log_term),
+        )
+    asked = tr("The leader asked for this election") if isinstance(message, m.RequestVote) and message.transfer else ""
+    return name, followed_by(said, asked)
 
 
 _LABELS: dict[type[m.Message], Callable[[Any], str]] = {
-    m.RequestVote: lambda message: f"vote? {_or_mark(message.term)}",
-    m.RequestVoteReply: lambda message: "vote yes" if message.granted else "vote no",
-    m.PreVote: lambda message: f"pre? {_or_mark(message.term)}",
-    m.PreVoteReply: lambda message: "pre yes" if message.granted else "pre no",
+    m.RequestVote: lambda message: tr_as("message", "vote? {term}", term=_or_mark(message.term)),
+    m.RequestVoteReply: lambda message: tr("vote yes") if message.granted else tr("vote no"),
+    m.PreVote: lambda message: tr_as("message", "pre? {term}", term=_or_mark(message.term)),
+    m.PreVoteReply: lambda message: tr("pre yes") if message.granted else tr("pre no"),
     m.AppendEntries: lambda message: f"AE {_entries_label(message.entries) if message.entries else HEART}",
     m.AppendEntriesReply: _append_reply_label,
     m.InstallSnapshot: _snapshot_label,
     m.InstallSnapshotReply: _snapshot_reply_label,
-    m.TimeoutNow: lambda message: "your turn",
+    m.TimeoutNow: lambda message: tr_as("message", "your turn"),
     m.Heartbeat: lambda message: HEART,
-    m.HeartbeatReply: lambda message: f"ok {HEART}",
-    m.ReadIndex: lambda message: "read?",
-    m.ReadIndexReply: lambda message: f"read {_or_mark(message.read_index)}",
-    m.Proposal: lambda message: f"prop {message.entries[0].text[:8]}" if message.entries else "prop",
+    m.HeartbeatReply: lambda message: tr("ok {heart}", heart=HEART),
+    m.ReadIndex: lambda message: tr_as("message", "read?"),
+    m.ReadIndexReply: lambda message: tr("read {read_index}", read_index=_or_mark(message.read_index)),
+    m.Proposal: lambda message: (
+        tr("prop {text}", text=message.entries[0].text[:8]) if message.entries else tr_as("message", "prop")
+    ),
     m.OtherMessage: lambda message: message.name[:12] or "?",
 }
 
 _PARTS: dict[type[m.Message], Callable[[Any], str | tuple[str, str]]] = {
     m.RequestVote: _vote_parts,
-    m.RequestVoteReply: lambda it: ("I vote yes" if it.granted else "no vote") + of_term(it.term, "in"),
+    m.RequestVoteReply: lambda it: in_term(tr("I vote yes") if it.granted else tr_as("message", "no vote"), it.term),
     m.PreVote: _vote_parts,
-    m.PreVoteReply: lambda message: "yes, I would vote for you" if message.granted else "no, I would not vote for you",
+    m.PreVoteReply: lambda message: (
+        tr("yes, I would vote for you") if message.granted else tr("no, I would not vote for you")
+    ),
     m.AppendEntries: _append_parts,
     m.AppendEntriesReply: _append_answer,
     m.InstallSnapshot: _snapshot_parts,
     m.InstallSnapshotReply: _snapshot_answer,
-    m.TimeoutNow: lambda message: ("TimeoutNow", "start an election now"),
-    m.Heartbeat: lambda message: "a heartbeat",
-    m.HeartbeatReply: lambda message: "ok to the heartbeat",
-    m.ReadIndex: lambda message: ("ReadIndex", "which entry must be applied before a read?"),
+    m.TimeoutNow: lambda message: ("TimeoutNow", tr("start an election now")),
+    m.Heartbeat: lambda message: tr("a heartbeat"),
+    m.HeartbeatReply: lambda message: tr("ok to the heartbeat"),
+    m.ReadIndex: lambda message: ("ReadIndex", tr("which entry must be applied before a read?")),
     m.ReadIndexReply: _read_answer,
-    m.Proposal: lambda message: ("a client's request", entry_words(message.entries[0]) if message.entries else ""),
-    m.OtherMessage: lambda message: (message.name or "a message", "raftlab does not know this message"),
+    m.Proposal: lambda message: (tr("a client's request"), entry_words(message.entries[0]) if message.entries else ""),
+    m.OtherMessage: lambda message: (message.name or tr("a message"), tr("raftlab does not know this message")),
 }
 """What a message is and what it says. An answer only says something."""

@@ -7,6 +7,8 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
+from raftlab.language import tr
+
 if TYPE_CHECKING:
     from raftlab.core.model import Cluster
     from raftlab.trace import Timeline
@@ -25,4 +27,4 @@ def variants_of(timeline: Timeline, cluster: Cluster | None = None) -> tuple[str
 
 def modified_label(variants: tuple[str, ...]) -> str:
     """Return the label, or "" for a run without a broken rule."""
-    return f"modified Raft: {', '.join(variants)}" if variants else ""
+    return tr("modified Raft: {variants}", variants=", ".join(variants)) if variants else ""

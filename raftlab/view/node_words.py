@@ -7,9 +7,15 @@ from typing import TYPE_CHECKING, Final
 from raftlab.core.log import UNKNOWN
 from raftlab.core.model import CRASHED, LEADER
 from raftlab.core.times import format_span, format_us
-from raftlab.view.command_words import clock_text
+from raftlab.language import tr, tr_as, tr_count
+from raftlab.view.clauses import (
+    with_commas,
+    with_detail,
+)
+from raftlab.view.command_words import clock_text, timer_name
 from raftlab.view.describe import config_text
 from raftlab.view.describe.phrases import read_name
+from raftlab.view.looks import state_word
 from raftlab.view.message_words import entry_text
 from raftlab.view.quorum import need_words
 
@@ -30,128 +36,184 @@ def node_facts(node: Node, now_us: int | None = None) -> Facts:
     told = {
         "id": node.id if node.id is not None else UNKNOWN,
         # A real node has the status CRASHED after a clean stop, too.
-        "status": node.status if node.status is UNKNOWN else "down" if node.status is CRASHED else node.status.value,
-        "role": node.role if node.role is UNKNOWN else _role(node),
-        "term": node.current_term,
-        "vote": node.voted_for,
-        "leader": node.leader,
-        "commit index": node.commit_index,
-        "last applied": node.last_applied,
+        tr_as("field", "status"): node.status
+        if node.status is UNKNOWN
+        else tr_as("field", "down")
+        if node.status is CRASHED
+        else state_word(node.status),
+        tr_as("field", "role"): node.role if node.role is UNKNOWN else _role(node),
+        tr_as("field", "term"): node.current_term,
+        tr_as("field", "vote"): node.voted_for,
+        tr_as("field", "leader"): node.leader,
+        tr("commit index"): node.commit_index,
+        tr("last applied"): node.last_applied,
     }
-    found = {field: "nobody" if value is None else str(value) for field, value in told.items() if value is not UNKNOWN}
+    found = {
+        field: tr_as("field", "nobody") if value is None else str(value)
+        for field, value in told.items()
+        if value is not UNKNOWN
+    }
     _add_log(found, node)
     _add_disk(found, node)
     _add_members(found, node)
     if node.votes:
-        found["votes"] = ", ".join(f"{name} {'yes' if granted else 'no'}" for name, granted in node.votes.items())
+        found[tr_as("field", "votes")] = ", ".join(
+            tr("{name} yes", name=name) if granted else tr("{name} no", name=name)
+            for name, granted in node.votes.items()
+        )
     _add_peers(found, node)
     _add_clients(found, node, now_us)
     _add_timers(found, node, now_us)
     if node.machine is not UNKNOWN and node.machine.revision > 1:
-        found["state machine"] = machine_text(node.machine)
+        found[tr("state machine")] = machine_text(node.machine)
     return found
 
 
 def _role(node: Node) -> str:
     learns = node.config is not UNKNOWN and node.name in node.config.learners
-    return f"{node.role.value.replace('_', '-')}{' (a learner: no vote)' if learns else ''}"
+    role = state_word(node.role)
+    return tr("{role} (a learner: no vote)", role=role) if learns else role
 
 
 def _add_log(found: Facts, node: Node) -> None:
     log = node.log
     if log.last_index is not UNKNOWN:
-        term = "" if log.last_term is UNKNOWN else f", term {log.last_term}"
-        found["log ends at"] = f"{log.last_index}{term}" if log.last_index else "empty"
+        term = "" if log.last_term is UNKNOWN else tr("term {last_term}", last_term=log.last_term)
+        found[tr("log ends at")] = with_commas(str(log.last_index), term) if log.last_index else tr_as("field", "empty")
     if log.snapshot_index or node.snapshot is not None:
         upto = log.snapshot_index if node.snapshot is None else node.snapshot.index
-        kept = f", entries kept from {log.snapshot_index + 1} on" if upto > log.snapshot_index else ""
-        found["snapshot up to"] = f"{upto}{kept}"
+        kept = (
+            tr("entries kept from {snapshot_index} on", snapshot_index=log.snapshot_index + 1)
+            if upto > log.snapshot_index
+            else ""
+        )
+        found[tr("snapshot up to")] = with_commas(str(upto), kept)
     if node.receiving is not None:
-        found["receiving"] = f"a snapshot up to {node.receiving.index}, {len(node.receiving.text)} characters so far"
+        found[tr_as("field", "receiving")] = tr(
+            "a snapshot up to {index}, {count} characters so far",
+            index=node.receiving.index,
+            count=len(node.receiving.text),
+        )
 
 
 def _add_disk(found: Facts, node: Node) -> None:
     disk = node.disk
     if disk is not None:
-        vote = "" if disk.vote is None else f", vote for {disk.vote}"
-        found["on disk"] = f"log up to {disk.index}, term {disk.term}{vote}"
+        vote = "" if disk.vote is None else tr("vote for {vote}", vote=disk.vote)
+        found[tr_as("field", "on disk")] = with_commas(
+            tr("log up to {index}, term {term}", index=disk.index, term=disk.term), vote
+        )
         if disk.pending is not None:
-            found["on its way to disk"] = f"log up to {disk.pending.up_to}, term {disk.pending.term}"
+            found[tr("on its way to disk")] = tr(
+                "log up to {up_to}, term {term}", up_to=disk.pending.up_to, term=disk.pending.term
+            )
     if node.held:
-        found["waiting for the disk"] = f"{len(node.held)} message{'s' * (len(node.held) != 1)}"
+        found[tr("waiting for the disk")] = tr_count("{count} message", "{count} messages", len(node.held))
     if node.torn:
-        found["disk"] = "has lost saved data"
+        found[tr_as("field", "disk")] = tr("has lost saved data")
 
 
 def _add_members(found: Facts, node: Node) -> None:
     config = node.config
     if config is not UNKNOWN and config.members():
-        found["configuration"] = config_text(config)
+        found[tr_as("field", "configuration")] = config_text(config)
         if config.outgoing:
-            found["majority"] = need_words(config)
+            found[tr_as("field", "majority")] = need_words(config)
         if node.config_index:
-            found["configuration is entry"] = str(node.config_index)
+            found[tr("configuration is entry")] = str(node.config_index)
     if node.transfer_to is not None:
-        found["hands over to"] = node.transfer_to
+        found[tr("hands over to")] = node.transfer_to
     if node.catch_up is not None:
-        found["catching up"] = ", ".join(
-            f"{name} round {number} up to {upto}" if number else f"{name} is ready"
+        found[tr_as("field", "catching up")] = ", ".join(
+            tr("{name} round {number} up to {upto}", name=name, number=number, upto=upto)
+            if number
+            else tr("{name} is ready", name=name)
             for name, (number, upto, _) in node.catch_up.rounds.items()
         )
 
 
 def _add_peers(found: Facts, node: Node) -> None:
     for peer, progress in (node.progress or {}).items():
-        found[f"peer {peer}"] = _progress_text(progress)
+        found[tr("peer {peer}", peer=peer)] = _progress_text(progress)
     if node.role is LEADER:
         for peer, sent_us in (node.acked or {}).items():
-            found[f"{peer} last answered"] = f"a message sent at {format_us(sent_us)} ({node.name}'s clock)"
+            found[tr("{peer} last answered", peer=peer)] = tr(
+                "a message sent at {sent} ({name}'s clock)", sent=format_us(sent_us), name=node.name
+            )
 
 
 def _progress_text(progress: Progress) -> str:
     if progress.state == "snapshot":
-        return f"match {progress.match_index}, gets the snapshot up to {progress.pending_snapshot}"
-    flying = f", {len(progress.inflight)} unanswered" if progress.inflight else ""
-    return f"match {progress.match_index}, next {progress.next_index}, {progress.state}{flying}"
+        return tr(
+            "match {match_index}, gets the snapshot up to {pending_snapshot}",
+            match_index=progress.match_index,
+            pending_snapshot=progress.pending_snapshot,
+        )
+    flying = tr("{count} unanswered", count=len(progress.inflight)) if progress.inflight else ""
+    state = tr_as("progress", "probe") if progress.state == "probe" else tr_as("progress", "replicate")
+    return with_commas(
+        tr("match {match_index}, next {next_index}", match_index=progress.match_index, next_index=progress.next_index),
+        state,
+        flying,
+    )
 
 
 def _add_clients(found: Facts, node: Node, now_us: int | None) -> None:
     if node.waiting:
-        found["clients waiting"] = ", ".join(f"{who} for entry {index}" for index, (who, _) in node.waiting.items())
+        found[tr("clients waiting")] = ", ".join(
+            tr("{who} for entry {index}", who=who, index=index) for index, (who, _) in node.waiting.items()
+        )
     if node.reads:
-        found["reads waiting"] = ", ".join(
-            read_name(context, node.name) + ("" if read.index is UNKNOWN else f" (from entry {read.index})")
+        found[tr("reads waiting")] = ", ".join(
+            read_name(context, node.name)
+            + ("" if read.index is UNKNOWN else tr(" (from entry {index})", index=read.index))
             for context, read in node.reads.items()
         )
     if node.watches:
-        found["watches"] = ", ".join(f"{watch.client} on {watch.key}" for watch in node.watches.values())
+        found[tr_as("field", "watches")] = ", ".join(
+            tr("{client} on {key}", client=watch.client, key=watch.key) for watch in node.watches.values()
+        )
     for lease, due_us in node.leases.items():
         left = None if now_us is None else format_span(max(0, due_us - node.clock(now_us)))
-        found[f"lease {lease}"] = f"until {format_us(due_us)} on this node's clock" if left is None else f"{left} left"
+        found[tr("lease {lease}", lease=lease)] = (
+            tr("until {due} on this node's clock", due=format_us(due_us))
+            if left is None
+            else tr("{left} left", left=left)
+        )
 
 
 def _add_timers(found: Facts, node: Node, now_us: int | None) -> None:
     for name, timer in (node.timers or {}).items():
-        left = format_span(max(0, timer.due_us - now_us)) if now_us is not None else f"due {timer.due_us / 1e6:.3f} s"
-        found[f"{name} timer"] = f"{left} left" if now_us is not None else left
+        left = (
+            format_span(max(0, timer.due_us - now_us))
+            if now_us is not None
+            else tr("due {due:.3f} s", due=timer.due_us / 1000000.0)
+        )
+        found[timer_name(name)] = tr("{left} left", left=left) if now_us is not None else left
     if node.clock_rate_ppm != 1_000_000:
-        found["clock"] = f"runs {clock_text(node.clock_rate_ppm)}"
+        found[tr_as("field", "clock")] = tr("runs {clock_rate}", clock_rate=clock_text(node.clock_rate_ppm))
 
 
 def machine_text(machine: Machine) -> str:
     """A state machine's revision and its first keys: "revision 7: x=3, y=4"."""
-    revision, count = f"revision {machine.revision}", len(machine)
+    revision, count = tr("revision {revision}", revision=machine.revision), len(machine)
     if count > _LARGE:
-        return f"{revision}, {count:,} keys"
-    shown = ", ".join(f"{key}={value}" for key, value in machine.items()[:_MOST_KEYS])
-    more = f", … ({count:,} keys)" if count > _MOST_KEYS else ""
-    return f"{revision}: {shown or 'no keys'}{more}"
+        return tr("{revision}, {count:,} keys", revision=revision, count=count)
+    keys = ", ".join(f"{key}={value}" for key, value in machine.items()[:_MOST_KEYS])
+    if count > _MOST_KEYS:
+        keys = tr("{keys}, … ({count:,} keys)", keys=keys, count=count)
+    return with_detail(revision, keys or tr("no keys"))
 
 
 def log_words(node: Node, most: int = 40) -> list[str]:
     """The newest entries, newest first: "12  term 3  x=7"; below them what is compacted."""
     entries = node.log.tail(most)
-    lines = [f"{entry.index:>4}  term {entry.term}  {entry_text(entry)}".rstrip() for entry in reversed(entries)]
+    lines = [
+        tr("{index:>4}  term {term}  {entry}", index=entry.index, term=entry.term, entry=entry_text(entry)).rstrip()
+        for entry in reversed(entries)
+    ]
     if node.log.snapshot_index and len(entries) < most:
-        lines.append(f"{node.log.snapshot_index:>4}  and all before it: in the snapshot")
+        lines.append(
+            tr("{snapshot_index:>4}  and all before it: in the snapshot", snapshot_index=node.log.snapshot_index)
+        )
     return lines

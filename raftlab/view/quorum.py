@@ -8,6 +8,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from raftlab.core.model import CRASHED, LEADER, PAUSED, UNKNOWN, UP, Config
+from raftlab.language import tr
 
 if TYPE_CHECKING:
     from collections.abc import Collection
@@ -54,18 +55,12 @@ def voters_of(config: Config) -> tuple[str, ...]:
 
 def count_words(config: Config, names: Collection[str]) -> str:
     """Return how many voters these are: "3 of 5", or in a joint configuration "2 of 3 new and 1 of 3 old"."""
-    new = f"{sum(name in names for name in config.voters)} of {len(config.voters)}"
-    if not config.outgoing:
-        return new
-    return f"{new} new and {sum(name in names for name in config.outgoing)} of {len(config.outgoing)} old"
+    return _share(config, sum(name in names for name in config.voters), sum(name in names for name in config.outgoing))
 
 
 def need_words(config: Config) -> str:
     """Return how many voters a majority needs: "3 of 5", or "2 of 3 new and 2 of 3 old"."""
-    new = f"{majority(len(config.voters))} of {len(config.voters)}"
-    if not config.outgoing:
-        return new
-    return f"{new} new and {majority(len(config.outgoing))} of {len(config.outgoing)} old"
+    return _share(config, majority(len(config.voters)), majority(len(config.outgoing)))
 
 
 def committed_index(cluster: Cluster, node: Node) -> int:
@@ -89,3 +84,10 @@ def committed_index(cluster: Cluster, node: Node) -> int:
 
 def _or_zero(index: int) -> int:
     return 0 if index is UNKNOWN else index
+
+
+def _share(config: Config, new: int, old: int) -> str:
+    voters, outgoing = len(config.voters), len(config.outgoing)
+    if not outgoing:
+        return tr("{new} of {voters}", new=new, voters=voters)
+    return tr("{new} of {voters} new and {old} of {outgoing} old", new=new, voters=voters, old=old, outgoing=outgoing)

@@ -70,7 +70,7 @@ class ClientAnswered(Event, frozen=True, gc=False):
     answer: str | None = None
 
     def evolve(self, cluster: Cluster) -> None:
-        _settle(cluster, self.client, self.sequence, self.outcome in ("ok", "too large"))
+        _settle(cluster, self.client, self.sequence, self.outcome in ("ok", "too large"))  # not for people
         if self.index and self.node is not None:
             cluster.node(self.node).waiting.pop(self.index, None)
 

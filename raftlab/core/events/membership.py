@@ -46,7 +46,7 @@ class ConfigRefused(Event, frozen=True, gc=False):
 
     def rule_id(self) -> str:
         """The reason names the rule more exactly than the engine's stamp does."""
-        rules = {
+        rules = {  # not for people
             "pending": "one_change_pending", "several": "one_at_a_time", "own term": "commit_before_change",
             "joint": "leave_joint",
         }  # fmt: skip

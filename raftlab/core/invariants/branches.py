@@ -14,6 +14,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Final
 
 from raftlab.core.log import Entry
+from raftlab.language import stored
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
@@ -131,6 +132,11 @@ class Forest:
         if not matches:
             self._report(
                 "Log Matching",
-                f"{name} stores entry {index} of term {term}. Another log has an entry with this index and term. "
-                "But the two logs are not the same up to this entry",
+                stored(
+                    "{name} stores entry {index} of term {term}. Another log has an entry with this index and term. "
+                    "But the two logs are not the same up to this entry",
+                    name=name,
+                    index=index,
+                    term=term,
+                ),
             )

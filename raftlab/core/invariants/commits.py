@@ -11,12 +11,24 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from raftlab.core.invariants.mirror import agree, is_majority, listed
+from raftlab.language import stored
 
 if TYPE_CHECKING:
     from raftlab.core.events import CommitAdvanced, PeerForgotten, ProgressChanged
     from raftlab.core.invariants.branches import Branch
     from raftlab.core.invariants.broken import Report
     from raftlab.core.invariants.mirror import Mirror, Mirrors
+
+_SAVED = (
+    stored("Of these voters, none has saved it on disk"),
+    stored("Of these voters, only {nodes} has saved it on disk"),
+    stored("Of these voters, only {nodes} have saved it on disk"),
+)
+_CONFIRMED = (
+    stored("Of these voters, none has confirmed it"),
+    stored("Of these voters, only {nodes} has confirmed it"),
+    stored("Of these voters, only {nodes} have confirmed it"),
+)
 
 
 class _Commit:
@@ -77,7 +89,15 @@ class Commits:
         return None if furthest is None or furthest.index < index else furthest.branch
 
     def _falls(self, mirror: Mirror, index: int) -> None:
-        self._report("Monotonic Commit", f"{mirror.name} lowers its commit index from {mirror.commit} to {index}")
+        self._report(
+            "Monotonic Commit",
+            stored(
+                "{name} lowers its commit index from {commit} to {index}",
+                name=mirror.name,
+                commit=mirror.commit,
+                index=index,
+            ),
+        )
 
     def _committed(self, mirror: Mirror, index: int) -> None:
         term, branch = mirror.term, mirror.branch
@@ -99,7 +119,13 @@ class Commits:
     def _incomplete(self, name: str, term: int, index: int, commit_term: int) -> None:
         self._report(
             "Leader Completeness",
-            f"{name} leads term {term} without entry {index}, which was committed in term {commit_term}",
+            stored(
+                "{name} leads term {term} without entry {index}, which was committed in term {commit_term}",
+                name=name,
+                term=term,
+                index=index,
+                commit_term=commit_term,
+            ),
         )
 
     def _own_term(self, mirror: Mirror, index: int) -> None:
@@ -107,8 +133,14 @@ class Commits:
         if term != mirror.term:
             self._report(
                 "Own Term",
-                f"{mirror.name} leads term {mirror.term} and commits entry {index} of term {term}. "
-                "That is safe only together with an entry of its own term",
+                stored(
+                    "{name} leads term {term} and commits entry {index} of term {other_term}. That is safe only "
+                    "together with an entry of its own term",
+                    name=mirror.name,
+                    term=mirror.term,
+                    index=index,
+                    other_term=term,
+                ),
             )
 
     def _quorum(self, mirror: Mirror, index: int) -> None:
@@ -123,19 +155,25 @@ class Commits:
         for half in halves:
             durable = [voter for voter in half if self._nodes[voter].has_on_disk(index, branch)]
             if not is_majority(durable, half):
-                what, whom = "saved it on disk", durable
+                texts, whom = _SAVED, durable
             else:
                 whom = [voter for voter in half if match.get(voter, 0) >= index]
                 if mirror.name in durable:
                     whom.append(mirror.name)
                 if not match or is_majority(whom, half):
                     continue
-                what = "confirmed it"
-            who = f"only {listed(whom)}" if whom else "none"
+                texts = _CONFIRMED
+            finding = texts[min(len(whom), 2)].format(nodes=listed(whom))
             self._report(
                 name,
-                f"{mirror.name} commits entry {index} in term {mirror.term}. It needs a majority of {listed(half)}. "
-                f"Of these voters, {who} {'have' if len(whom) > 1 else 'has'} {what}",
+                stored(
+                    "{name} commits entry {index} in term {term}. It needs a majority of {half}. {finding}",
+                    name=mirror.name,
+                    index=index,
+                    term=mirror.term,
+                    half=listed(half),
+                    finding=finding,
+                ),
             )
             return
 
@@ -151,7 +189,13 @@ class Commits:
             if now < before:
                 self._report(
                     "Monotonic Match",
-                    f"leader {event.node} lowers its match index for {event.peer} from {before} to {now}",
+                    stored(
+                        "leader {node} lowers its match index for {peer} from {before} to {now}",
+                        node=event.node,
+                        peer=event.peer,
+                        before=before,
+                        now=now,
+                    ),
                 )
 
     def peer_forgotten(self, event: PeerForgotten) -> None:

@@ -6,6 +6,7 @@ from typing import TYPE_CHECKING
 
 from raftlab.core.invariants.mirror import is_majority, listed
 from raftlab.core.log import UNKNOWN
+from raftlab.language import stored
 
 if TYPE_CHECKING:
     from raftlab.core.events import BecameCandidate, BecameLeader, NodeCrashed, TermAdvanced, VoteCounted, VoteGranted
@@ -29,7 +30,15 @@ class Elections:
         """Check a new term. If it were lower, the node could vote again in a term."""
         mirror = self._nodes[event.node]
         if event.term < mirror.term and self.whole:
-            self._report("Monotonic Term", f"{event.node} goes back from term {mirror.term} to term {event.term}")
+            self._report(
+                "Monotonic Term",
+                stored(
+                    "{node} goes back from term {term} to term {other_term}",
+                    node=event.node,
+                    term=mirror.term,
+                    other_term=event.term,
+                ),
+            )
         mirror.term = event.term
 
     def became_candidate(self, event: BecameCandidate) -> None:
@@ -46,7 +55,13 @@ class Elections:
             if held.term >= term:
                 self._report(
                     "Candidate Term",
-                    f"{event.node} starts an election in term {term}, but has entry {held.index} of term {held.term}",
+                    stored(
+                        "{node} starts an election in term {term}, but has entry {index} of term {other_term}",
+                        node=event.node,
+                        term=term,
+                        index=held.index,
+                        other_term=held.term,
+                    ),
                 )
 
     def became_leader(self, event: BecameLeader) -> bool:
@@ -61,7 +76,10 @@ class Elections:
         first = self._leaders.get(term)
         if first is not None:
             if first != mirror.name:
-                self._report("Election Safety", f"{first} and {mirror.name} both lead term {term}")
+                self._report(
+                    "Election Safety",
+                    stored("{first} and {name} both lead term {term}", first=first, name=mirror.name, term=term),
+                )
                 return False
             return True
         self._leaders[term] = mirror.name
@@ -69,7 +87,11 @@ class Elections:
             if self._forest.has_term(term):
                 self._report(
                     "Candidate Term",
-                    f"{mirror.name} wins term {term}, but a log already had an entry of this term",
+                    stored(
+                        "{name} wins term {term}, but a log already had an entry of this term",
+                        name=mirror.name,
+                        term=term,
+                    ),
                 )
             if self._votes_are_told and mirror.halves is not None:
                 self._elected(mirror, term, mirror.halves)
@@ -79,12 +101,17 @@ class Elections:
         """Election Quorum: check that a majority has really voted for the leader (two, in a joint configuration)."""
         name = mirror.name
         backed = [voter for voter in mirror.granted if self._voted(voter, term) == name]
-        votes = f"votes only from {listed(backed)}" if backed else "no votes"
+        if backed:
+            text = stored(
+                "{name} leads term {term}, but it has votes only from {backed}. It needs a majority of {voters}"
+            )
+        else:
+            text = stored("{name} leads term {term}, but it has no votes. It needs a majority of {voters}")
         for half in halves:
             if not is_majority(backed, half):
                 self._report(
                     "Election Quorum" if len(halves) == 1 else "Joint Quorum",
-                    f"{name} leads term {term}, but it has {votes}. It needs a majority of {listed(half)}",
+                    text.format(name=name, term=term, backed=listed(backed), voters=listed(half)),
                 )
                 return
 
@@ -145,4 +172,13 @@ class Elections:
         return saved or mirror.counted_by.get(term) == vote or self._leaders.get(term) == mirror.name
 
     def _twice(self, voter: str, first: str, second: str, term: int) -> None:
-        self._report("Vote Once", f"{voter} votes twice in term {term}: for {first} and for {second}")
+        self._report(
+            "Vote Once",
+            stored(
+                "{voter} votes twice in term {term}: for {first} and for {second}",
+                voter=voter,
+                term=term,
+                first=first,
+                second=second,
+            ),
+        )

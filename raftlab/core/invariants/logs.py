@@ -4,6 +4,8 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
+from raftlab.language import stored
+
 if TYPE_CHECKING:
     from raftlab.core.events import EntriesAppended, EntryAppended, LogTruncated
     from raftlab.core.invariants.branches import Forest
@@ -56,7 +58,12 @@ class Logs:
         mirror = self._nodes[event.node]
         if mirror.leads:
             self._report(
-                "Leader Append-Only", f"leader {event.node} deletes its entry {event.from_index} and all later entries"
+                "Leader Append-Only",
+                stored(
+                    "leader {node} deletes its entry {from_index} and all later entries",
+                    node=event.node,
+                    from_index=event.from_index,
+                ),
             )
         self.cut(mirror, event.from_index)
 
@@ -64,7 +71,10 @@ class Logs:
         """Put an entry into a log, at its end or in place of others."""
         if entry.index <= mirror.last:
             if mirror.leads:
-                self._report("Leader Append-Only", f"leader {mirror.name} overwrites its entry {entry.index}")
+                self._report(
+                    "Leader Append-Only",
+                    stored("leader {name} overwrites its entry {index}", name=mirror.name, index=entry.index),
+                )
             self.cut(mirror, entry.index)
         elif entry.index > mirror.last + 1:
             self.start_anew(mirror, entry.index - 1)

@@ -13,6 +13,7 @@ import msgspec
 
 from raftlab.core.invariants.mirror import agree
 from raftlab.core.log import UNKNOWN
+from raftlab.language import stored
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
@@ -94,7 +95,12 @@ class Machines:
         if difference is not None:
             self._report(
                 "State Machine Safety",
-                f"{mirror.name} installs a snapshot up to entry {event.index}. But {difference}",
+                stored(
+                    "{name} installs a snapshot up to entry {index}. But {difference}",
+                    name=mirror.name,
+                    index=event.index,
+                    difference=difference,
+                ),
             )
 
     def _apply(self, mirror: Mirror, first: int, results: Sequence[Result]) -> None:
@@ -146,8 +152,16 @@ class Machines:
         if (first.term, first.kind, first.text) != (entry.term, entry.kind, entry.text):
             self._report(
                 "State Machine Safety",
-                f"{mirror.name} applies {_command(entry)} (term {entry.term}) as entry {index}. "
-                f"But another node has applied {_command(first)} (term {first.term}) there",
+                stored(
+                    "{name} applies {entry} (term {term}) as entry {index}. But another node has applied {first} "
+                    "(term {other_term}) there",
+                    name=mirror.name,
+                    entry=_command(entry),
+                    term=entry.term,
+                    index=index,
+                    first=_command(first),
+                    other_term=first.term,
+                ),
             )
 
     def _differs(self, mirror: Mirror, index: int, result: Result) -> None:
@@ -156,8 +170,13 @@ class Machines:
             return
         self._report(
             "State Machine Safety",
-            f"{mirror.name} applies entry {index} with the result {_words(result)}, "
-            f"but another node got the result {_words(first)}",
+            stored(
+                "{name} applies entry {index} with the result {result}, but another node got the result {first}",
+                name=mirror.name,
+                index=index,
+                result=_words(result),
+                first=_words(first),
+            ),
         )
 
     # -- At Most Once ----------------------------------------------------------------------------------------
@@ -165,7 +184,12 @@ class Machines:
     def _again(self, mirror: Mirror, index: int) -> None:
         self._report(
             "At Most Once",
-            f"{mirror.name} applies entry {index} again: it has already applied all entries up to {mirror.applied}",
+            stored(
+                "{name} applies entry {index} again: it has already applied all entries up to {applied}",
+                name=mirror.name,
+                index=index,
+                applied=mirror.applied,
+            ),
         )
 
     def _once(self, mirror: Mirror, entry: Entry, result: Result) -> None:
@@ -178,8 +202,15 @@ class Machines:
         if first != entry.index:
             self._report(
                 "At Most Once",
-                f"{mirror.name} applies request {entry.sequence} of client `{entry.client}` twice: "
-                f"as entry {first} and as entry {entry.index}",
+                stored(
+                    "{name} applies request {sequence} of client `{client}` twice: "
+                    "as entry {first} and as entry {index}",
+                    name=mirror.name,
+                    sequence=entry.sequence,
+                    client=entry.client,
+                    first=first,
+                    index=entry.index,
+                ),
             )
         if len(done) > MOST_REQUESTS:
             self._effects[entry.client] = dict(list(done.items())[MOST_REQUESTS // 2 :])
@@ -214,20 +245,46 @@ class _Store:
             content: dict[str, Any] = msgspec.json.decode(text)
             revision, keys = content["revision"], {key: found[0] for key, found in content["keys"]}
         except (msgspec.MsgspecError, KeyError, TypeError, ValueError, IndexError):
-            return "raftlab can't read the snapshot"
+            return stored("raftlab can't read the snapshot")
         if revision != self.revision:
-            return f"the snapshot has revision {revision}, and the other nodes had revision {self.revision} there"
+            return stored(
+                "the snapshot has revision {revision}, and the other nodes had revision {other_revision} there",
+                revision=revision,
+                other_revision=self.revision,
+            )
         for key in sorted({*keys, *self.values}):
             if keys.get(key) != self.values.get(key):
-                here, there = (f"`{it[key]}`" if key in it else "missing" for it in (keys, self.values))
-                return f"`{key}` is {here} in the snapshot, and {there} on the other nodes"
+                here, there = keys.get(key), self.values.get(key)
+                if here is None:
+                    return stored(
+                        "`{key}` is missing in the snapshot, and `{there}` on the other nodes", key=key, there=there
+                    )
+                if there is None:
+                    return stored(
+                        "`{key}` is `{here}` in the snapshot, and missing on the other nodes", key=key, here=here
+                    )
+                return stored(
+                    "`{key}` is `{here}` in the snapshot, and `{there}` on the other nodes",
+                    key=key,
+                    here=here,
+                    there=there,
+                )
         return None
 
 
 def _command(entry: Entry) -> str:
-    return f"`{entry.text}`" if entry.text else "an empty entry"
+    return f"`{entry.text}`" if entry.text else stored("an empty entry")
 
 
 def _words(result: Result) -> str:
     changes = ", ".join(f"{it.key}={it.value}" for it in result.changes)
-    return f"{result.outcome!r}" + (f" ({changes}, revision {result.revision})" if changes else "")
+    return (
+        stored(
+            "'{outcome}' ({changes}, revision {revision})",
+            outcome=result.outcome,
+            changes=changes,
+            revision=result.revision,
+        )
+        if changes
+        else repr(result.outcome)
+    )

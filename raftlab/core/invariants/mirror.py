@@ -5,6 +5,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from raftlab.core.log import UNKNOWN
+from raftlab.language import stored
 
 if TYPE_CHECKING:
     from collections.abc import Collection
@@ -96,5 +97,5 @@ def listed(names: Collection[str]) -> str:
     """Return names as in a sentence: n1, n2 and n3."""
     ordered = sorted(names)
     if len(ordered) < 2:
-        return ordered[0] if ordered else "nobody"
-    return f"{', '.join(ordered[:-1])} and {ordered[-1]}"
+        return ordered[0] if ordered else stored("nobody")
+    return f"{', '.join(ordered[:-1])} and {ordered[-1]}"  # not for people

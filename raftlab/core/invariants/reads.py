@@ -8,6 +8,8 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Final
 
+from raftlab.language import stored
+
 if TYPE_CHECKING:
     from raftlab.core.events import ClientAnswered, ClientAsked, ReadAnswered
     from raftlab.core.invariants.broken import Report
@@ -48,7 +50,13 @@ class Reads:
         if event.revision < known:
             self._report(
                 "Linearizable Read",
-                f"{event.node} answers a read of `{event.key}` with old data (revision {event.revision}). "
-                f"Before the read, a client already knew revision {known}",
+                stored(
+                    "{node} answers a read of `{key}` with old data (revision {revision}). Before the read, a client "
+                    "already knew revision {known}",
+                    node=event.node,
+                    key=event.key,
+                    revision=event.revision,
+                    known=known,
+                ),
             )
         self._known = max(self._known, event.revision)

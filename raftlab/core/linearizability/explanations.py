@@ -13,6 +13,7 @@ from msgspec import UNSET, Struct
 from raftlab.core.linearizability.evidence import Overwritten, answered_at, held, left, overwritten
 from raftlab.core.linearizability.operation import ADD, DELETE, READ, SWAP, TRANSACTION, WRITE, Operation, Value
 from raftlab.core.linearizability.unique_values import Contradiction
+from raftlab.language import tr, tr_as
 
 When = Callable[[int], str]
 """Writes a moment."""
@@ -47,45 +48,64 @@ def explain(
             return _too_old(old, when)
         if contradiction is not None:
             return _gave_way(contradiction, when)
-    text = f"{deed(offender)} {_span(offender, when)}. But "
+    fact, key = _timed(deed(offender), offender, when), offender.keys[0]
     if values:
-        return Reason(f"{text}{offender.keys[0]} could only be {_either(values)} at that time")
-    return Reason(f"{text}no order of the requests so far gives this answer")
+        return Reason(
+            tr("{fact}. But {key} could only be {values} at that time", fact=fact, key=key, values=_either(values))
+        )
+    return Reason(tr("{fact}. But no order of the requests so far gives this answer", fact=fact))
 
 
 def deed(operation: Operation) -> str:
     """Return what a client did and which answer it got: "c2 read x = 1"."""
     client, key, value = operation.client, operation.key, operation.value
     if operation.kind == WRITE:
-        return f"{client} wrote {_equation(key, value)}"
+        return tr("{client} wrote {key}", client=client, key=_equation(key, value))
     if operation.kind == READ:
-        return f"{client} read {_equation(key, operation.output)}"
+        return tr("{client} read {key}", client=client, key=_equation(key, operation.output))
     if operation.kind == DELETE:
-        return f"{client} deleted {key}" + (
-            " and heard that the key didn't exist" if operation.succeeded is False else ""
-        )
+        if operation.succeeded is False:
+            return tr("{client} deleted {key} and heard that the key didn't exist", client=client, key=key)
+        return tr("{client} deleted {key}", client=client, key=key)
     if operation.kind == ADD:
         if operation.succeeded is False:
-            return f"{client} tried to add {value} to {key}, but {key} was not an integer"
-        return f"{client} added {value} to {key}" + _told(operation)
+            return tr(
+                "{client} tried to add {value} to {key}, but {key} was not an integer",
+                client=client,
+                value=value,
+                key=key,
+            )
+        return _told(tr("{client} added {value} to {key}", client=client, value=value, key=key), operation)
     if operation.kind == SWAP:
-        ended = {True: "swapped", False: "failed to swap", None: "tried to swap"}[operation.succeeded]
-        return f"{client} {ended} {key} from {_shown(operation.expected)} to {_shown(value)}"
+        text = {
+            True: tr("{client} swapped {key} from {old} to {new}"),
+            False: tr("{client} failed to swap {key} from {old} to {new}"),
+            None: tr("{client} tried to swap {key} from {old} to {new}"),
+        }[operation.succeeded]
+        return text.format(client=client, key=key, old=_shown(operation.expected), new=_shown(value))
     assert operation.kind == TRANSACTION, operation.kind
-    branch = {True: " (the condition was true)", False: " (the condition was false)", None: ""}[operation.succeeded]
-    return f"{client} asked `{operation.text}`{branch}{_told(operation)}"
+    text = {
+        True: tr("{client} asked `{text}` (the condition was true)"),
+        False: tr("{client} asked `{text}` (the condition was false)"),
+        None: tr("{client} asked `{text}`"),
+    }[operation.succeeded]
+    return _told(text.format(client=client, text=operation.text), operation)
 
 
 def agrees(keys: Sequence[str], count: int) -> str:
     """Return the sentence for a linearizable history."""
-    return f"{', '.join(keys)}: all {count} operations fit one order"
+    return tr("{keys}: all {count} operations fit one order", keys=", ".join(keys), count=count)
 
 
 def gave_up(keys: Sequence[str], steps: int, explained: int, place: Operation, when: When) -> str:
     """Return the sentence for a search that needed too many steps. `place` is the operation where it stopped."""
-    return (
-        f"{', '.join(keys)}: no result after {steps} steps. The first {explained} answers fit one order. "
-        f"It is not known if the next one does: {deed(place)} {_span(place, when)}"
+    return tr(
+        "{keys}: no result after {steps} steps. The first {explained} answers fit one order. It is not "
+        "known if the next one does: {place}",
+        keys=", ".join(keys),
+        steps=steps,
+        explained=explained,
+        place=_timed(deed(place), place, when),
     )
 
 
@@ -95,11 +115,19 @@ def _never_written(
     sources = [it for it in members if {read.output, UNSET} & set(left(it, read.key))]
     if initial.get(read.key) == read.output or any(it.invoke <= answered_at(read) for it in sources):
         return None
-    text = f"{deed(read)} {_span(read, when)}. But "
+    fact = _timed(deed(read), read, when)
     if not sources:
-        return Reason(f"{text}no client wrote this value")
+        return Reason(tr("{fact}. But no client wrote this value", fact=fact))
     source = min(sources, key=_asked)
-    return Reason(f"{text}{source.client} sent this value later, at {when(source.invoke)}", (source,))
+    return Reason(
+        tr(
+            "{fact}. But {client} sent this value later, at {invoke}",
+            fact=fact,
+            client=source.client,
+            invoke=when(source.invoke),
+        ),
+        (source,),
+    )
 
 
 def _too_old(found: Overwritten, when: When) -> Reason:
@@ -107,39 +135,46 @@ def _too_old(found: Overwritten, when: When) -> Reason:
     best = max(newer, key=lambda it: (it.kind != READ, answered_at(it)))
     said = deed(best)
     if best.kind != READ:
-        said = f"the cluster confirmed {_equation(read.key, held(best, read.key))} to {best.client}"
-    text = f"{deed(read)} {_span(read, when)}. But before this read, {said} {_span(best, when)}"
+        said = tr(
+            "the cluster confirmed {key} to {client}", key=_equation(read.key, held(best, read.key)), client=best.client
+        )
+    fact = _but_before(read, _timed(said, best, when), when)
     if source is None:
-        return Reason(text, (best,))
-    return Reason(f"{text}. Even earlier, {deed(source)} (answered at {when(answered_at(source))})", (best, source))
+        return Reason(fact, (best,))
+    earlier = _answered(source, when)
+    return Reason(tr("{fact}. Even earlier, {earlier}", fact=fact, earlier=earlier), (best, source))
 
 
 def _gave_way(found: Contradiction, when: When) -> Reason:
     read, before, first, last = found.offender, found.before, found.other_first, found.other_last
     assert first is not None
     assert last is not None
-    text = f"{deed(read)} {_span(read, when)}. But before this read,"
-    told = f"{deed(first)} {_span(first, when)}"
-    earlier = f"the run began with {_equation(read.key, read.output)}"
+    fact = _but_before(read, _timed(deed(first), first, when), when)
+    earlier = tr("the run began with {key}", key=_equation(read.key, read.output))
     if before is not None:
-        earlier = f"{deed(before)} (answered at {when(answered_at(before))})"
+        earlier = _answered(before, when)
     if first is last:
-        return Reason(f"{text} {told}. Even earlier, {earlier}", _present(first, before))
+        return Reason(tr("{fact}. Even earlier, {earlier}", fact=fact, earlier=earlier), _present(first, before))
     return Reason(
-        f"{text} {told}. That value is newer. First {earlier}. Then {deed(last)} (asked at {when(last.invoke)})",
+        tr(
+            "{fact}. That value is newer. First {earlier}. Then {last} (asked at {invoke})",
+            fact=fact,
+            earlier=earlier,
+            last=deed(last),
+            invoke=when(last.invoke),
+        ),
         _present(first, last, before),
     )
 
 
-def _told(operation: Operation) -> str:
+def _told(fact: str, operation: Operation) -> str:
     if operation.output is None:
-        return " and got no value"
-    return "" if operation.output is UNSET else f" and got the answer {_shown(operation.output)}"
-
-
-def _span(operation: Operation, when: When) -> str:
-    ended = "never answered" if operation.complete is None else f"answered at {when(operation.complete)}"
-    return f"(asked at {when(operation.invoke)}, {ended})"
+        return tr("{fact} and got no value", fact=fact)
+    return (
+        fact
+        if operation.output is UNSET
+        else tr("{fact} and got the answer {output}", fact=fact, output=_shown(operation.output))
+    )
 
 
 def _equation(key: str, value: object) -> str:
@@ -147,14 +182,15 @@ def _equation(key: str, value: object) -> str:
 
 
 def _shown(value: object) -> str:
-    return "nothing" if value is None else str(value)
+    return tr_as("value", "nothing") if value is None else str(value)
 
 
 def _either(values: Sequence[Value], most: int = 4) -> str:
     shown = [_shown(value) for value in values]
     if len(shown) > most:
-        return f"one of {', '.join(shown[:most])} and {len(shown) - most} others"
-    return " or ".join(filter(None, (", ".join(shown[:-1]), shown[-1])))
+        return tr("one of {shown} and {count} others", shown=", ".join(shown[:most]), count=len(shown) - most)
+    *others, last = shown
+    return tr("{others} or {last}", others=", ".join(others), last=last) if others else last
 
 
 def _present(*operations: Operation | None) -> tuple[Operation, ...]:
@@ -163,3 +199,20 @@ def _present(*operations: Operation | None) -> tuple[Operation, ...]:
 
 def _asked(operation: Operation) -> int:
     return operation.invoke
+
+
+def _timed(fact: str, operation: Operation, when: When) -> str:
+    asked = when(operation.invoke)
+    if operation.complete is None:
+        return tr("{fact} (asked at {asked}, never answered)", fact=fact, asked=asked)
+    return tr(
+        "{fact} (asked at {asked}, answered at {complete})", fact=fact, asked=asked, complete=when(operation.complete)
+    )
+
+
+def _answered(operation: Operation, when: When) -> str:
+    return tr("{fact} (answered at {time})", fact=deed(operation), time=when(answered_at(operation)))
+
+
+def _but_before(read: Operation, earlier: str, when: When) -> str:
+    return tr("{read}. But before this read, {earlier}", read=_timed(deed(read), read, when), earlier=earlier)

@@ -31,6 +31,7 @@ from raftlab.core.linearizability.operation import ADD, DELETE, READ, TRANSACTIO
 from raftlab.core.log import Entry
 from raftlab.core.operations import Add, Delete, Get, Put, Transaction, as_integer, parse
 from raftlab.core.times import format_us
+from raftlab.language import tr
 
 NOBODY = "nobody"
 """The client of entries that no client requested."""
@@ -165,7 +166,7 @@ class History:
             return self._transaction(request, asked, complete, answer)
         if isinstance(asked, Put):
             if asked.lease is not None:
-                self._untellable[asked.key] = "it ends with a lease"
+                self._untellable[asked.key] = tr("it ends with a lease")
             return Operation(client, asked.key, WRITE, invoke, complete, asked.value)
         if isinstance(asked, Get):
             return Operation(client, asked.key, READ, invoke, complete, output=answer)
@@ -186,10 +187,10 @@ class History:
     ) -> Operation | None:
         parts = (*asked.comparisons, *asked.then, *asked.otherwise)
         if any(it.subject == "revision" for it in asked.comparisons):
-            self._untellable.update((it.key, "a transaction compares revisions") for it in parts)
+            self._untellable.update((it.key, tr("a transaction compares revisions")) for it in parts)
         for it in parts:
             if isinstance(it, Put) and it.lease is not None:
-                self._untellable[it.key] = "it ends with a lease"
+                self._untellable[it.key] = tr("it ends with a lease")
         return Operation(
             request.client, "", TRANSACTION, request.invoke, complete, output=answer, text=request.text
         )  # fmt: skip

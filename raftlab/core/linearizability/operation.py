@@ -63,7 +63,7 @@ class Outcome(Enum):
     """The result of a check. UNKNOWN: the search needed too many steps."""
 
     LINEARIZABLE = "linearizable"
-    VIOLATED = "not linearizable"
+    VIOLATED = "not linearizable"  # not for people
     UNKNOWN = "unknown"
 
 

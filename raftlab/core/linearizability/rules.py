@@ -13,6 +13,7 @@ from msgspec import UNSET
 from raftlab.core.linearizability.evidence import left
 from raftlab.core.linearizability.operation import ADD, DELETE, READ, SWAP, TRANSACTION, WRITE, Operation, Value
 from raftlab.core.operations import Delete, Put, Simple, Transaction, as_integer, parse
+from raftlab.language import tr
 
 State = Hashable
 IMPOSSIBLE = object()
@@ -148,7 +149,7 @@ def _transaction(operation: Operation, places: Mapping[str, int]) -> Rule:
     known = [it for it in asked.comparisons if it.subject != "revision"]
     succeeded, output = operation.succeeded, operation.output
     if succeeded is None and len(known) < len(asked.comparisons):
-        raise ValueError(f"{operation.text!r} compares revisions, but the result is unknown")
+        raise ValueError(tr("{text!r} compares revisions, but the result is unknown", text=operation.text))
     may_fail = len(known) < len(asked.comparisons)
     alone = len(places) == 1
 
@@ -185,4 +186,5 @@ def _follow(branch: Sequence[Simple], values: list[Value], places: Mapping[str, 
             told.append((it.key, values[place]))
     if len(told) == 1:
         return told[0][1]
-    return "; ".join(f"{key} missing" if value is None else f"{key}={value}" for key, value in told) or None
+    parts = (f"{key} missing" if value is None else f"{key}={value}" for key, value in told)  # not for people
+    return "; ".join(parts) or None

@@ -3,82 +3,97 @@
 from __future__ import annotations
 
 from raftlab.core.rulebook.rule import Rule, Variant
+from raftlab.language import tr
 
 ELECTIONS: tuple[Rule, ...] = (
     Rule(
         "randomize_timeout",
         "5.2",
-        "A node sets its election timer to a random time. So two nodes rarely start elections at the same time.",
+        tr("A node sets its election timer to a random time. So two nodes rarely start elections at the same time."),
         "Liveness",
         (
             Variant(
                 "same-timeout",
-                "All nodes use the same election timeout. So several nodes often start elections at the same time, "
-                "and nobody wins.",
+                tr(
+                    "All nodes use the same election timeout. So several nodes often start elections at the same "
+                    "time, and nobody wins."
+                ),
                 "healthy-cluster",
                 ("Liveness",),
-                "paper 9.3",
+                tr("paper 9.3"),
             ),
             Variant(
                 "timeout-below-round-trip",
-                "The election timeout is too short for a message and its answer. So a candidate starts a new election "
-                "before the votes arrive.",
+                tr(
+                    "The election timeout is too short for a message and its answer. So a candidate starts a new "
+                    "election before the votes arrive."
+                ),
                 "wide-area",
                 ("Liveness",),
-                "paper 5.6",
+                tr("paper 5.6"),
             ),
         ),
     ),
     Rule(
         "adopt_term",
         "5.1",
-        "When a node receives a message with a higher term, it adopts this term. Then the node is a follower. But "
-        "if the node ignores a vote request (rule `keep_to_leader`), it keeps its term.",
+        tr(
+            "When a node receives a message with a higher term, it adopts this term. Then the node is a "
+            "follower. But if the node ignores a vote request (rule `keep_to_leader`), it keeps its term."
+        ),
         "Election Safety",
         (
             Variant(
                 "lead-on-in-higher-term",
-                "A leader adopts a higher term but does not become a follower. So one term can have two leaders.",
+                tr("A leader adopts a higher term but does not become a follower. So one term can have two leaders."),
                 "old-leader-returns",
                 ("Election Safety", "State Machine Safety", "Log Matching"),
-                "paper 5.1",
+                tr("paper 5.1"),
             ),
         ),
     ),
     Rule(
         "reject_stale_term",
         "5.1",
-        "A node refuses entries and vote requests with an old term. Its answer contains its own, higher term.",
+        tr("A node refuses entries and vote requests with an old term. Its answer contains its own, higher term."),
         "Election Safety",
     ),
     Rule(
         "start_election",
         "5.2",
-        "A node raises its term when it starts an election. It votes for itself and asks the other voters for their "
-        "votes.",
+        tr(
+            "A node raises its term when it starts an election. It votes for itself and asks the other voters "
+            "for their votes."
+        ),
         "Candidate Term",
         (
             Variant(
                 "stand-without-raising-term",
-                "A candidate starts an election without raising its term. Perhaps other nodes have already voted in "
-                "this term.",
+                tr(
+                    "A candidate starts an election without raising its term. Perhaps other nodes have already voted "
+                    "in this term."
+                ),
                 "second-election",
                 ("Candidate Term", "Vote Once", "Election Safety"),
-                "paper 5.2",
+                tr("paper 5.2"),
             ),
         ),
     ),
     Rule(
         "grant_vote",
         "5.2",
-        "A node votes for a candidate only if the candidate's log is not behind. The node does not check which nodes "
-        "are voters, because its own configuration can be old.",
+        tr(
+            "A node votes for a candidate only if the candidate's log is not behind. The node does not check "
+            "which nodes are voters, because its own configuration can be old."
+        ),
         "Election Safety",
         (
             Variant(
                 "learner-refuses-vote",
-                "A node refuses to vote if its own configuration does not name it as a voter. This configuration can "
-                "be old.",
+                tr(
+                    "A node refuses to vote if its own configuration does not name it as a voter. This configuration "
+                    "can be old."
+                ),
                 "promoted-learner",
                 ("Liveness",),
                 "etcd #8243 #9586 #10998, raft-rs #57",
@@ -88,73 +103,79 @@ ELECTIONS: tuple[Rule, ...] = (
     Rule(
         "vote_once",
         "5.2",
-        "A node votes for only one candidate in a term. It remembers its vote after a restart.",
+        tr("A node votes for only one candidate in a term. It remembers its vote after a restart."),
         "Vote Once",
         (
             Variant(
                 "vote-twice",
-                "A node votes for several candidates in the same term.",
+                tr("A node votes for several candidates in the same term."),
                 "rival-candidates",
                 ("Vote Once", "Election Safety", "Log Matching", "Quorum Commit", "State Machine Safety"),
-                "paper 5.2, akka-raft #56",
+                tr("paper 5.2, akka-raft #56"),
             ),
             Variant(
                 "forget-vote-at-restart",
-                "After a restart, a node knows its term but not its vote.",
+                tr("After a restart, a node knows its term but not its vote."),
                 "voter-restarts",
                 ("Vote Once", "Election Safety"),
-                "paper 5.2, Figure 2",
+                tr("paper 5.2, Figure 2"),
             ),
             Variant(
                 "vote-before-fsync",
-                "A node sends its vote before the vote is on disk. If the node crashes at this moment, it forgets the "
-                "vote.",
+                tr(
+                    "A node sends its vote before the vote is on disk. If the node crashes at this moment, it forgets "
+                    "the vote."
+                ),
                 "vote-before-fsync",
                 ("Vote Once", "Election Safety"),
-                "dissertation 3.8",
+                tr("dissertation 3.8"),
             ),
         ),
     ),
     Rule(
         "compare_logs",
         "5.4.1",
-        "A node does not vote for a candidate if the candidate's log is behind. A log is behind if its last entry has "
-        "a lower term. If both terms are equal, the shorter log is behind.",
+        tr(
+            "A node does not vote for a candidate if the candidate's log is behind. A log is behind if its "
+            "last entry has a lower term. If both terms are equal, the shorter log is behind."
+        ),
         "Leader Completeness",
         (
             Variant(
                 "vote-without-comparing",
-                "A node votes for a candidate without comparing the logs.",
+                tr("A node votes for a candidate without comparing the logs."),
                 "outdated-candidate",
                 ("Leader Completeness", "State Machine Safety"),
-                "paper 5.4.1",
+                tr("paper 5.4.1"),
             ),
             Variant(
                 "vote-by-length",
-                "A node compares only the lengths of the two logs before it votes.",
+                tr("A node compares only the lengths of the two logs before it votes."),
                 "longer-log",
                 ("Leader Completeness", "State Machine Safety"),
-                "paper 5.4.1",
+                tr("paper 5.4.1"),
             ),
             Variant(
                 "vote-by-commit-index",
-                "A voter checks only that the candidate's log reaches the voter's commit index. But the voter "
-                "doesn't always know about the latest commits.",
+                tr(
+                    "A voter checks only that the candidate's log reaches the voter's commit index. But the voter "
+                    "doesn't always know about the latest commits."
+                ),
                 "outdated-candidate",
                 ("Leader Completeness", "State Machine Safety"),
-                "paper 5.4.1",
+                tr("paper 5.4.1"),
             ),
         ),
     ),
     Rule(
         "count_vote",
         "5.2",
-        "A candidate counts each voter only once.",
+        tr("A candidate counts each voter only once."),
         "Election Quorum",
         (
             Variant(
                 "count-vote-twice",
-                "A candidate counts a vote twice if the vote arrives twice.",
+                tr("A candidate counts a vote twice if the vote arrives twice."),
                 "vote-arrives-twice",
                 ("Election Quorum", "Election Safety"),
                 "coyote-samples #8",
@@ -164,115 +185,141 @@ ELECTIONS: tuple[Rule, ...] = (
     Rule(
         "is_quorum",
         "5.2",
-        "A majority (also called a quorum) is more than half of all voters, including crashed voters. In a joint "
-        "configuration, the rule `is_joint_quorum` applies instead.",
+        tr(
+            "A majority (also called a quorum) is more than half of all voters, including crashed voters. In "
+            "a joint configuration, the rule `is_joint_quorum` applies instead."
+        ),
         "Election Safety",
     ),
     Rule(
         "become_leader",
         "5.2",
-        "A candidate becomes the leader when it has the votes of a majority. The new leader immediately sends a "
-        "message to every other node.",
+        tr(
+            "A candidate becomes the leader when it has the votes of a majority. The new leader immediately "
+            "sends a message to every other node."
+        ),
         "Election Safety",
     ),
     Rule(
         "fall_back",
         "5.2",
-        "A node follows the leader of its own term when a message from this leader arrives. A candidate then gives up "
-        "its election.",
+        tr(
+            "A node follows the leader of its own term when a message from this leader arrives. A candidate "
+            "then gives up its election."
+        ),
         "Election Safety",
     ),
     Rule(
         "ask_first",
         "dissertation 9.6",
-        "With PreVote, a node first asks the other voters if they would vote for it. If a majority says yes, the node "
-        "starts an election.",
+        tr(
+            "With PreVote, a node first asks the other voters if they would vote for it. If a majority says "
+            "yes, the node starts an election."
+        ),
         "Liveness",
         (
             Variant(
                 "no-pre-vote",
-                "A node starts an election without asking the other nodes first. Its higher term can make a healthy "
-                "leader step down.",
+                tr(
+                    "A node starts an election without asking the other nodes first. Its higher term can make a "
+                    "healthy leader step down."
+                ),
                 "flapping-link",
                 ("Liveness",),
-                "dissertation 9.6; Cloudflare, November 2020",
+                tr("dissertation 9.6; Cloudflare, November 2020"),
             ),
         ),
     ),
     Rule(
         "grant_pre_vote",
         "dissertation 9.6",
-        "A node says yes to a PreVote only if the candidate's log is not behind. This yes is not a vote, so a node "
-        "can say yes to several candidates. In raftlab, a node can learn a higher term from a PreVote request. "
-        "In etcd, it can't.",
+        tr(
+            "A node says yes to a PreVote only if the candidate's log is not behind. This yes is not a vote, "
+            "so a node can say yes to several candidates. In raftlab, a node can learn a higher term from a "
+            "PreVote request. In etcd, it can't."
+        ),
         "Liveness",
     ),
     Rule(
         "count_pre_vote",
         "dissertation 9.6",
-        "A node starts an election when a majority has said yes to its PreVote.",
+        tr("A node starts an election when a majority has said yes to its PreVote."),
         "Liveness",
     ),
     Rule(
         "keep_to_leader",
         "dissertation 4.2.3",
-        "A node does not vote for a candidate while the node still hears a leader. A leadership transfer is an "
-        "exception. Turn this rule on with `vote-heeds-leader`, CheckQuorum or lease reads. "
-        "With `pre-vote-heeds-leader`, the rule applies only to PreVote requests.",
+        tr(
+            "A node does not vote for a candidate while the node still hears a leader. A leadership transfer "
+            "is an exception. Turn this rule on with `vote-heeds-leader`, CheckQuorum or lease reads. With "
+            "`pre-vote-heeds-leader`, the rule applies only to PreVote requests."
+        ),
         "Liveness",
         (
             Variant(
                 "listen-to-anybody",
-                "A node answers vote requests even while it hears a leader. So a removed node can make a healthy "
-                "leader step down.",
+                tr(
+                    "A node answers vote requests even while it hears a leader. So a removed node can make a healthy "
+                    "leader step down."
+                ),
                 "removed-server-disrupts",
                 ("Liveness",),
-                "paper 6, dissertation 4.2.3",
+                tr("paper 6, dissertation 4.2.3"),
             ),
         ),
     ),
     Rule(
         "check_quorum",
         "dissertation 6.2",
-        "With CheckQuorum, a leader steps down if no majority has answered it for an election timeout. A new voter "
-        "doesn't have to answer before the next check: the leader counts it anyway.",
+        tr(
+            "With CheckQuorum, a leader steps down if no majority has answered it for an election timeout. A "
+            "new voter doesn't have to answer before the next check: the leader counts it anyway."
+        ),
         "Liveness",
         (
             Variant(
                 "no-check-quorum",
-                "A leader goes on leading although no majority answers it. As long as its followers hear it, they do "
-                "not elect another leader.",
+                tr(
+                    "A leader goes on leading although no majority answers it. As long as its followers hear it, they "
+                    "do not elect another leader."
+                ),
                 "star-partition",
                 ("Liveness",),
-                "Howard and Abraham, December 2020",
+                tr("Howard and Abraham, December 2020"),
             ),
         ),
     ),
     Rule(
         "transfer_leadership",
         "dissertation 3.10",
-        "A leader accepts no new commands during a leadership transfer. It sends all missing entries to the next "
-        "leader.",
+        tr(
+            "A leader accepts no new commands during a leadership transfer. It sends all missing entries to "
+            "the next leader."
+        ),
         "Liveness",
     ),
     Rule(
         "let_take_over",
         "dissertation 3.10",
-        "A leader sends `TimeoutNow` to the next leader when that node has all entries. This message asks the node to "
-        "start an election.",
+        tr(
+            "A leader sends `TimeoutNow` to the next leader when that node has all entries. This message asks "
+            "the node to start an election."
+        ),
         "Liveness",
     ),
     Rule(
         "take_over",
         "dissertation 3.10",
-        "A voter starts an election immediately when it receives `TimeoutNow`. It does not send a PreVote first.",
+        tr("A voter starts an election immediately when it receives `TimeoutNow`. It does not send a PreVote first."),
         "Liveness",
     ),
     Rule(
         "give_up_transfer",
         "dissertation 3.10",
-        "A leader gives up an unfinished transfer after an election timeout. Then it accepts new commands again. "
-        "If the chosen node is no longer a voter, the leader gives up at once.",
+        tr(
+            "A leader gives up an unfinished transfer after an election timeout. Then it accepts new commands "
+            "again. If the chosen node is no longer a voter, the leader gives up at once."
+        ),
         "Liveness",
     ),
 )

@@ -3,54 +3,65 @@
 from __future__ import annotations
 
 from raftlab.core.rulebook.rule import Rule, Variant
+from raftlab.language import tr
 
 LOGS: tuple[Rule, ...] = (
     Rule(
         "send_heartbeat",
         "5.2",
-        "A leader sends a message to every other node in each heartbeat interval. This message can contain entries. "
-        "In etcd, it never contains entries.",
+        tr(
+            "A leader sends a message to every other node in each heartbeat interval. This message can "
+            "contain entries. In etcd, it never contains entries."
+        ),
         "Liveness",
     ),
     Rule(
         "accept_proposal",
         "5.3",
-        "A leader stores a client's command in its log and sends it to the other nodes. A follower tells the client "
-        "which node leads. In etcd, the follower sends the command to the leader instead.",
+        tr(
+            "A leader stores a client's command in its log and sends it to the other nodes. A follower tells "
+            "the client which node leads. In etcd, the follower sends the command to the leader instead."
+        ),
         "Leader Append-Only",
     ),
     Rule(
         "send_out",
         "dissertation 10.2",
-        "A leader sends new entries without waiting for the next heartbeat. With batching, it waits a moment and "
-        "sends several entries together.",
+        tr(
+            "A leader sends new entries without waiting for the next heartbeat. With batching, it waits a "
+            "moment and sends several entries together."
+        ),
         "Liveness",
     ),
     Rule(
         "replicate",
         "5.3",
-        "A leader sends each follower the next entries, starting at `nextIndex`. The message also names the index and "
-        "term of the entry before them. With pipelining, the leader does not repeat an entry while it waits for the "
-        "answer.",
+        tr(
+            "A leader sends each follower the next entries, starting at `nextIndex`. The message also names "
+            "the index and term of the entry before them. With pipelining, the leader does not repeat an "
+            "entry while it waits for the answer."
+        ),
         "Log Matching",
     ),
     Rule(
         "check_consistency",
         "5.3",
-        "A follower checks the entry just before the new entries. If that entry is missing or differs from the "
-        "leader's entry, the follower refuses the new entries.",
+        tr(
+            "A follower checks the entry just before the new entries. If that entry is missing or differs "
+            "from the leader's entry, the follower refuses the new entries."
+        ),
         "Log Matching",
         (
             Variant(
                 "append-without-comparing",
-                "A follower accepts new entries without comparing the term of the entry before them.",
+                tr("A follower accepts new entries without comparing the term of the entry before them."),
                 "conflicting-entry",
                 ("Log Matching", "State Machine Safety"),
-                "paper 5.3",
+                tr("paper 5.3"),
             ),
             Variant(
                 "append-compacted-again",
-                "A follower's snapshot already contains an entry. The follower stores this entry again.",
+                tr("A follower's snapshot already contains an entry. The follower stores this entry again."),
                 "append-after-snapshot",
                 ("Log Matching", "State Machine Safety"),
                 "willemt/raft #118",
@@ -60,13 +71,15 @@ LOGS: tuple[Rule, ...] = (
     Rule(
         "append_entries",
         "5.3",
-        "A follower deletes an entry if the leader's entry at the same index has another term. It also deletes all "
-        "later entries. Then it stores the leader's entries.",
+        tr(
+            "A follower deletes an entry if the leader's entry at the same index has another term. It also "
+            "deletes all later entries. Then it stores the leader's entries."
+        ),
         "Leader Completeness",
         (
             Variant(
                 "truncate-without-conflict",
-                "A follower deletes its entries even if they match the leader's entries.",
+                tr("A follower deletes its entries even if they match the leader's entries."),
                 "late-append",
                 ("Leader Completeness", "State Machine Safety"),
                 "hashicorp/raft #113, microsoft/CCF #5991, PySyncObj 0.3.17",
@@ -76,52 +89,58 @@ LOGS: tuple[Rule, ...] = (
     Rule(
         "follow_commit",
         "5.3",
-        "A follower commits an entry when the leader has committed it. Both logs must be equal up to this entry.",
+        tr("A follower commits an entry when the leader has committed it. Both logs must be equal up to this entry."),
         "State Machine Safety",
         (
             Variant(
                 "commit-past-message",
-                "A follower commits entries without comparing them with the leader's log.",
+                tr("A follower commits entries without comparing them with the leader's log."),
                 "stale-tail",
                 ("State Machine Safety",),
-                "Students' Guide to Raft, microsoft/CCF #8172",
+                tr("Students' Guide to Raft, microsoft/CCF #8172"),
             ),
             Variant(
                 "commit-on-rejection",
-                "A follower refuses the leader's entries, but still copies the leader's commit index.",
+                tr("A follower refuses the leader's entries, but still copies the leader's commit index."),
                 "conflicting-entry",
                 ("State Machine Safety",),
-                "paper 5.3",
+                tr("paper 5.3"),
             ),
         ),
     ),
     Rule(
         "acknowledge",
         "5.3",
-        "A follower confirms entries only up to the last index in the leader's message. The follower's later "
-        "entries can differ from the leader's.",
+        tr(
+            "A follower confirms entries only up to the last index in the leader's message. The follower's "
+            "later entries can differ from the leader's."
+        ),
         "Quorum Commit",
         (
             Variant(
                 "acknowledge-past-message",
-                "A follower confirms its whole log. But its last entries can differ from the leader's.",
+                tr("A follower confirms its whole log. But its last entries can differ from the leader's."),
                 "answer-to-a-heartbeat",
                 ("Quorum Commit", "Leader Completeness", "State Machine Safety"),
-                "Students' Guide to Raft, microsoft/CCF #6001",
+                tr("Students' Guide to Raft, microsoft/CCF #6001"),
             ),
         ),
     ),
     Rule(
         "record_progress",
         "5.3",
-        "A leader remembers the last confirmed entry of each follower as `matchIndex`. A late answer never lowers "
-        "this number.",
+        tr(
+            "A leader remembers the last confirmed entry of each follower as `matchIndex`. A late answer "
+            "never lowers this number."
+        ),
         "Quorum Commit",
         (
             Variant(
                 "match-on-rejection",
-                "When a follower refuses entries, the leader tries again from an earlier entry. The leader wrongly "
-                "assumes that the follower has all entries before that one.",
+                tr(
+                    "When a follower refuses entries, the leader tries again from an earlier entry. The leader "
+                    "wrongly assumes that the follower has all entries before that one."
+                ),
                 "refusal-with-a-hint",
                 ("Quorum Commit", "Leader Completeness", "State Machine Safety"),
                 "CCF (NSDI 2025), microsoft/CCF #5326",
@@ -131,89 +150,99 @@ LOGS: tuple[Rule, ...] = (
     Rule(
         "back_off",
         "5.3",
-        "If a follower's log does not match, the leader tries again from an earlier entry.",
+        tr("If a follower's log does not match, the leader tries again from an earlier entry."),
         "Liveness",
     ),
     Rule(
         "advance_commit",
         "5.3",
-        "When a majority has stored an entry of the leader's own term, the leader commits this entry.",
+        tr("When a majority has stored an entry of the leader's own term, the leader commits this entry."),
         "Leader Completeness",
     ),
     Rule(
         "commit_own_term",
         "5.4.2",
-        "A leader counts how many nodes have an entry only if the entry is from its own term. When it commits such an "
-        "entry, it also commits all entries before it.",
+        tr(
+            "A leader counts how many nodes have an entry only if the entry is from its own term. When it "
+            "commits such an entry, it also commits all entries before it."
+        ),
         "Own Term",
         (
             Variant(
                 "commit-old-term-by-counting",
-                "A leader commits an entry from an older term as soon as a majority has stored it.",
+                tr("A leader commits an entry from an older term as soon as a majority has stored it."),
                 "figure-8",
                 ("Own Term", "Leader Completeness", "State Machine Safety"),
-                "paper Figure 8",
+                tr("paper Figure 8"),
             ),
         ),
     ),
     Rule(
         "append_noop",
         "8",
-        "A new leader can start its term with an empty entry. When this entry is committed, all entries before it are "
-        "committed, too. In etcd, every new leader does this.",
+        tr(
+            "A new leader can start its term with an empty entry. When this entry is committed, all entries "
+            "before it are committed, too. In etcd, every new leader does this."
+        ),
         "Liveness",
     ),
     Rule(
         "apply_committed",
         "5.3",
-        "A node applies committed entries to its state machine in the order of the log.",
+        tr("A node applies committed entries to its state machine in the order of the log."),
         "State Machine Safety",
     ),
     Rule(
         "execute",
         "dissertation 6.3",
-        "If a client repeats a request in its session, each node applies the request only once. In etcd, there are no "
-        "sessions, so a repeated request can take effect twice.",
+        tr(
+            "If a client repeats a request in its session, each node applies the request only once. In etcd, "
+            "there are no sessions, so a repeated request can take effect twice."
+        ),
         "At Most Once",
         (
             Variant(
                 "no-sessions",
-                "A node applies a request twice if the client sends it twice.",
+                tr("A node applies a request twice if the client sends it twice."),
                 "exactly-once",
                 ("At Most Once",),
-                "dissertation 6.3; etcd",
+                tr("dissertation 6.3; etcd"),
             ),
         ),
     ),
     Rule(
         "persist",
         "dissertation 3.8",
-        "A node sends a vote only after the vote is on disk. It confirms entries only after they are on disk. Several "
-        "entries can share one fsync.",
+        tr(
+            "A node sends a vote only after the vote is on disk. It confirms entries only after they are on "
+            "disk. Several entries can share one fsync."
+        ),
         "Quorum Commit",
         (
             Variant(
                 "acknowledge-before-fsync",
-                "A node sends votes and confirms entries before an fsync has saved them.",
+                tr("A node sends votes and confirms entries before an fsync has saved them."),
                 "acknowledge-before-fsync",
                 ("Quorum Commit", "Leader Completeness", "State Machine Safety"),
-                "dissertation 3.8, similar to etcd #14370",
+                tr("dissertation 3.8, similar to etcd #14370"),
             ),
         ),
     ),
     Rule(
         "refuse_torn_disk",
         "dissertation 3.8",
-        "A node does not start if its disk has lost saved data. The lost data can include entries that the node "
-        "has already confirmed.",
+        tr(
+            "A node does not start if its disk has lost saved data. The lost data can include entries that "
+            "the node has already confirmed."
+        ),
         "Leader Completeness",
         (
             Variant(
                 "start-from-torn-disk",
-                "A node's disk has lost the end of the log. The node starts anyway.",
+                tr("A node's disk has lost the end of the log. The node starts anyway."),
                 "torn-disk",
                 ("Leader Completeness", "State Machine Safety"),
-                "dissertation 3.8",
+                tr("dissertation 3.8"),
             ),
         ),
     ),

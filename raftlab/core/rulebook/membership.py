@@ -3,42 +3,53 @@
 from __future__ import annotations
 
 from raftlab.core.rulebook.rule import Rule, Variant
+from raftlab.language import tr
 
 MEMBERS: tuple[Rule, ...] = (
     Rule(
         "see_config",
         "6",
-        "A node uses a new configuration as soon as the entry is in the node's log. In etcd, the node waits until it "
-        "has applied the entry.",
+        tr(
+            "A node uses a new configuration as soon as the entry is in the node's log. In etcd, the node "
+            "waits until it has applied the entry."
+        ),
         "Election Safety",
         (
             Variant(
                 "config-from-commit",
-                "A node uses a new configuration only after it has committed the entry. After a restart, the node can "
-                "use an old configuration again.",
+                tr(
+                    "A node uses a new configuration only after it has committed the entry. After a restart, the node "
+                    "can use an old configuration again."
+                ),
                 "config-before-commit",
                 ("Election Safety", "Log Matching", "State Machine Safety"),
-                "paper 6",
+                tr("paper 6"),
             ),
         ),
     ),
     Rule(
         "change_members",
         "6",
-        "A leader changes the membership with an entry in the log. The leader changes one voter at a time or uses a "
-        "joint configuration.",
+        tr(
+            "A leader changes the membership with an entry in the log. The leader changes one voter at a time "
+            "or uses a joint configuration."
+        ),
         "Election Safety",
     ),
     Rule(
         "is_joint_quorum",
         "6",
-        "A joint configuration needs a majority of the old voters for each election and each commit. It also needs a "
-        "majority of the new voters.",
+        tr(
+            "A joint configuration needs a majority of the old voters for each election and each commit. It "
+            "also needs a majority of the new voters."
+        ),
         "Joint Quorum",
         (
             Variant(
                 "quorum-of-the-union",
-                "A node counts the old and the new voters as one group. It waits only for a majority of this group.",
+                tr(
+                    "A node counts the old and the new voters as one group. It waits only for a majority of this group."
+                ),
                 "both-halves",
                 ("Joint Quorum", "Leader Completeness", "State Machine Safety"),
                 "CCF (NSDI 2025)",
@@ -48,45 +59,51 @@ MEMBERS: tuple[Rule, ...] = (
     Rule(
         "one_change_pending",
         "dissertation 4.1",
-        "A leader starts a membership change only after the previous change is committed. In etcd, the previous "
-        "change must also be applied.",
+        tr(
+            "A leader starts a membership change only after the previous change is committed. In etcd, the "
+            "previous change must also be applied."
+        ),
         "Election Safety",
         (
             Variant(
                 "change-while-pending",
-                "A leader starts a membership change before the previous change is committed.",
+                tr("A leader starts a membership change before the previous change is committed."),
                 "one-change-at-a-time",
                 ("Election Safety", "State Machine Safety"),
-                "dissertation 4.1",
+                tr("dissertation 4.1"),
             ),
         ),
     ),
     Rule(
         "one_at_a_time",
         "dissertation 4.1",
-        "Without a joint configuration, a leader adds or removes only one voter at a time. So an old majority and a "
-        "new majority always share a node.",
+        tr(
+            "Without a joint configuration, a leader adds or removes only one voter at a time. So an old "
+            "majority and a new majority always share a node."
+        ),
         "Election Safety",
         (
             Variant(
                 "several-at-once",
-                "A leader adds or removes several voters at the same time without a joint configuration.",
+                tr("A leader adds or removes several voters at the same time without a joint configuration."),
                 "several-at-once",
                 ("Election Safety", "State Machine Safety"),
-                "paper Figure 10",
+                tr("paper Figure 10"),
             ),
         ),
     ),
     Rule(
         "commit_before_change",
         "dissertation 4.1",
-        "A leader adds or removes a single voter only after committing an entry of its own term. The author of Raft "
-        "added this rule after the dissertation. A joint change doesn't need this rule.",
+        tr(
+            "A leader adds or removes a single voter only after committing an entry of its own term. The "
+            "author of Raft added this rule after the dissertation. A joint change doesn't need this rule."
+        ),
         "Leader Completeness",
         (
             Variant(
                 "change-before-own-commit",
-                "A new leader adds or removes a voter before committing an entry of its own term.",
+                tr("A new leader adds or removes a voter before committing an entry of its own term."),
                 "change-before-own-commit",
                 ("Leader Completeness", "State Machine Safety"),
                 "raft-dev, July 2015",
@@ -96,25 +113,30 @@ MEMBERS: tuple[Rule, ...] = (
     Rule(
         "catch_up",
         "dissertation 4.2.1",
-        "A new node copies the log in rounds. When a round takes less than an election timeout, the leader makes the "
-        "node a voter. "
-        "If the node is too slow or doesn't answer, the leader gives up. In etcd, a new voter can vote immediately.",
+        tr(
+            "A new node copies the log in rounds. When a round takes less than an election timeout, the "
+            "leader makes the node a voter. If the node is too slow or doesn't answer, the leader gives up. "
+            "In etcd, a new voter can vote immediately."
+        ),
         "Liveness",
     ),
     Rule(
         "leave_joint",
         "6",
-        "A leader ends a joint configuration only after committing it. Then the leader adds an entry with only the "
-        "new configuration.",
+        tr(
+            "A leader ends a joint configuration only after committing it. Then the leader adds an entry with "
+            "only the new configuration."
+        ),
         "Liveness",
     ),
     Rule(
         "leave_cluster",
         "6",
-        "A leader steps down after committing a configuration in which it is not a voter. In etcd, this node then "
-        "starts no "
-        "elections. With `config-on: apply`, raftlab makes one exception. If the node refuses a candidate because the "
-        "candidate's log is behind, the node can start an election.",
+        tr(
+            "A leader steps down after committing a configuration in which it is not a voter. In etcd, this "
+            "node then starts no elections. With `config-on: apply`, raftlab makes one exception. If the node "
+            "refuses a candidate because the candidate's log is behind, the node can start an election."
+        ),
         "Liveness",
     ),
 )

@@ -3,35 +3,42 @@
 from __future__ import annotations
 
 from raftlab.core.rulebook.rule import Rule, Variant
+from raftlab.language import tr
 
 READING: tuple[Rule, ...] = (
     Rule(
         "read_index",
         "dissertation 6.4",
-        "When a read arrives, the leader notes its commit index. Then a majority must confirm that this node still "
-        "leads. The leader applies its log up to the noted index, and answers.",
+        tr(
+            "When a read arrives, the leader notes its commit index. Then a majority must confirm that this "
+            "node still leads. The leader applies its log up to the noted index, and answers."
+        ),
         "Linearizable Read",
         (
             Variant(
                 "read-at-once",
-                "A leader answers reads without checking that it is still the leader.",
+                tr("A leader answers reads without checking that it is still the leader."),
                 "stale-read",
                 ("Linearizable Read",),
-                "dissertation 6.4",
+                tr("dissertation 6.4"),
             ),
         ),
     ),
     Rule(
         "read_after_own_commit",
         "dissertation 6.4",
-        "A new leader answers linearizable reads only after committing an entry of its own term. Before that, its "
-        "commit index can be too low.",
+        tr(
+            "A new leader answers linearizable reads only after committing an entry of its own term. Before "
+            "that, its commit index can be too low."
+        ),
         "Linearizable Read",
         (
             Variant(
                 "read-before-own-commit",
-                "A new leader answers reads before committing an entry of its own term. Its commit index can be too "
-                "low.",
+                tr(
+                    "A new leader answers reads before committing an entry of its own term. Its commit index can be "
+                    "too low."
+                ),
                 "read-before-own-commit",
                 ("Linearizable Read",),
                 "etcd #7331",
@@ -41,52 +48,67 @@ READING: tuple[Rule, ...] = (
     Rule(
         "confirm_lead",
         "dissertation 6.4",
-        "A leader sends a message to all other nodes. If a majority answers, this node was still the leader when it "
-        "sent the message.",
+        tr(
+            "A leader sends a message to all other nodes. If a majority answers, this node was still the "
+            "leader when it sent the message."
+        ),
         "Linearizable Read",
     ),
     Rule(
         "lease_us",
         "dissertation 6.4.1",
-        "A read lease lasts for the shortest election timeout, minus a safety margin. The margin is needed because "
-        "clocks run at different speeds.",
+        tr(
+            "A read lease lasts for the shortest election timeout, minus a safety margin. The margin is "
+            "needed because clocks run at different speeds."
+        ),
         "Linearizable Read",
         (
             Variant(
                 "lease-without-drift",
-                "A read lease is as long as the shortest election timeout. If the leader's clock is slow, the lease "
-                "ends too late.",
+                tr(
+                    "A read lease is as long as the shortest election timeout. If the leader's clock is slow, the "
+                    "lease ends too late."
+                ),
                 "lease-and-drift",
                 ("Linearizable Read",),
-                "dissertation 6.4.1",
+                tr("dissertation 6.4.1"),
             ),
         ),
     ),
     Rule(
         "follower_read",
         "dissertation 6.4",
-        "A follower asks for the leader's commit index before it answers a linearizable read. It answers after "
-        "applying its log up to this index.",
+        tr(
+            "A follower asks for the leader's commit index before it answers a linearizable read. It answers "
+            "after applying its log up to this index."
+        ),
         "Linearizable Read",
     ),
     Rule(
         "serializable_read",
         "etcd",
-        "A node answers a serializable read immediately from its own state. The value can be old. A client can "
-        "even read a new value first, and then an older one.",
-        "Only committed values",
+        tr(
+            "A node answers a serializable read immediately from its own state. The value can be old. A "
+            "client can even read a new value first, and then an older one."
+        ),
+        "Only committed values",  # not for people
     ),
     Rule(
         "notify_watches",
         "etcd",
-        "When a node applies a change to a watched key, it tells the client. The changes come in the order of the log.",
+        tr(
+            "When a node applies a change to a watched key, it tells the client. The changes come in the "
+            "order of the log."
+        ),
         "Order",
     ),
     Rule(
         "expire_leases",
         "etcd",
-        "Only the leader runs the timer of a lease. When this timer runs out, the leader adds an entry to delete the "
-        "lease and its keys.",
+        tr(
+            "Only the leader runs the timer of a lease. When this timer runs out, the leader adds an entry to "
+            "delete the lease and its keys."
+        ),
         "Liveness",
     ),
 )

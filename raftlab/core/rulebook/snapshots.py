@@ -3,27 +3,34 @@
 from __future__ import annotations
 
 from raftlab.core.rulebook.rule import Rule
+from raftlab.language import tr
 
 SNAPSHOTS: tuple[Rule, ...] = (
     Rule(
         "take_snapshot",
         "7",
-        "A node saves its state machine and configuration in a snapshot. Then the node can delete applied entries "
-        "from its log.",
+        tr(
+            "A node saves its state machine and configuration in a snapshot. Then the node can delete applied "
+            "entries from its log."
+        ),
         "State Machine Safety",
     ),
     Rule(
         "send_snapshot",
         "7",
-        "A leader sends its snapshot if a follower needs entries that the leader has deleted. A large snapshot can "
-        "arrive in pieces.",
+        tr(
+            "A leader sends its snapshot if a follower needs entries that the leader has deleted. A large "
+            "snapshot can arrive in pieces."
+        ),
         "Liveness",
     ),
     Rule(
         "install_snapshot",
         "7",
-        "A follower installs a snapshot if the snapshot ends after the follower's commit index. If the follower "
-        "already has the snapshot's last entry, it keeps all later entries.",
+        tr(
+            "A follower installs a snapshot if the snapshot ends after the follower's commit index. If the "
+            "follower already has the snapshot's last entry, it keeps all later entries."
+        ),
         "Log Matching",
     ),
 )

@@ -28,7 +28,7 @@ def tenth_of_a_timeout(step: Step) -> None:
     """Wrong: the timeouts are so short that no vote comes back in time."""
     node, parameters = step.node, step.cluster.parameters
     low, high = parameters.election_timeout_min_us // 10, parameters.election_timeout_max_us // 10
-    after_us = step.chance.between(low, high, "election timeout", node.name, node.timeouts_drawn)
+    after_us = step.chance.between(low, high, "election timeout", node.name, node.timeouts_drawn)  # not for people
     step.timer(step, "election", after_us, "randomize_timeout", True)
 
 

@@ -1,4 +1,4 @@
-"""Events in words: a plain English sentence for each event, the same on every screen.
+"""Events in words: a plain sentence for each event, the same on every screen.
 
 A sentence leaves out what a source can't tell. It must be true in every run, also in one with a broken rule. Each
 module here has the words for one subject: elections, logs, and so on.
@@ -12,6 +12,8 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from raftlab.core.rulebook import BY_ID, Rule
+from raftlab.language import tr
+from raftlab.view.clauses import close_gaps
 from raftlab.view.describe import clients, cluster, elections, logs, network, observed
 from raftlab.view.message_words import config_text
 
@@ -24,10 +26,10 @@ __all__ = ["config_text", "describe", "section"]
 
 def describe(event: Event) -> str:
     """Return what happened, in one or two sentences."""
-    sentence = _WORDS[type(event)](event)
+    sentence = close_gaps(_WORDS[type(event)](event))
     if len(event.node or "") == 1 and sentence.startswith(f"{event.node} "):
-        sentence = f"Node {sentence}"  # A node "a" looks like the word "a".
-    return f"{sentence}." if sentence[-1] not in ".?!" else sentence
+        sentence = tr("Node {sentence}", sentence=sentence)  # A node "a" looks like the word "a".
+    return tr("{sentence}.", sentence=sentence) if sentence[-1] not in ".?!。？！" else sentence
 
 
 _WORDS: Words = {
@@ -51,4 +53,6 @@ def mark_section(place: str) -> str:
     book, _, number = place.rpartition(" ")
     if not number[:1].isdecimal():
         return place
+    if book == "dissertation":
+        return tr("dissertation §{number}", number=number)
     return f"{book} §{number}" if book else f"§{number}"

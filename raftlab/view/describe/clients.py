@@ -8,10 +8,14 @@ from __future__ import annotations
 from raftlab.core import events as e
 from raftlab.core.log import UNKNOWN
 from raftlab.core.times import format_span, format_us
+from raftlab.language import tr, tr_as
+from raftlab.view.clauses import (
+    followed_by,
+    with_detail,
+)
 from raftlab.view.command_words import keys_text
 from raftlab.view.describe.phrases import (
     Words,
-    capital,
     change_text,
     client_name,
     read_name,
@@ -19,115 +23,186 @@ from raftlab.view.describe.phrases import (
 )
 from raftlab.view.message_words import code
 
+_REQUESTS = {"linearizable": tr("linearizable read {sequence}"), "serializable": tr("serializable read {sequence}")}
+_ASKS = {
+    (True, True): tr("You ask {node} for {text} ({request})"),
+    (True, False): tr("You send {text} to {node} ({request})"),
+    (False, True): tr("Client {client} asks {node} for {text} ({request})"),
+    (False, False): tr("Client {client} sends {text} to {node} ({request})"),
+}
+"""By whether you are the client, and whether the request is a read."""
+_ASKS_NOBODY = {
+    (True, True): tr("You want to read {text} ({request}), but you know no node to ask"),
+    (True, False): tr("You want to send {text} ({request}), but you know no node to ask"),
+    (False, True): tr("Client {client} wants to read {text} ({request}), but it knows no node to ask"),
+    (False, False): tr("Client {client} wants to send {text} ({request}), but it knows no node to ask"),
+}
+
 
 def _asked(event: e.ClientAsked) -> str:
-    you = event.client == "you"
-    client = "You" if you else f"Client {event.client}"
-    request = f"({f'{event.reads} read' if event.reads else 'request'} {event.sequence})"
-    if event.node is None:
-        does = f"want{'s' * (not you)} to {'read' if event.reads else 'send'}"
-        return f"{client} {does} {code(event.text)} {request}, but {'you know' if you else 'it knows'} no node to ask"
-    if event.reads:
-        return f"{client} ask{'s' * (not you)} {event.node} for {code(event.text)} {request}"
-    return f"{client} send{'s' * (not you)} {code(event.text)} to {event.node} {request}"
+    request = _REQUESTS.get(event.reads or "", tr("request {sequence}")).format(sequence=event.sequence)
+    sentence = (_ASKS_NOBODY if event.node is None else _ASKS)[event.client == "you", bool(event.reads)]
+    return sentence.format(client=event.client, node=event.node, text=code(event.text), request=request)
 
 
 def _accepted(event: e.RequestAccepted) -> str:
-    return f"{event.node} accepts {request_of(event.client, event.sequence)} as entry {event.index}"
+    request = request_of(event.client, event.sequence)
+    return tr("{node} accepts {request} as entry {index}", node=event.node, request=request, index=event.index)
 
 
 def _answered(event: e.ClientAnswered) -> str:
     request = request_of(event.client, event.sequence)
     if event.outcome == "ok":
-        return f"{event.node} answers {request}: {'done' if event.answer is None else code(event.answer)}"
+        answer = tr_as("answer", "done") if event.answer is None else code(event.answer)
+        return tr("{node} answers {request}: {answer}", node=event.node, request=request, answer=answer)
     if event.outcome == "refused" and event.rule not in (None, "accept_proposal", "read_index"):
-        return f"{event.node} refuses {request}, because {event.node} has given up the read"
+        return tr("{node} refuses {request}, because {node} has given up the read", node=event.node, request=request)
     if event.outcome == "refused":
-        hint = f". It names {event.leader} as the leader" if event.leader else " and knows no leader"
-        return f"{event.node} refuses {request}: {event.node} is not the leader{hint}"
+        if event.leader:
+            return tr(
+                "{node} refuses {request}: {node} is not the leader. It names {leader} as the leader",
+                node=event.node,
+                request=request,
+                leader=event.leader,
+            )
+        return tr(
+            "{node} refuses {request}: {node} is not the leader and knows no leader", node=event.node, request=request
+        )
     if event.outcome == "unknown":
-        return f"{event.node} is no longer the leader, so it can't say if {request} will take effect"
-    if event.outcome == "too large":
-        return f"{event.node} refuses {request}: the request is too large"
+        return tr(
+            "{node} is no longer the leader, so it can't say if {request} will take effect",
+            node=event.node,
+            request=request,
+        )
+    if event.outcome == "too large":  # not for people
+        return tr("{node} refuses {request}: the request is too large", node=event.node, request=request)
     if event.outcome == "transferring":
-        return f"{event.node} refuses {request}, because {event.node} is transferring its leadership"
-    gets = "You get" if event.client == "you" else f"Client {event.client} gets"
-    why = "there is no leader" if event.node is None else f"{event.node} does not run"
-    return f"{gets} no answer to request {event.sequence}: {why}"
+        return tr(
+            "{node} refuses {request}, because {node} is transferring its leadership", node=event.node, request=request
+        )
+    why = tr("there is no leader") if event.node is None else tr("{node} does not run", node=event.node)
+    if event.client == "you":
+        return tr("You get no answer to request {sequence}: {why}", sequence=event.sequence, why=why)
+    return tr(
+        "Client {client} gets no answer to request {sequence}: {why}",
+        client=event.client,
+        sequence=event.sequence,
+        why=why,
+    )
 
 
 def _retry(event: e.RetryScheduled) -> str:
-    client = capital(client_name(event.client))
-    return f"{client} will ask again in {format_span(max(0, event.due_us - event.at_us))} if no answer comes"
+    time = format_span(max(0, event.due_us - event.at_us))
+    if event.client == "you":
+        return tr("You will ask again in {time} if no answer comes", time=time)
+    return tr("Client {client} will ask again in {time} if no answer comes", client=event.client, time=time)
 
 
 def _turn_skipped(event: e.TurnSkipped) -> str:
-    return f"Client {event.client} sends nothing new, because it still waits for an answer"
+    return tr("Client {client} sends nothing new, because it still waits for an answer", client=event.client)
 
 
 def _retry_due(event: e.RetryDue) -> str:
-    has = "You have" if event.client == "you" else f"Client {event.client} has"
-    return f"{has} waited long enough for an answer"
+    if event.client == "you":
+        return tr("You have waited long enough for an answer")
+    return tr("Client {client} has waited long enough for an answer", client=event.client)
 
 
 def _watch(event: e.WatchStarted) -> str:
-    watch = "You watch" if event.client == "you" else f"Client {event.client} watches"
-    return f"{watch} {keys_text(event.key)} at {event.node}"
+    if event.client == "you":
+        return tr("You watch {key} at {node}", key=keys_text(event.key), node=event.node)
+    return tr("Client {client} watches {key} at {node}", client=event.client, key=keys_text(event.key), node=event.node)
 
 
 def _notified(event: e.WatchNotified) -> str:
     change = change_text(event.key, event.value)
-    return f"{event.node} tells {client_name(event.client)} that {change} (revision {event.revision})"
+    return tr(
+        "{node} tells {client} that {change} (revision {revision})",
+        node=event.node,
+        client=client_name(event.client),
+        change=change,
+        revision=event.revision,
+    )
 
 
 def _lease(event: e.LeaseRenewed) -> str:
     if event.due_us is None:
-        return f"{event.node} stops the timer of lease {event.lease}"
-    return f"{event.node} keeps lease {event.lease} until its own clock shows {format_us(event.due_us)}"
+        return tr("{node} stops the timer of lease {lease}", node=event.node, lease=event.lease)
+    return tr(
+        "{node} keeps lease {lease} until its own clock shows {due}",
+        node=event.node,
+        lease=event.lease,
+        due=format_us(event.due_us),
+    )
 
 
 def _lease_expired(event: e.LeaseExpired) -> str:
-    return f"{event.node} sees that lease {event.lease} has run out"
+    return tr("{node} sees that lease {lease} has run out", node=event.node, lease=event.lease)
 
 
 def _read_started(event: e.ReadStarted) -> str:
-    key = f" (key {code(event.key)})" if event.key else ""
-    read = read_name(event.context, event.origin or event.node) + key
+    read = read_name(event.context, event.origin or event.node)
+    if event.key:
+        read = tr("{read} (key {key})", read=read, key=code(event.key))
     if event.rule == "follower_read":
-        then = ". It first asks for the leader's commit index"
+        then = tr("It first asks for the leader's commit index")
     elif event.read_index is UNKNOWN:
-        then = f". {event.node} must first commit an entry of its own term" if event.rule else ""
+        then = tr("{node} must first commit an entry of its own term", node=event.node) if event.rule else ""
     else:
-        then = f". The answer must contain all changes up to entry {event.read_index}"
+        then = tr("The answer must contain all changes up to entry {read_index}", read_index=event.read_index)
     if event.origin:
-        return f"{event.node} hears that {event.origin} wants to answer {read}{then}"
-    return f"{event.node} gets {read}{then}"
+        return followed_by(
+            tr("{node} hears that {origin} wants to answer {read}", node=event.node, origin=event.origin, read=read),
+            then,
+        )
+    return followed_by(tr("{node} gets {read}", node=event.node, read=read), then)
 
 
 def _read_confirmed(event: e.ReadConfirmed) -> str:
-    after = "" if event.read_index is UNKNOWN else f" after it has applied entry {event.read_index}"
-    return f"{event.node} can answer {read_name(event.context, event.node)}{after}"
+    read = read_name(event.context, event.node)
+    if event.read_index is UNKNOWN:
+        return tr("{node} can answer {read}", node=event.node, read=read)
+    return tr(
+        "{node} can answer {read} after it has applied entry {read_index}",
+        node=event.node,
+        read=read,
+        read_index=event.read_index,
+    )
 
 
 def _read_forwarded(event: e.ReadForwarded) -> str:
-    follower = event.context.partition("@")[2] or "the follower"
+    follower = event.context.partition("@")[2] or tr("the follower")
     read = read_name(event.context, follower)
-    return f"{event.node} sends the commit index to {follower}, which needs it to answer {read}"
+    return tr(
+        "{node} sends the commit index to {follower}, which needs it to answer {read}",
+        node=event.node,
+        follower=follower,
+        read=read,
+    )
 
 
 def _read_abandoned(event: e.ReadAbandoned) -> str:
     name = read_name(event.context, event.node)
-    return f"{event.node} gives up {name}, because the answer could be old"
+    return tr("{node} gives up {name}, because the answer could be old", node=event.node, name=name)
 
 
 def _read_answered(event: e.ReadAnswered) -> str:
-    value = "does not exist" if event.value is None else f"is {code(event.value)}"
-    what = f": {code(event.key)} {value}" if event.key else ""
+    found = ""
+    if event.key:
+        key = code(event.key)
+        found = (
+            tr("{key} does not exist", key=key)
+            if event.value is None
+            else tr("{key} is {value}", key=key, value=code(event.value))
+        )
     if event.consistency == "serializable":
-        whom = client_name(event.client) if event.client else "a client"
-        return f"{event.node} answers {whom} without asking other nodes{what}"
-    revision = f" (revision {event.revision})" if event.revision else ""
-    return f"{event.node} answers {read_name(event.context, event.node)}{what}{revision}"
+        client = client_name(event.client) if event.client else tr("a client")
+        return with_detail(
+            tr("{node} answers {client} without asking other nodes", node=event.node, client=client), found
+        )
+    read = read_name(event.context, event.node)
+    fact = with_detail(tr("{node} answers {read}", node=event.node, read=read), found)
+    return tr("{fact} (revision {revision})", fact=fact, revision=event.revision) if event.revision else fact
 
 
 WORDS: Words = {

@@ -6,94 +6,148 @@ from typing import Final
 
 from raftlab.core import events as e
 from raftlab.core.log import UNKNOWN
+from raftlab.language import listed, shown, tr, tr_count
+from raftlab.view.clauses import (
+    followed_by,
+    with_detail,
+)
 from raftlab.view.command_words import clock_text, describe_command, parameter_name, parameter_value
-from raftlab.view.describe.phrases import Words, capital, listed, short
+from raftlab.view.describe.phrases import Words, capital, short
 from raftlab.view.message_words import config_text
 
 
 def _created(event: e.ClusterCreated) -> str:
     count = len(event.nodes)
     if not count:
-        return "A recording begins"
-    some = len(event.learners)
-    learners = f" ({listed(event.learners)} {'is a learner' if some == 1 else 'are learners'})" if some else ""
-    modified = f". The nodes run modified Raft: {', '.join(event.off)}" if event.off else ""
-    return f"A cluster of {count} node{'s' * (count != 1)} starts: {', '.join(event.nodes)}{learners}{modified}"
+        return tr("A recording begins")
+    fact = tr_count(
+        "A cluster of {count} node starts: {nodes}",
+        "A cluster of {count} nodes starts: {nodes}",
+        count,
+        nodes=", ".join(event.nodes),
+    )
+    if learners := event.learners:
+        fact = tr_count(
+            "{fact} ({nodes} is a learner)",
+            "{fact} ({nodes} are learners)",
+            len(learners),
+            fact=fact,
+            nodes=listed(learners),
+        )
+    return followed_by(fact, tr("The nodes run modified Raft: {off}", off=", ".join(event.off)) if event.off else "")
 
 
 def _parameter(event: e.ParameterSet) -> str:
-    return f"{capital(parameter_name(event.name))} is now {parameter_value(event.name, event.value)}"
+    value = parameter_value(event.name, event.value)
+    return tr("{name} is now {value}", name=capital(parameter_name(event.name)), value=value)
 
 
 def _command(event: e.CommandGiven) -> str:
-    refused = f". Nothing happens: {event.refused}" if event.refused else ""
-    return f"Action: {describe_command(event.command)}{refused}"
+    refused = tr("Nothing happens: {refused}", refused=shown(event.refused)) if event.refused else ""
+    return followed_by(tr("Action: {command}", command=describe_command(event.command)), refused)
 
 
 def _crashed(event: e.NodeCrashed) -> str:
     if event.never_ran:
-        return f"{event.node} has not started yet"
+        return tr("{node} has not started yet", node=event.node)
     if event.stopped:
-        return f"{event.node} has stopped after a signal"
+        return tr("{node} has stopped after a signal", node=event.node)
     if event.torn:
-        return f"{event.node} crashes. Its disk loses all entries after entry {event.last_index}, even saved ones"
+        return tr(
+            "{node} crashes. Its disk loses all entries after entry {last_index}, even saved ones",
+            node=event.node,
+            last_index=event.last_index,
+        )
     lost = []
     if event.last_index is not UNKNOWN:
-        lost.append(f"its entries after entry {event.last_index}" if event.last_index else "its entries")
+        lost.append(
+            tr("its entries after entry {last_index}", last_index=event.last_index)
+            if event.last_index
+            else tr("its entries")
+        )
     if event.term is not UNKNOWN:
-        lost.append("its latest term or vote")
+        lost.append(tr("its latest term or vote"))
     if not lost:
-        return f"{event.node} crashes"
-    return f"{event.node} crashes and loses unsaved data: {listed(lost)}"
+        return tr("{node} crashes", node=event.node)
+    return tr("{node} crashes and loses unsaved data: {lost}", node=event.node, lost=listed(lost))
 
 
 def _config(event: e.ConfigChanged) -> str:
-    joint = "joint " if event.config.outgoing else ""
-    entry = f" of entry {event.index}" if event.index else ""
-    return f"{event.node} now uses the {joint}configuration{entry}: {config_text(event.config)}"
+    if event.config.outgoing and event.index:
+        fact = tr("{node} now uses the joint configuration of entry {index}", node=event.node, index=event.index)
+    elif event.config.outgoing:
+        fact = tr("{node} now uses the joint configuration", node=event.node)
+    elif event.index:
+        fact = tr("{node} now uses the configuration of entry {index}", node=event.node, index=event.index)
+    else:
+        fact = tr("{node} now uses the configuration", node=event.node)
+    return with_detail(fact, config_text(event.config))
 
 
 _REFUSALS: Final = {
-    "pending": "the previous change is not finished yet",
-    "transferring": "it is transferring its leadership",
-    "leader": "it is not the leader",
-    "own term": "it has not committed an entry of its own term yet",
-    "several": "only one voter can change at a time",
-    "joint": "the cluster must leave the joint configuration first",
-    "same": "nothing would change",
-    "empty": "no voter would be left",
+    "pending": tr("the previous change is not finished yet"),
+    "transferring": tr("it is transferring its leadership"),
+    "leader": tr("it is not the leader"),
+    "own term": tr("it has not committed an entry of its own term yet"),  # not for people (the key)
+    "several": tr("only one voter can change at a time"),
+    "joint": tr("the cluster must leave the joint configuration first"),
+    "same": tr("nothing would change"),
+    "empty": tr("no voter would be left"),
 }
 
 
 def _change_refused(event: e.ConfigRefused) -> str:
     why = _REFUSALS.get(event.reason, event.reason)
     if event.rule == "leave_joint":
-        reasons = {"same": "there is no such configuration", "pending": "this configuration is not committed yet"}
+        reasons = {
+            "same": tr("there is no such configuration"),
+            "pending": tr("this configuration is not committed yet"),
+        }
         why = reasons.get(event.reason, why)
-        what = "to leave the joint configuration"
+        fact = tr("{node} refuses to leave the joint configuration", node=event.node)
     else:
-        what = f"a membership change ({config_text(event.config)})"
-    hint = f". It names {event.leader} as the leader" if event.leader and event.reason == "leader" else ""
-    return f"{event.node} refuses {what}: {why}{hint}"
+        fact = tr("{node} refuses a membership change ({config})", node=event.node, config=config_text(event.config))
+    hint = (
+        tr("It names {leader} as the leader", leader=event.leader) if event.leader and event.reason == "leader" else ""
+    )
+    return followed_by(with_detail(fact, why), hint)
 
 
 def _catch_up(event: e.CatchUpStarted) -> str:
-    nodes = listed(event.new_nodes) if event.new_nodes else "the new nodes"
-    wait = f"{event.node} waits until {nodes} can confirm all entries up to entry {event.up_to}"
-    return f"Before the membership change, {wait}"
+    nodes = listed(event.new_nodes) if event.new_nodes else tr("the new nodes")
+    return tr(
+        "Before the membership change, {node} waits until {nodes} can confirm all entries up to entry {up_to}",
+        node=event.node,
+        nodes=nodes,
+        up_to=event.up_to,
+    )
 
 
 def _catch_up_round(event: e.CatchUpRound) -> str:
     if event.round == 0:
-        return f"{event.new_node} has caught up with {event.node}: the last round took less than an election timeout"
-    return f"{event.node} sends {event.new_node} all entries up to entry {event.up_to} (round {event.round})"
+        return tr(
+            "{new_node} has caught up with {node}: the last round took less than an election timeout",
+            new_node=event.new_node,
+            node=event.node,
+        )
+    return tr(
+        "{node} sends {new_node} all entries up to entry {up_to} (round {round})",
+        node=event.node,
+        new_node=event.new_node,
+        up_to=event.up_to,
+        round=event.round,
+    )
 
 
 def _catch_up_ended(event: e.CatchUpEnded) -> str:
     if event.outcome == "done":
-        return f"{event.node} can now change the voters: the catch-up is complete"
-    why = "has not answered for a long time" if event.outcome == "silent" else "is too slow to catch up"
-    return f"{event.node} gives up the membership change: {event.new_node or 'a new node'} {why}"
+        return tr("{node} can now change the voters: the catch-up is complete", node=event.node)
+    new = event.new_node or tr("a new node")
+    if event.outcome == "silent":
+        return tr(
+            "{node} gives up the membership change: {new} has not answered for a long time", node=event.node, new=new
+        )
+    return tr("{node} gives up the membership change: {new} is too slow to catch up", node=event.node, new=new)
 
 
 WORDS: Words = {
@@ -104,11 +158,17 @@ WORDS: Words = {
 """By kind of event."""
 WORDS |= (
     short(e.CommandGiven, _command),
-    short(e.CommandLeftOut, lambda event: f"This command is left out: {describe_command(event.command)}"),
-    short(e.NodeRestarted, lambda event: f"{event.node} starts as a follower, with the data on its disk"),
-    short(e.NodePaused, lambda event: f"{event.node} pauses. Messages to {event.node} have to wait"),
-    short(e.NodeResumed, lambda event: f"{event.node} runs again and can receive messages"),
-    short(e.ClockChanged, lambda event: f"The clock of {event.node} now runs {clock_text(event.rate_ppm)}"),
-    short(e.NodeJoined, lambda event: f"{event.node} joins with an empty log"),
-    short(e.NodeRemoved, lambda event: f"{event.node} stops for ever"),
+    short(
+        e.CommandLeftOut,
+        lambda event: tr("This command is left out: {command}", command=describe_command(event.command)),
+    ),
+    short(e.NodeRestarted, lambda event: tr("{node} starts as a follower, with the data on its disk", node=event.node)),
+    short(e.NodePaused, lambda event: tr("{node} pauses. Messages to {node} have to wait", node=event.node)),
+    short(e.NodeResumed, lambda event: tr("{node} runs again and can receive messages", node=event.node)),
+    short(
+        e.ClockChanged,
+        lambda event: tr("The clock of {node} now runs {rate}", node=event.node, rate=clock_text(event.rate_ppm)),
+    ),
+    short(e.NodeJoined, lambda event: tr("{node} joins with an empty log", node=event.node)),
+    short(e.NodeRemoved, lambda event: tr("{node} stops for ever", node=event.node)),
 )

@@ -7,90 +7,111 @@ from typing import Final
 
 from raftlab.core import events as e
 from raftlab.core.log import UNKNOWN
+from raftlab.language import shown, tr
+from raftlab.view.clauses import (
+    in_term,
+    of_term,
+    with_detail,
+)
 from raftlab.view.describe.phrases import Words, short
-from raftlab.view.message_words import of_term
 
 _NEW_TERMS: Final = {
-    "take_over": ", because the leader asked it to start an election",
-    "vote_once": " and has forgotten its vote",
+    "take_over": tr("{node} is now in term {term}, because the leader asked it to start an election"),
+    "vote_once": tr("{node} is now in term {term} and has forgotten its vote"),
 }
 
 
 def _term(event: e.TermAdvanced) -> str:
     if event.rule == "adopt_term":
-        return f"{event.node} adopts term {event.term} from another node"
-    return f"{event.node} is now in term {event.term}{_NEW_TERMS.get(event.rule or '', '')}"
+        return tr("{node} adopts term {term} from another node", node=event.node, term=event.term)
+    return _NEW_TERMS.get(event.rule or "", tr("{node} is now in term {term}")).format(node=event.node, term=event.term)
 
 
 def _follower(event: e.BecameFollower) -> str:
-    behind = f" of {event.leader}" if event.leader and event.leader is not UNKNOWN else ""
-    reason = _STEPS_DOWN.get(event.rule or "", _HIGHER.sub(r"\2 sent \1 with a higher term", event.reason))
-    why = f", because {reason}" if reason and event.rule else f": {reason}" if reason else ""
-    return f"{event.node} becomes a follower{behind}{of_term(event.term, 'in')}{why}"
+    if event.leader and event.leader is not UNKNOWN:
+        fact = in_term(tr("{node} becomes a follower of {leader}", node=event.node, leader=event.leader), event.term)
+    else:
+        fact = in_term(tr("{node} becomes a follower", node=event.node), event.term)
+    reason = _STEPS_DOWN.get(event.rule or "") or shown(event.reason)
+    if found := _HIGHER.fullmatch(event.reason):
+        reason = tr("{sender} sent {message} with a higher term", sender=found[2], message=found[1])
+    return (
+        tr("{fact}, because {reason}", fact=fact, reason=reason) if reason and event.rule else with_detail(fact, reason)
+    )
 
 
 _HIGHER: Final = re.compile(r"(\w+) of a higher term from (\S+)")
 """The reason in a log of etcd."""
 _STEPS_DOWN: Final = {
-    "check_quorum": "no majority has answered it for an election timeout",
-    "leave_cluster": "it is no longer a voter",
-    "count_vote": "a majority refused to vote for it",
+    "check_quorum": tr("no majority has answered it for an election timeout"),
+    "leave_cluster": tr("it is no longer a voter"),
+    "count_vote": tr("a majority refused to vote for it"),
 }
 """Why a leader or a candidate gives up, by rule."""
 
 
 def _candidate(event: e.BecameCandidate) -> str:
-    told = ", because the leader asked it to" if event.rule == "take_over" else ""
-    return f"{event.node} starts an election{of_term(event.term, 'in')}{told}"
+    fact = in_term(tr("{node} starts an election", node=event.node), event.term)
+    return tr("{fact}, because the leader asked it to", fact=fact) if event.rule == "take_over" else fact
 
 
 def _learned(event: e.LeaderLearned) -> str:
     if event.leader is UNKNOWN:
-        return f"{event.node} hears from a leader"
+        return tr("{node} hears from a leader", node=event.node)
     if event.leader is None:
-        return f"{event.node} knows no leader now"
-    return f"{event.node} follows {event.leader}, the leader{of_term(event.term)}"
+        return tr("{node} knows no leader now", node=event.node)
+    return of_term(tr("{node} follows {leader}, the leader", node=event.node, leader=event.leader), event.term)
 
 
 def _granted(event: e.VoteGranted) -> str:
+    node, candidate = event.node, event.candidate
+    if event.pre and node == candidate:
+        return tr("{node} would vote for itself in an election", node=node)
     if event.pre:
-        candidate = "itself" if event.node == event.candidate else event.candidate
-        return f"{event.node} would vote for {candidate} in an election"
-    whom = "itself" if event.node == event.candidate else event.candidate
-    return f"{event.node} votes for {whom}{of_term(event.term, 'in')}"
+        return tr("{node} would vote for {candidate} in an election", node=node, candidate=candidate)
+    if node == candidate:
+        return in_term(tr("{node} votes for itself", node=node), event.term)
+    return in_term(tr("{node} votes for {candidate}", node=node, candidate=candidate), event.term)
 
 
 _REFUSALS: Final = {
-    "voted": "it has already voted for another node",
-    "log": "the log of {} is behind",
-    "term": "the request has an old term",
-    "lease": "it sees no need for a new leader yet",
-    "learner": "it believes that it is a learner",
+    "voted": tr("it has already voted for another node"),
+    "log": tr("the log of {candidate} is behind"),
+    "term": tr("the request has an old term"),
+    "lease": tr("it sees no need for a new leader yet"),
+    "learner": tr("it believes that it is a learner"),
 }
 """These are true in every run. A node that has just restarted, for example, doesn't know if there is a leader."""
 
 
 def _refused(event: e.VoteRefused) -> str:
-    why = _REFUSALS.get(event.reason, "").format(event.candidate)
-    does, term = ("would not", " in an election") if event.pre else ("does not", of_term(event.term, "in"))
-    return f"{event.node} {does} vote for {event.candidate}{term}{f': {why}' if why else ''}"
+    if event.pre:
+        fact = tr("{node} would not vote for {candidate} in an election", node=event.node, candidate=event.candidate)
+    else:
+        fact = in_term(
+            tr("{node} does not vote for {candidate}", node=event.node, candidate=event.candidate), event.term
+        )
+    return with_detail(fact, _REFUSALS.get(event.reason, "").format(candidate=event.candidate))
 
 
 def _counted(event: e.VoteCounted) -> str:
     if event.pre and event.granted and event.voter == event.node:
-        return f"{event.node} counts its own yes (PreVote)"
+        return tr("{node} counts its own yes (PreVote)", node=event.node)
+    if event.pre and event.granted:
+        return tr("{node} learns that {voter} would vote for {node}", node=event.node, voter=event.voter)
     if event.pre:
-        return f"{event.node} learns that {event.voter} would {'' if event.granted else 'not '}vote for {event.node}"
+        return tr("{node} learns that {voter} would not vote for {node}", node=event.node, voter=event.voter)
     if not event.granted:
-        return f"{event.node} gets no vote from {event.voter}"
-    counted = "its own vote" if event.voter == event.node else f"the vote of {event.voter}"
-    return f"{event.node} counts {counted}{of_term(event.term, 'in')}"
+        return tr("{node} gets no vote from {voter}", node=event.node, voter=event.voter)
+    if event.voter == event.node:
+        return in_term(tr("{node} counts its own vote", node=event.node), event.term)
+    return in_term(tr("{node} counts the vote of {voter}", node=event.node, voter=event.voter), event.term)
 
 
 def _transfer(event: e.TransferStarted) -> str:
     if event.target is None:
-        return f"{event.node} gives up the leadership transfer and accepts new commands again"
-    return f"{event.node} starts to transfer its leadership to {event.target}"
+        return tr("{node} gives up the leadership transfer and accepts new commands again", node=event.node)
+    return tr("{node} starts to transfer its leadership to {target}", node=event.node, target=event.target)
 
 
 WORDS: Words = {
@@ -99,6 +120,9 @@ WORDS: Words = {
 }  # fmt: skip
 """By kind of event."""
 WORDS |= (
-    short(e.BecamePreCandidate, lambda event: f"{event.node} first checks if it could win an election (PreVote)"),
-    short(e.BecameLeader, lambda event: f"{event.node} becomes the leader{of_term(event.term)}"),
+    short(
+        e.BecamePreCandidate,
+        lambda event: tr("{node} first checks if it could win an election (PreVote)", node=event.node),
+    ),
+    short(e.BecameLeader, lambda event: of_term(tr("{node} becomes the leader", node=event.node), event.term)),
 )

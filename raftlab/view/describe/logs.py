@@ -10,8 +10,16 @@ from typing import TYPE_CHECKING, Final
 from raftlab.core import events as e
 from raftlab.core.log import UNKNOWN
 from raftlab.core.times import format_us
-from raftlab.view.describe.phrases import Words, listed, result_text, short
-from raftlab.view.message_words import entry_words, indices, of_term
+from raftlab.language import listed, tr
+from raftlab.view.clauses import (
+    followed_by,
+    of_term,
+    with_commas,
+    with_detail,
+    with_semicolons,
+)
+from raftlab.view.describe.phrases import Words, result_text, short
+from raftlab.view.message_words import entry_words, indices
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
@@ -25,106 +33,153 @@ _MOST: Final = 4
 
 
 def _appended(event: e.EntryAppended) -> str:
-    what = _some([entry_words(event.entry)])
-    return f"{event.node} stores entry {event.entry.index}{of_term(event.entry.term)}{what}"
+    return _stores(event.node, [event.entry])
 
 
 def _batch_appended(event: e.EntriesAppended) -> str:
-    entries = event.entries
-    if not entries:
-        return f"{event.node} stores nothing"
-    what = _some([entry_words(entry) for entry in entries])
-    return f"{event.node} stores {indices(entries[0].index, entries[-1].index)}{_of_terms(entries)}{what}"
+    return _stores(event.node, event.entries) if event.entries else tr("{node} stores nothing", node=event.node)
 
 
-def _of_terms(entries: Sequence[Entry]) -> str:
+def _stores(node: str | None, entries: Sequence[Entry]) -> str:
+    fact = tr("{node} stores {entries}", node=node, entries=indices(entries[0].index, entries[-1].index))
     terms = sorted({entry.term for entry in entries if entry.term is not UNKNOWN})
-    if len(terms) < 2:
-        return of_term(terms[0]) if terms else ""
-    return f" of terms {listed(str(term) for term in terms)}"
+    if len(terms) > 1:
+        fact = tr("{fact} of terms {terms}", fact=fact, terms=listed(map(str, terms)))
+    elif terms:
+        fact = of_term(fact, terms[0])
+    return with_detail(fact, with_commas(*_some([entry_words(entry) for entry in entries])))
 
 
-def _some(words: list[str], between: str = ", ") -> str:
-    """Return a colon, the first few of these words, and "and more" if there are more. Return "" if all are empty."""
+def _some(words: list[str]) -> list[str]:
+    """Return the first few of these words that aren't empty, and "and more" if there are more."""
     told = [text for text in words if text]
-    few = [*told[:_MOST], "and more"] if len(told) > _MOST else told
-    return f": {between.join(few)}" if few else ""
+    return [*told[:_MOST], tr("and more")] if len(told) > _MOST else told
 
 
 def _truncated(event: e.LogTruncated) -> str:
-    what = f"its entries from entry {event.from_index} on"
-    if event.last_index is not UNKNOWN:
-        what = indices(event.from_index, event.last_index)
+    if event.last_index is UNKNOWN:
+        return tr(
+            "{node} deletes its entries from entry {from_index} on to match the leader's message",
+            node=event.node,
+            from_index=event.from_index,
+        )
+    entries = indices(event.from_index, event.last_index)
     # A broken rule can delete entries without a conflict, so the sentence doesn't speak of one.
-    return f"{event.node} deletes {what} to match the leader's message"
+    return tr("{node} deletes {entries} to match the leader's message", node=event.node, entries=entries)
 
 
 def _refused(event: e.AppendRefused) -> str:
     if event.reason == "term":
-        return f"{event.node} refuses a message from {event.leader}: the message has an old term"
-    before = "an earlier entry" if event.prev_log_index is UNKNOWN else f"entry {event.prev_log_index}"
-    return f"{event.node} refuses a message from {event.leader}: {before} is missing or different on {event.node}"
+        return tr(
+            "{node} refuses a message from {leader}: the message has an old term", node=event.node, leader=event.leader
+        )
+    before = (
+        tr("an earlier entry")
+        if event.prev_log_index is UNKNOWN
+        else tr("entry {prev_log_index}", prev_log_index=event.prev_log_index)
+    )
+    return tr(
+        "{node} refuses a message from {leader}: {before} is missing or different on {node}",
+        node=event.node,
+        leader=event.leader,
+        before=before,
+    )
 
 
 def _commit(event: e.CommitAdvanced) -> str:
     if event.rule == "advance_commit":
-        return f"{event.node} commits its log up to entry {event.index}"
+        return tr("{node} commits its log up to entry {index}", node=event.node, index=event.index)
     if event.rule:
-        return f"{event.node} hears that entry {event.index} is committed"
-    return f"{event.node} now has commit index {event.index}"
+        return tr("{node} hears that entry {index} is committed", node=event.node, index=event.index)
+    return tr("{node} now has commit index {index}", node=event.node, index=event.index)
 
 
 def _applied(event: e.EntryApplied) -> str:
     outcome = "" if event.result is UNKNOWN else _outcome([event.result])
-    return f"{event.node} applies entry {event.index}{outcome}"
+    return with_detail(tr("{node} applies entry {index}", node=event.node, index=event.index), outcome)
 
 
 def _batch_applied(event: e.EntriesApplied) -> str:
     if not event.results:
-        return f"{event.node} applies nothing"
-    last = event.first + len(event.results) - 1
-    return f"{event.node} applies {indices(event.first, last)}{_outcome(event.results)}"
+        return tr("{node} applies nothing", node=event.node)
+    entries = indices(event.first, event.first + len(event.results) - 1)
+    return with_detail(tr("{node} applies {entries}", node=event.node, entries=entries), _outcome(event.results))
 
 
 def _outcome(results: Sequence[Result]) -> str:
     if all(result.outcome == "nothing" for result in results):
-        return ": no key changes"
-    return _some([result_text(result) for result in results], "; ")
+        return tr("no key changes")
+    return with_semicolons(*_some([result_text(result) for result in results]))
 
 
 def _progress(event: e.ProgressChanged) -> str:
     if event.state == "snapshot":
-        return f"{event.node} is sending {event.peer} a snapshot up to entry {event.pending_snapshot}"
+        return tr(
+            "{node} is sending {peer} a snapshot up to entry {pending_snapshot}",
+            node=event.node,
+            peer=event.peer,
+            pending_snapshot=event.pending_snapshot,
+        )
     if not event.match_index:
-        return f"{event.node} plans to send entry {event.next_index} to {event.peer} next"
+        return tr(
+            "{node} plans to send entry {next_index} to {peer} next",
+            node=event.node,
+            next_index=event.next_index,
+            peer=event.peer,
+        )
     # A leader with a broken rule can be wrong about this, so it "believes".
-    has = f"{event.node} believes that {event.peer} has all entries up to entry {event.match_index}"
-    return f"{has}. The next entry for {event.peer} is entry {event.next_index}"
+    has = tr(
+        "{node} believes that {peer} has all entries up to entry {match_index}",
+        node=event.node,
+        peer=event.peer,
+        match_index=event.match_index,
+    )
+    return followed_by(
+        has, tr("The next entry for {peer} is entry {next_index}", peer=event.peer, next_index=event.next_index)
+    )
 
 
 def _forgotten(event: e.PeerForgotten) -> str:
-    return f"{event.node} stops sending to {event.peer}, because {event.peer} is no longer in the configuration"
+    return tr(
+        "{node} stops sending to {peer}, because {peer} is no longer in the configuration",
+        node=event.node,
+        peer=event.peer,
+    )
 
 
 def _confirmed(event: e.LeadConfirmed) -> str:
-    when = f"at {format_us(event.sent_us)} (on {event.node}'s clock)"
-    return f"{event.peer}'s answer shows that {event.peer} had no higher term than {event.node} {when}"
+    return tr(
+        "{peer}'s answer shows that {peer} had no higher term than {node} at {sent} (on {node}'s clock)",
+        peer=event.peer,
+        node=event.node,
+        sent=format_us(event.sent_us),
+    )
 
 
 def _snapshot_taken(event: e.SnapshotTaken) -> str:
     kept = event.compacted_index
-    takes = f"{event.node} takes a snapshot up to entry {event.index}"
     if kept is UNKNOWN:
-        return takes
+        return tr("{node} takes a snapshot up to entry {index}", node=event.node, index=event.index)
     if kept == event.index:
-        return f"{takes} and deletes these entries from its log"
-    return f"{takes} and keeps its log from entry {kept + 1} on"
+        return tr(
+            "{node} takes a snapshot up to entry {index} and deletes these entries from its log",
+            node=event.node,
+            index=event.index,
+        )
+    return tr(
+        "{node} takes a snapshot up to entry {index} and keeps its log from entry {kept} on",
+        node=event.node,
+        index=event.index,
+        kept=kept + 1,
+    )
 
 
 def _snapshot_chunk(event: e.SnapshotChunkStored) -> str:
-    piece = "the first" if event.offset == 0 else "another"
-    so_far = event.offset + len(event.data)
-    return f"{event.node} stores {piece} piece of a snapshot up to entry {event.index}: {so_far} characters so far"
+    if event.offset == 0:
+        sentence = tr("{node} stores the first piece of a snapshot up to entry {index}: {count} characters so far")
+    else:
+        sentence = tr("{node} stores another piece of a snapshot up to entry {index}: {count} characters so far")
+    return sentence.format(node=event.node, index=event.index, count=event.offset + len(event.data))
 
 
 WORDS: Words = {
@@ -135,5 +190,10 @@ WORDS: Words = {
 }  # fmt: skip
 """By kind of event."""
 WORDS |= (
-    short(e.SnapshotInstalled, lambda event: f"{event.node} installs the leader's snapshot up to entry {event.index}"),
+    short(
+        e.SnapshotInstalled,
+        lambda event: tr(
+            "{node} installs the leader's snapshot up to entry {index}", node=event.node, index=event.index
+        ),
+    ),
 )

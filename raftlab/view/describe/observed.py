@@ -4,39 +4,57 @@ from __future__ import annotations
 
 from raftlab.core import events as e
 from raftlab.core.log import UNKNOWN
+from raftlab.language import shown, tr, tr_as
+from raftlab.view.clauses import (
+    with_commas,
+    with_detail,
+)
 from raftlab.view.describe.phrases import Words
+from raftlab.view.looks import state_word
 from raftlab.view.message_words import config_text
+
+_NAMES = {
+    "status": tr_as("field", "status"), "role": tr_as("field", "role"), "term": tr_as("field", "term"),
+    "vote": tr_as("field", "vote"), "leader": tr_as("field", "leader"), "commit": tr_as("field", "commit"),
+    "applied": tr_as("field", "applied"), "last_index": tr("last index"), "last_term": tr("last term"),
+    "config": tr_as("field", "config"),
+}  # fmt: skip
+_FIELDS = {
+    "term": (tr("term {term}"), ""),
+    "vote": (tr("vote for {vote}"), tr_as("state", "no vote")),
+    "leader": (tr("leader {leader}"), tr("no leader")),
+    "commit": (tr("commit index {commit}"), ""),
+    "applied": (tr("applied up to entry {applied}"), ""),
+    "last_index": (tr("last index {last_index}"), ""),
+}
+"""The words for a field with a value, and without one."""
 
 
 def _observed(event: e.NodeObserved) -> str:
     said = []
     if event.status is not UNKNOWN:
-        said.append(event.status.value)
+        said.append(state_word(event.status))
     if event.role is not UNKNOWN:
-        said.append(event.role.value.replace("_", "-"))
-    for value, words in (
-        (event.term, "term {}"),
-        (event.vote, "vote for {}"),
-        (event.leader, "leader {}"),
-        (event.commit, "commit index {}"),
-        (event.applied, "applied up to entry {}"),
-        (event.last_index, "last index {}"),
-    ):
-        if value is not UNKNOWN:
-            said.append(words.format(value) if value is not None else f"no {words.split()[0]}")
+        said.append(state_word(event.role))
+    for field, (words, without) in _FIELDS.items():
+        if (value := getattr(event, field)) is not UNKNOWN:
+            said.append(without if value is None else words.format_map({field: value}))
     if event.config is not UNKNOWN:
         said.append(config_text(event.config))
     if event.unknown:
-        said.append(f"unknown from now on: {', '.join(event.unknown).replace('_', ' ')}")
-    return f"Recorded state of {event.node}{': ' if said else ''}{', '.join(said)}"
+        fields = ", ".join(_NAMES.get(name, name) for name in event.unknown)
+        said.append(tr("unknown from now on: {fields}", fields=fields))
+    return with_detail(tr("Recorded state of {node}", node=event.node), with_commas(*said))
 
 
 def _noted(event: e.SourceNoted) -> str:
-    return f"{event.node}: {event.text}" if event.node else event.text or "The source says nothing"
+    return (
+        with_detail(event.node, shown(event.text)) if event.node else shown(event.text) or tr("The source says nothing")
+    )
 
 
 def _broken(event: e.InvariantBroken) -> str:
-    return f"{event.invariant} is broken: {event.text}"
+    return tr("{invariant} is broken: {text}", invariant=shown(event.invariant), text=shown(event.text))
 
 
 WORDS: Words = {e.NodeObserved: _observed, e.SourceNoted: _noted, e.InvariantBroken: _broken}

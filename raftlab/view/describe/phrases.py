@@ -2,11 +2,17 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable
+from collections.abc import Callable
 from typing import TYPE_CHECKING, Any, TypeAlias, TypeVar
 
 from raftlab.core.events import Event
 from raftlab.core.times import format_span
+from raftlab.language import listed as listed
+from raftlab.language import shown, tr, tr_as
+from raftlab.view.clauses import (
+    with_and,
+    with_commas,
+)
 from raftlab.view.message_words import code
 
 if TYPE_CHECKING:
@@ -28,20 +34,18 @@ def capital(sentence: str) -> str:
     return sentence[:1].upper() + sentence[1:]
 
 
-def listed(words: Iterable[str]) -> str:
-    """Return "a", "a and b" or "a, b and c"."""
-    *first, last = words
-    return f"{', '.join(first)} and {last}" if first else last
-
-
 def client_name(client: str) -> str:
     """Return "client c1", or "you" for the person at the keyboard."""
-    return "you" if client == "you" else f"client {client}"
+    return tr("you") if client == "you" else tr("client {client}", client=client)
 
 
 def request_of(client: str, sequence: int) -> str:
     """Return "request 3 of client c1" or "your request 3"."""
-    return f"your request {sequence}" if client == "you" else f"request {sequence} of client {client}"
+    return (
+        tr("your request {sequence}", sequence=sequence)
+        if client == "you"
+        else tr("request {sequence} of client {client}", sequence=sequence, client=client)
+    )
 
 
 def read_name(context: str, node: str | None = None) -> str:
@@ -52,30 +56,44 @@ def read_name(context: str, node: str | None = None) -> str:
     client, _, rest = context.partition("/")
     sequence, _, name = rest.partition("@")
     if not (client and sequence.isdecimal() and name):
-        return f"read {context}"
-    at = "" if name == node else f" at {name}"
-    return f"your read request {sequence}{at}" if client == "you" else f"read {sequence} of client {client}{at}"
+        return tr_as("name", "read {context}", context=context)
+    read = (
+        tr("your read request {sequence}", sequence=sequence)
+        if client == "you"
+        else tr("read {sequence} of client {client}", sequence=sequence, client=client)
+    )
+    return read if name == node else tr("{read} at {name}", read=read, name=name)
 
 
 def change_text(key: str, value: str | None) -> str:
     """Return what has happened to a key."""
-    return f"{code(key)} is deleted" if value is None else f"{code(key)} is now {code(value)}"
+    return (
+        tr("{key} is deleted", key=code(key))
+        if value is None
+        else tr("{key} is now {value}", key=code(key), value=code(value))
+    )
 
 
 def result_text(result: Result) -> str:
     """Return what an applied entry has done, or "" if it has done nothing."""
     if result.outcome == "repeated":
-        return "the client has sent this before, so nothing changes"
+        return tr("the client has sent this before, so nothing changes")
     if result.outcome == "error":
-        return f"error, {result.answer}"
+        return tr("error, {answer}", answer=shown(str(result.answer)))
     parts = [change_text(change.key, change.value) for change in result.changes]
     lease = result.lease
-    if lease is not None:
-        parts.append(f"lease {lease.lease} {'ends' if lease.ttl_us is None else f'lasts {format_span(lease.ttl_us)}'}")
+    if lease is not None and lease.ttl_us is None:
+        parts.append(tr("lease {lease} ends", lease=lease.lease))
+    elif lease is not None and lease.ttl_us is not None:
+        parts.append(tr("lease {lease} lasts {ttl}", lease=lease.lease, ttl=format_span(lease.ttl_us)))
     if result.compacted:
-        parts.append(f"values from before revision {result.compacted} are deleted")
+        parts.append(tr("values from before revision {compacted} are deleted", compacted=result.compacted))
     if not parts and result.answer is not None:
-        parts.append(f"the answer is {code(result.answer)}")
+        parts.append(tr("the answer is {answer}", answer=code(result.answer)))
     if result.outcome == "else":
-        return f"the condition is false, so {listed(parts) if parts else 'nothing changes'}"
-    return ", ".join(parts)
+        return (
+            tr("the condition is false, so {value}", value=with_and(*parts))
+            if parts
+            else tr("the condition is false, so nothing changes")
+        )
+    return with_commas(*parts)

@@ -23,7 +23,7 @@ Sending = e.MessageSent | e.MessageDuplicated
 Ending = e.MessageReceived | e.MessageDropped
 
 
-class Fate(Enum):
+class Fate(Enum):  # not for people
     """What happened to a message, as far as the window shows it."""
 
     ARRIVES = "arrives"

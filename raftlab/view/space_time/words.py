@@ -11,6 +11,9 @@ from raftlab.core import commands as c
 from raftlab.core import events as e
 from raftlab.core.events import DETAIL, NOISE, TURN
 from raftlab.core.log import UNKNOWN
+from raftlab.language import shown, tr, tr_as
+from raftlab.view.command_words import describe_command, timer_name
+from raftlab.view.looks import state_word
 from raftlab.view.message_words import HEART, message_label
 
 if TYPE_CHECKING:
@@ -55,7 +58,13 @@ def moment_words(moment: Moment, *, received: bool = True) -> list[str]:
 
 
 def _vote(event: e.VoteGranted) -> str:
-    return "votes itself" if event.candidate == event.node else f"{'pre-' * event.pre}vote → {event.candidate}"
+    if event.candidate == event.node:
+        return tr("votes itself")
+    return (
+        tr("pre-vote → {candidate}", candidate=event.candidate)
+        if event.pre
+        else tr("vote → {candidate}", candidate=event.candidate)
+    )
 
 
 def _commanded(event: e.CommandGiven) -> str:
@@ -64,64 +73,81 @@ def _commanded(event: e.CommandGiven) -> str:
     if event.node is not None:
         return ""
     if isinstance(command, c.Partition):
-        return "partition " + " | ".join(",".join(side) for side in command.groups)
-    return _COMMANDS.get(type(command), type(command).__name__.lower())
+        return tr("partition {groups}", groups=" | ".join(",".join(side) for side in command.groups))
+    return _COMMANDS.get(type(command)) or describe_command(command)
 
 
 _COMMANDS: Final[dict[type[Any], str]] = {
-    c.Heal: "repair links", c.ChangeMembers: "change members", c.Propose: "client writes",
-    c.Read: "client reads", c.SetLink: "link changes", c.SetParameters: "new settings",
+    c.Heal: tr('repair links'), c.ChangeMembers: tr('change members'), c.Propose: tr('client writes'),
+    c.Read: tr('client reads'), c.SetLink: tr('link changes'), c.SetParameters: tr('new settings'),
 }  # fmt: skip
 
 
 def _follows(event: e.BecameFollower) -> str:
     if event.rule in ("check_quorum", "leave_cluster") or "quorum" in event.reason:
-        return "steps down"
-    return f"follows {event.leader}" if event.leader else ""
+        return tr("steps down")
+    return tr("follows {leader}", leader=event.leader) if event.leader else ""
 
 
 def _up_to(first: int, last: int) -> str:
     return f"+{first}" if first == last else f"+{first}…{last}"
 
 
-_TIMERS: Final = {"election": "timeout", "heartbeat": HEART}
+_REFUSALS: Final = {
+    "voted": tr("no vote: voted"),
+    "log": tr("no vote: log"),
+    "term": tr("no vote: term"),
+    "lease": tr("no vote: lease"),
+    "learner": tr("no vote: learner"),
+}
+_TIMERS: Final = {"election": tr_as("mark", "timeout"), "heartbeat": HEART}
 
 _WORDS: Final[dict[type[e.Event], Callable[[Any], str]]] = {
-    e.ClusterCreated: lambda event: "starts",
-    e.NodeJoined: lambda event: "joins",
+    e.ClusterCreated: lambda event: tr_as("mark", "starts"),
+    e.NodeJoined: lambda event: tr_as("mark", "joins"),
     e.CommandGiven: _commanded,
-    e.NodeCrashed: lambda event: "not started" if event.never_ran else "stops" if event.stopped else "crashes",
-    e.NodeRestarted: lambda event: "starts",
-    e.NodePaused: lambda event: "pauses",
-    e.NodeResumed: lambda event: "goes on",
-    e.NodeRemoved: lambda event: "stops",
-    e.LinkChanged: lambda event: f"{event.source}→{event.target} {'cut' if event.cut else 'works'}",
-    e.BecameFollower: _follows,
-    e.BecamePreCandidate: lambda event: "pre-candidate",
-    e.BecameCandidate: lambda event: "candidate",
-    e.BecameLeader: lambda event: "leads",
-    e.LeaderLearned: lambda event: f"follows {event.leader}" if event.leader else "no leader",
-    e.VoteGranted: _vote,
-    e.VoteRefused: lambda event: f"no vote: {event.reason}" if event.reason != "unknown" else "no vote",
-    e.VoteCounted: lambda event: (
-        "" if event.voter == event.node else f"{'vote' if event.granted else 'no vote'}: {event.voter}"
+    e.NodeCrashed: lambda event: (
+        tr("not started") if event.never_ran else tr_as("mark", "stops") if event.stopped else tr_as("mark", "crashes")
     ),
-    e.TransferStarted: lambda event: f"transfer → {event.target}" if event.target else "no transfer",
-    e.ConfigChanged: lambda event: "new config" if event.index else "",
+    e.NodeRestarted: lambda event: tr_as("mark", "starts"),
+    e.NodePaused: lambda event: tr_as("mark", "pauses"),
+    e.NodeResumed: lambda event: tr_as("mark", "goes on"),
+    e.NodeRemoved: lambda event: tr_as("mark", "stops"),
+    e.LinkChanged: lambda event: (tr("{link} cut") if event.cut else tr("{link} works")).format(
+        link=f"{event.source}→{event.target}"
+    ),
+    e.BecameFollower: _follows,
+    e.BecamePreCandidate: lambda event: tr("pre-candidate"),
+    e.BecameCandidate: lambda event: tr("candidate"),
+    e.BecameLeader: lambda event: tr_as("mark", "leads"),
+    e.LeaderLearned: lambda event: tr("follows {leader}", leader=event.leader) if event.leader else tr("no leader"),
+    e.VoteGranted: _vote,
+    e.VoteRefused: lambda event: _REFUSALS.get(event.reason, tr_as("mark", "no vote")),
+    e.VoteCounted: lambda event: (
+        ""
+        if event.voter == event.node
+        else tr("vote: {voter}", voter=event.voter)
+        if event.granted
+        else tr("no vote: {voter}", voter=event.voter)
+    ),
+    e.TransferStarted: lambda event: (
+        tr("transfer → {target}", target=event.target) if event.target else tr("no transfer")
+    ),
+    e.ConfigChanged: lambda event: tr("new config") if event.index else "",
     e.EntryAppended: lambda event: _up_to(event.entry.index, event.entry.index),
     e.EntriesAppended: lambda event: _up_to(event.entries[0].index, event.entries[-1].index),
-    e.LogTruncated: lambda event: f"deletes {event.from_index}…",
-    e.AppendRefused: lambda event: "refuses",
-    e.CommitAdvanced: lambda event: f"commit {event.index}",
-    e.SnapshotTaken: lambda event: f"snap {event.index}",
-    e.SnapshotInstalled: lambda event: f"installs {event.index}",
-    e.TimerFired: lambda event: _TIMERS.get(event.timer, f"{event.timer} timer"),
-    e.ClientAsked: lambda event: f"asked {event.text}".rstrip(),
-    e.SourceNoted: lambda event: event.text.split(" (")[0],
-    e.NodeObserved: lambda event: "" if event.role is UNKNOWN else f"seen: {event.role.value.replace('_', '-')}",
-    e.InvariantBroken: lambda event: event.invariant,
-    e.DiskFoundTorn: lambda event: "torn disk",
-    e.FsyncDone: lambda event: "on disk",
+    e.LogTruncated: lambda event: tr("deletes {from_index}…", from_index=event.from_index),
+    e.AppendRefused: lambda event: tr_as("mark", "refuses"),
+    e.CommitAdvanced: lambda event: tr("commit {index}", index=event.index),
+    e.SnapshotTaken: lambda event: tr("snap {index}", index=event.index),
+    e.SnapshotInstalled: lambda event: tr("installs {index}", index=event.index),
+    e.TimerFired: lambda event: _TIMERS.get(event.timer, timer_name(event.timer)),
+    e.ClientAsked: lambda event: tr("asked {text}", text=event.text).rstrip(),
+    e.SourceNoted: lambda event: shown(event.text).split(" (")[0].split("（")[0],
+    e.NodeObserved: lambda event: "" if event.role is UNKNOWN else tr("seen: {role}", role=state_word(event.role)),
+    e.InvariantBroken: lambda event: shown(event.invariant),
+    e.DiskFoundTorn: lambda event: tr("torn disk"),
+    e.FsyncDone: lambda event: tr_as("mark", "on disk"),
 }
 """Other kinds of events have no short words."""
 

@@ -6,6 +6,7 @@ from typing import TYPE_CHECKING, Final
 
 from raftlab.core.invariants.recorded.state import Claim, Findings, Proof, State
 from raftlab.core.model import CANDIDATE, LEADER
+from raftlab.language import stored
 
 if TYPE_CHECKING:
     from raftlab.core.invariants.recorded.elections import Elections
@@ -30,18 +31,20 @@ class Disks:
         if state.role is LEADER and state.added and state.term == old.term:
             return  # A leader can save its entries while it sends them (dissertation 10.2.1). See `committed`.
         if state.has_new_vote:
-            text = f"{node} votes for {state.vote}, but doesn't save its vote."
+            text = stored("{node} votes for {vote}, but doesn't save its vote.", node=node, vote=state.vote)
         elif state.term != old.term:
-            text = f"{node} goes to term {state.term}, but doesn't save it."
+            text = stored("{node} goes to term {term}, but doesn't save it.", node=node, term=state.term)
         elif state.log is not old.log:
-            text = f"{node} changes its log, but doesn't save it."
+            text = stored("{node} changes its log, but doesn't save it.", node=node)
         else:
-            text = f"{node} changes its state, but doesn't save it."
+            text = stored("{node} changes its state, but doesn't save it.", node=node)
         self._found.add(
             "Saved Before Seen",
             text,
-            Proof(old, "unsaved", f"{node} has no unsaved changes."),
-            Proof(state, "unsaved", f"Others can see the new state of {node}, but it is not on disk."),
+            Proof(old, "unsaved", stored("{node} has no unsaved changes.", node=node)),
+            Proof(
+                state, "unsaved", stored("Others can see the new state of {node}, but it is not on disk.", node=node)
+            ),
         )
 
     def committed(self, state: State) -> None:
@@ -58,9 +61,17 @@ class Disks:
         ):
             self._found.add(
                 "Saved Before Seen",
-                f"Leader {state.node} commits entry {entry.index} before it has saved this entry.",
-                Proof(stored, "unsaved", f"{state.node} changes its log, but doesn't save it."),
-                Proof(state, "commit", f"{state.node} counts its own copy, but this copy is not on disk."),
+                stored(
+                    "Leader {node} commits entry {index} before it has saved this entry.",
+                    node=state.node,
+                    index=entry.index,
+                ),
+                Proof(stored, "unsaved", stored("{node} changes its log, but doesn't save it.", node=state.node)),
+                Proof(
+                    state,
+                    "commit",
+                    stored("{node} counts its own copy, but this copy is not on disk.", node=state.node),
+                ),
                 needs=(Claim.NUMBERED, Claim.EVERY_CHANGE, Claim.VOTERS),
                 index=entry.index,
             )
@@ -73,16 +84,20 @@ class Disks:
         if state.term < old.term:
             self._found.add(
                 "Persistent State",
-                f"{node} forgets term {old.term} when it restarts.",
-                Proof(old, "term", f"{node} is in term {old.term}."),
-                Proof(state, "term", f"{node} restarts in term {state.term}."),
+                stored("{node} forgets term {term} when it restarts.", node=node, term=old.term),
+                Proof(old, "term", stored("{node} is in term {term}.", node=node, term=old.term)),
+                Proof(state, "term", stored("{node} restarts in term {term}.", node=node, term=state.term)),
             )
         elif state.term == old.term and old.vote not in (None, state.vote):
             self._found.add(
                 "Persistent State",
-                f"{node} forgets its vote when it restarts.",
-                Proof(old, "vote", f"{node} has voted for {old.vote} in term {old.term}."),
-                Proof(state, "vote", f"{node} restarts without this vote."),
+                stored("{node} forgets its vote when it restarts.", node=node),
+                Proof(
+                    old,
+                    "vote",
+                    stored("{node} has voted for {vote} in term {term}.", node=node, vote=old.vote, term=old.term),
+                ),
+                Proof(state, "vote", stored("{node} restarts without this vote.", node=node)),
                 # Some nodes change their vote when they hear from the leader.
                 needs=(Claim.EVERY_CHANGE,) if state.term in self._elections.leaders else (),
             )
@@ -98,9 +113,9 @@ class Disks:
     def _lost_entry(self, state: State, index: int, needs: tuple[Claim, ...] = ()) -> None:
         self._found.add(
             "Persistent State",
-            f"{state.node} loses entry {index} when it restarts.",
-            Proof(state.previous, "last", f"{state.node} has entry {index}."),
-            Proof(state, "last", f"{state.node} restarts without this entry."),
+            stored("{node} loses entry {index} when it restarts.", node=state.node, index=index),
+            Proof(state.previous, "last", stored("{node} has entry {index}.", node=state.node, index=index)),
+            Proof(state, "last", stored("{node} restarts without this entry.", node=state.node)),
             needs=needs,
             index=index,
         )

@@ -8,6 +8,7 @@ from typing import TYPE_CHECKING, Final
 from raftlab.core.invariants.recorded.state import Claim, Findings, Proof, State
 from raftlab.core.log import UNKNOWN
 from raftlab.core.model import CANDIDATE, FOLLOWER, LEADER
+from raftlab.language import stored
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
@@ -36,9 +37,11 @@ class Elections:
         if term < old.term and not state.restarted:
             self._found.add(
                 "Monotonic Term",
-                f"{node} goes back from term {old.term} to term {term}.",
-                Proof(old, "term", f"{node} is in term {old.term}."),
-                Proof(state, "term", f"{node} is in term {term}."),
+                stored(
+                    "{node} goes back from term {term} to term {other_term}.", node=node, term=old.term, other_term=term
+                ),
+                Proof(old, "term", stored("{node} is in term {term}.", node=node, term=old.term)),
+                Proof(state, "term", stored("{node} is in term {term}.", node=node, term=term)),
             )
         if state.has_new_vote:
             self._voted(state)
@@ -62,12 +65,20 @@ class Elections:
         first = self.votes.setdefault((term, node), state)
         if first.vote != vote:
             own = first.vote == node and first.role is not FOLLOWER
-            text = f"{node} starts an election and votes for itself." if own else f"{node} votes for {first.vote}."
+            text = (
+                stored("{node} starts an election and votes for itself.", node=node)
+                if own
+                else stored("{node} votes for {vote}.", node=node, vote=first.vote)
+            )
             self._found.add(
                 "Vote Once",
-                f"{node} votes twice in term {term}.",
+                stored("{node} votes twice in term {term}.", node=node, term=term),
                 Proof(first, "vote", text),
-                Proof(state, "vote", f"{node} votes for {vote}, too. The term is still {term}."),
+                Proof(
+                    state,
+                    "vote",
+                    stored("{node} votes for {vote}, too. The term is still {term}.", node=node, vote=vote, term=term),
+                ),
                 needs=needs,
             )
         if vote != node:
@@ -76,10 +87,17 @@ class Elections:
             index = state.log.last_index
             self._found.add(
                 "Candidate Term",
-                f"{node} starts an election in term {term}, but this term is not new.",
-                Proof(old, "term", f"{node} is in term {old.term}."),
+                stored("{node} starts an election in term {term}, but this term is not new.", node=node, term=term),
+                Proof(old, "term", stored("{node} is in term {term}.", node=node, term=old.term)),
                 Proof(
-                    state, "term", f"{node} is a candidate, but its entry {index} is from term {state.log.last_term}."
+                    state,
+                    "term",
+                    stored(
+                        "{node} is a candidate, but its entry {index} is from term {last_term}.",
+                        node=node,
+                        index=index,
+                        last_term=state.log.last_term,
+                    ),
                 ),
                 needs=(Claim.EVERY_CHANGE,),
                 index=index,
@@ -93,15 +111,30 @@ class Elections:
         if mine is not state.previous.log or UNKNOWN in (mine.last_term, theirs.last_term):
             return  # The logs at the moment of the vote are unknown.
         if mine.last_term < state.term and (mine.last_term, mine.last_index) > (theirs.last_term, theirs.last_index):
-            text = f"{vote} asks for votes. Its log ends with entry {theirs.last_index} from term {theirs.last_term}."
+            text = stored(
+                "{vote} asks for votes. Its log ends with entry {last_index} from term {last_term}.",
+                vote=vote,
+                last_index=theirs.last_index,
+                last_term=theirs.last_term,
+            )
             self._found.add(
                 "Vote Up To Date",
-                f"{state.node} votes for {vote}, but the log of {vote} is behind.",
-                Proof(candidate, "last", text if theirs.last_index else f"{vote} asks for votes. Its log is empty."),
+                stored("{node} votes for {vote}, but the log of {vote} is behind.", node=state.node, vote=vote),
+                Proof(
+                    candidate,
+                    "last",
+                    text if theirs.last_index else stored("{vote} asks for votes. Its log is empty.", vote=vote),
+                ),
                 Proof(
                     state,
                     "vote",
-                    f"{state.node} has entry {mine.last_index} from term {mine.last_term}, but votes for {vote}.",
+                    stored(
+                        "{node} has entry {last_index} from term {last_term}, but votes for {vote}.",
+                        node=state.node,
+                        last_index=mine.last_index,
+                        last_term=mine.last_term,
+                        vote=vote,
+                    ),
                 ),
                 needs=needs,
                 index=mine.last_index,
@@ -120,16 +153,31 @@ class Elections:
         if 2 * votes <= self.size and self._found.proves_minority(self._against(state)):
             self._found.add(
                 "Election Quorum",
-                f"{node} leads term {term} with only {votes} of {self.size} votes.",
-                Proof(old, "term", f"{node} is in term {old.term}."),
-                Proof(state, "role", f"{node} is the leader, but it needs {self.size // 2 + 1} votes in term {term}."),
+                stored(
+                    "{node} leads term {term} with only {votes} of {size} votes.",
+                    node=node,
+                    term=term,
+                    votes=votes,
+                    size=self.size,
+                ),
+                Proof(old, "term", stored("{node} is in term {term}.", node=node, term=old.term)),
+                Proof(
+                    state,
+                    "role",
+                    stored(
+                        "{node} is the leader, but it needs {size} votes in term {term}.",
+                        node=node,
+                        size=self.size // 2 + 1,
+                        term=term,
+                    ),
+                ),
                 needs=(Claim.EVERY_CHANGE, Claim.VOTERS, Claim.VOTES),
             )
         first = self.leaders.setdefault(term, state)
         if first.node != node:
             self._found.add(
                 "Election Safety",
-                f"{first.node} and {node} both lead term {term}.",
-                Proof(first, "role", f"{first.node} leads term {term}."),
-                Proof(state, "role", f"{node} leads term {term}, too."),
+                stored("{node} and {other_node} both lead term {term}.", node=first.node, other_node=node, term=term),
+                Proof(first, "role", stored("{node} leads term {term}.", node=first.node, term=term)),
+                Proof(state, "role", stored("{node} leads term {term}, too.", node=node, term=term)),
             )

@@ -8,6 +8,7 @@ from typing import TYPE_CHECKING, Final
 
 from raftlab.core.invariants.recorded.state import Claim, Findings, Proof, State
 from raftlab.core.model import FOLLOWER, LEADER
+from raftlab.language import stored
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
@@ -52,48 +53,101 @@ class Logs:
         for entry in state.added:
             other, other_before, first = self._stored.setdefault((entry.index, entry.term), (entry, before, state))
             if before != other_before and before and other_before:
-                text = f"Two logs have entry {entry.index} from term {entry.term}, but they differ before it."
+                text = stored(
+                    "Two logs have entry {index} from term {term}, but they differ before it.",
+                    index=entry.index,
+                    term=entry.term,
+                )
                 if first.node == state.node:
-                    text = f"{state.node} replaces entry {entry.index - 1}, but still has its old entry {entry.index}."
+                    text = stored(
+                        "{node} replaces entry {index}, but still has its old entry {other_index}.",
+                        node=state.node,
+                        index=entry.index - 1,
+                        other_index=entry.index,
+                    )
                 self._found.add(
                     "Log Matching",
                     text,
                     Proof(
                         first,
                         "log",
-                        f"{first.node} stores entry {entry.index} after an entry from term {other_before}.",
+                        stored(
+                            "{node} stores entry {index} after an entry from term {other_before}.",
+                            node=first.node,
+                            index=entry.index,
+                            other_before=other_before,
+                        ),
                     ),
-                    Proof(state, "log", f"{state.node} stores entry {entry.index} after an entry from term {before}."),
+                    Proof(
+                        state,
+                        "log",
+                        stored(
+                            "{node} stores entry {index} after an entry from term {before}.",
+                            node=state.node,
+                            index=entry.index,
+                            before=before,
+                        ),
+                    ),
                     index=entry.index - 1,
                 )
             elif entry.text != other.text and commands_differ(entry.text, other.text):
                 self._found.add(
                     "Log Matching",
-                    f"Entry {entry.index} from term {entry.term} has two different commands.",
-                    Proof(first, "log", f"{first.node} stores `{other.text}` as entry {entry.index}."),
-                    Proof(state, "log", f"{state.node} stores `{entry.text}` as entry {entry.index}."),
+                    stored(
+                        "Entry {index} from term {term} has two different commands.", index=entry.index, term=entry.term
+                    ),
+                    Proof(
+                        first,
+                        "log",
+                        stored(
+                            "{node} stores `{text}` as entry {index}.",
+                            node=first.node,
+                            text=other.text,
+                            index=entry.index,
+                        ),
+                    ),
+                    Proof(
+                        state,
+                        "log",
+                        stored(
+                            "{node} stores `{text}` as entry {index}.",
+                            node=state.node,
+                            text=entry.text,
+                            index=entry.index,
+                        ),
+                    ),
                     index=entry.index,
                 )
             before = entry.term
 
     def _deleted(self, state: State, entry: Entry) -> None:
         old, node, index = state.previous, state.node, entry.index
-        deletes = Proof(state, "log" if state.added else "last", f"{node} no longer has this entry.")
-        has = Proof(old, "last", f"{node} has entry {index} from term {entry.term}.")
+        deletes = Proof(state, "log" if state.added else "last", stored("{node} no longer has this entry.", node=node))
+        has = Proof(
+            old, "last", stored("{node} has entry {index} from term {term}.", node=node, index=index, term=entry.term)
+        )
         if state.role is old.role is LEADER and state.term == old.term:
             self._found.add(
-                "Leader Append-Only", f"Leader {node} deletes its entry {index}.", has, deletes, index=index
+                "Leader Append-Only",
+                stored("Leader {node} deletes its entry {index}.", node=node, index=index),
+                has,
+                deletes,
+                index=index,
             )
         elif (
             self.leader_has(state.term, entry) and not state.has_new_snapshot and state.log.term_at(index) != entry.term
         ):
-            text = f"{node} deletes entry {index}, but its leader has the same entry."
+            text = stored("{node} deletes entry {index}, but its leader has the same entry.", node=node, index=index)
             needs = () if state.term == old.term else (Claim.EVERY_CHANGE,)  # A leader in between can delete it.
             self._found.add("Needless Truncation", text, has, deletes, needs=needs, index=index)
         if index <= old.commit:
-            has = Proof(old, "commit", f"{node} has committed entry {index}.")
+            has = Proof(old, "commit", stored("{node} has committed entry {index}.", node=node, index=index))
             self._found.add(
-                "Commit Is Final", f"{node} deletes the committed entry {index}.", has, deletes, index=index
+                "Commit Is Final",
+                stored("{node} deletes the committed entry {index}.", node=node, index=index),
+                has,
+                deletes,
+                index=index,
             )
 
     def _snapshot(self, state: State) -> None:
@@ -106,9 +160,20 @@ class Logs:
             ):
                 self._found.add(
                     "Snapshot Term",
-                    f"The snapshot of {state.node} has the wrong term for entry {index}.",
+                    stored(
+                        "The snapshot of {node} has the wrong term for entry {index}.", node=state.node, index=index
+                    ),
                     _commits(first, entry),
-                    Proof(state, "before", f"{state.node} says that entry {index} is from term {term}."),
+                    Proof(
+                        state,
+                        "before",
+                        stored(
+                            "{node} says that entry {index} is from term {term}.",
+                            node=state.node,
+                            index=index,
+                            term=term,
+                        ),
+                    ),
                     index=index,
                 )
 
@@ -121,9 +186,14 @@ class Logs:
         if _lacks(state.log, entry):
             self._found.add(
                 "Leader Completeness",
-                f"{state.node} leads term {state.term} without the committed entry {entry.index}.",
+                stored(
+                    "{node} leads term {term} without the committed entry {index}.",
+                    node=state.node,
+                    term=state.term,
+                    index=entry.index,
+                ),
                 _commits(first, entry),
-                Proof(state, "role", f"{state.node} is the leader, but it doesn't have this entry."),
+                Proof(state, "role", stored("{node} is the leader, but it doesn't have this entry.", node=state.node)),
                 index=entry.index,
             )
 
@@ -133,12 +203,22 @@ class Logs:
         if commit < old.commit:
             # Figure 2's min(leaderCommit, index of last new entry) can lower it, but only if the leader is ahead.
             if not state.restarted and (state.role is old.role is LEADER or self.highest_commit <= old.commit):
-                text = f"{node} lowers its commit index from {old.commit} to {commit}."
+                text = stored(
+                    "{node} lowers its commit index from {commit} to {other_commit}.",
+                    node=node,
+                    commit=old.commit,
+                    other_commit=commit,
+                )
                 needs = () if state.role is old.role is LEADER else (Claim.EVERY_CHANGE, Claim.ORDER)
                 self._found.add("Monotonic Commit", text, _commit_index(old), _commit_index(state), needs=needs)
             return
         if commit > log.last_index:
-            text = f"{node} commits entry {commit}, but its log ends at index {log.last_index}."
+            text = stored(
+                "{node} commits entry {commit}, but its log ends at index {last_index}.",
+                node=node,
+                commit=commit,
+                last_index=log.last_index,
+            )
             self._found.add("Commit Within Log", text, _commit_index(old), _commit_index(state))
             commit = log.last_index
         # After any other state, the node can have learned this commit index as a follower.
@@ -154,7 +234,7 @@ class Logs:
             while shared - 1 > old.commit and self._differs(state, shared - 1):
                 shared -= 1
             other, first = self._committed[shared]
-            text = f"Two different entries are committed at index {shared}."
+            text = stored("Two different entries are committed at index {shared}.", shared=shared)
             mine = _commits(state, log.between(shared, shared)[0])
             self._found.add("State Machine Safety", text, _commits(first, other), mine, index=shared)
         if commit > self.highest_commit:
@@ -172,9 +252,19 @@ class Logs:
         if entry.term < state.term and size > 1 and not self._found.has("Own Term"):
             self._found.add(
                 "Own Term",
-                f"Leader {node} commits entry {index} from an older term too early.",
-                Proof(state.since(entry), "log", f"{node} stores entry {index} from term {entry.term}."),
-                Proof(state, "commit", f"{node} commits this entry, but no entry from its own term {state.term}."),
+                stored("Leader {node} commits entry {index} from an older term too early.", node=node, index=index),
+                Proof(
+                    state.since(entry),
+                    "log",
+                    stored("{node} stores entry {index} from term {term}.", node=node, index=index, term=entry.term),
+                ),
+                Proof(
+                    state,
+                    "commit",
+                    stored(
+                        "{node} commits this entry, but no entry from its own term {term}.", node=node, term=state.term
+                    ),
+                ),
                 needs=(Claim.VOTERS,),  # The only voter can commit each entry.
                 index=index,
             )
@@ -184,7 +274,13 @@ class Logs:
         if self._found.proves_minority({it.node for it in self._found.next_states(state) if _lacks(it.log, entry)}):
             self._found.add(
                 "Quorum Commit",
-                f"{node} commits entry {index}, but it is on only {copies} of {size} nodes.",
+                stored(
+                    "{node} commits entry {index}, but it is on only {copies} of {size} nodes.",
+                    node=node,
+                    index=index,
+                    copies=copies,
+                    size=size,
+                ),
                 _commit_index(state.previous),
                 _commits(state, entry),
                 needs=(Claim.EVERY_CHANGE, Claim.VOTERS),
@@ -216,8 +312,14 @@ def _committed_log(state: State) -> Log:
 
 
 def _commits(state: State, entry: Entry) -> Proof:
-    return Proof(state, "commit", f"{state.node} commits entry {entry.index} from term {entry.term}.")
+    return Proof(
+        state,
+        "commit",
+        stored("{node} commits entry {index} from term {term}.", node=state.node, index=entry.index, term=entry.term),
+    )
 
 
 def _commit_index(state: State) -> Proof:
-    return Proof(state, "commit", f"The commit index of {state.node} is {state.commit}.")
+    return Proof(
+        state, "commit", stored("The commit index of {node} is {commit}.", node=state.node, commit=state.commit)
+    )
