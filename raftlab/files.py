@@ -82,8 +82,8 @@ def read_text_file(path: Path | str, error: type[Located]) -> str:
     if len(data) > MOST_TEXT_BYTES:
         raise error(
             tr(
-                "this file is too large: it can have at most {most_text_bytes} MB",
-                most_text_bytes=MOST_TEXT_BYTES >> 20,
+                "this file is too large: it can have at most {megabytes} MB",
+                megabytes=MOST_TEXT_BYTES >> 20,
             ),
             file=str(path),
         )

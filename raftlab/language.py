@@ -85,8 +85,13 @@ def shown(text: str) -> str:
     for pattern, translation in _stored_patterns() if len(text) < 500 else ():
         if found := pattern.fullmatch(text):
             parts = Formatter().parse(translation)
-            return "".join(words + (shown(found[name]) if name else "") for words, name, _, _ in parts)
-    return text
+            return "".join(words + (_shown_value(found[name]) if name else "") for words, name, _, _ in parts)
+    return tr(text) if text.istitle() else text  # a name such as "Election Safety"
+
+
+def _shown_value(value: str) -> str:
+    is_list = re.fullmatch(r"[\w.-]+(, [\w.-]+)* and [\w.-]+", value)
+    return listed(re.split(", | and ", value)) if is_list else shown(value)
 
 
 @cache
@@ -98,9 +103,12 @@ def _stored_patterns() -> list[tuple[re.Pattern[str], str]]:
         if context == STORED:
             pattern, length = "", 0
             for words, name, _, _ in Formatter().parse(text):
-                value = f"(?P={name})" if f"<{name}>" in pattern else f"(?P<{name}>.*?)"
+                letter = r"\S" if name in ("term", "index", "vote") else "."  # so that fewer log lines match by chance
+                value = f"(?P={name})" if f"<{name}>" in pattern else f"(?P<{name}>{letter}*?)"
                 pattern, length = pattern + re.escape(words) + (value if name else ""), length + len(words)
             found.append((-length, pattern, translation))
+            if text.endswith("."):  # an event stores a sentence without its full stop
+                found.append((1 - length, pattern.removesuffix(r"\."), translation.removesuffix("。")))
     return [(re.compile(pattern), translation) for _, pattern, translation in sorted(found)]
 
 

@@ -134,9 +134,9 @@ def _compact(machine: Machine, compact: Compact) -> Result:
         return Result(
             "error",
             stored(
-                "revision {revision} doesn't exist yet. The latest revision is {other_revision}",
+                "revision {revision} doesn't exist yet. The latest revision is {latest}",
                 revision=compact.revision,
-                other_revision=machine.revision,
+                latest=machine.revision,
             ),
         )
     if compact.revision <= machine.compacted_revision:

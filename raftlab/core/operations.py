@@ -196,7 +196,7 @@ def _read_simple(text: str, words: list[str]) -> AnyOperation:
     if ";" in text:
         return _several(text)
     return _simple(text) or Malformed(
-        stored("{text!r}: write {words} and one key, as in `{words} x`", text=text, words=words[0])
+        stored("{text!r}: write {verb} and one key, as in `{verb} x`", text=text, verb=words[0])
     )
 
 
@@ -232,9 +232,7 @@ def _read_lease(text: str, words: list[str]) -> AnyOperation:
         except ValueError as error:
             return Malformed(str(error))
         if not 0 < ttl_us < _LONGEST_US:
-            return Malformed(
-                stored("{parts!r} isn't a valid time for a lease: write a time such as 10s", parts=parts[3])
-            )
+            return Malformed(stored("{time!r} isn't a valid time for a lease: write a time such as 10s", time=parts[3]))
         return Grant(parts[2], ttl_us)
     return Malformed(stored("{text!r}: write `lease grant L1 10s` or `lease revoke L1`", text=text))
 

@@ -106,9 +106,9 @@ def wrong_together(it: Parameters, values: Mapping[str, object]) -> str:
     for name, value in values.items():
         if name not in it.__struct_fields__:
             return stored(
-                "there is no parameter {name!r}; the parameters are {struct_fields}",
+                "there is no parameter {name!r}; the parameters are {names}",
                 name=name,
-                struct_fields=", ".join(it.__struct_fields__),
+                names=", ".join(it.__struct_fields__),
             )
         known = getattr(it, name)
         if type(value) is not type(known):

@@ -236,7 +236,7 @@ def is_joint_quorum(step: Step, names: Collection[str]) -> bool:
 
 def fall_back(step: Step, leader: str) -> None:
     """5.2: a candidate hears the leader of its own term, so it has lost and becomes a follower."""
-    reason = stored("{leader} leads term {current_term}", leader=leader, current_term=step.node.current_term)
+    reason = stored("{leader} leads term {term}", leader=leader, term=step.node.current_term)
     step.emit(BecameFollower(*step.stamp, "fall_back", step.node.current_term, leader, reason))
 
 

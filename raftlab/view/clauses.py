@@ -34,7 +34,7 @@ def with_semicolons(*clauses: str) -> str:
 def with_and(*clauses: str) -> str:
     """Return "a, b and c". Chinese joins clauses in another way than the names of `listed`."""
     *others, last = clauses or ("",)
-    return tr_as("clauses", "{value} and {last}", value=with_commas(*others), last=last) if others else last
+    return tr_as("clauses", "{others} and {last}", others=with_commas(*others), last=last) if others else last
 
 
 def in_term(fact: str, term: Any) -> str:

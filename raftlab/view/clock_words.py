@@ -27,7 +27,7 @@ def clock_sentences(clocks: Mapping[str, int]) -> list[str]:
 def clock_note(clocks: Mapping[str, int]) -> str:
     """Return the same in a few words, for a title, or "" if all clocks agree."""
     told = (f"{node} {'+' if offset > 0 else '−'}{span(abs(offset))}" for node, offset in clocks.items())
-    return tr("corrected clocks: {told}", told=", ".join(told)) if clocks else ""
+    return tr("corrected clocks: {offsets}", offsets=", ".join(told)) if clocks else ""
 
 
 def span(time_us: int) -> str:

@@ -223,7 +223,7 @@ _WORDS: dict[type[c.Command], Callable[[Any], str]] = {
     c.SetClock: lambda command: tr(
         "the clock of {node} runs {rate}", node=command.node, rate=clock_text(command.rate_ppm)
     ),
-    c.SetDisk: lambda command: tr("the disk of {node} {command}", node=command.node, command=disk_text(command)),
+    c.SetDisk: lambda command: tr("the disk of {node} {behaviour}", node=command.node, behaviour=disk_text(command)),
     c.StallDisk: lambda command: tr(
         "the disk of {node} hangs for {time}", node=command.node, time=format_span(command.for_us)
     ),

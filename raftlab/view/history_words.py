@@ -36,13 +36,13 @@ def histories_line(verdicts: Sequence[Verdict], left_out: Mapping[str, str]) -> 
         count = sum(it.operations for it in verdicts)
         said = tr_count("{verdict} ({count:,} operation)", "{verdict} ({count:,} operations)", count, verdict=said)
     if unknown:
-        said = with_semicolons(said, tr("unknown for {unknown}", unknown=_keys(unknown)))
+        said = with_semicolons(said, tr("unknown for {keys}", keys=_keys(unknown)))
     if left_out:
         reasons = with_semicolons(*dict.fromkeys(left_out.values()))
         said = with_semicolons(
             said, tr("not checked: {left_out} ({reasons})", left_out=_keys(list(left_out)), reasons=reasons)
         )
-    return tr("client histories: {said}", said=said)
+    return tr("client histories: {verdict}", verdict=said)
 
 
 def _keys(keys: Sequence[str]) -> str:

@@ -146,7 +146,7 @@ def _append_answer(message: m.AppendEntriesReply) -> str:
     if message.success:
         matched = message.match_index
         return (
-            tr("ok up to entry {matched}", matched=matched)
+            tr("ok up to entry {index}", index=matched)
             if matched and matched is not UNKNOWN
             else tr_as("message", "ok")
         )
@@ -188,7 +188,7 @@ def _snapshot_answer(message: m.InstallSnapshotReply) -> str:
         return (
             tr_as("message", "ok")
             if message.match_index is UNKNOWN
-            else tr("ok up to entry {match_index}", match_index=message.match_index)
+            else tr("ok up to entry {index}", index=message.match_index)
         )
     return (
         tr("ok, {stored} characters are stored", stored=message.stored)
@@ -211,8 +211,8 @@ def _vote_parts(message: m.RequestVote | m.PreVote) -> tuple[str, str]:
     said = tr("the candidate's log is empty")
     if message.last_log_index:
         said = tr(
-            "the candidate's log ends at {last_log_index}",
-            last_log_index=_place(message.last_log_index, message.last_log_term),
+            "the candidate's log ends at {entry}",
+            entry=_place(message.last_log_index, message.last_log_term),
         )
     asked = tr("The leader asked for this election") if isinstance(message, m.RequestVote) and message.transfer else ""
     return name, followed_by(said, asked)

@@ -134,12 +134,12 @@ class Commits:
             self._report(
                 "Own Term",
                 stored(
-                    "{name} leads term {term} and commits entry {index} of term {other_term}. That is safe only "
+                    "{name} leads term {term} and commits entry {index} of term {entry_term}. That is safe only "
                     "together with an entry of its own term",
                     name=mirror.name,
                     term=mirror.term,
                     index=index,
-                    other_term=term,
+                    entry_term=term,
                 ),
             )
 
@@ -167,11 +167,11 @@ class Commits:
             self._report(
                 name,
                 stored(
-                    "{name} commits entry {index} in term {term}. It needs a majority of {half}. {finding}",
+                    "{name} commits entry {index} in term {term}. It needs a majority of {voters}. {finding}",
                     name=mirror.name,
                     index=index,
                     term=mirror.term,
-                    half=listed(half),
+                    voters=listed(half),
                     finding=finding,
                 ),
             )

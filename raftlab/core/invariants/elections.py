@@ -33,10 +33,10 @@ class Elections:
             self._report(
                 "Monotonic Term",
                 stored(
-                    "{node} goes back from term {term} to term {other_term}",
+                    "{node} goes back from term {term} to term {lower}",
                     node=event.node,
                     term=mirror.term,
-                    other_term=event.term,
+                    lower=event.term,
                 ),
             )
         mirror.term = event.term
@@ -56,11 +56,11 @@ class Elections:
                 self._report(
                     "Candidate Term",
                     stored(
-                        "{node} starts an election in term {term}, but has entry {index} of term {other_term}",
+                        "{node} starts an election in term {term}, but has entry {index} of term {entry_term}",
                         node=event.node,
                         term=term,
                         index=held.index,
-                        other_term=held.term,
+                        entry_term=held.term,
                     ),
                 )
 

@@ -154,13 +154,13 @@ class Machines:
                 "State Machine Safety",
                 stored(
                     "{name} applies {entry} (term {term}) as entry {index}. But another node has applied {first} "
-                    "(term {other_term}) there",
+                    "(term {first_term}) there",
                     name=mirror.name,
                     entry=_command(entry),
                     term=entry.term,
                     index=index,
                     first=_command(first),
-                    other_term=first.term,
+                    first_term=first.term,
                 ),
             )
 

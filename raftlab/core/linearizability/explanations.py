@@ -60,9 +60,9 @@ def deed(operation: Operation) -> str:
     """Return what a client did and which answer it got: "c2 read x = 1"."""
     client, key, value = operation.client, operation.key, operation.value
     if operation.kind == WRITE:
-        return tr("{client} wrote {key}", client=client, key=_equation(key, value))
+        return tr("{client} wrote {equation}", client=client, equation=_equation(key, value))
     if operation.kind == READ:
-        return tr("{client} read {key}", client=client, key=_equation(key, operation.output))
+        return tr("{client} read {equation}", client=client, equation=_equation(key, operation.output))
     if operation.kind == DELETE:
         if operation.succeeded is False:
             return tr("{client} deleted {key} and heard that the key didn't exist", client=client, key=key)
@@ -136,7 +136,9 @@ def _too_old(found: Overwritten, when: When) -> Reason:
     said = deed(best)
     if best.kind != READ:
         said = tr(
-            "the cluster confirmed {key} to {client}", key=_equation(read.key, held(best, read.key)), client=best.client
+            "the cluster confirmed {equation} to {client}",
+            equation=_equation(read.key, held(best, read.key)),
+            client=best.client,
         )
     fact = _but_before(read, _timed(said, best, when), when)
     if source is None:
@@ -150,7 +152,7 @@ def _gave_way(found: Contradiction, when: When) -> Reason:
     assert first is not None
     assert last is not None
     fact = _but_before(read, _timed(deed(first), first, when), when)
-    earlier = tr("the run began with {key}", key=_equation(read.key, read.output))
+    earlier = tr("the run began with {equation}", equation=_equation(read.key, read.output))
     if before is not None:
         earlier = _answered(before, when)
     if first is last:

@@ -106,7 +106,7 @@ MEMBERS: tuple[Rule, ...] = (
                 tr("A new leader adds or removes a voter before committing an entry of its own term."),
                 "change-before-own-commit",
                 ("Leader Completeness", "State Machine Safety"),
-                "raft-dev, July 2015",
+                tr("raft-dev, July 2015"),
             ),
         ),
     ),

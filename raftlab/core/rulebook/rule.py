@@ -4,6 +4,8 @@ from __future__ import annotations
 
 from msgspec import Struct
 
+from raftlab.language import tr
+
 
 class Variant(Struct, frozen=True):
     """A wrong replacement for a rule, and the scenario that shows what it breaks.
@@ -27,3 +29,14 @@ class Rule(Struct, frozen=True):
     sentence: str
     property: str
     variants: tuple[Variant, ...] = ()
+
+
+PROPERTY_NAMES = (
+    tr("Election Safety"), tr("Leader Append-Only"), tr("Log Matching"), tr("Leader Completeness"),
+    tr("State Machine Safety"), tr("Vote Once"), tr("Vote Up To Date"), tr("Candidate Term"), tr("Election Quorum"),
+    tr("Joint Quorum"), tr("Quorum Commit"), tr("Own Term"), tr("Monotonic Term"), tr("Monotonic Commit"),
+    tr("Monotonic Match"), tr("Commit Is Final"), tr("Commit Within Log"), tr("Needless Truncation"),
+    tr("Snapshot Term"), tr("Saved Before Seen"), tr("Persistent State"), tr("At Most Once"), tr("Linearizable Read"),
+    tr("Linearizability"), tr("Liveness"), tr("Order"), tr("Only committed values"),
+)  # fmt: skip
+"""Events and rules keep the English name of a property. This list puts it in the catalog, for `tr(name)`."""

@@ -74,9 +74,7 @@ def _refused(event: e.AppendRefused) -> str:
             "{node} refuses a message from {leader}: the message has an old term", node=event.node, leader=event.leader
         )
     before = (
-        tr("an earlier entry")
-        if event.prev_log_index is UNKNOWN
-        else tr("entry {prev_log_index}", prev_log_index=event.prev_log_index)
+        tr("an earlier entry") if event.prev_log_index is UNKNOWN else tr("entry {index}", index=event.prev_log_index)
     )
     return tr(
         "{node} refuses a message from {leader}: {before} is missing or different on {node}",

@@ -69,10 +69,10 @@ def _link(event: e.LinkChanged) -> str:
     if event.model is None:
         return tr("The link from {source} to {target} works", source=event.source, target=event.target)
     return tr(
-        "The link from {source} to {target} now {model}",
+        "The link from {source} to {target} now {behaviour}",
         source=event.source,
         target=event.target,
-        model=link_text(event.model),
+        behaviour=link_text(event.model),
     )
 
 
@@ -130,13 +130,13 @@ def _held(event: e.MessageHeld) -> str:
 def _disk_changed(event: e.DiskChanged) -> str:
     if event.stalled_us > event.at_us:
         return tr(
-            "The disk of {node} hangs for {stalled}",
+            "The disk of {node} hangs for {time}",
             node=event.node,
-            stalled=format_span(event.stalled_us - event.at_us),
+            time=format_span(event.stalled_us - event.at_us),
         )
     if event.model is None:
         return tr("The disk of {node} works again", node=event.node)
-    return tr("The disk of {node} now {model}", node=event.node, model=disk_text(event.model))
+    return tr("The disk of {node} now {behaviour}", node=event.node, behaviour=disk_text(event.model))
 
 
 WORDS: Words = {
@@ -147,14 +147,14 @@ WORDS: Words = {
 WORDS |= (
     short(
         e.FsyncStarted,
-        lambda event: tr("{node} starts an fsync to save {event}", node=event.node, event=_written(event)),
+        lambda event: tr("{node} starts an fsync to save {data}", node=event.node, data=_written(event)),
     ),
     short(e.MessageSent, _sent),
     short(e.TimerFired, lambda event: tr("{node}'s {timer} runs out", node=event.node, timer=timer_name(event.timer))),
     short(
         e.TimerCancelled, lambda event: tr("{node} stops its {timer}", node=event.node, timer=timer_name(event.timer))
     ),
-    short(e.FsyncDone, lambda event: tr("{node} has saved to disk: {event}", node=event.node, event=_written(event))),
+    short(e.FsyncDone, lambda event: tr("{node} has saved to disk: {data}", node=event.node, data=_written(event))),
     short(
         e.DiskFoundTorn,
         lambda event: tr("{node} does not start, because its disk has lost saved data", node=event.node),

@@ -92,7 +92,7 @@ def result_text(result: Result) -> str:
         parts.append(tr("the answer is {answer}", answer=code(result.answer)))
     if result.outcome == "else":
         return (
-            tr("the condition is false, so {value}", value=with_and(*parts))
+            tr("the condition is false, so {changes}", changes=with_and(*parts))
             if parts
             else tr("the condition is false, so nothing changes")
         )

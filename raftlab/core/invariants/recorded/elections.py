@@ -37,9 +37,7 @@ class Elections:
         if term < old.term and not state.restarted:
             self._found.add(
                 "Monotonic Term",
-                stored(
-                    "{node} goes back from term {term} to term {other_term}.", node=node, term=old.term, other_term=term
-                ),
+                stored("{node} goes back from term {term} to term {lower}.", node=node, term=old.term, lower=term),
                 Proof(old, "term", stored("{node} is in term {term}.", node=node, term=old.term)),
                 Proof(state, "term", stored("{node} is in term {term}.", node=node, term=term)),
             )
@@ -165,9 +163,9 @@ class Elections:
                     state,
                     "role",
                     stored(
-                        "{node} is the leader, but it needs {size} votes in term {term}.",
+                        "{node} is the leader, but it needs {needed} votes in term {term}.",
                         node=node,
-                        size=self.size // 2 + 1,
+                        needed=self.size // 2 + 1,
                         term=term,
                     ),
                 ),
@@ -177,7 +175,7 @@ class Elections:
         if first.node != node:
             self._found.add(
                 "Election Safety",
-                stored("{node} and {other_node} both lead term {term}.", node=first.node, other_node=node, term=term),
+                stored("{node} and {second} both lead term {term}.", node=first.node, second=node, term=term),
                 Proof(first, "role", stored("{node} leads term {term}.", node=first.node, term=term)),
                 Proof(state, "role", stored("{node} leads term {term}, too.", node=node, term=term)),
             )

@@ -60,10 +60,10 @@ class Logs:
                 )
                 if first.node == state.node:
                     text = stored(
-                        "{node} replaces entry {index}, but still has its old entry {other_index}.",
+                        "{node} replaces entry {index}, but still has its old entry {kept}.",
                         node=state.node,
                         index=entry.index - 1,
-                        other_index=entry.index,
+                        kept=entry.index,
                     )
                 self._found.add(
                     "Log Matching",
@@ -72,10 +72,10 @@ class Logs:
                         first,
                         "log",
                         stored(
-                            "{node} stores entry {index} after an entry from term {other_before}.",
+                            "{node} stores entry {index} after an entry from term {before}.",
                             node=first.node,
                             index=entry.index,
-                            other_before=other_before,
+                            before=other_before,
                         ),
                     ),
                     Proof(
@@ -204,10 +204,10 @@ class Logs:
             # Figure 2's min(leaderCommit, index of last new entry) can lower it, but only if the leader is ahead.
             if not state.restarted and (state.role is old.role is LEADER or self.highest_commit <= old.commit):
                 text = stored(
-                    "{node} lowers its commit index from {commit} to {other_commit}.",
+                    "{node} lowers its commit index from {commit} to {lower}.",
                     node=node,
                     commit=old.commit,
-                    other_commit=commit,
+                    lower=commit,
                 )
                 needs = () if state.role is old.role is LEADER else (Claim.EVERY_CHANGE, Claim.ORDER)
                 self._found.add("Monotonic Commit", text, _commit_index(old), _commit_index(state), needs=needs)
