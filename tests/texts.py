@@ -19,7 +19,8 @@ CALLS = {"tr": 1, "stored": 1, "tr_count": 2, "tr_as": 2}
 """The functions that take texts, and how many."""
 DATA = {
     # Scenarios and lessons
-    "lessons/scenarios/*.yaml": r"title|topic|teaches|beats\.(say|why)",
+    "lessons/scenarios/*.yaml": r"title|topic|teaches|beats\.(say|why|ask|options|because)",
+    "lessons/lecture/lecture.yaml": r"title|about|scenes\.(title|rule|notes|beats\.(say|why|ask|options|because))",
     #
     # The diagnosis
     "raftlab/diagnose/playbook/*.yaml": r"[\w-]+\.(headline|together|effect|steps\.\w+)|advice\.[\w-]+\.(text|reason)",
