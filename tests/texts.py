@@ -20,6 +20,7 @@ CALLS = {"tr": 1, "stored": 1, "tr_count": 2, "tr_as": 2}
 DATA = {
     # Scenarios and lessons
     "lessons/scenarios/*.yaml": r"title|topic|teaches|beats\.(say|why|ask|options|because)",
+    "lessons/lecture/scenarios/*.yaml": r"title|teaches",
     "lessons/lecture/lecture.yaml": r"title|about|scenes\.(title|rule|notes|beats\.(say|why|ask|options|because))",
     #
     # The diagnosis
@@ -96,7 +97,7 @@ def unmarked(path: Path) -> Iterator[ast.expr]:
         if _called(node) in CALLS:
             texts = [it for it in node.args[: CALLS[_called(node)]] if isinstance(it, ast.Constant)]
             children = [it for it in children if it not in texts]
-        elif _called(node) in _NAMED_FIRST:
+        elif _called(node) in _NAMED_FIRST or (_called(node) in ("Text", "_label") and len(node.args) > 5):
             children = [it for it in children if it not in node.args[:1]]
         elif isinstance(node, ast.keyword) and node.arg in ("style", "classes", "data_keys", "id"):
             continue

@@ -21,6 +21,7 @@ from raftlab.core.errors import ScenarioError
 from raftlab.core.scenario import StoryLine
 from raftlab.documents.story import read_story
 from raftlab.documents.yaml_reader import Document, Reader
+from raftlab.language import tr
 
 _OPTIONAL: Final = ("scenario", "trace", "minutes", "rule", "notes", "only", "live", "without", "hide")
 
@@ -61,16 +62,15 @@ def read_lecture(text: str, file: str) -> Lecture:
     title = fields["title"].text() if "title" in fields else ""
     about = fields["about"].text() if "about" in fields else ""
     document.finish()
-    return Lecture(title, scenes, about)
+    return Lecture(tr(title), scenes, tr(about))
 
 
 def _scene(item: Reader) -> LectureScene:
     fields = item.fields(("title", "beats"), _OPTIONAL)
     if ("scenario" in fields) == ("trace" in fields):
         item.wrong("a scene needs either a scenario or a trace")
-    words = {
-        key: fields[key].text() for key in ("title", "scenario", "trace", "rule", "notes", "without") if key in fields
-    }
+    words = {key: fields[key].text() for key in ("scenario", "trace", "without") if key in fields}
+    words |= {key: tr(fields[key].text()) for key in ("title", "rule", "notes") if key in fields}
     return LectureScene(
         **{"title": "", **words},
         beats=read_story(fields["beats"]) if "beats" in fields else (),

@@ -38,6 +38,7 @@ from raftlab.documents.kinds import CLOCK_RATE, NODE, SOME_TIME, TEXT, TIME
 from raftlab.documents.links import known_node, read_links
 from raftlab.documents.story import read_story
 from raftlab.documents.yaml_reader import Document, Reader
+from raftlab.language import tr
 
 _NAME = re.compile(r"[A-Za-z][A-Za-z0-9_-]*")
 
@@ -87,8 +88,8 @@ def read_fields(reader: Reader, name: str) -> Scenario:
         loads += fields["workloads"].items()
     return Scenario(
         name=name,
-        title=fields["title"].text() if "title" in fields else name,
-        teaches=fields["teaches"].text() if "teaches" in fields else "",
+        title=tr(fields["title"].text()) if "title" in fields else name,
+        teaches=tr(fields["teaches"].text()) if "teaches" in fields else "",
         nodes=nodes,
         seed=fields["seed"].integer(0) if "seed" in fields else 1,
         parameters=parameters,

@@ -6,6 +6,7 @@ step or after it, never in the middle.
 
 from __future__ import annotations
 
+import re
 from typing import TYPE_CHECKING, Any, Final
 
 from msgspec import Struct
@@ -14,9 +15,10 @@ from msgspec.structs import replace
 from raftlab.core import events as e
 from raftlab.core import messages as m
 from raftlab.core.log import UNKNOWN
+from raftlab.language import tr, tr_as
 from raftlab.scene.evidence import evidence
 from raftlab.scene.picture import LONGEST, Bar, Client, Picture, Row, shortened, snapshot_text
-from raftlab.scene.reach import config_of, enough, groups, reached, runs
+from raftlab.scene.reach import config_of, enough, groups, reached, runs, share_of
 from raftlab.view.quorum import is_quorum, voters_of
 
 if TYPE_CHECKING:
@@ -27,6 +29,7 @@ if TYPE_CHECKING:
     from raftlab.scene.picture import Stage
     from raftlab.scene.story import Beat
 
+NO: Final = tr_as("flight", "no")
 APART_MS: Final = 450
 """So much later the next answer leaves."""
 SOON_US: Final = 200_000
@@ -137,7 +140,7 @@ class Director:
         if bar is None or bar.twice in ("", bar.node) or beat.kind != "proof" or end.row(bar.node) is None:
             return Act(end, end)
         yes = bar.counted[:-1]
-        before = replace(bar, counted=yes, coming=1, label=f"{len(yes)} of {len(bar.voters)} votes")
+        before = replace(bar, counted=yes, coming=1, label=share_of(len(yes), len(bar.voters), "votes"))
         return Act(replace(end, bars=(*end.bars[:-1], before)), end, _answers([bar.twice], bar.node, bar.term))
 
     def author(self, beat: Beat) -> Act:
@@ -159,19 +162,19 @@ class Director:
         assert isinstance(event, e.MessageReceived)
         assert event.message is not None
         sender, node, message = event.sender, str(event.node), event.message
-        kind, text, term, candidate = "value", "heartbeat", message.term, ""
+        kind, text, term, candidate = "value", tr("heartbeat"), message.term, ""
         lit = near = 0
         if isinstance(message, m.AppendEntriesReply):
-            kind, text = ("vote", sender) if message.success else ("no", "no")
+            kind, text = ("vote", sender) if message.success else ("no", NO)
         elif isinstance(message, (m.RequestVoteReply, m.PreVoteReply)):
-            kind, text = ("vote", sender) if message.granted else ("no", "no")
+            kind, text = ("vote", sender) if message.granted else ("no", NO)
             candidate = node
         elif isinstance(message, (m.RequestVote, m.PreVote)):
             kind, text, candidate = "ask", "?", sender
         elif isinstance(message, m.InstallSnapshot):
-            kind, text = "snapshot", "piece" if message.offset else snapshot_text(message.last_index)
+            kind, text = "snapshot", tr_as("flight", "piece") if message.offset else snapshot_text(message.last_index)
         elif isinstance(message, m.ReadIndexReply):
-            text = f"entry {message.read_index}"
+            text = tr("entry {read_index}", read_index=message.read_index)
         elif isinstance(message, m.AppendEntries) and message.entries:
             one, count = message.entries[0], len(message.entries)
             kind, near, term = "entry", message.entries[-1].index, one.term
@@ -221,7 +224,7 @@ class Director:
     def _reach_bars(self, cluster: Cluster, picture: Picture) -> tuple[Bar, ...]:
         """Return a bar for each leader: whom it reaches. An old leader that reaches a majority steps down soon."""
         return tuple(
-            replace(bar, label=f"reaches {bar.label}", title="")
+            replace(bar, label=tr("reaches {label}", label=bar.label), title="")
             for row in picture.rows
             if row.role == "leader"
             or (row.role == "old" and not is_quorum(config_of(cluster, row.name), reached(cluster, row.name)))
@@ -269,7 +272,7 @@ class Director:
         yes = (node,) if votes is UNKNOWN else tuple(name for name, granted in votes.items() if granted) or (node,)
         picture = self.show(position, about=(node, *who), bars=_bars(cluster, node, yes, term, "votes"))
         picture = _with(picture, {node: "candidate"})
-        return Act(picture, picture, tuple(Flight("no", name, node, "no", term, back=True) for name in who))
+        return Act(picture, picture, tuple(Flight("no", name, node, NO, term, back=True) for name in who))
 
     def win(self, beat: Beat) -> Act:
         """The bar is full, and the crown comes down."""
@@ -337,7 +340,7 @@ class Director:
         position = self.after(beat.position)
         picture = self.show(position, about=(node, target))
         term = self.state(position).nodes[node].current_term
-        return Act(picture, picture, (Flight("entry", node, target, "lead!", term),))
+        return Act(picture, picture, (Flight("entry", node, target, tr_as("flight", "lead!"), term),))
 
     # Entries
 
@@ -411,10 +414,10 @@ class Director:
         facts = beat.facts
         position = self.after(beat.position)
         node, old = facts["node"], facts["old"]
-        title = f"{node} counts only term {facts['term']}"
+        title = tr("{node} counts only term {term}", node=node, term=facts["term"])
         bars = tuple(
             replace(bar, blocked=facts["term"], title=title)
-            for bar in _bars(self.state(position), node, facts["voters"], old, f"nodes, but term {old}")
+            for bar in _bars(self.state(position), node, facts["voters"], old, "old-term")
         )
         picture = self.show(position, facts["index"], bars=bars)
         return Act(picture, picture)
@@ -437,7 +440,7 @@ class Director:
         """A follower sends new entries back."""
         who, node = beat.facts["nodes"], beat.facts["node"]
         picture = self.show(self.after(beat.position), about=(*who, node))
-        return Act(picture, picture, tuple(Flight("no", name, node, "no", back=True) for name in who))
+        return Act(picture, picture, tuple(Flight("no", name, node, NO, back=True) for name in who))
 
     def delete(self, beat: Beat) -> Act:
         """Old entries fall, and the leader's entries take their places."""
@@ -489,7 +492,9 @@ class Director:
         end, leader = picture, picture.row(node)
         if leader is not None and not leader.snapshot:  # else the new nodes first need the snapshot
             end = _given(picture, node, reached)
-        flights = tuple(Flight("entry", node, name, "log", term, is_late=name not in reached) for name in who)
+        flights = tuple(
+            Flight("entry", node, name, tr_as("flight", "log"), term, is_late=name not in reached) for name in who
+        )
         return Act(picture, end, flights)
 
     def joint(self, beat: Beat) -> Act:
@@ -505,7 +510,9 @@ class Director:
         start = self.show(position, index, about=about, bars=_bars(cluster, node, (node, *already), term, coming=who))
         if not confirmed:
             others = [name for name in dict.fromkeys((*facts["old"], *facts["new"])) if name != node]
-            return Act(start, start, tuple(Flight("entry", node, name, "joint", term) for name in others))
+            return Act(
+                start, start, tuple(Flight("entry", node, name, tr_as("entry", "joint"), term) for name in others)
+            )
         full = _bars(cluster, node, (node, *already, *who), term)
         return Act(start, replace(start, bars=full), _answers(who, node, term))
 
@@ -514,7 +521,13 @@ class Director:
         facts = beat.facts
         position = self.after(beat.position)
         term = self.state(position).nodes[facts["node"]].current_term
-        bar = Bar(facts["node"], tuple(facts["voters"]), (), term, f"{facts['need']} of {facts['n']} are a majority")
+        bar = Bar(
+            facts["node"],
+            tuple(facts["voters"]),
+            (),
+            term,
+            tr("{need} of {n} are a majority", need=facts["need"], n=facts["n"]),
+        )
         start = self.show(self.before(beat.position), facts["index"])
         return Act(start, self.show(position, facts["index"], about=(facts["node"], *facts["voters"]), bars=(bar,)))
 
@@ -530,9 +543,9 @@ class Director:
         if picture.row(node) is None:
             return Act(picture, picture)
         words, text, to_client = _CLIENT_WORDS[beat.kind]
-        words, text = words.format(**beat.facts), text.format(**beat.facts).replace("`", "").removeprefix("there is ")
+        words, text = words.format(**beat.facts), text.format(**beat.facts).replace("`", "")
         who = str(beat.facts.get("client", ""))
-        name = who if who.istitle() and " " not in who else "client"
+        name = who if who.istitle() and " " not in who else tr("client")
         picture = self.show(position, about=(node,), client=Client(name, words, node))
         if not text:
             return Act(picture, picture)
@@ -554,8 +567,8 @@ class Director:
         near = reached(cluster, node)
         term = cluster.nodes[node].current_term
         yes = [name for name in enough(config_of(cluster, node), [node, *near]) if name != node]
-        start = self.show(position, bars=_bars(cluster, node, (node,), term, f"follow {node}", yes))
-        full = _bars(cluster, node, (node, *yes), term, f"follow {node}")
+        start = self.show(position, bars=_bars(cluster, node, (node,), term, "follow", yes))
+        full = _bars(cluster, node, (node, *yes), term, "follow")
         answers = _answers(yes, node, term, ROUND_TRIP_MS)
         asks = tuple(Flight("ask", node, name, "?", term) for name in near if name != node)
         return Act(start, replace(start, bars=full), asks + answers)
@@ -590,7 +603,7 @@ def _counted(bar: Bar, name: str) -> Bar:
     if name not in bar.voters or name in bar.counted:
         return bar
     counted = (*bar.counted, name)
-    label = f"{len(counted)} {bar.label.partition(' ')[2]}"
+    label = re.sub(rf"\b{len(bar.counted)}\b", str(len(counted)), bar.label, count=1)
     return replace(bar, counted=counted, coming=max(0, bar.coming - 1), label=label)
 
 
@@ -601,7 +614,7 @@ def _bars(
     found = []
     for title, group in groups(config_of(cluster, node)):
         have = tuple(name for name in counted if name in group)
-        label = f"{len(have)} of {len(group)} {title}{'voters' if title else what}".strip()
+        label = share_of(len(have), len(group), title or what, node=node, term=term)
         found.append(Bar(node, group, have, term, label, sum(name in group for name in coming)))
     return tuple(found)
 
@@ -633,17 +646,17 @@ def _is_forward(picture: Picture, name: str) -> bool:
 
 
 _CLIENT_WORDS: Final = {
-    "read.ask": ("asks for {key}", "{key}?", False),
-    "read.answer": ("has the answer", "{value}", True),
-    "read.no": ("gets no value", "", False),
-    "client.ask": ("asks", "{what}", False),
-    "client.again": ("asks again", "{what}", False),
-    "client.told": ("has the answer", "{answer}", True),
-    "client.hint": ("must ask {leader}", "{leader}", True),
-    "client.wrong": ("must ask {leader}", "{leader}", True),
-    "client.down": ("gets no answer", "", False),
-    "client.lost": ("must wait", "", False),
-    "watch": ("watches {key}", "{key}", True),
+    "read.ask": (tr("asks for {key}"), "{key}?", False),
+    "read.answer": (tr("has the answer"), "{value}", True),
+    "read.no": (tr("gets no value"), "", False),
+    "client.ask": (tr_as("client", "asks"), "{what}", False),
+    "client.again": (tr("asks again"), "{what}", False),
+    "client.told": (tr("has the answer"), "{answer}", True),
+    "client.hint": (tr("must ask {leader}"), "{leader}", True),
+    "client.wrong": (tr("must ask {leader}"), "{leader}", True),
+    "client.down": (tr("gets no answer"), "", False),
+    "client.lost": (tr("must wait"), "", False),
+    "watch": (tr("watches {key}"), "{key}", True),
 }
 """What stands beside the client, what flies, and if it flies to the client."""
 

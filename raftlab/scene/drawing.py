@@ -8,10 +8,12 @@ from typing import TYPE_CHECKING, Final
 from msgspec import Struct
 from msgspec.structs import replace
 
+from raftlab.language import tr
 from raftlab.scene.colours import mix, term_colour, term_line, text_on_term
 from raftlab.scene.measure import size_to_fit, two_lines, width_of
 from raftlab.scene.picture import COLUMNS, UNTOLD, short_name, snapshot_text
 from raftlab.scene.places import PILL, Places, wide
+from raftlab.scene.reach import share_of
 from raftlab.scene.shapes import DASHED, DOTTED, SOLID, Box, Circle, Path, Shape, Text, between, faded, moved
 from raftlab.scene.story.beat import LETTERS
 
@@ -150,7 +152,7 @@ class Drawing:
             texts = [[it] for it in question.options]
         size = min(size_to_fit(line, most, width - 136, bold=True) for lines in texts for line in lines)
         for place, (x, y) in enumerate(corners):
-            key, lit = f"option {place}", place == scene.lit
+            key, lit = f"option {place}", place == scene.lit  # not for people
             right = scene.is_revealed and place == question.right
             fill, ink = (theme.ink, theme.ground) if lit or right else (theme.lit, theme.ink)
             opacity = DIM if scene.is_revealed and not right else 1.0
@@ -162,7 +164,7 @@ class Drawing:
             ]
             first = middle + size * 0.36 - (len(texts[place]) - 1) * size * 0.58
             for number, line in enumerate(texts[place]):
-                name = f"{key} text {number}"
+                name = f"{key} text {number}"  # not for people
                 found.append(Text(name, opacity, x + 104, first + number * size * 1.16, line, size, ink, bold=True))
         return found
 
@@ -241,8 +243,8 @@ class Painting:
                 left += self.places.bar_width + 24
             right = float(self.places.right)
             if place == self.picture.cuts[0]:
-                found.append(Text("cut words", 1, right, y + 13, "no connection", 36, self.theme.bad, "end"))
-                right -= width_of("no connection", 36) + 20
+                found.append(Text("cut words", 1, right, y + 13, tr("no connection"), 36, self.theme.bad, "end"))
+                right -= width_of(tr("no connection"), 36) + 20
             found.append(Path(f"cut {place}", 1, (left, y, right, y), self.theme.bad, 5, DASHED))
         for row in self.picture.rows:
             found += self._row(row)
@@ -273,7 +275,11 @@ class Painting:
             if lit:
                 height = places.bottom - places.top + 56
                 found.append(Box("lit", 1, x - 8, places.top - 52, places.column + 8, height, 16, theme.lit))
-            text = f"entry {index}" if lit and width_of(f"entry {index}", 34, bold=True) < places.column else str(index)
+            text = (
+                tr("entry {index}", index=index)
+                if lit and width_of(tr("entry {index}", index=index), 34, bold=True) < places.column
+                else str(index)
+            )
             colour = theme.ink if lit else theme.muted
             middle = x + (places.column - 8) / 2
             size = size_to_fit(text, 34, places.column - 4, bold=lit)
@@ -306,8 +312,8 @@ class Painting:
         elif self.columns and self.columns[0] > 1 and (row.log or row.snapshot):
             found += self._older(row, y)
         if row.last or row.never_ran:
-            last = UNTOLD if row.last == UNTOLD else f"last entry {row.last}"
-            words, x = "not started" if row.never_ran else last, self.places.log_x
+            last = UNTOLD if row.last == UNTOLD else tr("last entry {last}", last=row.last)
+            words, x = tr("not started") if row.never_ran else last, self.places.log_x
             size = size_to_fit(words, 36, self.places.right - x)
             found.append(Text(f"{row.name} last", 1, x, y + 13, words, size, self.theme.muted))
         if self.picture.faint_logs:
@@ -330,7 +336,8 @@ class Painting:
         """Draw a log entry: filled if it is committed, dashed if it waits."""
         places, theme, term = self.places, self.theme, cell.term
         x = places.log_x + (cell.index - self.columns[0]) * places.column
-        width, height, key = places.column - 8, self.cell_height, f"{row.name} entry {cell.index} {term}"
+        width, height = places.column - 8, self.cell_height
+        key = f"{row.name} entry {cell.index} {term}"  # not for people
         top = y - height / 2
         if cell.state == "lost":
             box = Box(key, 1, *_inside(x, top, width, height, 2), 11, theme.ground, theme.muted, 4, DASHED)
@@ -369,7 +376,7 @@ class Painting:
         last = min(row.snapshot, self.columns[-1])
         term = next((cell.term for cell in row.log), row.term or 1)
         width = (last - self.columns[0] + 1) * places.column - 8
-        key, x = f"{row.name} snapshot", places.log_x
+        key, x = f"{row.name} snapshot", places.log_x  # not for people
         text = snapshot_text(row.snapshot)
         size = size_to_fit(text, 36, width - 48, bold=True)
         return [
@@ -410,7 +417,7 @@ class Painting:
 
     def _ring(self, row: Row, x: float, y: float, radius: float) -> list[Shape]:
         """Draw the ring of a candidate, a leader or an old leader, and the crown."""
-        theme, key = self.theme, f"{row.name} ring"
+        theme, key = self.theme, f"{row.name} ring"  # not for people
         if row.role == "candidate":
             later = self.later.row(row.name)
             ring: list[Shape] = [Circle(key, 1, x, y, radius + 9, "", theme.ink, 5)]
@@ -434,7 +441,7 @@ class Painting:
 
     def _badge(self, row: Row, x: float, y: float, radius: float) -> list[Shape]:
         """Draw what has happened to a node: a cross if it has crashed, two bars if it pauses."""
-        theme, key = self.theme, f"{row.name} badge"
+        theme, key = self.theme, f"{row.name} badge"  # not for people
         if row.status == "up" or row.never_ran:
             return []
         crashed = row.status == "crashed"
@@ -509,10 +516,10 @@ class Painting:
         """Draw a majority bar: it is as long as all voters together, and the line shows what a majority is."""
         theme, places, count = self.theme, self.places, len(bar.voters)
         need, gap, line_gap = count // 2 + 1, 6, 22.4
-        title = "majority" if bar.is_open and title else title
-        label = f"{len(bar.counted)} of {count} nodes" if bar.is_open and bar.blocked else bar.label
+        title = tr("majority") if bar.is_open and title else title
+        label = share_of(len(bar.counted), count, "nodes") if bar.is_open and bar.blocked else bar.label
         width = (places.bar_width - line_gap - (count - 2) * gap) / count if count > 1 else 120.0
-        key, top, found = f"bar {bar.node} {number}", y - height / 2, list[Shape]()
+        key, top, found = f"bar {bar.node} {number}", y - height / 2, list[Shape]()  # not for people
         later = next((it for it in self.later.bars if it.node == bar.node and it.voters == bar.voters), None)
         coming = later.counted[len(bar.counted) :] if later is not None else ()
         for place in range(count):

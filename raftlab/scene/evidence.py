@@ -9,6 +9,7 @@ from msgspec.structs import replace
 
 from raftlab.core import events as e
 from raftlab.scene.picture import Bar, Picture
+from raftlab.scene.reach import share_of
 
 if TYPE_CHECKING:
     from raftlab.scene.picture import Stage
@@ -37,10 +38,10 @@ def evidence(stage: Stage, broken: e.InvariantBroken, position: int) -> Picture:
         leaders = [it.name for it in cluster.leaders() if it.current_term == term and it.name in votes]
         for name in mine if broken.invariant == "Vote Once" else leaders:
             yes = tuple(votes[name])
-            bars.append(Bar(name, voters, yes, term, f"{len(yes)} of {len(voters)} votes", twice=twice))
+            bars.append(Bar(name, voters, yes, term, share_of(len(yes), len(voters), "votes"), twice=twice))
     elif broken.invariant == "Quorum Commit" and (entry := cluster.nodes[node].log.entry(broken.index)):
         have = tuple(it.name for it in cluster.nodes.values() if it.log.term_at(entry.index) == entry.term)
-        bars.append(Bar(node, voters, have, entry.term, f"{len(have)} of {len(voters)} have entry {entry.index}"))
+        bars.append(Bar(node, voters, have, entry.term, share_of(len(have), len(voters), "have", index=entry.index)))
     about = {timeline.event(at).node for at, _ in broken.proofs} | {it for bar in bars for it in bar.counted}
     columns, rows = stage.columns(cluster, broken.index), []
     for row in stage.rows(cluster, position, columns):

@@ -8,6 +8,7 @@ from typing import TYPE_CHECKING, Final
 from msgspec import Struct
 from msgspec.structs import replace
 
+from raftlab.language import tr, tr_count
 from raftlab.scene.drawing import Frame
 from raftlab.scene.measure import size_to_fit, width_of
 from raftlab.scene.scene import Scene
@@ -111,10 +112,9 @@ class Hall:
         picture = replace(scene.after, cuts=(place,), bars=(), lit=0)
         leader = next((row.name for row in picture.rows if row.role == "leader"), None)
         above, below = picture.rows[:place], picture.rows[place:]
-        asked = Scene(
-            "Where should the network be cut?", f"{leader} leads." if leader else "There is no leader.",
-            picture, picture, 1, (), scene.terms, scene.beat, scene.at_us,
-        )  # fmt: skip
+        sentence = tr("Where should the network be cut?")
+        reason = tr("{leader} leads.", leader=leader) if leader else tr("There is no leader.")
+        asked = Scene(sentence, reason, picture, picture, 1, (), scene.terms, scene.beat, scene.at_us)
         frame = self._drawing.frame(asked)
         _, y1 = self._drawing.row_of(picture, above[-1].name)
         _, y2 = self._drawing.row_of(picture, below[0].name)
@@ -122,7 +122,9 @@ class Hall:
         words = []
         for key, side, y in (("above", above, middle - 36), ("below", below, middle + 64)):
             count = sum(row.status == "up" for row in side)
-            text = f"{count} {'node runs' if count == 1 else 'nodes run'}{', a majority' if count >= need else ''}"
+            text = tr_count("{count} node runs", "{count} nodes run", count)
+            if count >= need:
+                text = tr_count("{count} node runs, a majority", "{count} nodes run, a majority", count)
             words.append(Text(f"side {key}", 1, 72, y, text, 40, self.theme.ink, bold=True))
         kept = [shape for shape in frame.moving if not shape.key.startswith(("beat", "clock"))]
         return Frame(frame.still, [*kept, *words, *self._keys(view)])
@@ -130,31 +132,31 @@ class Hall:
     def _titles(self, view: View) -> list[Shape]:
         """Draw the scenes to choose from, each with its most important picture."""
         theme = self.theme
-        title = f"Scenes with “{view.typed}”" if view.typed else "Choose a scene"
+        title = tr("Scenes with “{typed}”", typed=view.typed) if view.typed else tr("Choose a scene")
         found: list[Shape] = [Text("sentence", 1, 72, 114, title, 60, theme.ink, bold=True)]
         if not view.titles:
-            found.append(Text("reason", 1, 72, 172, "No scene has these letters.", 38, theme.muted))
+            found.append(Text("reason", 1, 72, 172, tr("No scene has these letters."), 38, theme.muted))
         for place, (name, scene) in enumerate(zip(view.titles, view.pictures, strict=True)):
             x, y = scene_corner(place)
             lit = view.first + place == view.chosen
             rim = theme.ink if lit else theme.lane
             found.append(Box(f"scene {place}", 1, x, y, 568, 272, 24, theme.lane, rim, 6))
             frame = self._drawing.frame(scene)
-            found += moved(
+            found += moved(  # not for people
                 [it for it in frame.still if not it.key.startswith("text")], x + 8, y - 52, 0.288, f"scene {place} "
             )
             number = str(place + 1)
             size = size_to_fit(name, 40, 508, bold=True)
             found.append(Text(f"scene {place} number", 1, x + 4, y + 326, number, 38, theme.muted))
             found.append(Text(f"scene {place} title", 1, x + 44, y + 326, name, size, theme.ink, bold=True))
-        keys = (("← →", "choose"), ("enter", "show"), ("a–z", "find another one"), ("esc", "back"))
+        keys = (("← →", tr("choose")), ("enter", tr("show")), ("a–z", tr("find another one")), ("esc", tr("back")))
         return [*found, *self._keys(View(keys=keys))]
 
     def _rules(self, rules: tuple[str, ...]) -> list[Shape]:
         """Draw all rules of a lecture, for the photos at the end."""
         theme = self.theme
         step = min(96.0, 860 / len(rules))
-        found: list[Shape] = [Text("sentence", 1, 72, 114, "What keeps the promise", 60, theme.ink, bold=True)]
+        found: list[Shape] = [Text("sentence", 1, 72, 114, tr("What keeps the promise"), 60, theme.ink, bold=True)]
         for place, rule in enumerate(rules):
             y, size = 214 + place * step, min(44.0, step * 0.55)
             found.append(Text(f"rule {place} number", 1, 72, y, str(place + 1), size, theme.gold, bold=True))

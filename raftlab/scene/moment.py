@@ -14,10 +14,11 @@ from raftlab.core import messages as m
 from raftlab.core.log import UNKNOWN
 from raftlab.core.model import CANDIDATE, LEADER, PRE_CANDIDATE, UP
 from raftlab.core.origin import OWN_RAFT
-from raftlab.scene.acts import Flight
+from raftlab.language import tr
+from raftlab.scene.acts import NO, Flight
 from raftlab.scene.evidence import evidence, first_proven
 from raftlab.scene.picture import UNTOLD, Bar, Picture, Row, Stage, side_by_side
-from raftlab.scene.reach import config_of, sides
+from raftlab.scene.reach import config_of, share_of, sides
 from raftlab.scene.scene import Flying, Scene
 from raftlab.view.quorum import committed_index, voters_of
 
@@ -78,7 +79,8 @@ class Moments:
             picture = evidence(self._stage, broken, position)
             return Scene(sentence, reason, picture, picture, 1.0, (), (), 0, 0)
         is_recording = self.timeline.header.source == OWN_RAFT
-        bars = _votes(cluster, event, given=is_recording) or _confirmations(cluster, event)
+        votes = _votes(cluster, event, given=is_recording)
+        bars = votes or _confirmations(cluster, event)
         columns = self._stage.columns(cluster)
         rows = tuple(
             replace(row, last=UNTOLD) if cluster.nodes[row.name].log.last_index is UNKNOWN else row
@@ -87,7 +89,7 @@ class Moments:
         about = {name for bar in bars for name in (bar.node, *bar.counted)} | _parties(event)
         if about:
             rows = tuple(replace(row, is_dim=row.name not in about) for row in rows)
-        asking = {bar.node for bar in bars if bar.label.endswith("votes")}
+        asking = {bar.node for bar in votes}
         rows = tuple(
             replace(row, role="candidate") if row.name in asking and row.role == "follower" else row for row in rows
         )
@@ -126,7 +128,7 @@ def _vote_bar(cluster: Cluster, node: Node, *, given: bool) -> Bar:
         nodes = sorted(cluster.nodes.values(), key=lambda it: it is not node)
         yes = tuple(it.name for it in nodes if (it.current_term, it.voted_for) == vote)
     kind = "pre-votes" if node.role is PRE_CANDIDATE else "votes"
-    return Bar(node.name, voters, yes, node.current_term, f"{len(yes)} of {len(voters)} {kind}")
+    return Bar(node.name, voters, yes, node.current_term, share_of(len(yes), len(voters), kind))
 
 
 def _confirmations(cluster: Cluster, event: Event) -> tuple[Bar, ...]:
@@ -146,8 +148,10 @@ def _confirmations(cluster: Cluster, event: Event) -> tuple[Bar, ...]:
         if name == leader.name or (name in leader.progress and leader.progress[name].match_index >= index)
     )
     blocked = leader.current_term if term != leader.current_term and not done else 0
-    title = f"{leader.name} counts only term {blocked}" if blocked else "majority"
-    label = f"{len(have)} of {len(voters)} have entry {index}"
+    title = (
+        tr("{leader} counts only term {blocked}", leader=leader.name, blocked=blocked) if blocked else tr("majority")
+    )
+    label = share_of(len(have), len(voters), "have", index=index)
     return (Bar(leader.name, voters, have, term, label, blocked=blocked, title=title),)
 
 
@@ -185,9 +189,9 @@ def _look_of(message: m.Message, node: str) -> tuple[str, str]:
     if isinstance(message, m.RequestVote | m.PreVote):
         return "ask", "?"
     if isinstance(message, m.RequestVoteReply | m.PreVoteReply):
-        return ("vote", node) if message.granted else ("no", "no")
+        return ("vote", node) if message.granted else ("no", NO)
     if isinstance(message, m.AppendEntries) and message.entries:
         return "entry", f"#{message.entries[0].index}"
     if isinstance(message, m.AppendEntriesReply):
-        return ("vote", node) if message.success else ("no", "no")
+        return ("vote", node) if message.success else ("no", NO)
     return "value", "·"

@@ -13,6 +13,7 @@ from raftlab.core import events as e
 from raftlab.core.commands import Partition
 from raftlab.core.log import UNKNOWN
 from raftlab.core.model import CANDIDATE, CRASHED, LEADER, PAUSED, UP, Config
+from raftlab.language import tr, tr_as
 from raftlab.scene.reach import config_of, members, runs, sides
 from raftlab.view.quorum import configuration, voters_of
 
@@ -31,10 +32,10 @@ LONGEST: Final = 8
 """The longest command that is shown whole."""
 
 
-MEMBERS: Final = "nodes"
-JOINT: Final = "old+new"
+MEMBERS: Final = tr_as("entry", "nodes")
+JOINT: Final = tr_as("entry", "old+new")
 """The texts of membership entries: one group, or two that must both agree."""
-UNTOLD: Final = "log not known"
+UNTOLD: Final = tr("log not known")
 """What stands in place of a node's log if the files don't tell of it."""
 
 
@@ -88,7 +89,7 @@ class Bar(Struct, frozen=True):
     label: str = ""
     coming: int = 0
     blocked: int = 0
-    title: str = "majority"
+    title: str = tr("majority")
     is_open: bool = False
     twice: str = ""
 
@@ -202,10 +203,11 @@ class Stage:
                 cells.append(Cell(entry.index, entry.term, text, state, starts, _command(entry)))
         leaders = [config_of(cluster, leader.name) for leader in cluster.leaders()] or [configuration(cluster)]
         is_shown = cells or log.last_index in (UNKNOWN, 0) or (bool(columns) and log.snapshot_index >= columns[0])
+        last = tr("{last_index} (term {last_term})", last_index=log.last_index, last_term=log.last_term)
         return Row(
             node.name, role, status, None if node.current_term is UNKNOWN else node.current_term, tuple(cells),
             log.snapshot_index, not any(node.name in voters_of(config) for config in leaders),
-            last="" if is_shown else f"{log.last_index} (term {log.last_term})", never_ran=node.never_ran,
+            last="" if is_shown else last, never_ran=node.never_ran,
         )  # fmt: skip
 
     def columns(self, cluster: Cluster, lit: int = 0) -> tuple[int, ...]:
@@ -268,7 +270,7 @@ def _change(cluster: Cluster, node: Node, entry: Entry) -> str:
         return MEMBERS
     old = earlier[-1]
     changes = [f"{'+' if it in new.voters else '-'}{short_name(it)}" for it in {*old.voters} ^ {*new.voters}]
-    return "new" if old.outgoing else " ".join(sorted(changes)) if len(changes) in (1, 2) else MEMBERS
+    return tr_as("entry", "new") if old.outgoing else " ".join(sorted(changes)) if len(changes) in (1, 2) else MEMBERS
 
 
 def shortened(text: str) -> str:

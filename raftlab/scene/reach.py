@@ -2,16 +2,36 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Final
 
 from raftlab.core.log import UNKNOWN
 from raftlab.core.model import REMOVED, UP
+from raftlab.language import tr_as
 from raftlab.view.quorum import configuration, is_quorum, majority
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Sequence
 
     from raftlab.core.model import Cluster, Config
+
+_SHARES: Final = {
+    "": tr_as("share", "{count} of {total}"),
+    "nodes": tr_as("share", "{count} of {total} nodes"),
+    "voters": tr_as("share", "{count} of {total} voters"),
+    "old": tr_as("share", "{count} of {total} old voters"),
+    "new": tr_as("share", "{count} of {total} new voters"),
+    "votes": tr_as("share", "{count} of {total} votes"),
+    "pre-votes": tr_as("share", "{count} of {total} pre-votes"),
+    "confirmed": tr_as("share", "{count} of {total} confirmed"),
+    "have": tr_as("share", "{count} of {total} have entry {index}"),
+    "follow": tr_as("share", "{count} of {total} follow {node}"),
+    "old-term": tr_as("share", "{count} of {total} nodes, but term {term}"),
+}
+
+
+def share_of(count: int, total: int, kind: str = "", **values: object) -> str:
+    """Return a count such as "2 of 5 votes". It is short enough for the label of a majority bar."""
+    return _SHARES[kind].format(count=count, total=total, **values)
 
 
 def runs(cluster: Cluster, name: str) -> bool:
@@ -27,12 +47,12 @@ def config_of(cluster: Cluster, name: str) -> Config:
 
 
 def groups(config: Config) -> list[tuple[str, tuple[str, ...]]]:
-    """Return the voters. During a joint change, there are "old " and "new " ones, and each group needs a majority."""
-    return [("old ", config.outgoing), ("new ", config.voters)] if config.outgoing else [("", config.voters)]
+    """Return the voters. During a joint change, there are "old" and "new" ones, and each group needs a majority."""
+    return [("old", config.outgoing), ("new", config.voters)] if config.outgoing else [("", config.voters)]
 
 
 def weakest(config: Config, names: Collection[str]) -> tuple[int, int, str]:
-    """Count some nodes in the group that decides: how many they are, of how many, and "", "old " or "new "."""
+    """Count some nodes in the group that decides: how many they are, of how many, and "", "old" or "new"."""
     counts = [(sum(name in names for name in group), len(group), title) for title, group in groups(config)]
     return min(counts, key=lambda it: it[0] - majority(it[1]))
 

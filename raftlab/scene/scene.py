@@ -12,6 +12,7 @@ from msgspec import Struct
 from msgspec.structs import replace
 
 from raftlab.core.widths import words_to_read
+from raftlab.language import tr
 from raftlab.scene.acts import SOON_US, Act, Director, Flight, landed
 from raftlab.scene.picture import Picture, Stage
 from raftlab.scene.story import recite, tell
@@ -239,7 +240,13 @@ class Show:
         if question is not None:
             if is_revealed is None:
                 is_revealed = at_ms > self.result_ms(number) + ANSWER_MS
-            reason = question.because if is_revealed else "" if lit is None else f"Hands up for {LETTERS[lit]}!"
+            reason = (
+                question.because
+                if is_revealed
+                else ""
+                if lit is None
+                else tr("Hands up for {letter}!", letter=LETTERS[lit])
+            )
         return Scene(
             beat.sentence, reason, *pictures, change, flying, self.terms, number,
             beat.at_us - self._first_us, question, lit, bool(is_revealed),

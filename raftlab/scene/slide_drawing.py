@@ -113,5 +113,6 @@ class SlideDrawing(Drawing):
             if 2 < len(picture.columns) <= COLUMNS:  # nothing flies here, so there is room for one more entry
                 places = replace(places, line_x=250, log_x=342, columns=3)
             shapes = Painting(self.theme, picture, picture, places).shapes()
-            found += moved(shapes, 72 + place * _ROOM / len(slide.clusters), 0, scale, f"cluster {place} ")
+            key = f"cluster {place} "  # not for people
+            found += moved(shapes, 72 + place * _ROOM / len(slide.clusters), 0, scale, key)
         return found

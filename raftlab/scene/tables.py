@@ -13,7 +13,9 @@ from msgspec import Struct
 
 from raftlab.core import events as e
 from raftlab.core.model import CRASHED, REMOVED
-from raftlab.scene.reach import groups, reached, runs
+from raftlab.core.widths import cells
+from raftlab.language import tr, tr_as
+from raftlab.scene.reach import groups, reached, runs, share_of
 from raftlab.scene.sheet import Box, Rows
 
 if TYPE_CHECKING:
@@ -22,6 +24,8 @@ if TYPE_CHECKING:
     from raftlab.core.machine import Machine
     from raftlab.core.model import Cluster, Node
     from raftlab.trace import Timeline
+
+_DOWN: Final = tr_as("node", "down")
 
 
 class Table(Struct, frozen=True):
@@ -37,7 +41,7 @@ class Table(Struct, frozen=True):
         rows = [(Box(name), *row) for name, row in zip(self.names, make(self, timeline, position), strict=True)]
         if self.kind in _IN_ONE_ROW and not heading:
             times = "  ".join(f"{name.text.partition(' ')[0]}: {time.text}" for name, time in rows)
-            return ((Box(self.kind.replace("-", " ")), Box(times, "strong")),)
+            return ((Box(_IN_ONE_ROW[self.kind]), Box(times, "strong")),)
         return ((), (Box(title, "muted"),), *rows) if heading else tuple(rows)
 
 
@@ -49,7 +53,7 @@ def _values(table: Table, timeline: Timeline, position: int) -> Iterator[tuple[B
 def _sessions(table: Table, timeline: Timeline, position: int) -> Iterator[tuple[Box, ...]]:
     def last_request(machine: Machine, client: str) -> str | None:
         last = machine.last_result(client)
-        return None if last is None else f"request {last.sequence}"
+        return None if last is None else tr("request {sequence}", sequence=last.sequence)
 
     for client in table.names:
         yield _on_each_node(timeline.state(position), client, last_request)
@@ -57,8 +61,9 @@ def _sessions(table: Table, timeline: Timeline, position: int) -> Iterator[tuple
 
 def _on_each_node(cluster: Cluster, name: str, read: Callable[[Machine, str], str | None]) -> tuple[Box, ...]:
     nodes = [node for node in cluster.nodes.values() if node.status is not REMOVED]
-    found = [f"{it.name}: {'down' if it.status is CRASHED else read(it.machine, name) or '-'}" for it in nodes]
-    return (Box("  ".join(text.ljust(14 if len(nodes) < 5 else 8) for text in found).rstrip(), "strong"),)
+    found = [f"{it.name}: {_DOWN if it.status is CRASHED else read(it.machine, name) or '-'}" for it in nodes]
+    width = 14 if len(nodes) < 5 else 8
+    return (Box("  ".join(text + " " * (width - cells(text)) for text in found).rstrip(), "strong"),)
 
 
 def _voters(table: Table, timeline: Timeline, position: int) -> Iterator[tuple[Box, ...]]:
@@ -66,14 +71,18 @@ def _voters(table: Table, timeline: Timeline, position: int) -> Iterator[tuple[B
     for name in table.names:
         node = cluster.nodes.get(name)
         if node is None or not node.config.voters:
-            yield (Box("has no list of voters", "muted"),)
+            yield (Box(tr("has no list of voters"), "muted"),)
         elif node.status in (CRASHED, REMOVED):
-            yield (Box("down", "muted"),)
+            yield (Box(_DOWN, "muted"),)
         else:
             lists, near = groups(node.config), set(reached(cluster, name))
-            names = ", ".join(title + " ".join(voters) for title, voters in lists)
-            counts = ", ".join(f"{len(near & set(voters))} of {len(voters)} {title}".strip() for title, voters in lists)
-            yield Box(f"counts {names}", "strong"), Box(f"reaches {counts} voters")
+            names = [" ".join(voters) for _, voters in lists]
+            shares = [share_of(len(near & set(voters)), len(voters)) for _, voters in lists]
+            counts, reaches = tr("counts {voters}", voters=names[0]), tr("reaches {share} voters", share=shares[0])
+            if node.config.outgoing:
+                counts = tr("counts old {old}, new {new}", old=names[0], new=names[1])
+                reaches = tr("reaches {old} old, {new} new voters", old=shares[0], new=shares[1])
+            yield Box(counts, "strong"), Box(reaches)
 
 
 def _hears(table: Table, timeline: Timeline, position: int) -> Iterator[tuple[Box, ...]]:
@@ -81,7 +90,8 @@ def _hears(table: Table, timeline: Timeline, position: int) -> Iterator[tuple[Bo
     running = [name for name in cluster.nodes if runs(cluster, name)]
     for name in table.names:
         heard = " ".join(other for other in running if other != name and not cluster.is_cut(other, name))
-        yield (Box(f"can hear {heard or 'no node'}", "strong") if name in running else Box("down", "muted"),)
+        text = tr("can hear {heard}", heard=heard) if heard else tr("can hear no node")
+        yield (Box(text, "strong") if name in running else Box(_DOWN, "muted"),)
 
 
 def _times(
@@ -129,20 +139,28 @@ def _keys(table: Table, timeline: Timeline, position: int) -> Iterator[tuple[Box
     for key in table.names:
         found = newest.get(key)
         if found is None:
-            yield (Box("no such key", "muted"),)
+            yield (Box(tr("no such key"), "muted"),)
         else:
-            lease = f", lease {found.lease}: {_time_left(cluster, found.lease)}" if found.lease else ""
-            yield Box(f"= {found.value}", "strong"), Box(f"revision {found.mod_revision}{lease}")
+            text = tr("revision {mod_revision}", mod_revision=found.mod_revision)
+            if found.lease:
+                left = _time_left(cluster, found.lease)
+                text = tr(
+                    "revision {mod_revision}, lease {lease}: {left}",
+                    mod_revision=found.mod_revision,
+                    lease=found.lease,
+                    left=left,
+                )
+            yield Box(f"= {found.value}", "strong"), Box(text)
 
 
 def _time_left(cluster: Cluster, lease: str) -> str:
     leader = cluster.leader()
     if leader is None or lease not in leader.leases:
-        return "no leader counts the time"
+        return tr("no leader counts the time")
     waiting = leader.log.between(leader.last_applied + 1, leader.log.last_index)
-    if any(entry.text == f"lease revoke {lease}" for entry in waiting):
-        return "it ends now"
-    return f"{max(0, leader.leases[lease] - leader.clock(cluster.now_us)) / 1e6:.1f} s left"
+    if any(entry.text == f"lease revoke {lease}" for entry in waiting):  # not for people
+        return tr("it ends now")
+    return tr("{seconds:.1f} s left", seconds=max(0, leader.leases[lease] - leader.clock(cluster.now_us)) / 1e6)
 
 
 class _Request(Struct):
@@ -154,8 +172,8 @@ class _Request(Struct):
     answered_us: int = 0
 
 
-_NOT_DONE: Final = {"unknown": "result unknown", "nobody": "reached no node"}
-_DONE: Final = {"else": "check failed", "error": "error"}
+_NOT_DONE: Final = {"unknown": tr("result unknown"), "nobody": tr("reached no node")}
+_DONE: Final = {"else": tr("check failed"), "error": tr("error")}
 
 
 def _requests(timeline: Timeline, position: int) -> list[_Request]:
@@ -180,10 +198,16 @@ def _requests(timeline: Timeline, position: int) -> list[_Request]:
 
 def _answer(event: e.ClientAnswered | e.ReadAnswered, outcomes: dict[int, str]) -> Box:
     if isinstance(event, e.ReadAnswered):
-        return Box("no such key" if event.value is None else f"got {event.value}", "strong")
+        return Box(tr("no such key") if event.value is None else tr("got {value}", value=event.value), "strong")
     if event.outcome != "ok":
-        return Box(_NOT_DONE.get(event.outcome, "refused"), "bad")
-    return Box(_DONE.get(outcomes.get(event.index, ""), f"got {event.answer}" if event.answer else "done"), "strong")
+        return Box(_NOT_DONE.get(event.outcome, tr_as("request", "refused")), "bad")
+    return Box(
+        _DONE.get(
+            outcomes.get(event.index, ""),
+            tr("got {value}", value=event.answer) if event.answer else tr_as("request", "done"),
+        ),
+        "strong",
+    )
 
 
 def _clients(table: Table, timeline: Timeline, position: int) -> Iterator[tuple[Box, ...]]:
@@ -199,26 +223,36 @@ def _clients(table: Table, timeline: Timeline, position: int) -> Iterator[tuple[
         first, last, answer = request.first, request.last, request.answer
         took_us = (request.answered_us if answer else timeline.time_of(position)) - first.at_us
         if table.timeout_us is not None and took_us >= table.timeout_us:
-            answer, took_us = Box("timeout", "bad"), table.timeout_us
+            answer, took_us = Box(tr("timeout"), "bad"), table.timeout_us
         if answer is None:
-            answer = Box(f"has waited {took_us // 1000} ms" if took_us >= 1000 else "waits")
+            answer = Box(
+                tr("has waited {time} ms", time=took_us // 1000) if took_us >= 1000 else tr_as("request", "waits")
+            )
         else:
-            answer = Box(answer.text + (f" after {took_us // 1000} ms" if took_us >= 1000 else " at once"), answer.look)
-        again = " again" if last.at_us > first.at_us else ""
-        yield Box(f"{'read ' if last.reads else ''}{last.text}{again} → {last.node or 'no node'}"), answer
+            result = answer.text
+            text = (
+                tr("{result} after {time} ms", result=result, time=took_us // 1000)
+                if took_us >= 1000
+                else tr("{result} at once", result=result)
+            )
+            answer = Box(text, answer.look)
+        command = tr("read {key}", key=last.text) if last.reads else last.text
+        if last.at_us > first.at_us:
+            command = tr("{command} again", command=command)
+        yield Box(f"{command} → {last.node or tr('no node')}"), answer
 
 
-_IN_ONE_ROW: Final = ("timers", "disks", "round-trips")
+_IN_ONE_ROW: Final = {"timers": tr("timers"), "disks": tr("disks"), "round-trips": tr("round trips")}
 """On a small screen, these tables have only numbers, and no bars."""
 KINDS: Final = {
-    "timers": ("The time until each election timer runs out", _timers),
-    "disks": ("The time that each disk needs for an fsync", _disks),
-    "round-trips": ("The time from the leader to each node and back", _round_trips),
-    "values": ("The value on each node", _values),
-    "keys": ("The keys in the store", _keys),
-    "sessions": ("The last request that each node has applied", _sessions),
-    "voters": ("The list of voters that each node uses", _voters),
-    "hears": ("The links that work", _hears),
-    "clients": ("What the clients know", _clients),
+    "timers": (tr("The time until each election timer runs out"), _timers),
+    "disks": (tr("The time that each disk needs for an fsync"), _disks),
+    "round-trips": (tr("The time from the leader to each node and back"), _round_trips),
+    "values": (tr("The value on each node"), _values),
+    "keys": (tr("The keys in the store"), _keys),
+    "sessions": (tr("The last request that each node has applied"), _sessions),
+    "voters": (tr("The list of voters that each node uses"), _voters),
+    "hears": (tr("The links that work"), _hears),
+    "clients": (tr("What the clients know"), _clients),
 }
 """The word in lesson.yaml for each table, its heading, and the function that makes its rows."""

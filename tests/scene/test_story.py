@@ -240,7 +240,7 @@ def test_a_rule_of_raft_is_given_as_a_reason_only_once() -> None:
 def test_a_joint_change_shows_that_one_majority_is_not_enough() -> None:
     first, last = [beat for beat in show("joint-consensus").beats if beat.kind == "conf.yes"]
 
-    assert first.reason == "All old voters have confirmed it, but only 1 of 3 new voters. That isn't enough."
+    assert first.reason == "3 of 3 old voters and 1 of 3 new voters have confirmed it. That isn't enough."
     assert (last.sentence, last.reason) == (
         "n5 confirms the new list, too.",
         "Now a majority of the old voters and of the new voters have confirmed it.",
@@ -250,7 +250,7 @@ def test_a_joint_change_shows_that_one_majority_is_not_enough() -> None:
 def test_a_leader_that_never_commits_its_joint_change_has_one_majority() -> None:
     reasons = [beat.reason for beat in show("both-halves").beats if beat.kind == "conf.yes"]
 
-    assert reasons == ["All new voters have confirmed it, but only 1 of 3 old voters. That isn't enough."]
+    assert reasons == ["3 of 3 new voters and 1 of 3 old voters have confirmed it. That isn't enough."]
 
 
 def test_figure_8_shows_how_the_old_entry_gets_its_third_copy() -> None:
@@ -350,7 +350,7 @@ def test_a_leader_whose_disk_hangs_does_not_count_itself() -> None:
 @pytest.mark.parametrize(
     ("name", "sentence", "reason"),
     [
-        ("crash-after-cut", "n3 crashes.", "4 of 5 nodes still run, but no part of the network has a majority."),
+        ("crash-after-cut", "n3 crashes.", "4 of 5 nodes still run. But no part of the network has a majority."),
         (
             "joint-crash",
             "n4 and n5 crash.",

@@ -2,14 +2,17 @@
 
 from __future__ import annotations
 
+import re
 from itertools import pairwise
 from typing import TYPE_CHECKING
 
 from raftlab.core.widths import cells
+from raftlab.language import listed, tr
 from raftlab.scene.cells.canvas import BOLD
 from raftlab.scene.cells.palette import hue
 from raftlab.scene.cells.places import BAR, MARGIN
 from raftlab.scene.picture import short_name
+from raftlab.scene.reach import share_of
 
 if TYPE_CHECKING:
     from raftlab.scene.cells.canvas import Canvas
@@ -50,7 +53,7 @@ class Bars:
         fits = ys[-1] + away <= self.places.bottom
         for bar, y in zip(bars, ys, strict=True):
             self._bar(bar, y, bar.title if is_titled and fits and y == ys[0] else "")
-        label = _label([f"{len(it.counted)} of {len(it.voters)} nodes" if it.is_open else it.label for it in bars])
+        label = _label([share_of(len(it.counted), len(it.voters), "nodes") if it.is_open else it.label for it in bars])
         y = ys[-1] + away if fits else ys[0] - away
         self.canvas.text(MARGIN, y, f"{label} " if label else "", self.palette.ink, style=BOLD)
 
@@ -95,7 +98,7 @@ class Bars:
         for line in (y - 1, y, y + 1) if high else (y,):
             canvas.text(x, line, "┃", colour, style=BOLD)
         if title:
-            title = " majority " if bar.is_open else f" {title} "
+            title = f" {tr('majority') if bar.is_open else title} "
             title_x = max(MARGIN - 1, min(x - cells(title) // 2, MARGIN + BAR - cells(title)))
             ink, style = (colour, BOLD) if full or blocked else (palette.muted, 0)
             canvas.text(title_x, y - (2 if high else 1), title, ink, style=style)
@@ -113,6 +116,7 @@ def _label(labels: list[str]) -> str:
     if len(labels) == 1 or not all(labels):
         return labels[-1]
     if len(set(labels)) == 1:
-        return f"{labels[0]} each"
-    firsts, _, rests = zip(*(label.partition(" ") for label in labels), strict=True)
-    return f"{' and '.join(firsts)} {rests[0]}" if len(set(rests)) == 1 else labels[-1]
+        return tr("{labels} each", labels=labels[0])
+    rests = {re.sub(r"^\d+", "", label) for label in labels}
+    rest = rests.pop()
+    return labels[-1] if rests else listed(label.removesuffix(rest) for label in labels) + rest

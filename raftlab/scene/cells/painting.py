@@ -9,6 +9,7 @@ from typing import TYPE_CHECKING, Final
 from msgspec.structs import replace
 
 from raftlab.core.widths import cells, cut, padded, wrap
+from raftlab.language import tr, tr_as
 from raftlab.scene.cells.bars import Bars
 from raftlab.scene.cells.canvas import BOLD, CROWN, UNDERLINE
 from raftlab.scene.cells.palette import hue
@@ -29,8 +30,12 @@ DIM: Final = 0.42
 FAINT: Final = 0.28
 LEAST_WAY: Final = 10
 """The columns between a client's words and its node. A request flies there."""
-SHORTER: Final = {JOINT: "joint", "joint": "both", MEMBERS: "list"}
-LAST: Final = re.compile(r"(\d+) \(term (\d+)\)")
+SHORTER: Final = {
+    JOINT: tr_as("entry", "joint"),
+    tr_as("entry", "joint"): tr_as("entry", "both"),
+    MEMBERS: tr_as("entry", "list"),
+}
+LAST: Final = re.compile(r"(\d+)\D+(\d+)\D*")
 
 
 class Painting:
@@ -87,7 +92,7 @@ class Painting:
         if self.picture.faint_logs:
             palette = self.palette.dim(DIM * FAINT if row.is_dim else FAINT)
         if row.never_ran:
-            self.canvas.text(places.log_x, y, "not started", self.palette.muted)
+            self.canvas.text(places.log_x, y, tr("not started"), self.palette.muted)
         if row.last:
             self._last_entry(row, y, palette)
         for cell in row.log:
@@ -103,14 +108,14 @@ class Painting:
         canvas, x = self.canvas, self.places.log_x
         told = LAST.fullmatch(row.last)
         if told is None or any(other.log for other in self.picture.rows):
-            canvas.text(x, y, f"last {row.last}" if told else row.last, palette.muted)
+            canvas.text(x, y, tr("last {last}", last=row.last) if told else row.last, palette.muted)
             return
         index, term = told[1], int(told[2])
         width = len(index) + cells(told[2]) + 4
         canvas.frame(x, y, width, palette.lines[hue(term)], high=self.places.high)
         canvas.text(x, y, told[2], palette.lines[hue(term)], style=_style(term))
         canvas.text(x + width - len(index) - 2, y, index, palette.ink)
-        canvas.text(x, self.places.ys[0] - (3 if self.places.high else 1), "last entry", self.palette.muted)
+        canvas.text(x, self.places.ys[0] - (3 if self.places.high else 1), tr("last entry"), self.palette.muted)
 
     def _entry(self, cell: Cell, x: int, y: int, palette: Palette) -> None:
         """Draw an entry: filled if it is committed, dashed if it waits, crossed out if it will be deleted."""
@@ -281,7 +286,7 @@ class Painting:
         """Draw a red line through a cut network, and say once what it means."""
         width = self.places.width - 2 * MARGIN
         for place, y in enumerate(self.places.cuts):
-            words = " no connection" if place == 0 else ""
+            words = " " + tr("no connection") if place == 0 else ""
             line = ("━━━ " * width)[: width - cells(words)]
             self.canvas.text(MARGIN, y, line + words, self.palette.bad)
 

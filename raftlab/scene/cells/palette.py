@@ -7,6 +7,7 @@ A colour is "#0072B2", the number of one of the terminal's colours ("25"), or on
 the terminal's own, and "dim" is its ink with less light.
 """
 
+# not for people
 from __future__ import annotations
 
 from functools import lru_cache

@@ -5,6 +5,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from raftlab.core.widths import cells, cut, wrap
+from raftlab.language import tr
 from raftlab.scene.cells.canvas import BOLD, Canvas
 from raftlab.scene.cells.palette import hue
 from raftlab.scene.cells.places import MARGIN
@@ -62,7 +63,7 @@ class _Table:
                 x += width + 1
             top += heights[number]
         hidden = (("↑", first), ("↓", len(heights) - first - room))
-        words = "   ".join(f"{arrow} {count} more" for arrow, count in hidden if count > 0)
+        words = "   ".join(tr("{arrow} {count} more", arrow=arrow, count=count) for arrow, count in hidden if count > 0)
         canvas.text(canvas.width - MARGIN - cells(words), top, words, self.palette.muted)
 
     def _box(self, box: Box, x: int, y: int, width: int, *, lines: int, style: int) -> None:

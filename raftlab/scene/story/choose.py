@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections import defaultdict
 from typing import TYPE_CHECKING, Any, Final
 
@@ -11,6 +12,7 @@ from raftlab.core import events as e
 from raftlab.core.commands import SetTimer
 from raftlab.core.log import UNKNOWN
 from raftlab.core.origin import OWN_RAFT
+from raftlab.language import LANGUAGE, shown, tr, tr_count
 from raftlab.scene.evidence import first_proven
 from raftlab.scene.reach import members, reached, runs
 from raftlab.scene.story.beat import Beat
@@ -21,7 +23,7 @@ from raftlab.scene.story.found import found_beats, is_found
 from raftlab.scene.story.lines import add_lines, follow
 from raftlab.scene.story.others import Clients, Members, Others
 from raftlab.scene.story.walk import Commits, Walk
-from raftlab.scene.story.words import ABOUT, TEXTS, listed, one_or_more
+from raftlab.scene.story.words import ABOUT, SEVERAL, TEXTS, listed, tight
 from raftlab.view.quorum import configuration, majority, voters_of
 
 if TYPE_CHECKING:
@@ -111,8 +113,11 @@ def tell(
     _weigh(found, about, has_setup=not (isinstance(first, e.CommandGiven) and isinstance(first.command, SetTimer)))
     _lift_causes(found)
     # The scenario's own two sentences fit as a sentence and a reason. They tell of the run with all rules.
-    text, _, because = teaches.partition(". ") if teaches and not cluster.off else (status(cluster), "", "")
-    found.append(Beat("stays", end, timeline.time_of(end), {"text": text.rstrip(".") + ".", "because": because}, 99))
+    text, *rest = (
+        re.split(r"(?<=\.) |(?<=。)", teaches, maxsplit=1) if teaches and not cluster.off else [status(cluster)]
+    )
+    text = text if text.endswith((".", "。")) else tr("{sentence}.", sentence=text)
+    found.append(Beat("stays", end, timeline.time_of(end), {"text": text, "because": "".join(rest)}, 99))
     if lines:
         found = add_lines(found, lines, timeline)
     return Story(_written(_best(found, most + 1), cluster), walk.commits)
@@ -139,10 +144,11 @@ def _way_to_broken_rule(timeline: Timeline, start: int, position: int, broken: e
     )
     for at, text in broken.proofs:
         origin = timeline.origin(at)
-        reason = f"This is line {origin.line} of the recording." if origin else ""
-        beats.append(Beat("proof", at, timeline.time_of(at), {"broken": broken}, 99 + len(beats), text, reason))
-    reason = f"This breaks the rule {broken.invariant}."
-    beats.append(Beat("proven", position, broken.at_us, {"broken": broken}, 99, f"{broken.text}.", reason))
+        reason = tr("This is line {line} of the recording.", line=origin.line) if origin else ""
+        beats.append(Beat("proof", at, timeline.time_of(at), {"broken": broken}, 99 + len(beats), shown(text), reason))
+    sentence = tr("{sentence}.", sentence=shown(broken.text))
+    reason = tr("This breaks the rule {invariant}.", invariant=shown(broken.invariant))
+    beats.append(Beat("proven", position, broken.at_us, {"broken": broken}, 99, sentence, reason))
     return Story(sorted(beats, key=lambda it: it.position), walk.commits)
 
 
@@ -308,32 +314,52 @@ def status(cluster: Cluster) -> str:
     """Say what the picture shows when all is quiet."""
     leader = cluster.leader()
     if leader is None:
-        return "There is no leader."
+        return tr("There is no leader.")
     rivals = [it.name for it in cluster.leaders() if it.current_term == leader.current_term]
     if len(rivals) > 1 and leader.current_term is not UNKNOWN:
-        return f"{listed(rivals)} lead the same term."
+        return tr("{nodes} lead the same term.", nodes=listed(rivals))
     voters = voters_of(configuration(cluster))
     logs = {name: cluster.nodes[name].log for name in (*voters, leader.name)}
     if any(log.last_index is UNKNOWN for log in logs.values()):
-        return f"{leader.name} leads term {leader.current_term}."
+        return tr("{leader} leads term {current_term}.", leader=leader.name, current_term=leader.current_term)
     if voters == (leader.name,):
-        return f"{leader.name} leads. It is the only voter."
+        return tr("{leader} leads. It is the only voter.", leader=leader.name)
     near, last = reached(cluster, leader.name), (leader.log.last_index, leader.log.last_term)
     down = [name for name in voters if not runs(cluster, name)]
     away = [name for name in voters if name not in (*down, *near)]
     behind = [name for name in voters if (logs[name].last_index, logs[name].last_term) != last]
     if away:
-        return f"{leader.name} leads. It gets no answers from {listed(away)}."
+        return tr("{leader} leads. It gets no answers from {nodes}.", leader=leader.name, nodes=listed(away))
     if down:
-        return f"{leader.name} leads. {listed(down)} {one_or_more(down, 'does', 'do')} not run."
+        return tr_count(
+            "{leader} leads. {nodes} does not run.",
+            "{leader} leads. {nodes} do not run.",
+            len(down),
+            leader=leader.name,
+            nodes=listed(down),
+        )
     if behind:
-        return f"{leader.name} leads. {listed(behind)} {one_or_more(behind, 'does', 'do')} not have the same log yet."
+        return tr_count(
+            "{leader} leads. {nodes} does not have the same log yet.",
+            "{leader} leads. {nodes} do not have the same log yet.",
+            len(behind),
+            leader=leader.name,
+            nodes=listed(behind),
+        )
     # With all rules, the same last entry means the same log (5.3).
     if cluster.off and any(leader.log.entry(it.index) not in (None, it) for log in logs.values() for it in log):
-        return f"{leader.name} leads, but the logs have different entries."
-    noun = "nodes" if len(voters) == len(members(cluster)) else "voters"
-    count = "both" if len(voters) == 2 else f"all {len(voters)}"
-    return f"{leader.name} leads, and {count} {noun} have the same log."
+        return tr("{leader} leads, but the logs have different entries.", leader=leader.name)
+    if len(voters) == len(members(cluster)):
+        two, more = (
+            tr("{leader} leads, and both nodes have the same log."),
+            tr("{leader} leads, and all {count} nodes have the same log."),
+        )
+    else:
+        two, more = (
+            tr("{leader} leads, and both voters have the same log."),
+            tr("{leader} leads, and all {count} voters have the same log."),
+        )
+    return (two if len(voters) == 2 else more).format(leader=leader.name, count=len(voters))
 
 
 def _written(beats: list[Beat], cluster: Cluster) -> list[Beat]:
@@ -344,7 +370,7 @@ def _written(beats: list[Beat], cluster: Cluster) -> list[Beat]:
         if beat.kind == "entry.commit":
             beat.facts["is_told"] = beat.facts["index"] in told
         if beat.kind == "elect.again":
-            beat.facts["times"] = _times(beat, beats)
+            beat.facts["text"] = _times(beat, beats)
         if beat.kind in TEXTS and not beat.sentence:
             _write(beat, cluster)
             if beat.reason in reasons:
@@ -364,19 +390,25 @@ def _times(again: Beat, beats: list[Beat]) -> str:
     ]
     since = max((position for position in told if position < again.position), default=0)
     more = sum(since < position <= again.position for position, _ in again.facts["tries"])
-    return "again and again" if more > 1 else "again"
+    return (
+        tr("{node} asks for votes again and again.", node=node)
+        if more > 1
+        else tr("{node} asks for votes again.", node=node)
+    )
 
 
 def _write(beat: Beat, cluster: Cluster) -> None:
     _, sentence, reason = TEXTS[beat.kind]
     facts = beat.facts
+    if len(facts.get("nodes", ())) > 1:
+        sentence = SEVERAL.get(beat.kind, sentence)
     if facts.get("is_alone"):
         sentence = TEXTS["entry.commit"][1] if beat.kind == "entry.can" else sentence
-        reason = "It is the only voter."
-    beat.sentence = sentence.format(**facts)
+        reason = tr("It is the only voter.")
+    beat.sentence = tight(sentence.format(**facts))
     if beat.sentence.startswith("entry"):
         beat.sentence = beat.sentence[0].upper() + beat.sentence[1:]
-    elif beat.sentence[0].islower() and beat.sentence[1:2] in (" ", ","):
+    elif LANGUAGE == "en" and beat.sentence[0].islower() and beat.sentence[1:2] in (" ", ","):
         several = beat.sentence[1] == "," or beat.sentence[2:].startswith("and ")
         beat.sentence = f"Node{'s' * several} {beat.sentence}"  # A node "a" looks like the word "a".
     # A reason that relies on a rule can be false when a rule is off.
@@ -384,4 +416,4 @@ def _write(beat: Beat, cluster: Cluster) -> None:
     if beat.reason or unsure or facts.get("yes") is UNKNOWN:
         return
     if beat.kind != "entry.commit" or facts["is_enough"]:
-        beat.reason = reason.format(**facts).strip()
+        beat.reason = tight(reason.format(**facts).strip())

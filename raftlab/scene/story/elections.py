@@ -11,8 +11,9 @@ from raftlab.core import events as e
 from raftlab.core.log import UNKNOWN
 from raftlab.core.model import LEADER
 from raftlab.core.origin import OWN_RAFT
+from raftlab.language import sentences, tr, tr_count
 from raftlab.scene.reach import config_of, enough, weakest
-from raftlab.scene.story.words import VOTE_REFUSED, listed, one_or_more, subject
+from raftlab.scene.story.words import listed, subject
 from raftlab.view.quorum import count_words, is_quorum, majority, need_words, voters_of
 
 if TYPE_CHECKING:
@@ -21,6 +22,17 @@ if TYPE_CHECKING:
     from raftlab.scene.story.walk import Walk
 
 _NEVER: Final = 1 << 62
+_SPLIT: Final = {
+    "": tr("Each candidate has {yes} of {n} votes. That is too few."),
+    "old": tr("Each candidate has {yes} of {n} old voters' votes. That is too few."),
+    "new": tr("Each candidate has {yes} of {n} new voters' votes. That is too few."),
+}
+_LOST: Final = {
+    "": (tr("{node} has only {yes} of {n} votes."), tr("It needs {need} votes.")),
+    "old": (tr("{node} has only {yes} of {n} old voters' votes."), tr("It needs {need} old voters' votes.")),
+    "new": (tr("{node} has only {yes} of {n} new voters' votes."), tr("It needs {need} new voters' votes.")),
+}
+"""The words for each group of voters that can decide."""
 
 
 class Refusal(Struct, frozen=True):
@@ -76,11 +88,11 @@ class Elections:
     def start(self, event: e.BecameCandidate | e.BecamePreCandidate) -> None:
         """A node asks for votes."""
         name, walk = str(event.node), self.walk
-        cause = "Its timer has run out."
+        cause = tr("Its timer has run out.")
         if event.rule == "take_over":
-            cause = "The leader has asked for this election."
+            cause = tr("The leader has asked for this election.")
         elif event.rule != "ask_first" and walk.cluster.nodes[name].current_term == 1 and not self._had_leader():
-            cause = "There is no leader yet."
+            cause = tr("There is no leader yet.")
         self.end(event)
         is_pre_vote = isinstance(event, e.BecamePreCandidate)
         term, config = walk.cluster.nodes[name].current_term, config_of(walk.cluster, name)
@@ -147,7 +159,10 @@ class Elections:
         if kind == "down.term" and self._leads.get(name) == term:
             kind = "down.quorum"
         sender = self._sender(event)
-        walk.note(kind, node=name, term=term, by=sender, from_by=f" from {sender}" if sender else "")
+        text = tr("{name} hears of term {term} and steps down.", name=name, term=term)
+        if sender:
+            text = tr("{name} hears of term {term} from {sender} and steps down.", name=name, term=term, sender=sender)
+        walk.note(kind, node=name, term=term, by=sender, text=text)
         walk.situation += 1
 
     def _sender(self, event: e.Event) -> str | None:
@@ -165,9 +180,9 @@ class Elections:
         if event.target:
             self.walk.note("transfer", node=event.node, target=event.target)
         else:
-            because = f"{event.node} has given up the transfer."
+            because = tr("{node} has given up the transfer.", node=event.node)
             if event.cause is not None and isinstance(self.walk.timeline.event(event.cause), e.TimerFired):
-                because = f"{event.node} has heard of no new leader within an election timeout."
+                because = tr("{node} has heard of no new leader within an election timeout.", node=event.node)
             self.walk.note("transfer.end", node=event.node, because=because)
 
     # -- at the end of the run ------------------------------------------------------------------------------------
@@ -198,7 +213,11 @@ class Elections:
                     split = election.term
             else:
                 if split and election.term == split + 1 and election is terms[election.term][0]:
-                    election.cause = f"Its {'random ' * self._is_random}timeout has ended first."
+                    election.cause = (
+                        tr("Its random timeout has ended first.")
+                        if self._is_random
+                        else tr("Its timeout has ended first.")
+                    )
                 tries[election.node] = self._alone(election, rivals)
 
     @property
@@ -218,7 +237,7 @@ class Elections:
 
     def _note(self, kind: str, position: int, election: Election, **facts: Any) -> Beat:
         shared = {
-            "node": election.node, "term": election.term, "cause": election.cause,
+            "node": election.node, "term": election.term,
             "needs": need_words(election.config), "is_alone": len(voters_of(election.config)) == 1,
         }  # fmt: skip
         return self.walk.note(kind, position, **{**shared, **facts})
@@ -251,24 +270,38 @@ class Elections:
         self._note("elect.two", start, first, who=listed(sorted(it.node for it in group)), candidates=counted)
         with_votes = [it for it in group if len(it.yes) > 1][:2]
         if with_votes:
-            text = " ".join(
-                f"{listed(it.yes[1:])} {one_or_more(it.yes[1:], 'votes', 'vote')} for {it.node}." for it in with_votes
+            text = sentences(
+                *(
+                    tr_count(
+                        "{nodes} votes for {node}.",
+                        "{nodes} vote for {node}.",
+                        len(it.yes) - 1,
+                        nodes=listed(it.yes[1:]),
+                        node=it.node,
+                    )
+                    for it in with_votes
+                )
             )
             self._note("elect.pair", end, first, text=text, candidates=counted)
         if end + 1 == len(self.walk.timeline):
             return  # the run ends here, so nobody knows the result yet
         if len({weakest(it.config, it.yes) for it in group}) == 1:
-            wait = "After a timeout, the candidates can ask again in a new term."
+            wait = tr("After a timeout, the candidates can ask again in a new term.")
             if self._is_random:
-                wait = "Each node waits for a random time. The first one asks in a new term."
-            self._note("elect.split", end + 1, first, **_count(first), candidates=counted, wait=wait)
+                wait = tr("Each node waits for a random time. The first one asks in a new term.")
+            yes, n, title = weakest(first.config, first.yes)
+            text = _SPLIT[title].format(yes=yes, n=n)
+            self._note("elect.split", end + 1, first, text=text, candidates=counted, wait=wait)
         else:
             self._lost(end + 1, max(group, key=lambda it: len(it.yes)))
 
     def _alone(self, election: Election, rivals: list[Election]) -> Beat:
         """One candidate, or the winner among several."""
-        too = ", too" if any(it.position < election.position for it in rivals) else ""
-        start = self._note("elect.start", election.position, election, too=too)
+        text, needs = tr("{node} asks the others for their votes.", node=election.node), need_words(election.config)
+        if any(it.position < election.position for it in rivals):
+            text = tr("{node} asks the others for their votes, too.", node=election.node)
+        because = sentences(election.cause, tr("{node} needs {needs} votes.", node=election.node, needs=needs))
+        start = self._note("elect.start", election.position, election, text=text, because=because)
         # In a race, the winner's votes say already who has voted.
         won = max((rival.won for rival in rivals), default=0)
         names = [rival.node for rival in rivals]
@@ -288,25 +321,21 @@ class Elections:
         return start
 
     def _lost(self, position: int, election: Election) -> None:
-        self._note("elect.lost", position, election, **_count(election), voters=election.yes)
+        yes, n, group = weakest(election.config, election.yes)
+        text, needs = (it.format(node=election.node, yes=yes, n=n, need=majority(n)) for it in _LOST[group])
+        because = sentences(needs, tr("After a timeout, it can ask again in a new term."))
+        self._note("elect.lost", position, election, text=text, because=because, voters=election.yes)
 
     def _refusals(self, election: Election, no: list[Refusal]) -> None:
         """Note the refusals, one beat for each reason. A winner's refusals matter only if they tell about logs."""
         for reason in dict.fromkeys(it.reason for it in no):
-            if reason not in VOTE_REFUSED or (election.won and reason in ("voted", "term")):
+            if election.won and reason in ("voted", "term"):
                 continue
             same = [it for it in no if it.reason == reason]
             who = [it.node for it in same]
             position = max(it.position for it in same)
-            one = len(who) == 1
-            forms = {
-                "they": "It" if one else "They", "have": "has" if one else "have", "are": "is" if one else "are",
-                "s": "s" if one else "", "its": "its" if one else "their", "who": listed(who), "node": election.node,
-                "term": election.term,
-            }  # fmt: skip
-            because = (same[0].logs if one else "") or VOTE_REFUSED[reason].format(**forms)
-            es = "es" if one else ""
-            self._note("elect.no", position, election, who=listed(who), nodes=who, es=es, because=because)
+            if because := (same[0].logs if len(who) == 1 else "") or _why_refused(reason, who, election):
+                self._note("elect.no", position, election, **subject(who), because=because)
 
 
 def _compare(voter: Node, candidate: Node) -> str:
@@ -315,14 +344,54 @@ def _compare(voter: Node, candidate: Node) -> str:
     if log.last_index is UNKNOWN or other.last_index is UNKNOWN:
         return ""
     if not other.last_index:
-        return f"{voter.name} has entry {log.last_index}, and {candidate.name}'s log is empty."
+        return tr(
+            "{voter} has entry {last_index}, and {candidate}'s log is empty.",
+            voter=voter.name,
+            last_index=log.last_index,
+            candidate=candidate.name,
+        )
     if log.last_term != other.last_term:
-        ends = f"{voter.name}'s last entry is from term {log.last_term}."
-        return f"{ends} {candidate.name}'s last entry is from term {other.last_term}."
-    return f"{voter.name}'s log ends with entry {log.last_index}, {candidate.name}'s with entry {other.last_index}."
+        return tr(
+            "{voter}'s last entry is from term {last_term}. {candidate}'s last entry is from term {other_last_term}.",
+            voter=voter.name,
+            last_term=log.last_term,
+            candidate=candidate.name,
+            other_last_term=other.last_term,
+        )
+    return tr(
+        "{voter}'s log ends with entry {last_index}, {candidate}'s with entry {other_last_index}.",
+        voter=voter.name,
+        last_index=log.last_index,
+        candidate=candidate.name,
+        other_last_index=other.last_index,
+    )
 
 
-def _count(election: Election) -> dict[str, Any]:
-    """Count the votes in the group that decides."""
-    yes, n, group = weakest(election.config, election.yes)
-    return {"yes": yes, "n": n, "group": group and f"{group}voters' ", "need": majority(n)}
+def _why_refused(reason: str, who: list[str], election: Election) -> str:
+    """Say why some nodes refuse to vote. An unknown reason gives ""."""
+    count = len(who)
+    return {
+        "voted": tr_count(
+            "It has already voted in term {term}.", "They have already voted in term {term}.", count, term=election.term
+        ),
+        "log": tr_count(
+            "It has a newer log than {node}.", "They have a newer log than {node}.", count, node=election.node
+        ),
+        "term": tr_count("It is in a higher term.", "They are in a higher term.", count),
+        "lease": tr_count(
+            "It heard from the leader a short time ago.", "They heard from the leader a short time ago.", count
+        ),
+        "leads": tr_count(
+            "{nodes} leads and ignores vote requests.",
+            "{nodes} lead and ignore vote requests.",
+            count,
+            nodes=listed(who),
+        ),
+        "restarted": tr("Perhaps the old leader still runs."),
+        "learner": tr_count(
+            "In its own log, {nodes} has no vote yet.",
+            "In their own log, {nodes} have no vote yet.",
+            count,
+            nodes=listed(who),
+        ),
+    }.get(reason, "")

@@ -9,7 +9,8 @@ from raftlab.core import messages as m
 from raftlab.core.log import UNKNOWN
 from raftlab.core.model import LEADER
 from raftlab.core.origin import OWN_RAFT
-from raftlab.scene.reach import config_of, enough, reached, runs, weakest
+from raftlab.language import sentences, tr, tr_count
+from raftlab.scene.reach import config_of, enough, reached, runs, share_of, weakest
 from raftlab.scene.story.words import entry_name, listed, subject
 from raftlab.view.quorum import count_words, is_quorum, need_words, voters_of
 
@@ -63,22 +64,23 @@ class Entries:
         near, config = reached(walk.cluster, name), config_of(walk.cluster, name)
         if is_quorum(config, near):
             return
-        reach, n, group = weakest(config, near)
         last = walk.beats[-1] if walk.beats else None
         if last is not None and last.kind == "entry.wait" and last.facts["node"] == name:
-            count = last.facts["count"] + 1
-            what = f"{last.facts['first']} and {entry_name(entry)}" if count == 2 else f"{count} entries"
-            last.facts.update(count=count, it="them", what=what)
+            last.facts["entries"].append(entry)
+            last.facts.update(_wait_words(name, last.facts["entries"], near, config))
             last.position, last.at_us = walk.position, walk.now_us
         elif not walk.has("entry.wait", node=name, situation=walk.situation):
             others = [other for other in near if other != name]
-            what = entry_name(entry)
+            words = _wait_words(name, [entry], near, config)
             walk.note(
-                "entry.wait", node=name, what=what, first=what, it="it", count=1, nodes=others,
-                only=f"only {listed(others)}" if others else "nobody",
-                reach=reach, n=n, group=f"{group}voters" if group or config.learners else "nodes",
-                are="is" if reach == 1 else "are", situation=walk.situation, index=entry.index,
-            )  # fmt: skip
+                "entry.wait",
+                node=name,
+                entries=[entry],
+                nodes=others,
+                situation=walk.situation,
+                index=entry.index,
+                **words,
+            )
 
     def _catch_up(self, node: Node) -> None:
         """A node that was away has all entries of its leader again."""
@@ -99,11 +101,10 @@ class Entries:
         if beats:
             _add_node(beats[0], node.name, walk.position)
             beats[0].facts["counts"][node.name] = count
-            beats[0].facts["what"] = "their missing entries"
         else:
             walk.note(
-                "log.catchup", node=leader.name, who=node.name, nodes=[node.name], s="s", start=start,
-                what=f"its {count} missing entries", counts={node.name: count}, index=node.log.last_index,
+                "log.catchup", node=leader.name, who=node.name, nodes=[node.name], start=start,
+                count=count, counts={node.name: count}, index=node.log.last_index,
             )  # fmt: skip
 
     def commit(self, event: e.CommitAdvanced) -> None:
@@ -142,28 +143,36 @@ class Entries:
         if not walk.has("entry.commit"):
             if is_own and not walk.has("entry.wait", index=entry.index) and others:
                 walk.note("entry.send", stored_at, **facts)
-                itself = f"{leader.name} counts itself, too. " if leader.name in have else ""
-                walk.note("entry.yes", walk.position - 1, **facts, **subject(others), itself=itself)
-            because = f"{facts['copies']} nodes have confirmed this new entry, so it is safe."
+                itself = tr("{leader} counts itself, too.", leader=leader.name) if leader.name in have else ""
+                because = sentences(itself, tr("{needs} nodes are a majority.", needs=facts["needs"]))
+                walk.note("entry.yes", walk.position - 1, **facts, **subject(others), because=because)
+            because = tr("{copies} nodes have confirmed this new entry, so it is safe.", copies=facts["copies"])
             if not is_own:  # copies of an older entry don't count by themselves (5.4.2)
-                because = f"{leader.name} commits an entry of term {leader.current_term}, and all entries before it."
+                because = tr(
+                    "{leader} commits an entry of term {current_term}, and all entries before it.",
+                    leader=leader.name,
+                    current_term=leader.current_term,
+                )
             walk.note("entry.commit", **facts, because=because)
             self._told_in, self._more = walk.situation, None
         elif self._told_in != walk.situation and is_own:
-            because = f"{facts['needs']} nodes are enough to commit {facts['what']}."
+            because = tr("{needs} nodes are enough to commit {what}.", needs=facts["needs"], what=facts["what"])
             if config.outgoing:
-                because = "A majority of the old voters and a majority of the new voters have it."
+                because = tr("A majority of the old voters and a majority of the new voters have it.")
             # A recording does not always say who has confirmed an entry.
-            to = listed(others or ["A majority"])
-            s = "" if len(others) > 1 else "s"
-            walk.note("entry.can", **facts, nodes=others, to=to, s=s, because=because)
+            confirm = tr_count("{nodes} confirms it.", "{nodes} confirm it.", len(others), nodes=listed(others))
+            sends = tr("{leader} sends {entries}.", leader=leader.name, entries=entry_name(entry))
+            text = sentences(sends, confirm if others else tr("A majority confirms it."))
+            walk.note("entry.can", **facts, nodes=others, text=text, because=because)
             self._told_in, self._more = walk.situation, None
         elif self._more is not None:
             count = self._more.facts["count"] + 1
-            self._more.facts.update(count=count, follow=f"{count} more entries follow", index=entry.index)
+            self._more.facts.update(
+                count=count, text=tr("{count} more entries follow in the same way.", count=count), index=entry.index
+            )
             self._more.position, self._more.at_us = walk.position, walk.now_us
         else:
-            self._more = walk.note("entry.more", count=1, follow="One more entry follows", **facts)
+            self._more = walk.note("entry.more", count=1, text=tr("One more entry follows in the same way."), **facts)
 
     def progress(self, event: e.ProgressChanged) -> None:
         """An entry of an older term is on a majority, but its leader can't commit it (5.4.2, Figure 8)."""
@@ -195,11 +204,17 @@ class Entries:
                     "entry.copy", stored_at, node=leader.name, to=event.peer, nodes=[event.peer],
                     what=entry_name(entry), index=index, term=leader.current_term,
                 )  # fmt: skip
-            first = f"{leader.name} first needs a majority for an entry of its own term."
-            because = f"Entry {index} is from term {entry.term}. {first}"
+            first = tr("{leader} first needs a majority for an entry of its own term.", leader=leader.name)
+            because = sentences(tr("Entry {index} is from term {term}.", index=index, term=entry.term), first)
             if self._can_be_replaced(entry, config):
-                ours = f"{leader.name} leads term {leader.current_term}"
-                because = f"{ours}, but entry {index} is from term {entry.term}. It can still be replaced."
+                because = tr(
+                    "{leader} leads term {current_term}, but entry {index} is from term {term}. "
+                    "It can still be replaced.",
+                    leader=leader.name,
+                    current_term=leader.current_term,
+                    index=index,
+                    term=entry.term,
+                )
             walk.note(
                 "entry.old", node=leader.name, index=index, copies=count_words(config, have), voters=have,
                 term=leader.current_term, old=entry.term, because=because,
@@ -230,23 +245,23 @@ class Entries:
         if deleted and not lost:
             return
         if not lost:
-            what = f"its entries from {event.from_index} on"
+            what = tr("its entries from {from_index} on", from_index=event.from_index)
         elif len(lost) > 2:
-            what = f"{len(lost)} entries"
+            what = tr("{count} entries", count=len(lost))
         else:
-            what = " and ".join(map(entry_name, lost))
+            what = listed([entry_name(it) for it in lost])
         walk.returned.add(name)
         beats = [beat for beat in walk.beats[-4:] if beat.kind == "log.drop" and beat.facts["what"] == what]
         if beats:
             _add_node(beats[0], name, walk.position)
             return
-        it = "It was" if len(lost) == 1 else "They were"
-        was = f"{it} never committed."
+        was = tr_count("It was never committed.", "They were never committed.", len(lost))
         if any(walk.commits.has(entry.index, entry.term) for entry in lost):
-            was = f"But a leader had committed {'it' if len(lost) == 1 else 'them'}."
-        leader = walk.cluster.nodes[name].leader or getattr(walk.cluster.leader(), "name", "the new leader")
+            was = tr_count("But a leader had committed it.", "But a leader had committed them.", len(lost))
+        leader = walk.cluster.nodes[name].leader or getattr(walk.cluster.leader(), "name", tr("the new leader"))
+        because = sentences(was, tr("{leader} leads, and its log is different there.", leader=leader))
         walk.note(
-            "log.drop", who=name, nodes=[name], s="s", what=what, was=was, node=leader, start=walk.position,
+            "log.drop", who=name, nodes=[name], what=what, because=because, node=leader, start=walk.position,
             index=event.from_index, lost=[(entry.index, entry.term, entry.text) for entry in lost],
         )  # fmt: skip
 
@@ -266,6 +281,33 @@ class Entries:
     def install_snapshot(self, event: e.SnapshotInstalled) -> None:
         """A follower goes on from a snapshot."""
         self.walk.note("snap.have", node=event.node, index=event.index)
+
+
+def _wait_words(leader: str, entries: list[Entry], near: list[str], config: Config) -> dict[str, Any]:
+    """Say that a leader reaches too few nodes to commit its entries."""
+    what = tr("{count} entries", count=len(entries)) if len(entries) > 2 else listed([entry_name(it) for it in entries])
+    text = tr("{leader} sends {what}, but nobody can answer.", leader=leader, what=what)
+    if others := [name for name in near if name != leader]:
+        text = tr("{leader} sends {what}, but only {nodes} can answer.", leader=leader, what=what, nodes=listed(others))
+    count, n, group = weakest(config, near)
+    share = share_of(count, n, group or ("voters" if config.learners else "nodes"))
+    if len(entries) == 1:
+        because = tr_count(
+            "{share} is not a majority, so {leader} can't commit it.",
+            "{share} are not a majority, so {leader} can't commit it.",
+            count,
+            share=share,
+            leader=leader,
+        )
+    else:
+        because = tr_count(
+            "{share} is not a majority, so {leader} can't commit them.",
+            "{share} are not a majority, so {leader} can't commit them.",
+            count,
+            share=share,
+            leader=leader,
+        )
+    return {"text": text, "because": because}
 
 
 def _matches(match_index: int, index: int) -> bool:

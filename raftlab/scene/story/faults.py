@@ -9,8 +9,10 @@ from raftlab.core import events as e
 from raftlab.core.log import UNKNOWN
 from raftlab.core.model import LEADER
 from raftlab.core.times import format_span
-from raftlab.scene.reach import config_of, members, reached, runs, sides, weakest
-from raftlab.scene.story.words import listed, one_or_more
+from raftlab.core.widths import cells
+from raftlab.language import sentences, tr, tr_count
+from raftlab.scene.reach import config_of, members, reached, runs, share_of, sides, weakest
+from raftlab.scene.story.words import listed
 from raftlab.view.quorum import configuration, count_words, is_quorum, majority, voters_of
 
 if TYPE_CHECKING:
@@ -18,17 +20,37 @@ if TYPE_CHECKING:
     from raftlab.core.settings import LinkModel
     from raftlab.scene.story.walk import Walk
 
-_DONE_TO_NODES: Final = (
-    (e.NodeCrashed, "crashes", "crash"),
-    (e.NodePaused, "pauses", "pause"),
-    (e.NodeRemoved, "is switched off", "are switched off"),
-    (e.NodeRestarted, "restarts", "restart"),
-    (e.NodeResumed, "runs again", "run again"),
-)
-_FIRST_START: Final[dict[type[e.Event], tuple[str, str]]] = {
-    e.NodeCrashed: ("has not started yet", "have not started yet"),
-    e.NodeRestarted: ("starts", "start"),
+_DONE_TO_NODES: Final = (e.NodeCrashed, e.NodePaused, e.NodeRemoved, e.NodeRestarted, e.NodeResumed)
+_TO_LEADER: Final = {
+    e.NodeCrashed: tr("Leader {node} crashes."),
+    e.NodePaused: tr("Leader {node} pauses."),
+    e.NodeRemoved: tr("Leader {node} is switched off."),
+    e.NodeRestarted: tr("Leader {node} restarts."),
+    e.NodeResumed: tr("Leader {node} runs again."),
 }
+_ON_LINKS: Final = {
+    "cut": (
+        tr("All messages from {sources} to {targets} are lost now."),
+        tr("All messages between {sources} are lost now."),
+        tr("All messages on {count} links are lost now."),
+    ),
+    "loss": (
+        tr("Now {value:g}% of the messages from {sources} to {targets} get lost."),
+        tr("Now {value:g}% of the messages between {sources} get lost."),
+        tr("Now {value:g}% of the messages on {count} links get lost."),
+    ),
+    "no-loss": (
+        tr("Messages from {sources} to {targets} no longer get lost."),
+        tr("Messages between {sources} no longer get lost."),
+        tr("Messages on {count} links no longer get lost."),
+    ),
+    "latency": (
+        tr("Messages from {sources} to {targets} take {value:g} ms now."),
+        tr("Messages between {sources} take {value:g} ms now."),
+        tr("Messages on {count} links take {value:g} ms now."),
+    ),
+}
+"""The sentences for one direction, for both directions, and for any other links."""
 _BACK: Final = (e.NodeRestarted, e.NodeResumed)
 _SETTINGS: Final = {"pre_vote": "PreVote", "check_quorum": "CheckQuorum"}
 
@@ -42,7 +64,7 @@ class Faults:
         self._first = self._last = 0
         self._config = configuration(walk.cluster)
         self._unstarted = {name for name, node in walk.cluster.nodes.items() if node.never_ran}
-        kinds = (*(kind for kind, _, _ in _DONE_TO_NODES), e.ClockChanged, e.DiskChanged)
+        kinds = (*_DONE_TO_NODES, e.ClockChanged, e.DiskChanged)
         self.handlers: dict[type[e.Event], Any] = {
             **dict.fromkeys(kinds, self.collect),
             e.ParameterSet: self.parameter,
@@ -93,9 +115,9 @@ class Faults:
         said += self._machines(now)
         if not said:
             return
-        text = ". ".join(said) + "."
-        if len(text) > 57 and len(said) > 1:
-            text, because = ". ".join(said[:-1]) + ".", said[-1] + "."
+        text = sentences(*said)
+        if cells(text) > 57 and len(said) > 1:
+            text, because = sentences(*said[:-1]), said[-1]
         who = [str(event.node) for event, _ in now if event.node and not isinstance(event, e.LinkChanged)]
         back = not links and all(isinstance(event, _BACK) for event, _ in now)
         self.walk.deeds.append(self._first)
@@ -107,27 +129,41 @@ class Faults:
     def _nodes(self, now: list[tuple[e.Event, Role | None]]) -> tuple[list[str], str]:
         """Say what happened to nodes, and what it means for the majority."""
         cluster, said, because = self.walk.cluster, [], ""
-        for kind, one, more in _DONE_TO_NODES:
+        for kind in _DONE_TO_NODES:
             hit = {event.node for event, _ in now if isinstance(event, kind)}
             who = [name for name in cluster.nodes if name in hit]
-            if kind in _FIRST_START and (new := [name for name in who if name in self._unstarted]):
-                said.append(f"{listed(new)} {one_or_more(new, *_FIRST_START[kind])}")
+            if kind in (e.NodeCrashed, e.NodeRestarted) and (new := [name for name in who if name in self._unstarted]):
+                said.append(_first_start(kind, new))
                 who = [name for name in who if name not in new]
                 self._unstarted -= hit if kind is e.NodeRestarted else set()
             if not who:
                 continue
             led = any(role is LEADER for event, role in now if isinstance(event, kind))
-            title = "Leader " if led and len(who) == 1 and "leader" not in who[0] else ""
-            said.append(f"{title}{listed(who)} {one_or_more(who, one, more)}")
+            is_titled = led and len(who) == 1 and "leader" not in who[0]
+            said.append(_TO_LEADER[kind].format(node=who[0]) if is_titled else _done_to(kind, who))
             if kind in _BACK:
-                disk = f"{one_or_more(who, 'It reads its', 'Each reads its')} term, vote and log from its disk."
+                disk = tr_count(
+                    "It reads its term, vote and log from its disk.",
+                    "Each reads its term, vote and log from its disk.",
+                    len(who),
+                )
                 if "forget-vote-at-restart" in cluster.off:
-                    disk = f"{one_or_more(who, 'It', 'Each')} reads its term and log from its disk, but not its vote."
+                    disk = tr_count(
+                        "It reads its term and log from its disk, but not its vote.",
+                        "Each reads its term and log from its disk, but not its vote.",
+                        len(who),
+                    )
                 because = because or (disk if kind is e.NodeRestarted else "")
             elif kind is e.NodeRemoved and (needed := [name for name in who if name in self.walk.voters]):
-                because = f"{listed(needed)} {one_or_more(needed, 'is still a voter', 'are still voters')}."
+                because = tr_count(
+                    "{nodes} is still a voter.", "{nodes} are still voters.", len(needed), nodes=listed(needed)
+                )
             elif kind is e.NodeRemoved or not set(who) & set(voters_of(self._config)):
-                because = f"{one_or_more(who, 'It has', 'They have')} no vote, so the majority stays the same."
+                because = tr_count(
+                    "It has no vote, so the majority stays the same.",
+                    "They have no vote, so the majority stays the same.",
+                    len(who),
+                )
             else:
                 because = _who_is_left(cluster, self._config, any(isinstance(event, _BACK) for event, _ in now))
         return said, _lost_entries([event for event, _ in now if isinstance(event, e.NodeCrashed)]) or because
@@ -139,7 +175,7 @@ class Faults:
         parts = sides(cluster)
         if not any(link.cut for ways in cluster.links.values() for link in ways.values()):
             all_run = all(runs(cluster, name) for name in cluster.nodes)
-            return "All nodes reach each other again" if all_run else "The network works again", ""
+            return tr("All nodes reach each other again.") if all_run else tr("The network works again."), ""
         if not any(event.cut for event in links):
             return _repaired(cluster, links), ""
         others = parts[-1]
@@ -147,7 +183,7 @@ class Faults:
         if away and (len(parts) == 2 or all(len(part) == 1 for part in parts[:-1])):
             return self._cut_off(away, others)
         if len(parts) > 2:
-            return f"The network is in {len(parts)} parts", ""
+            return tr("The network is in {count} parts.", count=len(parts)), ""
         return self._some_links(links)
 
     def _cut_off(self, away: list[str], rest: list[str]) -> tuple[str, str]:
@@ -155,18 +191,28 @@ class Faults:
         cluster = self.walk.cluster
         voters = voters_of(configuration(self.walk.timeline.state(self._first), rest))  # this side's list at the cut
         away = [name for name in away if runs(cluster, name)] or away
-        text = f"{listed(away)} {one_or_more(away, 'is', 'are')} cut off from the others"
+        text = tr_count(
+            "{nodes} is cut off from the others.", "{nodes} are cut off from the others.", len(away), nodes=listed(away)
+        )
         leaders = [name for name in away if cluster.nodes[name].role is LEADER]
         if leaders:
             config, near = config_of(cluster, leaders[0]), reached(cluster, leaders[0])
             end = _is_enough(is_quorum(config, near))
-            noun = "voters" if config.learners else "nodes"
-            return text, f"Leader {leaders[0]} has {count_words(config, near)} {noun} on its side. {end}"
+            leader, count = leaders[0], count_words(config, near)
+            side = tr("Leader {leader} has {count} nodes on its side.", leader=leader, count=count)
+            if config.learners:
+                side = tr("Leader {leader} has {count} voters on its side.", leader=leader, count=count)
+            return text, sentences(side, end)
         good = [name for name in voters if name in rest and runs(cluster, name)]
         end = _is_enough(len(good) >= majority(len(voters)))
         joint = any(node.config is not UNKNOWN and node.config.outgoing for node in cluster.nodes.values())
-        verb = one_or_more(good, "runs", "run")
-        return text, "" if joint else f"On the other side, {len(good)} of {len(voters)} voters {verb}. {end}"
+        side = tr_count(
+            "On the other side, {count} of {total} voters runs.",
+            "On the other side, {count} of {total} voters run.",
+            len(good),
+            total=len(voters),
+        )
+        return text, "" if joint else sentences(side, end)
 
     def _some_links(self, links: list[e.LinkChanged]) -> tuple[str, str]:
         """Some links are cut, but all nodes still reach each other through others."""
@@ -175,19 +221,19 @@ class Faults:
         sources, targets = (list(dict.fromkeys(ends)) for ends in zip(*new, strict=True))
         if len(sources) == 1 or len(targets) == 1:
             one_way = not any(cluster.is_cut(target, source) for source, target in new)
-            reason = "The other direction still works." if one_way else ""
-            return f"{listed(sources)} can't reach {listed(targets)} any more", reason
+            reason = tr("The other direction still works.") if one_way else ""
+            return tr("{nodes} can't reach {others} any more.", nodes=listed(sources), others=listed(targets)), reason
         live = [name for name in cluster.nodes if runs(cluster, name)]
         near = {name: [it for it in live if it != name and not cluster.is_cut(name, it)] for name in live}
         most, n = max(map(len, near.values()), default=0), len(members(cluster))
         best = [name for name in live if len(near[name]) == most]
         if len(best) == len(live):
-            return f"Now each node reaches only {most} others", f"With itself, that is {most + 1} of {n} nodes."
+            return tr("Now each node reaches only {most} others.", most=most), tr(
+                "With itself, that is {most} of {total} nodes.", most=most + 1, total=n
+            )
         if len(best) < len(live) / 2:
-            whom = listed(near[best[0]]) if len(best) == 1 and most < 4 else f"{most} other nodes"
-            whom = "all nodes" if most == n - 1 else whom
-            return f"Now only {listed(best)} {one_or_more(best, 'reaches', 'reach')} {whom}", ""
-        return f"All messages {_way(new)} are lost now", ""
+            return _only(best, near[best[0]], n), ""
+        return _on_links(new, "cut"), ""
 
     def _machines(self, now: list[tuple[e.Event, Role | None]]) -> list[str]:
         """Say what happened to clocks, disks and settings."""
@@ -195,53 +241,104 @@ class Faults:
         for event, _ in now:
             if isinstance(event, e.DiskChanged) and event.model and event.model.fsync_us:
                 disks.setdefault(event.model.fsync_us, []).append(str(event.node))
-        said = [f"An fsync takes {format_span(us)} on {listed(who)} now" for us, who in disks.items()]
+        said = [
+            tr("An fsync takes {time} on {nodes} now.", time=format_span(us), nodes=listed(who))
+            for us, who in disks.items()
+        ]
         on = [_SETTINGS.get(it.name, it.name) for it, _ in now if isinstance(it, e.ParameterSet) and it.value is True]
         for event, _ in now:
             if isinstance(event, e.ClockChanged):
-                said.append(f"{event.node}'s clock runs {event.rate_ppm / 1e6:g} times as fast")
+                said.append(
+                    tr("{node}'s clock runs {rate:g} times as fast.", node=event.node, rate=event.rate_ppm / 1000000.0)
+                )
             elif isinstance(event, e.DiskChanged) and event.stalled_us > event.at_us:
-                said.append(f"{event.node}'s disk hangs for {(event.stalled_us - event.at_us) / 1e6:g} s")
+                said.append(
+                    tr(
+                        "{node}'s disk hangs for {seconds:g} s.",
+                        node=event.node,
+                        seconds=(event.stalled_us - event.at_us) / 1000000.0,
+                    )
+                )
             elif isinstance(event, e.ParameterSet) and event.name.startswith("election_timeout"):
                 parameters = self.walk.cluster.parameters
-                ends = sorted({parameters.election_timeout_min_us, parameters.election_timeout_max_us})
-                text = f"The election timeout is {' to '.join(map(format_span, ends))} now"
+                shortest = format_span(parameters.election_timeout_min_us)
+                longest = format_span(parameters.election_timeout_max_us)
+                text = tr("The election timeout is {shortest} now.", shortest=shortest)
+                if shortest != longest:
+                    text = tr(
+                        "The election timeout is {shortest} to {longest} now.", shortest=shortest, longest=longest
+                    )
                 said += [] if text in said else [text]
             elif isinstance(event, e.ParameterSet) and event.value is not True:
                 name = event.name.removesuffix("_us").replace("_", "-")
                 value = f"{int(event.value) / 1000:g} ms" if event.name.endswith("_us") else event.value
-                said.append(f"`{name}` is {value} now")
-        return [*said, f"The cluster now uses {listed(on)}"] if on else said
+                said.append(tr("`{name}` is {value} now.", name=name, value=value))
+        return [*said, tr("The cluster now uses {settings}.", settings=listed(on))] if on else said
 
     def _note_slow(self, event: e.LinkChanged, before: LinkModel) -> None:
         """Links that change in the same way at one time are one beat."""
         model = event.model or before
         if model.loss_ppm != before.loss_ppm:
-            what = f"Now {model.loss_ppm / 10_000:g}% of the messages {{}} get lost."
-            what = what if model.loss_ppm else "Messages {} no longer get lost."
+            what = ("loss" if model.loss_ppm else "no-loss", model.loss_ppm / 10_000)
         elif model.latency_us != before.latency_us:
-            what = f"Messages {{}} take {model.latency_us / 1000:g} ms now."
+            what = ("latency", model.latency_us / 1000)
         else:
             return
         last = self.walk.beats[-1] if self.walk.beats else None
         if last is None or last.at_us != event.at_us or last.facts.get("what") != what:
             last = self.walk.note("link", what=what, links=[])
         last.facts["links"].append((event.source, event.target))
-        last.facts["text"] = what.format(_way(last.facts["links"]))
+        last.facts["text"] = _on_links(last.facts["links"], *what)
 
 
-def _way(links: list[tuple[str, str]]) -> str:
-    """Return "from n1 to n2", "between n1 and n2", or for other links how many they are."""
-    sources, targets = (list(dict.fromkeys(ends)) for ends in zip(*links, strict=True))
-    if len(sources) == 1 or len(targets) == 1:
-        return f"from {listed(sources)} to {listed(targets)}"
-    return (
-        f"between {listed(sources)}" if set(sources) == set(targets) and len(links) == 2 else f"on {len(links)} links"
+def _done_to(kind: type[e.Event], who: list[str]) -> str:
+    nodes, count = listed(who), len(who)
+    return {
+        e.NodeCrashed: tr_count("{nodes} crashes.", "{nodes} crash.", count, nodes=nodes),
+        e.NodePaused: tr_count("{nodes} pauses.", "{nodes} pause.", count, nodes=nodes),
+        e.NodeRemoved: tr_count("{nodes} is switched off.", "{nodes} are switched off.", count, nodes=nodes),
+        e.NodeRestarted: tr_count("{nodes} restarts.", "{nodes} restart.", count, nodes=nodes),
+        e.NodeResumed: tr_count("{nodes} runs again.", "{nodes} run again.", count, nodes=nodes),
+    }[kind]
+
+
+def _first_start(kind: type[e.Event], who: list[str]) -> str:
+    if kind is e.NodeCrashed:
+        return tr_count("{nodes} has not started yet.", "{nodes} have not started yet.", len(who), nodes=listed(who))
+    return tr_count("{nodes} starts.", "{nodes} start.", len(who), nodes=listed(who))
+
+
+def _only(best: list[str], near: list[str], total: int) -> str:
+    """Say which nodes reach more nodes than the others do. The first one reaches those in `near`."""
+    nodes, most = listed(best), len(near)
+    if most == total - 1:
+        return tr_count(
+            "Now only {nodes} reaches all nodes.", "Now only {nodes} reach all nodes.", len(best), nodes=nodes
+        )
+    if len(best) == 1 and most < 4:
+        return tr("Now only {nodes} reaches {others}.", nodes=nodes, others=listed(near))
+    return tr_count(
+        "Now only {nodes} reaches {most} other nodes.",
+        "Now only {nodes} reach {most} other nodes.",
+        len(best),
+        nodes=nodes,
+        most=most,
     )
 
 
+def _on_links(links: list[tuple[str, str]], change: str, value: float = 0) -> str:
+    """Say what happens to the messages on some links."""
+    sources, targets = (list(dict.fromkeys(ends)) for ends in zip(*links, strict=True))
+    one_way, both_ways, text = _ON_LINKS[change]
+    if len(sources) == 1 or len(targets) == 1:
+        text = one_way
+    elif set(sources) == set(targets) and len(links) == 2:
+        text = both_ways
+    return text.format(sources=listed(sources), targets=listed(targets), count=len(links), value=value)
+
+
 def _is_enough(enough: bool) -> str:
-    return "That is a majority." if enough else "That is not a majority."
+    return tr("That is a majority.") if enough else tr("That is not a majority.")
 
 
 def _cuts(event: e.LinkChanged, name: str, others: list[str]) -> bool:
@@ -256,8 +353,8 @@ def _repaired(cluster: Cluster, links: list[e.LinkChanged]) -> str:
     name = next((event.source for event in links if event.source in common), None)
     targets = sorted({event.target for event in links if event.source == name and runs(cluster, event.target)})
     if name is None or not runs(cluster, name) or not targets:
-        return "Some links work again"
-    return f"{name} reaches {listed(targets)} again"
+        return tr("Some links work again.")
+    return tr("{name} reaches {others} again.", name=name, others=listed(targets))
 
 
 def _lost_entries(crashes: list[e.NodeCrashed]) -> str:
@@ -267,36 +364,56 @@ def _lost_entries(crashes: list[e.NodeCrashed]) -> str:
         return ""
     torn = [event for event in lost if event.torn]
     names = [str(event.node) for event in torn or lost]
-    why = "even entries that were already on disk" if torn else "because they were not on disk yet"
-    return f"{listed(names)} {one_or_more(names, 'loses its', 'lose their')} newest entries, {why}."
+    if torn:
+        return tr_count(
+            "{nodes} loses its newest entries, even entries that were already on disk.",
+            "{nodes} lose their newest entries, even entries that were already on disk.",
+            len(names),
+            nodes=listed(names),
+        )
+    return tr_count(
+        "{nodes} loses its newest entries, because they were not on disk yet.",
+        "{nodes} lose their newest entries, because they were not on disk yet.",
+        len(names),
+        nodes=listed(names),
+    )
 
 
 def _who_is_left(cluster: Cluster, config: Config, more: bool) -> str:
     """Say how many voters run after a crash, and whether they are a majority. `more`: others have just restarted."""
     live = [name for name in voters_of(config) if runs(cluster, name)]
     if not live:
-        return "No voter runs any more."
+        return tr("No voter runs any more.")
     parts = sides(cluster, only_running=True)
     works = any(is_quorum(config, part) for part in parts)
     for part in parts:
         own = configuration(cluster, part)  # a part can have missed a membership change
         if not works and is_quorum(own, part):
             who = [name for name in part if name in voters_of(own)]
-            known = f"{listed(who)} {one_or_more(who, 'uses', 'use')} another list of voters: {listed(voters_of(own))}."
-            return f"{known} {count_words(own, who)} nodes are a majority."
+            known = tr_count(
+                "{nodes} uses another list of voters: {voters}.",
+                "{nodes} use another list of voters: {voters}.",
+                len(who),
+                nodes=listed(who),
+                voters=listed(voters_of(own)),
+            )
+            return sentences(known, tr("{count} nodes are a majority.", count=count_words(own, who)))
     left, n, group = weakest(config, live)
-    noun = f"{group}voters" if group or config.learners else "nodes"
-    verb = "runs" if left == 1 else "run"
-    verb = f"{verb} now" if more else f"still {verb}"
+    share = share_of(left, n, group or ("voters" if config.learners else "nodes"))
+    running = tr_count("{share} still runs.", "{share} still run.", left, share=share)
+    if more:
+        running = tr_count("{share} runs now.", "{share} run now.", left, share=share)
     if not is_quorum(config, live):
-        return f"{left} of {n} {noun} {verb}. Without a majority, nothing can be committed."
+        return sentences(running, tr("Without a majority, nothing can be committed."))
+    if not works and group:
+        return tr("No part of the network has a majority of the old and of the new voters.")
     if not works:
-        whole = "" if group else f"{left} of {n} {noun} {verb}, but "
-        text = f"{whole}no part of the network has a majority{' of the old and of the new voters' if group else ''}."
-        return text[0].upper() + text[1:]
+        return sentences(running, tr("But no part of the network has a majority."))
     if group:
-        return "A majority of the old voters and a majority of the new voters still run."
+        return tr("A majority of the old voters and a majority of the new voters still run.")
     side = next(part for part in parts if is_quorum(config, part))
     if len(parts) > 1:
-        return f"{listed([name for name in side if name in live], 5)} reach each other. They are a majority."
-    return f"{left} of {n} {noun} {verb}. That is a majority."
+        return tr(
+            "{nodes} reach each other. They are a majority.", nodes=listed([name for name in side if name in live], 5)
+        )
+    return sentences(running, _is_enough(True))

@@ -11,8 +11,10 @@ from raftlab.core.errors import RaftlabError
 from raftlab.core.model import LEADER, Config
 from raftlab.core.origin import FOUND_RUN
 from raftlab.core.rulebook import RULES
+from raftlab.core.widths import cells
+from raftlab.language import sentences, shown, tr, tr_as
 from raftlab.scene.story.beat import Beat
-from raftlab.scene.story.words import entry_name, listed
+from raftlab.scene.story.words import entry_name, listed, tight
 from raftlab.view.quorum import voters_of
 
 if TYPE_CHECKING:
@@ -40,8 +42,9 @@ def found_beats(timeline: Timeline, stop: int) -> list[Beat]:
     beats = _told(steps)
     beats += _mistake(steps, beats)
     for broken in [broken for step in steps for broken in step.all(e.InvariantBroken)][-1:]:
-        sentence, facts = f"This run breaks {broken.invariant}.", {"node": broken.node}
-        beats.append(Beat("broken", stop - 1, timeline.time_of(stop - 1), facts, 99, sentence, f"{broken.text}."))
+        sentence, facts = tr("This run breaks {invariant}.", invariant=shown(broken.invariant)), {"node": broken.node}
+        reason = tr("{sentence}.", sentence=shown(broken.text))
+        beats.append(Beat("broken", stop - 1, timeline.time_of(stop - 1), facts, 99, sentence, reason))
     return sorted(beats, key=lambda beat: beat.position)
 
 
@@ -64,8 +67,8 @@ def _told(steps: list[NodeStep], *, is_on_time: bool = False) -> list[Beat]:
         _tell(step, beats, is_on_time=is_on_time)
     for beat in beats:
         for note in (*beat.facts["notes"], *beat.facts.get("missing", ())):
-            if not beat.reason or len(f"{beat.reason} {note}") <= LONGEST_REASON:
-                beat.reason = f"{beat.reason} {note}".strip()
+            if not beat.reason or cells(sentences(beat.reason, note)) <= LONGEST_REASON:
+                beat.reason = tight(sentences(beat.reason, note))
     return beats
 
 
@@ -84,7 +87,7 @@ class NodeStep:
         """Return the events of one kind."""
         return [event for event in self.events if isinstance(event, kind)]
 
-    def stored(self) -> list[Entry]:
+    def new_entries(self) -> list[Entry]:
         """Return the entries that the node stores."""
         several = [entry for event in self.all(e.EntriesAppended) for entry in event.entries]
         return several + [event.entry for event in self.all(e.EntryAppended)]
@@ -92,7 +95,7 @@ class NodeStep:
     def beat(self, sentence: str, *notes: str, kind: str = "found", **facts: Any) -> Beat:
         """Return a beat about this step. Its reason will have as many `notes` as fit."""
         facts = {"node": self.name, "start": self.start, "arrivals": [], "notes": list(notes), **facts}
-        return Beat(kind, self.last, self.at_us, facts, 99, sentence)
+        return Beat(kind, self.last, self.at_us, facts, 99, tight(sentence))
 
 
 def _tell(step: NodeStep, beats: list[Beat], *, is_on_time: bool) -> None:
@@ -119,41 +122,49 @@ def _own_step(step: NodeStep) -> tuple[str, ...]:
     """Return the sentence and the notes for a step that no message has caused."""
     name, node = step.name, step.after
     if step.all(e.BecameCandidate):
-        return (f"{name} starts an election in term {node.current_term}.",)
+        return (tr("{name} starts an election in term {current_term}.", name=name, current_term=node.current_term),)
     for asked in step.all(e.ClientAsked):
         if asked.reads:
-            return (f"A client asks {name} for `{asked.text}`.",)
-        if not step.stored():
-            return (f"A client sends `{asked.text}` to {name}, but {name} doesn't store it.",)
+            return (tr("A client asks {name} for `{text}`.", name=name, text=asked.text),)
+        if not step.new_entries():
+            return (tr("A client sends `{text}` to {name}, but {name} doesn't store it.", text=asked.text, name=name),)
         if step.all(e.RetryDue):
-            return (f"The client repeats `{asked.text}`. {name} stores it again.",)
-        return (f"{name} gets `{asked.text}` from a client, and stores it.",)
-    for entry in step.stored():
+            return (tr("The client repeats `{text}`. {name} stores it again.", text=asked.text, name=name),)
+        return (tr("{name} gets `{text}` from a client, and stores it.", name=name, text=asked.text),)
+    for entry in step.new_entries():
         if entry.kind == "config" and step.all(e.CommandGiven):
             config = Config.parse(entry.text)
-            notes = ["The old voters still count, too."] if config.outgoing else []
-            return f"{name} stores a new list of voters: {', '.join(config.voters)}.", *notes
+            notes = [tr("The old voters still count, too.")] if config.outgoing else []
+            return tr(
+                "{name} stores a new list of voters: {voters}.", name=name, voters=", ".join(config.voters)
+            ), *notes
     if step.all(e.NodeCrashed):
         lost = step.before.log.between(node.log.last_index + 1, step.before.log.last_index)
-        notes = [f"{name} loses {_named(lost)}."] if lost else []
+        notes = [tr("{name} loses {entries}.", name=name, entries=_named(lost))] if lost else []
         if step.before.voted_for not in (None, node.voted_for):
-            notes.append(f"Its vote for {step.before.voted_for} was not on disk yet.")
-        return f"{name} crashes.", *notes
+            notes.append(tr("Its vote for {voted_for} was not on disk yet.", voted_for=step.before.voted_for))
+        return tr("{name} crashes.", name=name), *notes
     if step.all(e.NodeRestarted):
-        return f"{name} restarts.", *_effects(step)
+        return tr("{name} restarts.", name=name), *_effects(step)
     if step.all(e.DiskFoundTorn):
-        return (f"{name} does not start. Its disk has lost data.",)
+        return (tr("{name} does not start. Its disk has lost data.", name=name),)
     for taken in step.all(e.SnapshotTaken):
-        return (f"{name} replaces its log up to entry {taken.index} with a snapshot.",)
+        return (tr("{name} replaces its log up to entry {index} with a snapshot.", name=name, index=taken.index),)
     for done in step.all(e.FsyncDone):
         saved = node.log.between(step.before.durable_index + 1, done.up_to)
         return (
-            f"{name} saves {_named(saved)} on its disk." if saved else f"{name} saves its term and vote on its disk.",
+            tr("{name} saves {entries} on its disk.", name=name, entries=_named(saved))
+            if saved
+            else tr("{name} saves its term and vote on its disk.", name=name),
         )
     if isinstance(step.events[0], e.TimerFired) and step.all(e.MessageSent):
         arriving = [it.message for it in step.all(e.MessageSent) if it.fate == "deliver"]
         entries = [entry for it in arriving if isinstance(it, m.AppendEntries) for entry in it.entries]
-        return (f"{name} sends {_named(entries)}." if entries else f"{name} sends a heartbeat.",)
+        return (
+            tr("{name} sends {entries}.", name=name, entries=_named(entries))
+            if entries
+            else tr("{name} sends a heartbeat.", name=name),
+        )
     return ()
 
 
@@ -162,26 +173,30 @@ def _missing(step: NodeStep) -> Iterator[str]:
     sent = [] if step.all(e.BecameLeader) else step.all(e.MessageSent)
     lost = sorted({it.to for it in sent} - {it.to for it in sent if it.fate == "deliver"})
     if lost:
-        yield f"The message to {lost[0]} is lost." if len(lost) == 1 else f"The messages to {listed(lost)} are lost."
+        yield (
+            tr("The message to {name} is lost.", name=lost[0])
+            if len(lost) == 1
+            else tr("The messages to {nodes} are lost.", nodes=listed(lost))
+        )
     model = step.timeline.state(step.start).link_model
     for it in sent:
         if (it.due_us or 0) > it.at_us + 2 * model.latency_us:
-            yield f"The message to {it.to} is slow."
+            yield tr("The message to {to} is slow.", to=it.to)
     if step.all(e.MessageHeld):
-        yield "Its messages wait for the disk."
+        yield tr("Its messages wait for the disk.")
 
 
 def _arrival(event: e.MessageReceived, *, is_copy: bool, is_late: bool) -> str:
     name, sender, message = event.node, event.sender, event.message
     if is_copy and isinstance(message, m.RequestVoteReply) and message.granted:
-        return f"{name} gets the vote of {sender} once more."
+        return tr("{name} gets the vote of {sender} once more.", name=name, sender=sender)
     if is_copy:
-        return f"{name} gets an old message from {sender} once more."
+        return tr("{name} gets an old message from {sender} once more.", name=name, sender=sender)
     if is_late:
-        return f"{name} gets a late message from {sender}."
+        return tr("{name} gets a late message from {sender}.", name=name, sender=sender)
     if isinstance(message, _REQUESTS):
-        return f"{name} gets a message from {sender}."
-    return f"{name} gets the answer of {sender}."
+        return tr("{name} gets a message from {sender}.", name=name, sender=sender)
+    return tr("{name} gets the answer of {sender}.", name=name, sender=sender)
 
 
 def _effects(step: NodeStep) -> Iterator[str]:
@@ -191,49 +206,81 @@ def _effects(step: NodeStep) -> Iterator[str]:
         return  # the win has its own beat
     steps_down = old.role is LEADER and new.role is not LEADER
     if steps_down and new.current_term > old.current_term:
-        yield f"{name} steps down."
+        yield tr("{name} steps down.", name=name)
     for vote in step.all(e.VoteGranted):
-        yield f"{name} votes for {vote.candidate}."
+        yield tr("{name} votes for {candidate}.", name=name, candidate=vote.candidate)
     if step.all(e.VoteRefused) and not steps_down:
-        yield f"{name} refuses to vote."
+        yield tr("{name} refuses to vote.", name=name)
     for refused in step.all(e.AppendRefused):
         if refused.reason == "log":
-            yield f"{name} refuses: it doesn't have entry {refused.prev_log_index} of {refused.leader}."
+            yield tr(
+                "{name} refuses: it doesn't have entry {prev_log_index} of {leader}.",
+                name=name,
+                prev_log_index=refused.prev_log_index,
+                leader=refused.leader,
+            )
         else:
-            yield f"{name} refuses: it is in a higher term."
+            yield tr("{name} refuses: it is in a higher term.", name=name)
     if old.role is LEADER and new.current_term == old.current_term:
         for it in step.all(e.ProgressChanged)[:1]:
             log = step.timeline.state(step.start).nodes[it.peer].log
             if it.match_index > log.snapshot_index and log.term_at(it.match_index) != new.log.term_at(it.match_index):
-                yield f"{name} now believes that both logs are equal up to entry {it.match_index}. They are not."
+                yield tr(
+                    "{name} now believes that both logs are equal up to entry {match_index}. They are not.",
+                    name=name,
+                    match_index=it.match_index,
+                )
         return
     for deleted in step.all(e.LogTruncated):
-        yield f"{name} deletes {_named(old.log.between(deleted.from_index, old.log.last_index))}."
-    for entry in step.stored():
+        yield tr(
+            "{name} deletes {entries}.",
+            name=name,
+            entries=_named(old.log.between(deleted.from_index, old.log.last_index)),
+        )
+    for entry in step.new_entries():
         what = entry_name(entry)
-        yield f"{name} stores {what} as entry {entry.index}." if entry.kind == "normal" else f"{name} stores {what}."
+        yield (
+            tr("{name} stores {what} as entry {index}.", name=name, what=what, index=entry.index)
+            if entry.kind == "normal"
+            else tr("{name} stores {what}.", name=name, what=what)
+        )
     if step.all(e.SnapshotInstalled):
-        yield f"{name} installs the leader's snapshot."
+        yield tr("{name} installs the leader's snapshot.", name=name)
     elif step.all(e.CommitAdvanced):
-        yield f"{name} applies {_named(new.log.between(old.last_applied + 1, new.last_applied))}."
+        yield tr(
+            "{name} applies {entries}.",
+            name=name,
+            entries=_named(new.log.between(old.last_applied + 1, new.last_applied)),
+        )
     if step.all(e.NodeRestarted) and new.config != old.config:
-        yield f"{name} uses an old list of voters again: {', '.join(new.config.voters)}."
+        yield tr("{name} uses an old list of voters again: {voters}.", name=name, voters=", ".join(new.config.voters))
 
 
 def _results(step: NodeStep) -> Iterator[Beat]:
     """Return a beat for a new leader, for a commit, and for the answer to a read."""
     name, old, new = step.name, step.before, step.after
     if step.all(e.BecameLeader) and old.role is LEADER:
-        yield step.beat(f"{name} now leads term {new.current_term}, without an election.", kind="found.still")
+        yield step.beat(
+            tr("{name} now leads term {current_term}, without an election.", name=name, current_term=new.current_term),
+            kind="found.still",
+        )
     elif step.all(e.BecameLeader):
         yes, voters = [voter for voter, granted in new.votes.items() if granted], voters_of(new.config)
-        notes = [f"It has votes from {listed(sorted(yes), 9)}." if yes != [name] else "It has only its own vote."]
+        notes = [
+            tr("It has votes from {nodes}.", nodes=listed(sorted(yes), 9))
+            if yes != [name]
+            else tr("It has only its own vote.")
+        ]
         if len(voters) != len(step.timeline.header.nodes):
-            notes.append(f"Its list of voters is: {', '.join(voters)}.")
+            notes.append(tr("Its list of voters is: {voters}.", voters=", ".join(voters)))
         if new.config.outgoing:
-            notes.append(f"The new voters are: {', '.join(new.config.voters)}.")
-        notes += [f"It stores an empty entry {entry.index}." for entry in step.stored() if entry.kind == "noop"]
-        sentence = f"{name} becomes the leader of term {new.current_term}."
+            notes.append(tr("The new voters are: {voters}.", voters=", ".join(new.config.voters)))
+        notes += [
+            tr("It stores an empty entry {index}.", index=entry.index)
+            for entry in step.new_entries()
+            if entry.kind == "noop"
+        ]
+        sentence = tr("{name} becomes the leader of term {current_term}.", name=name, current_term=new.current_term)
         yield step.beat(sentence, *notes, kind="elect.win", voters=yes, term=new.current_term)
     if any(it.rule == "advance_commit" for it in step.all(e.CommitAdvanced)):
         entries = new.log.between(old.commit_index + 1, new.commit_index)
@@ -241,19 +288,35 @@ def _results(step: NodeStep) -> Iterator[Beat]:
         notes = []
         for entry in entries[-1:]:
             have = [it.name for it in nodes.values() if it.log.term_at(entry.index) == entry.term]
-            only = f"Entry {entry.index} is only on {name}."
-            notes.append(f"Entry {entry.index} is on {listed(have, 9)}." if len(have) > 1 else only)
+            only = tr("Entry {index} is only on {name}.", index=entry.index, name=name)
+            notes.append(
+                tr("Entry {index} is on {nodes}.", index=entry.index, nodes=listed(have, 9)) if len(have) > 1 else only
+            )
             if entry.term != new.current_term:
-                notes.append(f"It is from term {entry.term}, but {name} leads term {new.current_term}.")
+                notes.append(
+                    tr(
+                        "It is from term {term}, but {name} leads term {current_term}.",
+                        term=entry.term,
+                        name=name,
+                        current_term=new.current_term,
+                    )
+                )
             elif new.config_index:
-                notes.append(f"{name}'s list of voters is: {', '.join(new.config.voters)}.")
-            notes += [f"{it} hasn't saved it on disk yet." for it in have if nodes[it].durable_index < entry.index]
+                notes.append(
+                    tr("{name}'s list of voters is: {voters}.", name=name, voters=", ".join(new.config.voters))
+                )
+            notes += [
+                tr("{name} hasn't saved it on disk yet.", name=it)
+                for it in have
+                if nodes[it].durable_index < entry.index
+            ]
         arrivals = [step.start] if step.all(e.MessageReceived) else []
-        yield step.beat(f"{name} commits {_named(entries)}.", *notes, arrivals=arrivals)
+        yield step.beat(tr("{name} commits {entries}.", name=name, entries=_named(entries)), *notes, arrivals=arrivals)
     for read in step.all(e.ReadAnswered):
-        sentence = f"{name} answers the client: `{read.key}={read.value}`."
+        sentence = tr("{name} answers the client: `{key}={value}`.", name=name, key=read.key, value=read.value)
         yield step.beat(
-            sentence if read.value else f"{name} answers that there is no `{read.key}`.", kind="found.still"
+            sentence if read.value else tr("{name} answers that there is no `{key}`.", name=name, key=read.key),
+            kind="found.still",
         )
 
 
@@ -267,7 +330,7 @@ def _mistake(steps: list[NodeStep], beats: list[Beat]) -> Iterator[Beat]:
         # A shortest run has a restart only if it needs one. So the mistake that matters is probably on that node.
         for step in ([it for it in wrong if it.start <= restarts.get(it.name, 0)] or wrong)[-1:]:
             told = next((it for it in beats if it.facts["start"] <= step.start <= it.position), step.beat(""))
-            sentence = f"Here {step.name} follows the broken rule."
+            sentence = tr("Here {name} follows the broken rule.", name=step.name)
             yield Beat("found.mistake", told.position, told.at_us, {"node": step.name}, 99, sentence, variant.sentence)
 
 
@@ -286,4 +349,4 @@ def _played(step: NodeStep, off: tuple[str, ...]) -> list[e.Event]:
 
 def _named(entries: Iterable[Entry]) -> str:
     """Return "`x=1` and entry 2"."""
-    return listed([entry_name(entry) for entry in dict.fromkeys(entries)] or ["nothing"], 99)
+    return listed([entry_name(entry) for entry in dict.fromkeys(entries)] or [tr_as("entries", "nothing")], 99)

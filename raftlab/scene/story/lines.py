@@ -6,6 +6,7 @@ from typing import TYPE_CHECKING
 
 from raftlab.core.errors import ScenarioError
 from raftlab.core.events import MessageReceived
+from raftlab.language import tr
 from raftlab.scene.story.beat import Beat, Question
 from raftlab.trace.query import Query
 
@@ -31,7 +32,9 @@ def add_lines(found: list[Beat], lines: Sequence[StoryLine], timeline: Timeline)
             gone = [beat for beat in found if beat.is_about(line.skip) and beat.at_us >= after]
             gone = gone if line.at_us is None else gone[:1]
             if not gone:
-                raise ScenarioError(f"the story has no beat {line.skip!r} to skip. Correct or remove this `skip`")
+                raise ScenarioError(
+                    tr("the story has no beat {skip!r} to skip. Correct or remove this `skip`", skip=line.skip)
+                )
             found = [beat for beat in found if beat not in gone]
     written = follow(found, lines, timeline)
     for beat in written:
@@ -59,8 +62,12 @@ def follow(found: Sequence[Beat], lines: Sequence[StoryLine], timeline: Timeline
             )
             if beat is None:
                 raise ScenarioError(
-                    f"the story has no beat {line.see!r} after {_seconds(timeline, position)}. "
-                    "Check the name in `see`, the time in `at`, and the order of your `beats`"
+                    tr(
+                        "the story has no beat {see!r} after {time}. "
+                        "Check the name in `see`, the time in `at`, and the order of your `beats`",
+                        see=line.see,
+                        time=_seconds(timeline, position),
+                    )
                 )
         elif line.message:
             place = _next_message(timeline, line.message, max(position + 1, timeline.index_at(after - 1) + 1))
@@ -73,15 +80,20 @@ def follow(found: Sequence[Beat], lines: Sequence[StoryLine], timeline: Timeline
             beat = Beat("own", place, timeline.time_of(place), {"of": last})
         position = beat.position
         if line.ask:
-            question = Question(line.options, line.right - 1, line.because)
-            beat = Beat("ask", beat.position, beat.at_us, {"of": beat}, question=question, sentence=line.ask)
+            question = Question(tuple(map(tr, line.options)), line.right - 1, tr(line.because))
+            beat = Beat("ask", beat.position, beat.at_us, {"of": beat}, question=question, sentence=tr(line.ask))
         elif line.say:
-            beat.sentence, beat.reason = line.say, line.why
+            beat.sentence, beat.reason = tr(line.say), tr(line.why)
         elif line.why:
-            beat.reason = line.why
+            beat.reason = tr(line.why)
         if line.check and not Query(line.check).holds(timeline.state(_end_of_step(timeline, position))):
             raise ScenarioError(
-                f"the check {line.check} isn't true at {_seconds(timeline, position)}: {line.say or line.ask}"
+                tr(
+                    "the check {check} isn't true at {time}: {value}",
+                    check=line.check,
+                    time=_seconds(timeline, position),
+                    value=line.say or line.ask,
+                )
             )
         beats.append(beat)
     return beats
@@ -91,7 +103,14 @@ def _next_message(timeline: Timeline, way: tuple[str, ...], start: int) -> int:
     for place, event in enumerate(timeline.events(start), start):
         if isinstance(event, MessageReceived) and (event.sender, event.node) == way:
             return place
-    raise ScenarioError(f"no message from {way[0]} reaches {way[1]} after {_seconds(timeline, start - 1)}")
+    raise ScenarioError(
+        tr(
+            "no message from {sender} reaches {receiver} after {time}",
+            sender=way[0],
+            receiver=way[1],
+            time=_seconds(timeline, start - 1),
+        )
+    )
 
 
 def _end_of_step(timeline: Timeline, position: int) -> int:

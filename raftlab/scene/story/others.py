@@ -8,7 +8,8 @@ from raftlab.core import events as e
 from raftlab.core import messages as m
 from raftlab.core.log import UNKNOWN
 from raftlab.core.model import LEADER, Config
-from raftlab.scene.reach import config_of, runs
+from raftlab.language import sentences, shown, tr, tr_count
+from raftlab.scene.reach import config_of, groups, runs, share_of
 from raftlab.scene.story.words import CHANGE_REFUSED, entry_name, listed, subject
 from raftlab.view.quorum import is_quorum, majority, voters_of
 
@@ -64,21 +65,31 @@ class Members:
             self._voters, self._joint = config.voters, None
             if not more and not less and not walk.before.config.outgoing:
                 if new := [name for name in config.learners if name not in walk.before.config.learners]:
-                    walk.note(
-                        "conf.learner", node=event.node, role="learners" if new[1:] else "a learner", **subject(new)
-                    )
+                    walk.note("conf.learner", node=event.node, **subject(new))
                     walk.returned |= set(new)
                 return
-            text = f"{event.node} counts only {listed(config.voters)} now."
+            text = tr("{node} counts only {nodes} now.", node=event.node, nodes=listed(config.voters))
             if not less:
-                text = f"{listed(more)} {'are voters' if more[1:] else 'is a voter'} now, too." if more else ""
+                text = (
+                    tr_count(
+                        "{nodes} is a voter now, too.", "{nodes} are voters now, too.", len(more), nodes=listed(more)
+                    )
+                    if more
+                    else ""
+                )
+            elif not more and less == [event.node]:
+                text = tr("{node} removes itself from its list of voters.", node=event.node)
             elif not more:
-                who = "itself" if less == [event.node] else listed(less)
-                text = f"{event.node} removes {who} from its list of voters."
+                text = tr("{node} removes {nodes} from its list of voters.", node=event.node, nodes=listed(less))
             result = ""
             if walk.before.config is not UNKNOWN and walk.before.config.outgoing:
-                text, result = "A second entry lists only the new voters.", f"{text} ".lstrip()
-            result += f"{need} of {n} voters are a majority now." if n > 1 else "Only 1 voter is left."
+                text, result = tr("A second entry lists only the new voters."), text
+            now = (
+                tr("{need} of {total} voters are a majority now.", need=need, total=n)
+                if n > 1
+                else tr("Only 1 voter is left.")
+            )
+            result = sentences(result, now)
             walk.note(
                 "conf.new", node=event.node, text=text, because=result, voters=config.voters, n=n, need=need,
                 index=event.index, entry_term=walk.cluster.nodes[event.node].log.term_at(event.index),
@@ -97,8 +108,12 @@ class Members:
             facts = beat.facts
             soon = timeline.index_at(beat.at_us + walk.cluster.parameters.election_timeout_max_us)
             if not walk.commits.has(facts["index"], facts["entry_term"], min(soon, self._end_of(beat))):
-                facts["text"] = f"{facts['node']} tries to change the voters to {listed(facts['voters'], 5)}."
-                facts["because"] = "This change isn't committed yet. Nodes without this entry use an older list."
+                facts["text"] = tr(
+                    "{node} tries to change the voters to {voters}.",
+                    node=facts["node"],
+                    voters=listed(facts["voters"], 5),
+                )
+                facts["because"] = tr("This change isn't committed yet. Nodes without this entry use an older list.")
 
     def _end_of(self, beat: Beat) -> int:
         """Return the position of the next fault, leader or membership change."""
@@ -115,20 +130,11 @@ class Members:
         if event.peer in self._counted or event.peer not in voters_of(joint[1]):
             return
         self._counted.append(event.peer)
-        ready, short = "", ""
-        for group, title in ((joint[1].outgoing, "old"), (joint[1].voters, "new")):
-            have = len(set(self._counted) & set(group))
-            if have >= majority(len(group)):
-                ready = f"{'all' if have == len(group) else f'{have} of {len(group)}'} {title} voters"
-            else:
-                count = f"only {have}" if have else "none"
-                short = f"{count} of {len(group)} {title} voters"
-        if ready and short:
-            because = f"{ready.capitalize()} have confirmed it, but {short}. That isn't enough."
+        if because := _half_confirmed(joint[1], self._counted):
             if self._half is None:
                 self._half = self._confirm(self._counted[1:], because)
             else:
-                self._half.facts.update(subject(self._counted[1:]), because=because)
+                self._half.facts.update(_confirming(self._counted[1:]), because=because)
                 self._half.position, self._half.at_us = self.walk.position, self.walk.now_us
 
     def _leads_with(self, name: str, config: Config) -> bool:
@@ -139,7 +145,7 @@ class Members:
         index, config = self._joint
         return self.walk.note(
             "conf.yes", node=self._counted[0], index=index, old=config.outgoing, new=config.voters, because=because,
-            counted=counted, too=", too" if counted else "", **subject(who),
+            counted=counted, **_confirming(who, too=bool(counted)),
         )  # fmt: skip
 
     def commit(self, event: e.CommitAdvanced) -> None:
@@ -150,7 +156,7 @@ class Members:
         before = () if self._half is None else self._half.facts["nodes"]
         who = [name for name in self._counted[1:] if name not in before]
         if who:
-            because = "Now a majority of the old voters and of the new voters have confirmed it."
+            because = tr("Now a majority of the old voters and of the new voters have confirmed it.")
             self._confirm(who, because, before).position -= 1
         self._joint = None
 
@@ -180,8 +186,33 @@ class Members:
     def give_up(self, event: e.CatchUpEnded) -> None:
         """A new node doesn't catch up, so it gets no vote."""
         if event.outcome != "done":
-            problem = "hasn't answered for a long time" if event.outcome == "silent" else "is too slow to catch up"
-            self.walk.note("conf.end", node=event.node, who=event.new_node or "A new node", problem=problem)
+            node = event.new_node or tr("A new node")
+            because = tr("{node} is too slow to catch up.", node=node)
+            if event.outcome == "silent":
+                because = tr("{node} hasn't answered for a long time.", node=node)
+            self.walk.note("conf.end", node=event.node, because=because)
+
+
+def _confirming(who: list[str], *, too: bool = False) -> dict[str, Any]:
+    """Return the facts of a beat in which nodes confirm a joint configuration."""
+    text = tr_count("{nodes} confirms the new list.", "{nodes} confirm the new list.", len(who), nodes=listed(who))
+    if too:
+        text = tr_count(
+            "{nodes} confirms the new list, too.", "{nodes} confirm the new list, too.", len(who), nodes=listed(who)
+        )
+    return {"nodes": who, "text": text}
+
+
+def _half_confirmed(config: Config, counted: list[str]) -> str:
+    """Say that only one group of a joint configuration has a majority. Return "" if none has, or both."""
+    ready = short = ""
+    for title, group in groups(config):
+        have = len(set(counted) & set(group))
+        if have >= majority(len(group)):
+            ready = share_of(have, len(group), title)
+        else:
+            short = share_of(have, len(group), title)
+    return ready and short and tr("{ready} and {short} have confirmed it. That isn't enough.", ready=ready, short=short)
 
 
 class Clients:
@@ -206,17 +237,20 @@ class Clients:
         """A client reads a key, or repeats a request. A person such as Alice is also seen at her first request."""
         before = self._asked.get((event.client, event.sequence))
         if event.reads:
-            self.walk.note("read.ask", node=event.node or "the cluster", key=event.text, client=event.client)
+            self.walk.note("read.ask", node=event.node or tr("the cluster"), key=event.text, client=event.client)
             newest = max((node.machine for node in self.walk.cluster.nodes.values()), key=lambda it: it.revision)
             self._newest.setdefault((event.client, event.sequence), (newest.revision, newest.value(event.text)))
         elif before is None and event.node and event.client.istitle():
             if not self.walk.has("client.ask", client=event.client):
-                what = f"`{event.text}`" if len(event.text) <= 30 else "a request"
-                self.walk.note("client.ask", client=event.client, node=event.node, what=what)
+                what = f"`{event.text}`" if len(event.text) <= 30 else tr("a request")
+                text = tr("{client} sends {what} to {node}.", client=event.client, what=what, node=event.node)
+                self.walk.note("client.ask", client=event.client, node=event.node, what=what, text=text)
         elif before is not None and event.retry_us and event.at_us - before.at_us >= event.retry_us:
-            what, because = f"`{event.text}`", "The client still has no result."
+            what, because = f"`{event.text}`", tr("The client still has no result.")
             if (event.client, event.sequence) not in self._refused:
-                because = f"{_title(event.client)} got no answer and can't know if {what} is done."
+                because = tr(
+                    "{client} got no answer and can't know if {what} is done.", client=_title(event.client), what=what
+                )
             self.walk.once("client.again", client=_title(event.client), node=event.node, what=what, because=because)
         self._asked[event.client, event.sequence] = event
 
@@ -247,19 +281,31 @@ class Clients:
         revision, newest = self._newest.get((event.client, event.sequence), (0, None))
         if self.walk.timeline.header.source != "raftlab":
             revision = 0  # raftlab doesn't know the keys of a real cluster
-        because = f"{event.node} has applied all entries that were committed when the client asked."
+        because = tr("{node} has applied all entries that were committed when the client asked.", node=event.node)
         if event.consistency != "linearizable":
-            because = f"{event.node} asks no other node, so the value can be old."
+            because = tr("{node} asks no other node, so the value can be old.", node=event.node)
         elif event.revision < revision:
             because = ""
         if event.revision < revision and event.value != newest:
-            because = f"This value is old. The new one is `{newest}`." if newest else "The key is already deleted."
+            because = (
+                tr("This value is old. The new one is `{newest}`.", newest=newest)
+                if newest
+                else tr("The key is already deleted.")
+            )
         self._tell_answer(event, event.key, event.value, because)
 
     def _tell_answer(self, event: e.Event, key: str, value: str | None, because: str) -> None:
-        shown = f"`{key}={value}`" if value is not None else f"there is no `{key}`"
+        text, answer = (
+            tr("{node} answers the client: `{key}={value}`.", node=event.node, key=key, value=value),
+            f"{key}={value}",
+        )
+        if value is None:
+            text, answer = (
+                tr("{node} answers the client: there is no `{key}`.", node=event.node, key=key),
+                tr("no {key}", key=key),
+            )
         walk = self.walk
-        facts: dict[str, Any] = {"node": event.node, "value": shown, "key": key}
+        facts: dict[str, Any] = {"node": event.node, "text": text, "value": answer, "key": key}
         if not walk.has("read.answer", **facts, situation=walk.situation):
             client = _title(getattr(event, "client", ""))
             walk.note("read.answer", **facts, because=because, situation=walk.situation, client=client)
@@ -276,15 +322,20 @@ class Clients:
             self._refused.add((event.client, event.sequence))
         if asked.reads:
             if event.outcome == "ok":
-                because = f"A majority has stored the entry `get {asked.text}`, so the value can't be old."
+                because = tr(
+                    "A majority has stored the entry `get {text}`, so the value can't be old.", text=asked.text
+                )
                 self._tell_answer(event, asked.text, event.answer, because)
             else:
                 self._refuse_read(asked.node or event.node, asked.text, event.outcome)
         elif event.outcome == "ok" and event.answer and " " in asked.text:
             answer = event.answer if len(event.answer) <= 28 else f"{event.answer[:27]}…"
-            self.walk.note(
-                "client.told", node=event.node, client=_title(event.client).replace("The", "the"), answer=answer
-            )
+            text = tr("{node} answers the client: `{answer}`.", node=event.node, answer=answer)
+            if _has_name(event.client):
+                text = tr(
+                    "{node} answers {client}: `{answer}`.", node=event.node, client=_title(event.client), answer=answer
+                )
+            self.walk.note("client.told", node=event.node, client=_title(event.client), answer=answer, text=text)
         elif event.outcome == "refused" and event.leader:
             if not runs(self.walk.cluster, event.leader):
                 self.walk.once("client.wrong", node=event.node, leader=event.leader, client=_title(event.client))
@@ -295,16 +346,16 @@ class Clients:
 
     def _refuse_read(self, name: str | None, key: str, outcome: str) -> None:
         node = self.walk.cluster.nodes.get(name or "")
-        because = "No leader has confirmed the value, so it could be old."
+        because = tr("No leader has confirmed the value, so it could be old.")
         if node is not None and not runs(self.walk.cluster, node.name):
-            because = f"{name} doesn't run now."
+            because = tr("{name} doesn't run now.", name=name)
         elif outcome == "transferring":
-            because = f"This read needs an entry, but {name} adds none during a leadership transfer."
+            because = tr("This read needs an entry, but {name} adds none during a leadership transfer.", name=name)
         elif node is not None and node.role is LEADER:
-            because = f"{name} can't prove that it leads, so its value could be old."
+            because = tr("{name} can't prove that it leads, so its value could be old.", name=name)
         # The reason comes first: in the same step, the leader steps down.
         last = min(self.walk.position + 1, self.walk.stop - 1)
-        text = "The client gets no answer." if outcome == "nobody" else f"{name} refuses the read."
+        text = tr("The client gets no answer.") if outcome == "nobody" else tr("{name} refuses the read.", name=name)
         self.walk.note("read.no", last, node=name, text=text, key=key, because=because)
 
     def notify(self, event: e.WatchNotified) -> None:
@@ -327,10 +378,10 @@ class Others:
         """Note a broken invariant, and what makes this run unsafe."""
         cluster, because = self.walk.cluster, ""
         if cluster.off:
-            because = "A rule of Raft is off in this run."
+            because = tr("A rule of Raft is off in this run.")
         elif event.invariant == "Linearizable Read" and cluster.parameters.read_mode == "lease":
-            because = "A lease is safe only if all clocks run at about the same speed."
-        self.walk.note("broken", node=event.node, text=event.text, because=because)
+            because = tr("A lease is safe only if all clocks run at about the same speed.")
+        self.walk.note("broken", node=event.node, text=shown(event.text), because=because)
 
     def hold(self, event: e.MessageHeld) -> None:
         """A node saves an entry before it confirms it."""
@@ -342,4 +393,8 @@ class Others:
 
 def _title(client: str) -> str:
     """Return a client's name as a subject: "Alice", or "The client" for one without a name."""
-    return "The client" if client.startswith(("you", "client")) or len(client) < 3 else client.capitalize()
+    return client.capitalize() if _has_name(client) else tr("The client")
+
+
+def _has_name(client: str) -> bool:
+    return len(client) >= 3 and not client.startswith(("you", "client"))

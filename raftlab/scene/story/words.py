@@ -6,7 +6,11 @@ A sentence says what moves. The result is seen in the picture, and the next sent
 
 from __future__ import annotations
 
+import re
 from typing import TYPE_CHECKING, Any, Final
+
+from raftlab import language
+from raftlab.language import tr
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
@@ -15,166 +19,177 @@ if TYPE_CHECKING:
 
 TEXTS: Final[dict[str, tuple[int, str, str]]] = {
     # Elections
-    "elect.start": (
-        7, "{node} asks the others for their votes{too}.", "{cause} {node} needs {needs} votes."
-    ),
-    "elect.votes": (5, "{who} vote{s} for {node}.", "With its own vote, {node} has {count} votes."),
-    "elect.no": (6, "{who} do{es} not vote for {node}.", "{because}"),
-    "elect.win": (9, "{node} becomes the leader of term {term}.", "{count} votes are a majority."),
+    "elect.start": (7, "{text}", "{because}"),
+    "elect.votes": (5, tr("{who} votes for {node}."), tr("With its own vote, {node} has {count} votes.")),
+    "elect.no": (6, tr("{who} does not vote for {node}."), "{because}"),
+    "elect.win": (9, tr("{node} becomes the leader of term {term}."), tr("{count} votes are a majority.")),
     "elect.two": (
-        8, "{who} ask for votes in the same term.",
-        "They are candidates in term {term}. Each needs {needs} votes.",
+        8,
+        tr("{who} ask for votes in the same term."),
+        tr("They are candidates in term {term}. Each needs {needs} votes."),
     ),
-    "elect.pair": (7, "{text}", "Each node votes only once in a term."),
-    "elect.split": (
-        9, "Each candidate has {yes} of {n} {group}votes. That is too few.", "{wait}"
-    ),
-    "elect.lost": (
-        6, "{node} has only {yes} of {n} {group}votes.",
-        "It needs {need} {group}votes. After a timeout, it can ask again in a new term."
-    ),
-    "elect.again": (
-        7, "{node} asks for votes {times}.", "Each election needs a higher term. {node} is in term {term} now."
-    ),
+    "elect.pair": (7, "{text}", tr("Each node votes only once in a term.")),
+    "elect.split": (9, "{text}", "{wait}"),
+    "elect.lost": (6, "{text}", "{because}"),
+    "elect.again": (7, "{text}", tr("Each election needs a higher term. {node} is in term {term} now.")),
     "elect.many": (
-        9, "In {time} s, the nodes elect {count} more leaders.", "The cluster is in term {term} now."
+        9,
+        tr("In {time} s, the nodes elect {count} more leaders."),
+        tr("The cluster is in term {term} now."),
     ),
-    "elect.seen": (9, "{yes} of {n} nodes vote for {node} in term {term}.", ""),
+    "elect.seen": (9, tr("{yes} of {n} nodes vote for {node} in term {term}."), ""),
     "pre.ask": (
-        4, "{node} first asks the others if it could win.",
-        "This is PreVote: the term rises only if a majority says yes."
+        4,
+        tr("{node} first asks the others if it could win."),
+        tr("This is PreVote: the term rises only if a majority says yes."),
     ),
     "pre.again": (
-        6, "{node} keeps asking if it could win. Its term stays {term}.",
-        "This is PreVote: the term rises only if a majority says yes.",
+        6,
+        tr("{node} keeps asking if it could win. Its term stays {term}."),
+        tr("This is PreVote: the term rises only if a majority says yes."),
     ),
     "down.term": (
-        7, "{node} hears of term {term}{from_by} and steps down.",
-        "A leader leads only in the term that it has won. {node} hasn't won term {term}.",
+        7,
+        "{text}",
+        tr("A leader leads only in the term that it has won. {node} hasn't won term {term}."),
     ),
-    "down.quorum": (8, "{node} steps down.", "For a whole election timeout, no majority has answered {node}."),
-    "down.left": (7, "{node} steps down. It isn't a voter any more.", ""),
-    "down.seen": (6, "{node} isn't the leader any more.", ""),
+    "down.quorum": (8, tr("{node} steps down."), tr("For a whole election timeout, no majority has answered {node}.")),
+    "down.left": (7, tr("{node} steps down. It isn't a voter any more."), ""),
+    "down.seen": (6, tr("{node} isn't the leader any more."), ""),
     "transfer": (
-        8, "{node} wants {target} to lead.", "{node} sends {target} all missing entries and accepts no new commands."
+        8,
+        tr("{node} wants {target} to lead."),
+        tr("{node} sends {target} all missing entries and accepts no new commands."),
     ),
-    "transfer.end": (8, "{node} accepts new commands again.", "{because}"),
+    "transfer.end": (8, tr("{node} accepts new commands again."), "{because}"),
     # Entries
     "entry.send": (
-        6, "{node} stores {what} and sends it to the others.",
-        "The entry isn't safe yet: no other node has confirmed it.",
+        6,
+        tr("{node} stores {what} and sends it to the others."),
+        tr("The entry isn't safe yet: no other node has confirmed it."),
     ),
-    "entry.yes": (6, "{who} confirm{s} {what}.", "{itself}{needs} nodes are a majority."),
-    "entry.commit": (7, "{node} commits {what}.", "{because}"),
-    "entry.can": (6, "{node} sends {what}. {to} confirm{s} it.", "{because}"),
-    "entry.seen": (6, "Entries {first} to {index} are committed.", ""),
-    "entry.more": (2, "{follow} in the same way.", ""),
-    "entry.wait": (
-        9, "{node} sends {what}, but {only} can answer.",
-        "{reach} of {n} {group} {are} not a majority, so {node} can't commit {it}.",
-    ),
-    "entry.copy": (10, "{node} sends {what} to {to}.", ""),
-    "entry.old": (
-        10, "Entry {index} is on {copies} nodes. It is still not committed.", "{because}"
-    ),
+    "entry.yes": (6, tr("{who} confirms {what}."), "{because}"),
+    "entry.commit": (7, tr("{node} commits {what}."), "{because}"),
+    "entry.can": (6, "{text}", "{because}"),
+    "entry.seen": (6, tr("Entries {first} to {index} are committed."), ""),
+    "entry.more": (2, "{text}", ""),
+    "entry.wait": (9, "{text}", "{because}"),
+    "entry.copy": (10, tr("{node} sends {what} to {to}."), ""),
+    "entry.old": (10, tr("Entry {index} is on {copies} nodes. It is still not committed."), "{because}"),
     # Logs
     "log.refuse": (
-        4, "{who} refuse{s} the message of {node}.",
-        "Their logs are different. {node} looks for the last entry that both logs have.",
+        4,
+        tr("{who} refuses the message of {node}."),
+        tr("Their logs are different. {node} looks for the last entry that both logs have."),
     ),
-    "log.drop": (8, "{who} delete{s} {what}.", "{was} {node} leads, and its log is different there."),
-    "log.catchup": (
-        7, "{who} get{s} {what}.", "Leader {node} sends them from its log."
-    ),
+    "log.drop": (8, tr("{who} deletes {what}."), "{because}"),
+    "log.catchup": (7, tr("{who} gets its {count} missing entries."), tr("Leader {node} sends them from its log.")),
     "snap.take": (
-        5, "{node} replaces entries 1 to {index} with a snapshot.",
-        "The snapshot has the result of these entries, so the log can be short.",
+        5,
+        tr("{node} replaces entries 1 to {index} with a snapshot."),
+        tr("The snapshot has the result of these entries, so the log can be short."),
     ),
     "snap.send": (
-        8, "{node} sends {target} a snapshot.", "{node} has deleted entries that {target} hasn't confirmed."
+        8,
+        tr("{node} sends {target} a snapshot."),
+        tr("{node} has deleted entries that {target} hasn't confirmed."),
     ),
     "snap.have": (
-        7, "{node} continues from the snapshot.", "The snapshot has the result of entries 1 to {index}."
+        7,
+        tr("{node} continues from the snapshot."),
+        tr("The snapshot has the result of entries 1 to {index}."),
     ),
     # Members
-    "conf.learn": (7, "{node} first sends the log to {who}.", "A new node can vote only after it has caught up."),
-    "conf.learner": (7, "{who} join{s} as {role}.", "A learner gets all entries, but it has no vote."),
+    "conf.learn": (
+        7,
+        tr("{node} first sends the log to {who}."),
+        tr("A new node can vote only after it has caught up."),
+    ),
+    "conf.learner": (7, tr("{who} joins as a learner."), tr("A learner gets all entries, but it has no vote.")),
     "conf.joint": (
-        9, "{node} sends the new list of voters: {list}.",
-        "{need} of {n} old voters and {need2} of {n2} new voters must confirm it.",
+        9,
+        tr("{node} sends the new list of voters: {list}."),
+        tr("{need} of {n} old voters and {need2} of {n2} new voters must confirm it."),
     ),
     "conf.both": (
-        9, "{node} now also counts the new voters: {list}.",
-        "From now on, a commit needs {need} of {n} old voters and {need2} of {n2} new voters.",
+        9,
+        tr("{node} now also counts the new voters: {list}."),
+        tr("From now on, a commit needs {need} of {n} old voters and {need2} of {n2} new voters."),
     ),
-    "conf.yes": (8, "{who} confirm{s} the new list{too}.", "{because}"),
+    "conf.yes": (8, "{text}", "{because}"),
     "conf.new": (9, "{text}", "{because}"),
-    "conf.end": (8, "{node} gives up the membership change.", "{who} {problem}."),
-    "conf.no": (8, "{node} refuses the membership change.", "{because}"),
+    "conf.end": (8, tr("{node} gives up the membership change."), "{because}"),
+    "conf.no": (8, tr("{node} refuses the membership change."), "{because}"),
     # Reads, clients, disks
-    "read.ask": (6, "A client asks {node} for `{key}`.", ""),
+    "read.ask": (6, tr("A client asks {node} for `{key}`."), ""),
     "read.proof": (
-        5, "{node} first asks the others if it still leads.",
-        "If a majority answers, {node} was still the leader when it asked.",
+        5,
+        tr("{node} first asks the others if it still leads."),
+        tr("If a majority answers, {node} was still the leader when it asked."),
     ),
     "read.index": (
-        6, "{node} asks leader {leader} for its commit index.",
-        "A follower can't know by itself which entries are committed now.",
+        6,
+        tr("{node} asks leader {leader} for its commit index."),
+        tr("A follower can't know by itself which entries are committed now."),
     ),
     "read.log": (
-        7, "{node} stores the read as an entry and sends it.",
-        "The client gets its answer after this entry is committed and applied.",
+        7,
+        tr("{node} stores the read as an entry and sends it."),
+        tr("The client gets its answer after this entry is committed and applied."),
     ),
     "read.noop": (
-        8, "{node} first sends an empty entry of term {term}.",
-        "When a majority has it, {node} knows which older entries are committed.",
+        8,
+        tr("{node} first sends an empty entry of term {term}."),
+        tr("When a majority has it, {node} knows which older entries are committed."),
     ),
-    "read.answer": (7, "{node} answers the client: {value}.", "{because}"),
+    "read.answer": (7, "{text}", "{because}"),
     "read.no": (9, "{text}", "{because}"),
-    "client.ask": (8, "{client} sends {what} to {node}.", ""),
-    "client.again": (7, "{client} sends {what} again.", "{because}"),
-    "client.told": (4, "{node} answers {client}: `{answer}`.", ""),
-    "client.hint": (5, "{node} isn't the leader. It says that {leader} leads.", ""),
+    "client.ask": (8, "{text}", ""),
+    "client.again": (7, tr("{client} sends {what} again."), "{because}"),
+    "client.told": (4, "{text}", ""),
+    "client.hint": (5, tr("{node} isn't the leader. It says that {leader} leads."), ""),
     "client.wrong": (
-        7, "{node} says that {leader} leads, but {leader} doesn't run.",
-        "The client must ask again until there is a new leader.",
+        7,
+        tr("{node} says that {leader} leads, but {leader} doesn't run."),
+        tr("The client must ask again until there is a new leader."),
     ),
-    "client.lost": (5, "{node} knows no leader, so the client must wait.", ""),
-    "client.down": (5, "{node} doesn't run, so the client gets no answer.", ""),
+    "client.lost": (5, tr("{node} knows no leader, so the client must wait."), ""),
+    "client.down": (5, tr("{node} doesn't run, so the client gets no answer."), ""),
     "disk.wait": (
-        5, "{node} writes {what} to its disk before it answers.",
-        "If {node} crashes after the answer, the entry must still be on its disk."
+        5,
+        tr("{node} writes {what} to its disk before it answers."),
+        tr("If {node} crashes after the answer, the entry must still be on its disk."),
     ),
     "disk.torn": (
-        9, "{node} does not start. Its disk has lost data.",
-        "Perhaps {node} has confirmed entries that it doesn't have any more.",
+        9,
+        tr("{node} does not start. Its disk has lost data."),
+        tr("Perhaps {node} has confirmed entries that it doesn't have any more."),
     ),
-    "watch": (6, "{client} hears that `{key}` has changed.", ""),
+    "watch": (6, tr("{client} hears that `{key}` has changed."), ""),
     # What is done to the cluster
     "fault": (11, "{text}", "{because}"),
     "link": (7, "{text}", ""),
     "broken": (10, "{text}", "{because}"),
     "stays": (99, "{text}", "{because}"),
-}  # fmt: skip
-
-VOTE_REFUSED: Final = {
-    "voted": "{they} {have} already voted in term {term}.",
-    "log": "{they} {have} a newer log than {node}.",
-    "term": "{they} {are} in a higher term.",
-    "lease": "{they} heard from the leader a short time ago.",
-    "leads": "{who} lead{s} and ignore{s} vote requests.",
-    "restarted": "Perhaps the old leader still runs.",
-    "learner": "In {its} own log, {who} {have} no vote yet.",
 }
+SEVERAL: Final = {
+    "elect.votes": tr("{who} vote for {node}."),
+    "elect.no": tr("{who} do not vote for {node}."),
+    "entry.yes": tr("{who} confirm {what}."),
+    "log.drop": tr("{who} delete {what}."),
+    "log.catchup": tr("{who} get their missing entries."),
+    "conf.learner": tr("{who} join as learners."),
+}
+"""The sentences for beats that have more than one name in the fact `nodes`."""
 CHANGE_REFUSED: Final = {
-    "pending": "Another change isn't finished yet.",
-    "own term": "It must first commit an entry of its own term.",
-    "several": "The leader can change only one voter at a time.",
-    "leader": "It isn't the leader.",
-    "joint": "Another change isn't finished yet.",
+    "pending": tr("Another change isn't finished yet."),
+    "own term": tr("It must first commit an entry of its own term."),  # not for people
+    "several": tr("The leader can change only one voter at a time."),
+    "leader": tr("It isn't the leader."),
+    "joint": tr("Another change isn't finished yet."),
 }
 
-ABOUT: Final = {
+ABOUT: Final = {  # not for people
     "elections": ("elect.", "pre.", "down.", "transfer", "transfer.end"),
     "the log": ("log.", "entry."),
     "members": ("conf.", "down.left"),
@@ -192,21 +207,21 @@ ABOUT: Final = {
 def listed(names: Sequence[str], most: int = 3) -> str:
     """Return "n1, n2 and n3", or "4 nodes" if there are more than `most`."""
     if len(names) > most:
-        return f"{len(names)} nodes"
-    return names[0] if len(names) == 1 else ", ".join(names[:-1]) + " and " + names[-1]
+        return tr("{count} nodes", count=len(names))
+    return language.listed(names)
 
 
-def one_or_more(names: Sequence[object], one: str, more: str) -> str:
-    """Return the form for one name or for several."""
-    return one if len(names) == 1 else more
+def tight(text: str) -> str:
+    """Remove the spaces around a value that is Chinese itself, such as the name of an entry."""
+    return re.sub(r"(?<=[\u3000-\u9fff\uff00-\uffef]) (?=[\u4e00-\u9fff])", "", text)
 
 
 def subject(names: list[str]) -> dict[str, Any]:
-    """Return the facts for a sentence that begins like "{who} confirm{s}"."""
-    return {"who": listed(names), "nodes": names, "s": one_or_more(names, "s", "")}
+    """Return the facts for a sentence that begins like "{who} confirms"."""
+    return {"who": listed(names), "nodes": names}
 
 
 def entry_name(entry: Entry) -> str:
     """Return a short command such as "`x=5`", else "entry 5"."""
     short = entry.kind == "normal" and 0 < len(entry.text) <= 10 and "bytes" not in entry.text
-    return f"`{entry.text}`" if short else f"entry {entry.index}"
+    return f"`{entry.text}`" if short else tr("entry {index}", index=entry.index)
