@@ -62,7 +62,7 @@ class SharedSearch(Search):
     @property
     def slice(self) -> int:
         """The best count for `advance`. Workers need large parts, because these have few new states in common."""
-        return min(len(self.frontier) - self.place, 200_000) if self._workers else 1000
+        return min(len(self.frontier) - self.place, 500_000) if self._workers else 1000
 
     def needed_bytes(self) -> int:
         """Return the memory of all processes on this machine, with room for the table of states to grow."""

@@ -13,7 +13,7 @@ from raftlab.jobs.question import Question
 from raftlab.jobs.shared import SharedSearch
 from raftlab.jobs.workers import workers
 
-_SEARCHES = (("tla", "generated", LIMITS), ("engine", "distinct", Limits(terms=3, commands=3, restarts=1)))
+_SEARCHES = (("tla", "generated", LIMITS), ("engine", "distinct", Limits(terms=3, commands=2, restarts=1)))
 
 
 def measure() -> Iterator[Figure]:
