@@ -3,10 +3,13 @@
 from __future__ import annotations
 
 import ast
+import json
 import re
+import sys
 from collections.abc import Iterator
 from functools import cache
 from pathlib import Path
+from zlib import crc32
 
 import yaml
 from babel.messages import Catalog, pofile
@@ -15,6 +18,9 @@ from raftlab.language import STORED
 
 ROOT = Path(__file__).resolve().parent.parent
 CATALOG = ROOT / "assets" / "languages" / "zh.po"
+START_PAGE = ROOT / "raftlab" / "web" / "static" / "index.html"
+TRANSLATED = ROOT / "tests" / "data" / "translated.json"
+"""The checksum that each English section of a lesson had when it was translated."""
 CALLS = {"tr": 1, "stored": 1, "tr_count": 2, "tr_as": 2}
 """The functions that take texts, and how many."""
 DATA = {
@@ -73,6 +79,7 @@ def all_texts() -> dict[Key, list[str]]:
     files |= {path: in_format(path) for path in sorted(ROOT.glob("raftlab/importers/formats/*.yaml"))}
     for pattern, keys in DATA.items():
         files |= {it: in_data(yaml.load(it.read_bytes(), yaml.CSafeLoader), keys) for it in sorted(ROOT.glob(pattern))}
+    files[START_PAGE] = ((None, it) for it in re.findall('<span lang="en">(.*?)</span>', START_PAGE.read_text("utf-8")))
     found: dict[Key, list[str]] = {}
     for path, texts in files.items():
         for key in dict.fromkeys(texts):
@@ -110,7 +117,7 @@ def unmarked(path: Path) -> Iterator[ast.expr]:
         waiting += children
 
 
-_ENGLISH = re.compile(r"(?<![\w-])[A-Za-z][a-z]+[,:]? ([a-z]{2}|`?\{\})|\{\}('s|:)? (?!ms\b)[a-z]{2}")
+_ENGLISH = re.compile(r"(?<![\w<-])[A-Za-z][a-z]+[,:]? ([a-z]{2}|`?\{\})|\{\}('s|:)? (?!ms\b|\w+=)[a-z]{2}")
 _FOR_PROGRAMS = ("compile", "AssertionError", "cast")
 _NAMED_FIRST = ("Box", "Circle", "Path", "tag", "sub", "search", "match", "fullmatch", "findall")
 
@@ -131,7 +138,19 @@ def write(translations: dict[Key, str], path: Path = CATALOG) -> None:
         pofile.write_po(file, catalog, width=0, omit_header=True)
 
 
+def section_checksums() -> dict[str, str]:
+    """Return a checksum for each English section of each lesson. Line breaks don't count."""
+    return {
+        f"{path.parent.name} {section.splitlines()[0]}": f"{crc32(' '.join(section.split()).encode()):08x}"
+        for path in sorted(ROOT.glob("lessons/*/text.en.md"))
+        for section in re.split(r"\n(?=## )", path.read_text("utf-8"))
+    }
+
+
 if __name__ == "__main__":
+    if sys.argv[1:] == ["--lessons-agree"]:
+        TRANSLATED.write_text(json.dumps(section_checksums(), indent=0) + "\n", "utf-8")
+        sys.exit()
     known = read()
     write(new := {key: known.get(key, "") for key in all_texts()})
     print(f"{sum(not it for it in new.values())} of {len(new)} texts in {CATALOG.name} need a translation.")

@@ -54,17 +54,26 @@ def chinese(folder: Path) -> None:
     files = [root / "assets/languages/zh.po", *root.glob("lessons/*/*.zh.md"), *root.glob("assets/*/*.zh.md")]
     # The first level of the standard GB 2312 has the 3,755 most common characters. Rows A1 and A3 have punctuation.
     pairs = (bytes((row, place)) for row in (0xA1, 0xA3, *range(0xB0, 0xD8)) for place in range(0xA1, 0xFF))
-    text = "".join([*(it.decode("gb2312", "ignore") for it in pairs), *(it.read_text("utf-8") for it in files)])
-    codes = [ord(it) for it in set(re.findall(r"[\u3001-\u9fff\uff01-\uff60]", text))]
-    for style in ("Regular", "Bold"):
-        font = TTFont(folder / f"NotoSansCJK-{style}.ttc", fontNumber=SIMPLIFIED, recalcBBoxes=False)
-        save(font, f"NotoSansSC-{style}.otf", codes)
+    common = characters("".join(it.decode("gb2312", "ignore") for it in pairs))
+    ours = characters("".join(it.read_text("utf-8") for it in files))
+    regular, bold = (TTFont(folder / f"NotoSansCJK-{it}.ttc", fontNumber=SIMPLIFIED) for it in ("Regular", "Bold"))
+    regular.recalcBBoxes = bold.recalcBBoxes = False  # this would take long
+    save(regular, "NotoSansSC-Regular.otf", [*ours, *common])
+    # Both fonts together must stay below 1.5 MB. So the bold one leaves out the largest outlines.
+    outlines, names = regular["CFF "].cff[0].CharStrings, regular.getBestCmap()
+    others = sorted(common - ours, key=lambda code: (len(outlines[names[code]].bytecode), code))
+    save(bold, "NotoSansSC-Bold.otf", [*ours, *others][:3200])
     save(TTFont(HERE / "NotoSansSC-Regular.otf"), "NotoSansSC-Switch.otf", [ord(it) for it in "中文"])
+
+
+def characters(text: str) -> set[int]:
+    return set(map(ord, re.findall(r"[\u3001-\u9fff\uff01-\uff60]", text)))
 
 
 def save(font: TTFont, name: str, codes: list[int] | None = None) -> None:
     options = Options(layout_features=[] if codes else FEATURES, name_IDs=["*"], hinting=not codes, notdef_outline=True)
     options.drop_tables += ["vhea", "vmtx", "VORG"]  # for vertical text
+    options.desubroutinize = True  # a small part of a large font is smaller without subroutines
     subsetter = Subsetter(options)
     subsetter.populate(unicodes=codes or [code for first, last in RANGES for code in range(first, last + 1)])
     subsetter.subset(font)

@@ -7,6 +7,7 @@ line of the log file that proves it.
 from __future__ import annotations
 
 import re
+from base64 import b64encode
 from collections.abc import Callable, Sequence
 from html import escape
 from pathlib import Path
@@ -14,6 +15,8 @@ from typing import Any, Final
 
 import msgspec
 
+from raftlab.content import data_path
+from raftlab.language import LANGUAGE, tr
 from raftlab.scene.colours import DARK, LIGHT, term_line
 from raftlab.scene.drawing import Drawing
 from raftlab.scene.picture import Picture
@@ -25,6 +28,17 @@ _PAGE: Final = Path(__file__).parent / "page"
 _COLOURS: Final = ("fill", "line", "colour")
 _LAYOUTS: Final = {"wide": (wide, 1920, 190, 790), "narrow": (narrow, 820, 10, 960)}
 """The places, and the width, the top and the height of the part that is shown. The page has its own words."""
+_WORDS: Final = {
+    "ANSWERS": tr("Answers"),
+    "STEPS": tr("Steps"),
+    "BACK": tr("← back"),
+    "NEXT": tr("next →"),
+    "PLAY": tr("play"),
+    "STOP": tr("stop"),
+    "RIGHT": tr("Right."),
+    "WRONG": tr("Not quite."),
+    "NO_SCRIPT": tr("The text above tells the whole story. The pictures need JavaScript."),
+}
 
 
 def page(
@@ -43,17 +57,19 @@ def page(
     beats = [_beat(show, number, colours, clocks[number]) for number in range(len(show.beats))]
     data = {
         "colours": colours.pairs, "layouts": layouts, "beats": beats, "flight": FLIGHT_MS, "change": CHANGE_MS,
+        "words": _WORDS,
     }  # fmt: skip
     script = "\n".join((_PAGE / name).read_text("utf-8") for name in ("painter.js", "page.js"))
-    parts = {
+    parts = _WORDS | {
+        "LANGUAGE": LANGUAGE,
         "TITLE": escape(title),
-        "STYLE": (_PAGE / "page.css").read_text("utf-8"),
+        "STYLE": _style(),
         "NOTES": "".join(f'<p class="badge">{escape(note)}</p>' for note in notes if note),
         "REPORT": report and f'<section class="report">{report}</section>',
         "BEATS": "\n".join(_item(show, number, clocks[number]) for number in range(len(show.beats))),
         # "</script>" inside a string would end the element that contains the data.
         "DATA": msgspec.json.encode(data).decode().replace("</", "<\\/").replace("<!--", "<\\u0021--"),
-        "SCRIPT": f'"use strict";\n(() => {{\n{script}\n}})();',
+        "SCRIPT": f'"use strict";\n(() => {{\n{script}\n}})();',  # not for people
     }
     text = (_PAGE / "page.html").read_text("utf-8")
     return re.sub(r"@@(\w+)@", lambda found: parts[found[1]], text)
@@ -62,8 +78,17 @@ def page(
 def text_page(title: str, report: str) -> str:
     """Return a page with the same look, but only with the HTML of a report."""
     head = (_PAGE / "page.html").read_text("utf-8").partition("<body>")[0]
-    head = head.replace("@@STYLE@", (_PAGE / "page.css").read_text("utf-8")).replace("@@TITLE@", escape(title))
+    head = head.replace("@@LANGUAGE@", LANGUAGE).replace("@@STYLE@", _style()).replace("@@TITLE@", escape(title))
     return f'{head}<body><main><header>{escape(title)}</header><section class="report">{report}</section></main>'
+
+
+def _style() -> str:
+    """Return the page's CSS. A Chinese page includes its font, because many computers have none."""
+    style = (_PAGE / "page.css").read_text("utf-8")
+    if LANGUAGE == "zh":
+        font = b64encode(data_path("assets", "fonts", "NotoSansSC-Regular.otf").read_bytes()).decode()
+        style += f"@font-face{{font-family:Chinese;src:url(data:font/otf;base64,{font})}}"
+    return style
 
 
 class _Colours:

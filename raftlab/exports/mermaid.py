@@ -13,6 +13,7 @@ from raftlab.core import events as e
 from raftlab.core import messages as m
 from raftlab.core.errors import RaftlabError
 from raftlab.core.events import TURN
+from raftlab.language import tr
 from raftlab.trace import Timeline
 from raftlab.view.describe import describe
 from raftlab.view.message_words import is_heartbeat, is_reply, message_label
@@ -25,8 +26,14 @@ _ENTITIES: Final = str.maketrans(
     {";": "#59;", "#": "#35;", "<": "#lt;", ">": "#gt;", "%": "#37;", "\n": " ", "\r": " ", '"': "#quot;"}
 )
 _NOTED: Final = (e.VoteRefused, e.LogTruncated, e.InvariantBroken, e.SnapshotInstalled)
-_UNSEEN: Final = "not seen to arrive"
-_FATES: Final = {"lose": "lost", "cut": "no link", "down": "nobody there", "command": "taken away", "unseen": _UNSEEN}
+_UNSEEN: Final = tr("not seen to arrive")
+_FATES: Final = {
+    "lose": tr("lost"),
+    "cut": tr("no link"),
+    "down": tr("nobody there"),
+    "command": tr("taken away"),
+    "unseen": _UNSEEN,
+}
 
 
 def mermaid(timeline: Timeline, asked: range) -> str:
@@ -42,9 +49,16 @@ def mermaid(timeline: Timeline, asked: range) -> str:
     if len(text) > MOST_CHARACTERS:
         most = max(1, len(asked) * MOST_CHARACTERS // len(text) * 9 // 10)
         raise RaftlabError(
-            f"the diagram of {len(asked):,} events has {len(text):,} characters, but Mermaid draws only "
-            f"{MOST_CHARACTERS:,}. Choose fewer events with --from and --to, such as --from {asked.start} --to "
-            f"{asked.start + most - 1}"
+            tr(
+                "the diagram of {count:,} events has {length:,} characters, but Mermaid draws only "
+                "{most_characters:,}. Choose fewer events with --from and --to, such as --from {start} --to "
+                "{last}",
+                count=len(asked),
+                length=len(text),
+                most_characters=MOST_CHARACTERS,
+                start=asked.start,
+                last=asked.start + most - 1,
+            )
         )
     return text
 
@@ -71,9 +85,11 @@ class _Diagram:
         elif isinstance(event, e.MessageReceived):
             self._arrow(event.sender, event.node, event.message or self._carried(event), event.cause, "")
         elif isinstance(event, e.MessageDropped):
-            self._arrow(event.sender, event.node, self._carried(event), event.cause, _FATES.get(event.reason, "lost"))
+            self._arrow(
+                event.sender, event.node, self._carried(event), event.cause, _FATES.get(event.reason, tr("lost"))
+            )
         elif event.importance() >= TURN or isinstance(event, _NOTED):
-            self._note(event.node, describe(event).removesuffix("."))
+            self._lines.append(self._note_line(event.node, describe(event).removesuffix(".").removesuffix("。")))
 
     def _carried(self, event: e.MessageReceived | e.MessageDropped) -> m.AnyMessage | None:
         """What a message was, as its sending tells."""
@@ -107,9 +123,9 @@ class _Diagram:
             cause = led.cause
         return False
 
-    def _note(self, node: str | None, text: str) -> None:
+    def _note_line(self, node: str | None, text: str) -> str:
         over = self._people.get(node or "") or self._everybody()
-        self._lines.append(f"Note over {over}: {escaped(text)}")
+        return f"Note over {over}: {escaped(text)}"  # not for people
 
     def _everybody(self) -> str:
         names = list(self._people.values())
@@ -117,17 +133,19 @@ class _Diagram:
 
     def text(self) -> str:
         """The whole diagram."""
-        lines = ["sequenceDiagram", *(f"participant {it} as {escaped(name)}" for name, it in self._people.items())]
+        lines = ["sequenceDiagram"]
+        lines += [f"participant {it} as {escaped(name)}" for name, it in self._people.items()]  # not for people
         label = modified_label(variants_of(self._timeline))
         if label:
-            lines.append(f"Note over {self._everybody()}: {escaped(label)}")
+            lines.append(self._note_line(None, label))
         lines += self._lines
         for sent in self._under_way.values():
             if not is_heartbeat(sent.message):
-                label = f"{escaped(message_label(sent.message))} (under way)"
+                label = tr("{message} (under way)", message=escaped(message_label(sent.message)))
                 lines.append(f"{self._people[str(sent.node)]}-){self._people[sent.to]}: {label}")
         if self._hidden:
-            lines.append(f"Note over {self._everybody()}: {self._hidden} heartbeats and answers to them aren't drawn")
+            hidden = tr("{count} heartbeats and answers to them aren't drawn", count=self._hidden)
+            lines.append(self._note_line(None, hidden))
         return "\n".join([lines[0], *(f"    {line}" for line in lines[1:])]) + "\n"
 
 
@@ -138,4 +156,4 @@ def _participants(timeline: Timeline, asked: range) -> list[str]:
         names = (event.node, getattr(event, "to", None), getattr(event, "sender", None))
         seen |= dict.fromkeys(name for name in names if name is not None)
     ordered = [name for name in timeline.header.nodes if name in seen]
-    return [*ordered, *(name for name in seen if name not in ordered)] or list(timeline.header.nodes) or ["cluster"]
+    return [*ordered, *(name for name in seen if name not in ordered)] or list(timeline.header.nodes) or [tr("cluster")]

@@ -8,6 +8,8 @@ from typing import TYPE_CHECKING, Final
 
 import networkx as nx
 
+from raftlab.language import tr
+
 if TYPE_CHECKING:
     from raftlab.explore import AllRuns, Search
 
@@ -35,7 +37,7 @@ def picture(runs: AllRuns) -> str:
         row = [state for state in graph if graph.nodes[state]["depth"] == depth]
         y = 120 + depth * height
         places.update({state: (90 + round(720 * (place + 0.5) / len(row)), y) for place, state in enumerate(row)})
-        shapes.append(_text(20, y + 5, f"Step {depth}" if depth else "Start"))
+        shapes.append(_text(20, y + 5, tr("Step {depth}", depth=depth) if depth else tr("Start")))
         lines = _nodes(runs, path[depth]) if path else []
         shapes += [_text(835, y + 14 - 9 * len(lines) + 18 * place, it, _RED) for place, it in enumerate(lines)]
     downwards = [(one, other) for one, other in graph.edges if places[one][1] < places[other][1]]
@@ -46,9 +48,9 @@ def picture(runs: AllRuns) -> str:
             (x, y), title = places[state], escape("\n".join(_nodes(runs, state)))
             shapes.append(f'<circle cx="{x}" cy="{y}" r="{3 * size}" fill="{colour}"><title>{title}</title></circle>')
     shapes.append(_text(20, 30, runs.result().sentences[0]))
-    shapes.append(_text(20, 52, "A dot is a state of the cluster. A line is a step to the next row."))
+    shapes.append(_text(20, 52, tr("A dot is a state of the cluster. A line is a step to the next row.")))
     if path:
-        shapes.append(_text(20, 74, "The thick red line is the found run.", _RED))
+        shapes.append(_text(20, 74, tr("The thick red line is the found run."), _RED))
     box = f"0 0 1280 {120 + (runs.search.depth + 1) * height - height // 2}"
     begin = f'<svg xmlns="http://www.w3.org/2000/svg" viewBox="{box}" font-family="sans-serif" font-size="14">'
     return "\n".join([begin, '<rect width="100%" height="100%" fill="white"/>', *shapes, "</svg>\n"])
@@ -56,8 +58,15 @@ def picture(runs: AllRuns) -> str:
 
 def _nodes(runs: AllRuns, state: int) -> list[str]:
     return [
-        f"{it.name}: {it.role.value}, term {it.current_term}, vote {it.voted_for or '–'}, "
-        f"last index {it.log.last_index}, commit {it.commit_index}"
+        tr(
+            "{name}: {role}, term {current_term}, vote {vote}, last index {last_index}, commit {commit_index}",
+            name=it.name,
+            role=tr(it.role.value),
+            current_term=it.current_term,
+            vote=it.voted_for or "–",
+            last_index=it.log.last_index,
+            commit_index=it.commit_index,
+        )
         for it in runs.model.cluster(state).nodes.values()
     ]
 

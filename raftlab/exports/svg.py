@@ -20,7 +20,9 @@ from raftlab.core.errors import TraceError
 from raftlab.core.events import ALARM, TURN
 from raftlab.core.log import UNKNOWN
 from raftlab.core.times import format_us
+from raftlab.core.widths import cells, cut
 from raftlab.exports.svg_shapes import LEGEND, PATTERN, STYLE, shape
+from raftlab.language import tr, tr_count
 from raftlab.scene.colours import mix, term_colour, text_on_term
 from raftlab.trace import Timeline
 from raftlab.view.describe import describe
@@ -63,15 +65,25 @@ def space_time_svg(timeline: Timeline, start: int, stop: int) -> str:
     """
     if stop - start > MOST_EVENTS:
         raise TraceError(
-            f"{stop - start:,} events are too many for one picture. It can show only {MOST_EVENTS:,}. "
-            "Choose fewer events with --from and --to"
+            tr(
+                "{count:,} events are too many for one picture. It can show only {most_events:,}. Choose fewer "
+                "events with --from and --to",
+                count=stop - start,
+                most_events=MOST_EVENTS,
+            )
         )
     window = window_between(timeline, start, stop, 1)
     rows = window.rows()
     if len(rows) > MOST_ROWS:
         raise TraceError(
-            f"these events need {len(rows):,} rows, but one picture can show only {MOST_ROWS:,}. "
-            f"Choose fewer events with --from and --to, such as --from {start} --to {rows[MOST_ROWS - 1].moment.last}"
+            tr(
+                "these events need {count:,} rows, but one picture can show only {most_rows:,}. Choose fewer "
+                "events with --from and --to, such as --from {start} --to {last}",
+                count=len(rows),
+                most_rows=MOST_ROWS,
+                start=start,
+                last=rows[MOST_ROWS - 1].moment.last,
+            )
         )
     return _Sheet(timeline, window, rows).text()
 
@@ -89,7 +101,7 @@ class _Sheet:
         self.y = self._heights()
         self.foot = (self.y[-1] if self.y else _HEAD) + _ROW
         self.label = modified_label(variants_of(timeline, end))
-        self.title = timeline.header.scenario or f"{timeline.header.source} recording"
+        self.title = timeline.header.scenario or tr("{source} recording", source=timeline.header.source)
         self.pieces: list[str] = []
         self.arrows = window.arrows()
         self.taken: set[tuple[int, int]] = set()  # (row, side): where arrows come to a mark, or leave it
@@ -116,10 +128,10 @@ class _Sheet:
             self.row(place)
         self.head()
         self.legend()
-        name = f"Space-time diagram: {self.title}"
+        name = tr("Space-time diagram: {title}", title=self.title)
         return "\n".join(
             [
-                '<?xml version="1.0" encoding="UTF-8"?>',
+                '<?xml version="1.0" encoding="UTF-8"?>',  # not for people
                 f'<svg xmlns="http://www.w3.org/2000/svg" width="{self.width:.0f}" height="{height:.0f}" '
                 f'viewBox="0 0 {self.width:.0f} {height:.0f}" role="img">',
                 f"<title>{_safe(name)}</title>",
@@ -212,7 +224,7 @@ class _Sheet:
             self.stub(x1, self.y[sent], step, colour, label)
         elif arrow.fate is Fate.UNSENT and ends is not None:
             self.shaft((x2 - step * _STUB, self.y[ends] - 9, x2, self.y[ends]), colour, label, dashed=True)
-            self.write(x2 - step * (_STUB + 6), self.y[ends] - 6, "?", "label muted")
+            self.write(x2 - step * (_STUB + 6), self.y[ends] - 6, "?", classes="label muted")
         elif arrow.fate is Fate.LOST and ends is not None:
             y1 = self.y[sent] if sent is not None else self.y[ends] - _ROW
             # Between two rows, where no mark's words stand.
@@ -243,12 +255,14 @@ class _Sheet:
         turn += 180 if abs(turn) > 90 else 0
         x, y = x1 + (x2 - x1) * part, y1 + (y2 - y1) * part
         place = f' transform="translate({x:.1f} {y:.1f}) rotate({turn:.1f})" style="fill:{mix(colour, LIGHT.ink, 0.4)}"'
-        self.put(f'<text y="-4" class="label halo"{place}>{_safe(label)}</text>')
+        self.put(f'<text y="-4" class="label halo"{place}>{_safe(label)}</text>')  # not for people
 
     def stub(self, x: float, y: float, step: int, colour: str, label: str) -> None:
         """A message that is only known to have left."""
         self.line((x, y, x + step * _STUB, y + 10), colour, 1.5, "4 3")
-        self.write(x + step * (_STUB + 8), y + 14, f"{label} ?" if step > 0 else f"? {label}", "label muted halo")
+        self.write(
+            x + step * (_STUB + 8), y + 14, f"{label} ?" if step > 0 else f"? {label}", classes="label muted halo"
+        )
 
     def lost(self, ends: Ends, colour: str, label: str) -> None:
         """A message that dies on its way."""
@@ -264,15 +278,15 @@ class _Sheet:
         moment, y = self.rows[place].moment, self.y[place]
         stamp = _stamp(moment.at_us, self.timeline.header.unit)
         if place == 0 or stamp != _stamp(self.rows[place - 1].moment.at_us, self.timeline.header.unit):
-            self.write(_LEFT - 28, y + 4, stamp, "stamp muted")
+            self.write(_LEFT - 28, y + 4, stamp, classes="stamp muted")
         main = moment.event(moment.main)
         level, said = main.importance(), describe(main)
         if moment.lane in self.x:
             self.mark(place)
         else:
             self.across(place, said, level)
-        classes = "bad turn" if level >= ALARM else "turn" if level >= TURN else "muted"
-        tip = f"<title>event {moment.main:,}: {_safe(said)}</title>"
+        classes = "bad turn" if level >= ALARM else "turn" if level >= TURN else "muted"  # not for people
+        tip = f"<title>{_safe(tr('event {position:,}: {sentence}', position=moment.main, sentence=said))}</title>"
         self.put(
             f'<text x="{self.notes:.1f}" y="{y + 4:.1f}" class="{classes}">{_safe(_cut(said, _SENTENCE))}{tip}</text>'
         )
@@ -305,7 +319,9 @@ class _Sheet:
         colour = LIGHT.bad if level >= ALARM else LIGHT.muted
         self.line((_LEFT, y, self.notes - 8, y), colour, 1.2, "8 4")
         words = moment_words(row.moment)
-        self.write(_LEFT + 6, y - 5, words[0] if words else said, f"halo turn{' bad' if level >= ALARM else ''}")
+        self.write(
+            _LEFT + 6, y - 5, words[0] if words else said, classes=f"halo turn{' bad' if level >= ALARM else ''}"
+        )
 
     # -- around ------------------------------------------------------------------------------------------------------
 
@@ -315,13 +331,24 @@ class _Sheet:
         self.write(20, 32, self.title, "title")
         first, last = (_stamp(self.timeline.time_of(at), header.unit) for at in (window.first, window.last))
         hidden = len(window.events) - sum(len(row.moment.events) for row in self.rows)
-        shows = f"events {window.first:,} to {window.last:,} · {first} to {last}"
+        shows = tr(
+            "events {first:,} to {last:,} · {start} to {end}",
+            first=window.first,
+            last=window.last,
+            start=first,
+            end=last,
+        )
         if header.unit == "clock":
             shows += f" · {_moment(self.timeline.time_of(window.first)):%Y-%m-%d} UTC"
-        left_out = f" · {hidden:,} routine event{'s' * (hidden != 1)} hidden (timers, heartbeats)" if hidden else ""
-        self.write(20, 52, shows + left_out, "muted")
+        if hidden:
+            shows += " · " + tr_count(
+                "{count:,} routine event hidden (timers, heartbeats)",
+                "{count:,} routine events hidden (timers, heartbeats)",
+                hidden,
+            )
+        self.write(20, 52, shows, "muted")
         if self.label:
-            self.write(self.width - 20, 32, self.label, "title bad", ' style="text-anchor:end"')
+            self.write(self.width - 20, 32, self.label, classes="title bad", more=' style="text-anchor:end"')
         for name, x in self.x.items():
             for y in (_HEAD - 10, self.foot + 20):
                 self.write(x, y, name, "name")
@@ -332,16 +359,19 @@ class _Sheet:
         for sign, words in LEGEND:
             self.put(shape(sign, x, y))
             self.write(x + 12, y + 4, words, "muted")
-            x += 30 + 7.2 * len(words)
-        said = "wide band: leads · striped: stands for election · dotted: down · colour and number: term · "
-        self.write(20, y + 24, f"{said}✕: lost · ?: the other end isn’t told · drawn by raftlab", "muted")
+            x += 30 + 7.2 * cells(words)
+        said = tr(
+            "wide band: leads · striped: stands for election · dotted: down · colour and number: term · "
+            "✕: lost · ?: the other end isn’t told · drawn by raftlab"
+        )
+        self.write(20, y + 24, said, "muted")
 
 
 def _stamp(time_us: int, unit: str) -> str:
     """An exact time, in the timeline's own unit."""
     if unit == "clock":
         return f"{_moment(time_us):%H:%M:%S.%f}"[: None if time_us % 1_000 else -3]
-    return f"step {time_us}" if unit == "step" else format_us(time_us)
+    return tr("step {number}", number=time_us) if unit == "step" else format_us(time_us)
 
 
 def _moment(time_us: int) -> datetime:
@@ -349,7 +379,7 @@ def _moment(time_us: int) -> datetime:
 
 
 def _cut(text: str, most: int) -> str:
-    return text if len(text) <= most else f"{text[:most].rstrip()}…"
+    return text if cells(text) <= most else cut(text, most, "").rstrip() + "…"
 
 
 def _safe(text: str) -> str:

@@ -5,9 +5,11 @@ from __future__ import annotations
 
 from typing import Final
 
+from raftlab.language import tr
 from raftlab.view.palette import LIGHT
 
-STYLE: Final = f"""
+STYLE: Final = (  # not for people
+    f"""
 text {{ font-family: "DejaVu Sans", Verdana, Arial, sans-serif; font-size: 12px; fill: {LIGHT.ink}}}
 .title {{ font-size: 19px; font-weight: bold}} .name {{ font-size: 15px; font-weight: bold; text-anchor: middle}}
 .muted {{ fill: {LIGHT.muted}}} .bad {{ fill: {LIGHT.bad_text}}} .turn {{ font-weight: bold}}
@@ -18,10 +20,12 @@ text {{ font-family: "DejaVu Sans", Verdana, Arial, sans-serif; font-size: 12px;
 .mark {{ stroke: {LIGHT.ground}; stroke-width: 1.2}}
 .cross {{ stroke: {LIGHT.bad}; stroke-width: 2.2; fill: none}}
 """
+)
 
 LEGEND: Final = (
-    ("♛", "becomes leader"), ("◆", "stands for election"), ("✕", "crashes"), ("↑", "restarts"), ("✓", "commits"),
-    ("●", "anything else"),
+    ("♛", tr('becomes leader')), ("◆", tr('stands for election')), ("✕", tr("crashes")),
+    ("↑", tr("restarts")), ("✓", tr("commits")),
+    ("●", tr('anything else')),
 )  # fmt: skip
 
 PATTERN: Final = (

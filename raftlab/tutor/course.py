@@ -10,10 +10,11 @@ from msgspec import Struct, json
 from raftlab.core.errors import LessonError
 from raftlab.documents import Document
 from raftlab.files import read_text_file
+from raftlab.language import LANGUAGE
 from raftlab.tutor.library import course_folder, lesson_names, open_lesson, own_course
 from raftlab.tutor.progress import LessonRecord
 
-INDEX = "course.json"
+INDEX = f"course.{LANGUAGE}.json"
 """The site has the result of `course` in this file, so that a browser need not load all lessons."""
 
 

@@ -2,10 +2,13 @@
 
 from __future__ import annotations
 
+import gettext
 import gzip
 import hashlib
 import io
 import json
+import os
+import re
 import shutil
 import subprocess
 import sys
@@ -18,15 +21,14 @@ from importlib import metadata, util
 from pathlib import Path
 from typing import Final
 
-import msgspec
 import yaml
 from msgspec.structs import asdict
 from platformdirs import user_cache_path
 
 from raftlab.content import data_path
 from raftlab.core.errors import RaftlabError
+from raftlab.language import LANGUAGE, LANGUAGES, compiled
 from raftlab.scene.colours import DARK, LIGHT, Theme
-from raftlab.tutor.course import INDEX, course
 from raftlab.web.recording import RECORDED, write_recordings
 
 PYODIDE: Final = (
@@ -55,9 +57,9 @@ def build(out: Path) -> None:
     with tempfile.TemporaryDirectory() as folder:
         parts = Path(folder) / "parts"
         _write_static(parts)
+        _write_languages(parts)
         _write_python(parts, Path(folder) / "library")
         _write_licences(parts, Path(folder) / "library")
-        write_recordings(parts / "recorded")
         # The folder's name changes with its content, so a browser never mixes two versions.
         version = hashlib.sha256(b"".join(_files(parts).values())).hexdigest()[:12]
         shutil.rmtree(out, ignore_errors=True)
@@ -72,12 +74,28 @@ def _write_static(parts: Path) -> None:
     shutil.copytree(_HERE / "static", parts, ignore=shutil.ignore_patterns("*.css"))
     shutil.copytree(data_path("assets", "fonts"), parts / "fonts", ignore=shutil.ignore_patterns("*.py", "*.md"))
     shutil.copytree(data_path("lessons"), parts / "lessons")
-    (parts / "lessons" / INDEX).write_bytes(msgspec.json.encode(course()))
     painter = (_HERE.parent / "exports" / "page" / "painter.js").read_bytes()
     (parts / "painter.js").write_bytes(painter + b"export { KINDS, paint };\n")
     colours = f"{_colours(LIGHT)}\n@media (prefers-color-scheme: dark) {{ {_colours(DARK)} }}\n"
     styles = [path.read_bytes() for path in sorted((_HERE / "static").glob("*.css"))]
     (parts / "style.css").write_bytes(b"".join([colours.encode(), *styles]))
+
+
+def _write_languages(parts: Path) -> None:
+    """Write the recordings and the catalog of each language, and add its texts to index.html."""
+    page = (parts / "index.html").read_text("utf-8").replace("LANGUAGES", " ".join(LANGUAGES))
+    for language in LANGUAGES:
+        if language == LANGUAGE:
+            write_recordings(parts)
+        else:
+            environment = os.environ | {"RAFTLAB_LANG": language, "PYTHONIOENCODING": "utf-8"}
+            subprocess.run([sys.executable, "-m", "raftlab.web.recording", parts], env=environment, check=True)
+        if language != "en":
+            (parts / f"{language}.bin").write_bytes(gzip.compress(compiled(language), mtime=0))
+            catalog = gettext.GNUTranslations(io.BytesIO(compiled(language)))
+            for span, text in re.findall('(<span lang="en">(.*?)</span>)', page):
+                page = page.replace(span, f'{span}<span lang="{language}">{catalog.gettext(text)}</span>')
+    (parts / "index.html").write_text(page, "utf-8")
 
 
 def _colours(theme: Theme) -> str:
@@ -107,9 +125,7 @@ def _write_python(parts: Path, library: Path) -> None:
     # Many web hosts don't compress. The name doesn't end in .gz, because other hosts would unpack such a file.
     for packed, name in (("python.bin", "pyodide.asm.wasm"), ("runtime.bin", "pyodide.asm.mjs")):
         (parts / packed).write_bytes(gzip.compress(pyodide[name], 6, mtime=0))
-    later = {
-        name: len(it) for name, it in _files(parts).items() if name.startswith("lessons/") or name.endswith(".bin")
-    }
+    later = {name: len(it) for name, it in _files(parts).items() if re.fullmatch(r"lessons/.*|\w+\.bin", name)}
     (parts / "files.json").write_text(json.dumps({"lock": lock, "later": later}))
     (parts / "pyodide.mjs").rename(parts / "pyodide.js")  # some web hosts don't know the type of .mjs
 

@@ -7,6 +7,7 @@ from typing import Any, TypeAlias
 
 from msgspec import Struct
 
+from raftlab.language import LANGUAGE, LANGUAGES
 from raftlab.web.pages import MENU
 
 Child: TypeAlias = "Element | str | bool | Iterable[Child] | None"
@@ -81,6 +82,7 @@ def header(*children: Child) -> Element:
 
 
 def menu(current: str = "") -> Element:
-    """Return the links to the main pages."""
+    """Return the links to the main pages, and the switch for the language."""
     links = (tag("a", title, href=f"#/{name}", aria_current=name == current and "page") for name, title in MENU.items())
-    return tag("nav", links)
+    others = (tag("button.language", name, lang=it) for it, name in LANGUAGES.items() if it != LANGUAGE)
+    return tag("nav", links, others)

@@ -4,7 +4,7 @@ import { pathToFileURL } from "node:url";
 
 const [parts, library, cache] = process.argv.slice(2);
 const { loadPyodide } = await import(pathToFileURL(`${parts}/pyodide.mjs`));
-const python = await loadPyodide({ indexURL: `${parts}/` });
+const python = await loadPyodide({ indexURL: `${parts}/`, env: { RAFTLAB_LANG: "en" } });
 fs.mkdirSync(cache, { recursive: true });
 for (const [name, folder] of Object.entries({ parts, library, cache })) python.mountNodeFS(`/${name}`, folder);
 const run = (name) => python.runPython(fs.readFileSync(new URL(name, import.meta.url), "utf8"));

@@ -87,6 +87,7 @@ def _needed(sources: dict[str, bytes]) -> dict[str, str]:
     host = import_module("raftlab.web.host").Host()
     for message in ('{"open": ""}', '{"tick": 10000}'):
         host.hear(message)
+    import_module("struct")  # gettext needs it to read a catalog
     start = dict.fromkeys([*sys.modules, *tried], "start")
     ours = [name for name in sources if name.startswith("raftlab/")]
     imported = re.findall(r"(?m)^ *(?:from|import) (\w[\w.]*)", b"".join(sources[name] for name in ours).decode())

@@ -4,11 +4,16 @@ from __future__ import annotations
 
 import gzip
 import json
+import sys
 from collections.abc import Iterator
 from itertools import product
 from pathlib import Path
 from typing import Any, Final
 
+import msgspec
+
+from raftlab.language import LANGUAGE
+from raftlab.tutor.course import INDEX, course
 from raftlab.web.host import Host
 from raftlab.web.pages import MENU
 
@@ -17,9 +22,11 @@ _FRAME_MS: Final = 33
 _HOME_MS: Final = 7_000
 
 
-def write_recordings(folder: Path) -> None:
-    """Write one file for each main page and each kind of browser."""
-    folder.mkdir()
+def write_recordings(parts: Path) -> None:
+    """Write the index of the course, and a file for each main page and kind of browser, in this process's language."""
+    (parts / "lessons" / INDEX).write_bytes(msgspec.json.encode(course()))
+    folder = parts / "recorded" / LANGUAGE
+    folder.mkdir(parents=True)
     for name, (is_phone, is_dark, is_calm) in product(RECORDED, product((False, True), repeat=3)):
         width, height = (390, 844) if is_phone else (1440, 900)
         browser = {"width": width, "height": height, "is_dark": is_dark, "is_calm": is_calm}
@@ -36,3 +43,7 @@ def _lines(address: str, browser: dict[str, Any], length_ms: int) -> Iterator[st
         yield json.dumps([at_ms, answer], separators=(",", ":"))
         if not host.page.is_moving():
             return
+
+
+if __name__ == "__main__":
+    write_recordings(Path(sys.argv[1]))

@@ -14,6 +14,7 @@ from typing import IO, TYPE_CHECKING, Final
 
 from raftlab.core.errors import RaftlabError
 from raftlab.files import whole_file
+from raftlab.language import tr
 from raftlab.scene.slide_drawing import SlideDrawing
 from raftlab.window.paint import Painter
 
@@ -43,9 +44,16 @@ def check_export(path: Path, endings: tuple[str, ...]) -> None:
         RaftlabError: its ending isn't known, there is no folder, or a film needs ffmpeg and there is none.
     """
     if path.suffix.lower() not in endings:
-        raise RaftlabError(f"{path.name}: the name must end in {', '.join(endings[:-1])} or {endings[-1]}")
+        raise RaftlabError(
+            tr(
+                "{name}: the name must end in {others} or {last}",
+                name=path.name,
+                others=", ".join(endings[:-1]),
+                last=endings[-1],
+            )
+        )
     if not path.parent.is_dir():
-        raise RaftlabError(f"{path}: there is no folder {path.parent}. Create it first")
+        raise RaftlabError(tr("{path}: there is no folder {parent}. Create it first", path=path, parent=path.parent))
     if path.suffix.lower() == ".mp4":
         _ffmpeg()
 
@@ -58,7 +66,7 @@ def _ffmpeg() -> str:
             import imageio_ffmpeg
         except ImportError:
             raise RaftlabError(
-                "a film needs ffmpeg. Install it, or run: pip install 'raftlab[video]'. A .gif works without it"
+                tr("a film needs ffmpeg. Install it, or run: pip install 'raftlab[video]'. A .gif works without it")
             ) from None
         found = str(imageio_ffmpeg.get_ffmpeg_exe())
     return found
@@ -118,7 +126,9 @@ def _new_file(path: Path) -> Iterator[IO[bytes]]:
         with whole_file(path) as file:
             yield file
     except OSError as error:
-        raise RaftlabError(f"{path}: this file can't be written: {error.strerror or error}") from None
+        raise RaftlabError(
+            tr("{path}: this file can't be written: {reason}", path=path, reason=error.strerror or error)
+        ) from None
 
 
 def _write_gif(film: Film, file: IO[bytes], fps: int, progress: Progress | None) -> None:
@@ -157,8 +167,12 @@ def _write_mp4(frames: Iterator[pygame.Surface], file: IO[bytes], path: Path, si
         raise
     words = process.stderr.read().decode(errors="replace").strip()
     if code := process.wait():
-        reason = words.splitlines()[-1] if words else f"it ended with code {code}. Check the free space on the disk"
-        raise RaftlabError(f"{path}: ffmpeg can't write this film: {reason}")
+        reason = (
+            words.splitlines()[-1]
+            if words
+            else tr("it ended with code {code}. Check the free space on the disk", code=code)
+        )
+        raise RaftlabError(tr("{path}: ffmpeg can't write this film: {reason}", path=path, reason=reason))
 
 
 def storyboard(shows: Sequence[Show], path: Path, theme: Theme) -> None:

@@ -6,6 +6,7 @@ once and kept as a whole, so most frames cost one copy and a few small pieces.
 
 from __future__ import annotations
 
+import re
 from collections import OrderedDict
 from itertools import pairwise
 from math import ceil, hypot
@@ -16,6 +17,8 @@ import pygame
 from raftlab.content import data_path
 from raftlab.core.errors import RaftlabError
 from raftlab.core.screen_text import screen_text
+from raftlab.core.widths import CHINESE
+from raftlab.language import tr
 from raftlab.scene.colours import mix, rgb
 from raftlab.scene.measure import CODE_SIZE
 from raftlab.scene.places import HEIGHT, WIDTH
@@ -30,6 +33,7 @@ if TYPE_CHECKING:
 FINE: Final = 4
 """How many times larger a piece is drawn before it is scaled down."""
 KEPT: Final = 3_000
+_CHINESE: Final = re.compile(f"({CHINESE}+)")
 
 
 def check_pygame() -> None:
@@ -40,8 +44,10 @@ def check_pygame() -> None:
     """
     if not getattr(pygame, "IS_CE", False):
         raise RaftlabError(
-            "another package has replaced pygame-ce with classic pygame. "
-            "Repair it with: pip uninstall -y pygame pygame-ce && pip install pygame-ce"
+            tr(
+                "another package has replaced pygame-ce with classic pygame. Repair it with: pip uninstall -y "
+                "pygame pygame-ce && pip install pygame-ce"
+            )
         )
 
 
@@ -57,7 +63,7 @@ class Painter:
         self.left = (size[0] - WIDTH * self.scale) / 2
         self.top = (size[1] - HEIGHT * self.scale) / 2
         self._pieces: OrderedDict[tuple[Any, ...], pygame.Surface] = OrderedDict()
-        self._fonts: dict[tuple[bool, bool, int], pygame.font.Font] = {}
+        self._fonts: dict[tuple[str, int], pygame.font.Font] = {}
         self._still: list[Shape] | None = None
         self._again: list[Shape] | None = None
         self._background = pygame.Surface(size)
@@ -212,25 +218,26 @@ class Painter:
 
     # -- texts ----------------------------------------------------------------------------------------------------
 
-    def _font(self, bold: bool, mono: bool, size: float) -> pygame.font.Font:
+    def _font(self, name: str, size: float) -> pygame.font.Font:
         pixels = max(FINE * 5, round(size * self.scale * FINE))
-        font = self._fonts.get((bold, mono, pixels))
+        font = self._fonts.get((name, pixels))
         if font is None:
-            name = "JetBrainsMono-Regular" if mono else "Inter-SemiBold" if bold else "Inter-Regular"
-            path = data_path("assets", "fonts", f"{name}.ttf")
+            path = data_path("assets", "fonts", name)
             if not path.exists():
-                raise RaftlabError(f"the font {path.name} is missing. Install raftlab again")
-            font = self._fonts[bold, mono, pixels] = pygame.font.Font(str(path), pixels)
+                raise RaftlabError(tr("the font {name} is missing. Install raftlab again", name=path.name))
+            font = self._fonts[name, pixels] = pygame.font.Font(str(path), pixels)
         return font
 
     def _text(self, text: Text, surface: pygame.Surface) -> None:
         size = round(text.size * self.scale * 2) / 2 / self.scale
         pieces = []
-        for number, part in enumerate(text.text.split("`")):
-            if part:
+        for number, words in enumerate(text.text.split("`")):
+            for part in filter(None, _CHINESE.split(words)):
                 code = text.mono or number % 2 == 1
                 part_size = size if text.mono or not code else size * CODE_SIZE
-                font = self._font(text.bold, code, part_size)
+                font = self._font(_font_file(part, bold=text.bold, mono=code), part_size)
+                if _CHINESE.match(part) and font.metrics("\u9fff")[0] in font.metrics(part):
+                    font = self._font("NotoSansSC-Regular.otf", part_size)  # the bold font lacks a character
                 key = ("text", part, text.bold, code, round(part_size * self.scale * FINE), text.colour)
                 pieces.append((self._kept(key, lambda font=font, part=part: _word(font, part, text.colour)), font))  # type: ignore[misc]
         width = sum(piece.get_width() for piece, _ in pieces)
@@ -239,6 +246,12 @@ class Painter:
             piece.set_alpha(round(255 * text.opacity))
             surface.blit(piece, (round(x), round(self.top + text.y * self.scale - font.get_ascent() / FINE)))
             x += piece.get_width()
+
+
+def _font_file(text: str, *, bold: bool, mono: bool) -> str:
+    if _CHINESE.match(text):
+        return "NotoSansSC-Bold.otf" if bold else "NotoSansSC-Regular.otf"
+    return "JetBrainsMono-Regular.ttf" if mono else "Inter-SemiBold.ttf" if bold else "Inter-Regular.ttf"
 
 
 def _word(font: pygame.font.Font, text: str, colour: str) -> pygame.Surface:

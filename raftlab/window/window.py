@@ -14,6 +14,7 @@ from typing import TYPE_CHECKING, Final
 import pygame
 
 from raftlab.core.errors import RaftlabError
+from raftlab.language import tr
 from raftlab.scene.hall import Hall
 from raftlab.window.paint import Painter, check_pygame
 
@@ -27,7 +28,7 @@ FRAMES_PER_S: Final = 60
 NAP_S: Final = 0.025
 """The window sleeps so long between two looks for keys while nothing moves: 0.4% of a core."""
 _DISPLAYS: Final = ("DISPLAY", "WAYLAND_DISPLAY", "SDL_VIDEODRIVER", "SDL_VIDEO_DRIVER")
-_NAMES: Final = {
+_NAMES: Final = {  # not for people
     "page down": "pagedown", "page up": "pageup", "return": "enter", "[enter]": "enter", "[.]": ".",
 }  # fmt: skip
 
@@ -41,16 +42,18 @@ def check_display() -> None:
     check_pygame()
     try:
         if sys.platform == "linux" and not any(name in os.environ for name in _DISPLAYS):
-            raise pygame.error("no display is named")  # SDL would try them all, and complain on standard error
+            raise pygame.error  # SDL would try them all, and complain on standard error
         pygame.display.init()
         driver = pygame.display.get_driver()
-    except pygame.error as error:
-        driver = f"none: {error}"
-    if driver in ("offscreen", "dummy") or driver.startswith("none"):
+    except pygame.error:
+        driver = "none"
+    if driver in ("offscreen", "dummy", "none"):
         pygame.display.quit()
         raise RaftlabError(
-            "there is no display for a window. `raftlab show ... --export FILE.png` draws without one, "
-            "and `raftlab` shows the same picture in the terminal"
+            tr(
+                "there is no display for a window. `raftlab show ... --export FILE.png` draws without one, and "
+                "`raftlab` shows the same picture in the terminal"
+            )
         )
 
 

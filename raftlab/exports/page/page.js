@@ -42,7 +42,7 @@ function tell() {
     button.innerHTML = `${"ABCDEF"[place]}&ensp;${text}`;
     button.onclick = () => {
       [...$("options").children].forEach((it, at) => (it.className = at === words.right ? "right" : "wrong"));
-      $("reason").innerHTML = (place === words.right ? "Right. " : "Not quite. ") + words.because;
+      $("reason").innerHTML = (place === words.right ? story.words.RIGHT : story.words.WRONG) + " " + words.because;
     };
     return button;
   }));
@@ -80,7 +80,7 @@ function tick(now) {
 
 function play(wanted) {
   playing = wanted;
-  $("play").textContent = playing ? "stop" : "play";
+  $("play").textContent = playing ? story.words.STOP : story.words.PLAY;
   if (playing) go(beat + 1 < story.beats.length ? beat : 0, true);
 }
 
@@ -111,6 +111,7 @@ addEventListener("keydown", (event) => {
 });
 const asked = () => Number((location.hash.match(/beat=(\d+)/) || [0, 1])[1]) - 1;
 addEventListener("hashchange", () => asked() !== beat && go(asked(), true));
+document.fonts.addEventListener("loadingdone", draw);
 addEventListener("resize", chooseLayout);
 bright.addEventListener("change", () => { chooseLayout(); tell(); });
 chooseLayout();

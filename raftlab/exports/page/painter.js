@@ -61,8 +61,8 @@ function stroke(context, shape) {
 // Parts in backticks are code. Code is a little smaller, as in `measure.py`.
 function write(context, { text, x, y, size, colour, align, bold, mono }) {
   const parts = text.split("`").map((part, place) => {
-    const code = `400 ${mono ? size : size * 0.94}px "JetBrains Mono", ui-monospace, monospace`;
-    const font = (context.font = mono || place % 2 ? code : `${bold ? 600 : 400} ${size}px Inter, system-ui, sans-serif`);
+    const code = `400 ${mono ? size : size * 0.94}px "JetBrains Mono", Chinese, ui-monospace, monospace`;
+    const font = (context.font = mono || place % 2 ? code : `${bold ? 600 : 400} ${size}px Inter, Chinese, system-ui, sans-serif`);
     return { part, font, width: context.measureText(part).width };
   });
   x -= { start: 0, middle: 0.5, end: 1 }[align] * parts.reduce((sum, it) => sum + it.width, 0);

@@ -15,7 +15,7 @@ let recording, held; // until Python has caught up with the recording, its answe
 function start() {
   if (worker) worker.onerror = (event) => event.preventDefault(); // Python fails when it is stopped in the middle of its work
   worker?.terminate();
-  worker = new Worker(new URL("worker.js", import.meta.url), { type: "module" });
+  worker = new Worker(new URL("worker.js", import.meta.url), { type: "module", name: language });
   worker.onerror = (event) => fail(event.message ?? "", event.message ? "browser" : "network");
   worker.onmessage = ({ data }) => {
     if (!data.isExtra) waiting.shift();
@@ -71,8 +71,20 @@ function open() {
   scrollTo(0, 0);
 }
 
+function addressIn(wanted) {
+  const address = new URL(location);
+  if (wanted !== "en" || wanted !== language) address.searchParams.set("lang", wanted);
+  return address.href;
+}
+
+// Python has one language from its start, so the page is loaded again.
+function changeLanguage(wanted) {
+  try { localStorage.setItem("raftlab-language", wanted); } catch { /* the address has it, too */ }
+  location.replace(addressIn(wanted));
+}
+
 function browser() {
-  const found = { width: innerWidth, height: innerHeight, is_dark: dark.matches, is_calm: calm.matches, site: location.href.split("#")[0] };
+  const found = { width: innerWidth, height: innerHeight, is_dark: dark.matches, is_calm: calm.matches, site: addressIn(language).split("#")[0] };
   try {
     const ours = Object.entries(localStorage).filter(([name]) => name.startsWith(PREFIX));
     return { ...found, storage: Object.fromEntries(ours.map(([name, text]) => [name.slice(PREFIX.length), text])) };
@@ -163,6 +175,7 @@ function copy(text) {
 
 addEventListener("click", ({ target, clientX, clientY }) => {
   const [clicked, pointed, copied] = ["on-click", "on-point", "data-copy"].map((name) => target.closest(`[${name}]`));
+  if (target.matches("button.language")) return changeLanguage(target.lang);
   if (target.closest("[data-restart]")) return start();
   if (target.closest("[data-fullscreen]")) changeFullScreen();
   if (copied) copy(copied.dataset.copy);

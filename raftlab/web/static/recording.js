@@ -9,7 +9,7 @@ export class Recording {
     if (!document.documentElement.dataset.recorded.split(" ").includes(page)) return false;
     if (page !== "home" && Object.keys(browser.storage ?? {}).length) return false; // the page can show progress
     const kind = [browser.width < 760, browser.is_dark, browser.is_calm].map(Number).join("");
-    const { body } = await fetch(new URL(`recorded/${page}-${kind}.bin`, import.meta.url));
+    const { body } = await fetch(new URL(`recorded/${language}/${page}-${kind}.bin`, import.meta.url));
     const lines = (await new Response(body.pipeThrough(new DecompressionStream("gzip"))).text()).split("\n");
     let clockMs = 0, last = performance.now();
     for (const line of lines) {

@@ -1,6 +1,6 @@
 // Runs Python, and gives it the messages of the page in their order.
 const base = new URL(".", import.meta.url).href, fromNetwork = fetch;
-const loaded = new Map();
+const loaded = new Map(), language = self.name;
 let reason; // of a failure: index.html has a text for each
 
 async function load(name) {
@@ -55,19 +55,21 @@ function cannotLoad(error) {
 
 async function start(address) {
   const isHome = /^#?\/?$/.test(address);
-  const [program, boot, { lock, later }, { loadPyodide }, { default: createPyodideModule }] = await Promise.all([
+  const [program, boot, { lock, later }, { loadPyodide }, { default: createPyodideModule }, catalog] = await Promise.all([
     WebAssembly.compileStreaming(unpacked("python.bin", "application/wasm")),
     unpacked("boot.bin").then((it) => it.arrayBuffer()),
     load("files.json").then((it) => it.json()),
     import("./pyodide.js"),
     unpacked("runtime.bin", "text/javascript").then(async (it) => import(URL.createObjectURL(await it.blob()))),
+    language !== "en" && unpacked(`${language}.bin`).then((it) => it.arrayBuffer()),
     loadAhead("start.bin"),
     isHome || loadAhead("pages.bin"),
   ]).catch(cannotLoad);
   // Pyodide has no option for packed files, and it hangs if it can't load one. So it gets the files from here.
   self.fetch = async (url) => new Response(String(url).endsWith(".zip") ? boot : null);
   WebAssembly.instantiateStreaming = async (_, imports) => ({ module: program, instance: await WebAssembly.instantiate(program, imports) });
-  const python = (self.python = await loadPyodide({ indexURL: base, lockFileContents: lock, createPyodideModule }));
+  const python = (self.python = await loadPyodide({ indexURL: base, lockFileContents: lock, createPyodideModule, env: { RAFTLAB_LANG: language } }));
+  if (catalog) write(python.FS, `/library/assets/languages/${language}.mo`, new Uint8Array(catalog));
   for (const [name, size] of Object.entries(later)) writeLater(python.FS, name, size);
   reportReadErrors(python);
   const host = python.pyimport("raftlab.web.host").Host((answer) => postMessage({ answer, isExtra: true }));
