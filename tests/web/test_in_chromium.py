@@ -143,7 +143,7 @@ def test_a_shared_moment_appears_in_another_page_and_a_clicker_presents(visit):
 def test_a_chinese_browser_gets_chinese_until_the_reader_switches(visit, site):
     page = visit("#/learn", locale="zh-CN")
     assert page.get_attribute("html", "lang") == "zh"
-    assert "领导者" in page.inner_text("main")
+    assert "日志" in page.inner_text("main")
 
     with page.expect_navigation(url=f"{site}?lang=en#/learn"):
         page.click("button.language")
