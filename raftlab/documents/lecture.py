@@ -69,8 +69,10 @@ def _scene(item: Reader) -> LectureScene:
     fields = item.fields(("title", "beats"), _OPTIONAL)
     if ("scenario" in fields) == ("trace" in fields):
         item.wrong("a scene needs either a scenario or a trace")
-    words = {key: fields[key].text() for key in ("scenario", "trace", "without") if key in fields}
-    words |= {key: tr(fields[key].text()) for key in ("title", "rule", "notes") if key in fields}
+    words = {
+        key: fields[key].text() for key in ("title", "scenario", "trace", "rule", "notes", "without") if key in fields
+    }
+    words |= {key: tr(text) for key, text in words.items() if key in ("title", "rule", "notes")}
     return LectureScene(
         **{"title": "", **words},
         beats=read_story(fields["beats"]) if "beats" in fields else (),
