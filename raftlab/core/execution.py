@@ -110,8 +110,8 @@ def _all_of(machine: Machine, outcome: str, operations: tuple[Simple, ...]) -> R
     if len(read) == 1:
         answer = read[0][1]
     else:
-        told = (f"{key} missing" if value is None else f"{key}={value}" for key, value in read)  # not for people
-    answer = "; ".join(told) or None
+        parts = (f"{key} missing" if value is None else f"{key}={value}" for key, value in read)  # not for people
+    answer = "; ".join(parts) or None
     return Result(outcome, answer, tuple(changes.values()))
 
 
