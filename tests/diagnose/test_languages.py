@@ -1,0 +1,49 @@
+"""The language changes only the words of a diagnosis."""
+
+from __future__ import annotations
+
+import json
+import os
+import re
+import subprocess
+import sys
+from pathlib import Path
+
+from raftlab.diagnose import as_text
+from raftlab.diagnose.playbook import kinds
+from tests import texts
+from tests.diagnose.test_outages import diagnosed
+from tests.diagnose.test_short_outages import write_logs
+from tests.expected import inputs_of
+
+
+def facts_and_words(folder: Path) -> tuple[str, str]:
+    found = diagnosed(folder)
+    facts = [
+        (it.kind, it.nodes, it.from_us, it.to_us, [at.event for at in it.steps], [to.command for to in it.do_first])
+        for it in found.findings
+    ]
+    return repr((found.healthy, found.missing, facts)), as_text(found, 500)
+
+
+def test_each_outage_gets_the_same_findings_in_chinese(tmp_path: Path) -> None:
+    for number, outage in enumerate(inputs_of("short-outages")):
+        if not outage.startswith("#"):
+            write_logs(outage, tmp_path / str(number))
+    folders = sorted(tmp_path.iterdir())
+
+    command = [sys.executable, "-X", "utf8", "-m", __name__, *folders]
+    chinese = json.loads(subprocess.check_output(command, cwd=texts.ROOT, env=os.environ | {"RAFTLAB_LANG": "zh"}))
+
+    assert [facts for facts, _ in chinese] == [facts_and_words(it)[0] for it in folders]
+    assert all("。" in words.splitlines()[0] and not re.search(r"从 (\S+) 到 \1，", words) for _, words in chinese)
+
+
+def test_headlines_that_join_findings_stay_different_in_chinese() -> None:
+    english, chinese = {it.together for it in kinds().values() if it.together}, texts.read()
+
+    assert len({chinese[None, it] for it in english}) == len(english)
+
+
+if __name__ == "__main__":
+    print(json.dumps([facts_and_words(Path(it)) for it in sys.argv[1:]]))
