@@ -72,15 +72,16 @@ def up(
         return events
 
     say(f"raftlab starts {live.cluster.etcd} and waits for a leader.", err=True)
-    with live, _recording(trace, timeline):
+    with live, _recording(trace, timeline) as save:
         urls = ",".join(node.endpoint.url for node in live.cluster.nodes.values())
         say(f"In another terminal, try: etcdctl --endpoints={urls} put x 1", err=True)
         if window:
+            say("In the window, press `?` to see the keys.", err=True)
             _show_window(live)
         elif has_screen:
             from raftlab.tui.starting import watch_etcd
 
-            watch_etcd(live)
+            watch_etcd(live, save)
         else:
             _print_events(news, seconds, form)
 
@@ -130,11 +131,11 @@ def attach(
             events, printed_us = timeline.events(timeline.index_at(printed_us) + 1), timeline.end_us
             return events
 
-        with _recording(trace, lambda: open_traces(paths).timeline):
+        with _recording(trace, lambda: open_traces(paths).timeline) as save:
             if has_screen:
                 from raftlab.tui.starting import follow_etcd
 
-                follow_etcd(following, unseen)
+                follow_etcd(following, unseen, save)
             else:
                 _print_events(news, seconds, form)
 
@@ -198,15 +199,18 @@ def _writable(trace: str | None, default: str) -> str:
 
 
 @contextmanager
-def _recording(trace: str, final_timeline: Callable[[], Timeline]) -> Iterator[None]:
-    """Write the trace when the block ends, also after Ctrl+C."""
+def _recording(trace: str, final_timeline: Callable[[], Timeline]) -> Iterator[Callable[[], None]]:
+    """Write the trace when the block ends, also after Ctrl+C. The block gets a function that writes it earlier."""
     from raftlab.trace.writer import TraceWriter
 
-    try:
-        yield
-    finally:
+    def save() -> None:
         timeline = final_timeline()
         with TraceWriter(trace, timeline.header) as writer:
             for position, event in enumerate(timeline):
                 writer.append(event, timeline.origin(position))
+
+    try:
+        yield save
+    finally:
+        save()
         say(f"To see this run again: raftlab debug {shlex.quote(trace)}", err=True)

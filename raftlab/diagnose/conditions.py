@@ -385,9 +385,9 @@ def without_a_word(case: Case) -> bool:
     return bool(case.values["how"] == "sudden")
 
 
-def simulated(case: Case) -> bool:
-    """The trace comes from raftlab's simulator."""
-    return case.history.simulated
+def done_by_raftlab(case: Case) -> bool:
+    """The fault is part of a simulation, or a command of `raftlab etcd up`."""
+    return case.history.simulated or case.first.position in case.history.commanded
 
 
 # -- elections ----------------------------------------------------------------------------------------------------

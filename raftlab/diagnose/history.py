@@ -58,6 +58,7 @@ class History:
 
     def __init__(self, timeline: Timeline, signs: list[Sign], *, simulated: bool) -> None:
         self.simulated = simulated
+        self.commanded = {at + 1 for at in timeline.postings("CommandGiven")}  # positions of the commands' effects
         self.is_etcd = "etcd" in timeline.header.source
         self._lists: dict[tuple[str, str], list[Sign]] = defaultdict(list)
         wiped = _wiped(signs)
@@ -178,6 +179,8 @@ class History:
         node, first = sign.node, self.first("line", sign.node) or sign
         if sign.name == "signal":
             return self._down(node, sign, "signal")
+        if sign.name == "ended" and sign.position in self.commanded:
+            return self._down(node, sign, "sudden")
         is_fatal = sign.values.get("fatal")
         if not (is_fatal or sign.name == "ended" or (sign is first and sign.name == "started")):
             return None

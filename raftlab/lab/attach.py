@@ -8,14 +8,13 @@ import time
 from collections.abc import Sequence
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import suppress
-from pathlib import Path
-from tempfile import TemporaryDirectory
 from threading import Event, Thread
 from typing import Any, Final, Self
 
 import msgspec
 
 from raftlab.lab.endpoint import Endpoint, EtcdError
+from raftlab.lab.processes import Processes
 
 POLL_S: Final = 0.5
 
@@ -70,8 +69,8 @@ class Attached:
             for identifier, name in self._names.items()
             if identifier not in asked
         ]
-        self._folder = TemporaryDirectory(prefix="raftlab-attach-")
-        self.file = Path(self._folder.name, "polls.jsonl")
+        self._processes = Processes()  # Its folder goes away even after `kill -9`.
+        self.file = self._processes.folder / "polls.jsonl"
         for endpoint, poll in zip(self._endpoints, polls, strict=True):
             self._write(endpoint, poll)
             self._threads.append(Thread(target=self._keep_polling, args=(endpoint, poll), daemon=True))
@@ -82,7 +81,7 @@ class Attached:
         self._closed.set()
         for thread in self._threads:
             thread.join()
-        self._folder.cleanup()
+        self._processes.close()
 
     def _first_poll(self, endpoint: Endpoint) -> dict[str, Any]:
         with suppress(EtcdError, KeyError, TypeError, ValueError):  # Without this list, nodes have only their ids.

@@ -8,6 +8,7 @@ from msgspec.structs import replace
 
 from raftlab.core.commands import SetLink, SetParameters
 from raftlab.core.errors import CommandError, ScenarioError
+from raftlab.core.times import parse_duration
 from raftlab.documents import Document
 from raftlab.documents.settings import PARAMETERS, conflicts, read_words
 
@@ -40,6 +41,17 @@ def link_changes(cluster: Cluster, one: str, other: str) -> dict[str, SetLink]:
         if is_cut in ways.values()
     }
     return both | {f"{verbs[is_cut]} only {a} → {b}": SetLink(a, b, cut=not is_cut) for (a, b), is_cut in ways.items()}
+
+
+def link_delay(source: str, target: str, text: str) -> SetLink:
+    """Return the command that delays one direction by a typed time, or raise CommandError."""
+    try:
+        delay_us = parse_duration(text)
+    except ValueError as error:
+        raise CommandError(str(error)) from None
+    if delay_us > 10_000_000:
+        raise CommandError("Choose a delay of at most 10s, or cut the link.")
+    return SetLink(source, target, latency_us=delay_us)
 
 
 def link_state(cluster: Cluster, one: str, other: str) -> str:

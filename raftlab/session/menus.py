@@ -11,7 +11,7 @@ from msgspec import Struct
 from raftlab.core.commands import AnyCommand, Crash, Heal, Pause, Propose, Restart, Resume
 from raftlab.core.errors import CommandError
 from raftlab.core.model import CRASHED, PAUSED, UP, Cluster
-from raftlab.session.changes import OFFERED, link_changes, link_state, parameter_change, parameter_text
+from raftlab.session.changes import OFFERED, link_changes, link_delay, link_state, parameter_change, parameter_text
 from raftlab.session.deeds import DEEDS, last_key, leases, next_value, node_refusal, present, refusal, why_not
 from raftlab.session.drafts import Cut, Membership
 from raftlab.view.looks import GLYPHS, look_of, word_for
@@ -96,7 +96,8 @@ def node_label(cluster: Cluster, name: str) -> str:
 class Menus:
     """One walk through the questions. It ends in a command for the display, or in nothing."""
 
-    def __init__(self, display: Display) -> None:
+    def __init__(self, display: Display, *, with_delays: bool = False) -> None:
+        self._with_delays = with_delays
         self._display, self._cluster = display, display.cluster()
 
     def crash(self) -> None:
@@ -236,13 +237,21 @@ class Menus:
 
     def _ask_link_change(self, one: str, other: str) -> None:
         changes = link_changes(self._cluster, one, other)
+        delays = {f"delay only {a} → {b}": (a, b) for a, b in ((one, other), (other, one)) if self._with_delays}
         self._display.ask(
             Choice(
                 f"The link between {one} and {other}",
-                [Option(it, it) for it in changes],
-                then=lambda words: self._display.give(changes[words]),
+                [Option(it, it) for it in (*changes, *delays)],
+                then=lambda words: (
+                    self._ask_delay(*delays[words]) if words in delays else self._display.give(changes[words])
+                ),
             )
         )
+
+    def _ask_delay(self, source: str, target: str) -> None:
+        change = partial(link_delay, source, target)
+        hint = f"how long each message from {source} to {target} waits. 0ms ends the delay"
+        self._display.ask(Field("delay", "500ms", hint, change, lambda text: self._display.give(change(text))))
 
     def _ask_parameter(self) -> None:
         words, now = self._display.parameters() or tuple(OFFERED), self._cluster.parameters

@@ -351,5 +351,6 @@ class Presenter:
             return View(scene, node=self._node, keys=self._node_keys(self._node))
         if self._helping:
             rule = (("o", "rule off"),) if self.part.without is not None else ()
-            return View(scene, keys=(*(KEYS if self.player.can_act else KEYS[-2:]), *rule))
+            keys = tuple(it for it in KEYS if it[0] != "u" or self.player.lane.can_fork)
+            return View(scene, keys=(*(keys if self.player.can_act else KEYS[-2:]), *rule))
         return View(scene, message=self._message)

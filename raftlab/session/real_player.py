@@ -12,6 +12,7 @@ if TYPE_CHECKING:
     from raftlab.core.commands import AnyCommand
     from raftlab.core.model import Cluster
     from raftlab.lab.live import LiveEtcd
+    from raftlab.trace import Timeline
 
 LOOK_MS: Final = 200
 SETTLE_MS: Final = 400
@@ -24,11 +25,21 @@ _NEWS: Final = (
 )  # fmt: skip
 
 
+def _show(timeline: Timeline, start: int) -> Show:
+    """Return the story from an event on. It explains entries such as `n1 up`, which no client has sent."""
+    show = Show(timeline, start=start)
+    nodes = {f"`{name} up`": name for name in timeline.header.nodes}
+    for beat in show.beats:
+        if beat.kind == "entry.send" and (name := nodes.get(beat.facts["what"])):
+            beat.reason = f"With this entry, {name} tells all nodes its address for clients."
+    return show
+
+
 class RealPlayer(Player):
     """Its `show` has the events from `_start` to `_stop`. A new show begins after an action, or after the last beat."""
 
     def __init__(self, live: LiveEtcd) -> None:
-        super().__init__(Lane(live.timeline, title="real etcd"), Show(live.timeline))
+        super().__init__(Lane(live.timeline, title="real etcd"), _show(live.timeline, 0))
         self.live = live
         self.playing = True
         self._start, self._stop = 0, len(live.timeline)
@@ -70,7 +81,7 @@ class RealPlayer(Player):
             self.skip_to_now()
             if is_story:
                 self.playing = True
-                self._begin(0, by_key=True)
+                self._begin(0, by_key=False)  # This leaves time to read the first sentence.
         elif self.playing or self._moves:
             if self.playing and self.at_ms + elapsed_ms >= self.show.duration_ms(self.beat, by_key=self._by_key):
                 self._add_news()
@@ -96,7 +107,7 @@ class RealPlayer(Player):
     def _tell(self, start: int) -> None:
         timeline = self.live.timeline
         self._start, self._stop = max(start, len(timeline) - LONGEST), len(timeline)
-        self.show = Show(timeline, start=self._start)
+        self.show = _show(timeline, self._start)
 
     def _add_news(self) -> None:
         """Let the show go on until now, if it still has the current beat then."""

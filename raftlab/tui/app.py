@@ -68,10 +68,10 @@ class RaftlabApp(App[None]):
         Binding("ctrl+z", "pause", "pause", show=False, priority=True, tooltip="go to the shell. Type fg to return"),
     ]
 
-    def __init__(self, first: Callable[[], Screen[None]]) -> None:
+    def __init__(self, first: Callable[[], Screen[None]], save: Callable[[], None] = lambda: None) -> None:
         # Without this, NO_COLOR would only turn colours into greys.
         super().__init__(ansi_color="NO_COLOR" in os.environ)
-        self._first = first
+        self._first, self._save = first, save
         self.failure: TraceError | None = None
         self._harmless = _Harmless()
         for theme in THEMES.values():
@@ -100,13 +100,16 @@ class RaftlabApp(App[None]):
         self.exit(return_code=_HUNG_UP)
 
     def _leave_if_closed(self) -> None:
-        """Leave at once if the terminal is closed: nobody reads what we write. Progress is saved already."""
+        """Leave at once if the terminal is closed: nobody reads what we write. Only `save` runs before."""
         import termios
 
         try:
             termios.tcgetattr(0)
         except termios.error:
-            os._exit(_HUNG_UP)
+            try:
+                self._save()
+            finally:
+                os._exit(_HUNG_UP)
 
     def action_pause(self) -> None:
         """Stop until the shell's `fg`. Without a shell nobody could start raftlab again, so it goes on."""

@@ -121,16 +121,25 @@ class MembersScreen(Columns[ChangeMembers]):
         shown("enter", "ask", "send the change"),
     ]
 
-    def __init__(self, draft: Membership) -> None:
+    def __init__(self, draft: Membership, *, with_joint: bool = True) -> None:
         super().__init__("change the membership", draft.cluster, draft.COLUMNS, draft.places)
-        self.draft = draft
+        self.draft, self._with_joint = draft, with_joint
+
+    def check_action(self, action: str, parameters: tuple[object, ...]) -> bool:
+        return self._with_joint or action not in ("way", "stay")
 
     def lines(self) -> list[Line]:
         draft = self.draft
         colour = "muted" if not draft.is_new else "ink" if draft.commands() else "bad_text"
         rows: list[Line] = [(Said(row, colour),) for row in wrap(draft.words(), 3 * _WIDTH)]
         # As many rows as the longest sentence has: the box doesn't jump.
-        return [*self.rows(), (), *rows, *[()] * (3 - len(rows)), *_HINTS]
+        return [
+            *self.rows(),
+            (),
+            *rows,
+            *[()] * (3 - len(rows)),
+            *(_HINTS if self._with_joint else (_HINTS[0], _HINTS[-1])),
+        ]
 
     def action_move_over(self) -> None:
         self.draft.move(list(self.places)[self._current])

@@ -5,9 +5,12 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Final
 
 from raftlab.session import Lane, Opened, Session
+from raftlab.session.drafts import Membership
 from raftlab.session.following import Following
+from raftlab.session.menus import Menus, Question
 from raftlab.session.real_player import RealPlayer
 from raftlab.tui.bars import TitleLine
+from raftlab.tui.columns import MembersScreen
 from raftlab.tui.keys import KeyLine
 from raftlab.tui.scene_view import SceneView
 from raftlab.tui.watch import WatchScreen
@@ -28,10 +31,11 @@ class _Growing(Following):
 class RealEtcdScreen(WatchScreen):
     """Has the keys of a simulation, except those that a real cluster can't obey."""
 
+    UNUSED_KEYS: Final = ("e", "o", "u")
     player: RealPlayer
 
     def __init__(self, live: LiveEtcd) -> None:
-        super().__init__(RealPlayer(live), f"real etcd at {live.cluster.nodes['n1'].endpoint.url}")
+        super().__init__(RealPlayer(live), "real etcd")
 
     def on_mount(self) -> None:
         self.set_interval(0.5, self.update_views)
@@ -39,7 +43,10 @@ class RealEtcdScreen(WatchScreen):
     def update_views(self) -> None:
         if self.is_mounted and self.children:
             note = "live" if self.player.shows_now else "slow replay (End: live)"
-            self.query_one(TitleLine).show(self._title, "", note)
+            live = self.player.live
+            leader = live.timeline.state(len(live.timeline) - 1).leader()
+            node = live.cluster.nodes.get(leader.name) if leader else None
+            self.query_one(TitleLine).show(f"real etcd at {node.endpoint.url}" if node else self._title, "", note)
             self.query_one(SceneView).follow()
             self.query_one(KeyLine).redraw()
             while self.player.live.refusals:
@@ -49,6 +56,16 @@ class RealEtcdScreen(WatchScreen):
         if beat < 0:
             self.player.skip_to_now()
         super().action_end(beat)
+
+    def menus(self) -> Menus:
+        self.hold()
+        return Menus(self, with_delays=True)
+
+    def ask(self, question: Question) -> None:
+        if isinstance(question, Membership):
+            MembersScreen(question, with_joint=False).ask(self, self.give)
+        else:
+            super().ask(question)
 
     def offers(self, word: str) -> bool:
         return word in _OFFERED

@@ -56,14 +56,14 @@ def watch_screen(scenario: Scenario) -> WatchScreen:
     return WatchScreen(Player(lane, show), scenario.title or scenario.name)
 
 
-def watch_etcd(live: LiveEtcd) -> None:
+def watch_etcd(live: LiveEtcd, save: Callable[[], None]) -> None:
     """Show a real cluster that raftlab has started."""
     from raftlab.tui.real_etcd import RealEtcdScreen
 
-    _run(lambda: RealEtcdScreen(live))
+    _run(lambda: RealEtcdScreen(live), save)
 
 
-def follow_etcd(following: Following, unseen: Sequence[str]) -> None:
+def follow_etcd(following: Following, unseen: Sequence[str], save: Callable[[], None]) -> None:
     """Show the debugger at the newest event of a running cluster, and say what raftlab can't see."""
     from raftlab.tui.debug import DebugScreen
 
@@ -74,7 +74,7 @@ def follow_etcd(following: Following, unseen: Sequence[str]) -> None:
         screen.notify(" ".join(unseen), timeout=10, markup=False)
         return screen
 
-    _run(first)
+    _run(first, save)
 
 
 def home_screen() -> None:
@@ -122,15 +122,15 @@ def learn(name: str) -> None:
     _run(lambda: screen)
 
 
-def _run(first: Callable[[], Screen[None]]) -> None:
-    """Show a screen until the person leaves.
+def _run(first: Callable[[], Screen[None]], save: Callable[[], None] = lambda: None) -> None:
+    """Show a screen until the person leaves. If the terminal closes, call `save` and end the process.
 
     Raises:
         TraceError: somebody overwrote the trace file while it was open.
         SystemExit: raftlab crashed, or its terminal was closed.
     """
     accept_every_byte()
-    app = RaftlabApp(first)
+    app = RaftlabApp(first, save)
     app.run()
     if app.failure is not None:
         raise app.failure

@@ -3,9 +3,11 @@
 from __future__ import annotations
 
 import asyncio
+import os
 import shutil
 import subprocess
 import sys
+import termios
 from contextlib import suppress
 from io import BytesIO
 from itertools import islice
@@ -16,11 +18,14 @@ from click.testing import CliRunner
 
 from raftlab.cli import main
 from raftlab.core import commands as c
+from raftlab.core.events import LinkChanged
+from raftlab.diagnose.answer import diagnose
 from raftlab.lab.attach import tls_context
 from raftlab.lab.cluster import EtcdCluster, wait_for
 from raftlab.lab.endpoint import Endpoint
 from raftlab.lab.live import LiveEtcd
 from raftlab.lab.wire import append_frames, decode
+from raftlab.scene.scene import Show
 from raftlab.session.opening import open_traces
 from raftlab.tui.real_etcd import RealEtcdScreen
 from tests.lab import faults, killed
@@ -67,6 +72,40 @@ async def test_keys_act_on_a_real_node_and_the_story_tells_it() -> None:
 
             assert screen.player.scene().sentence == "There is no leader."
             assert not live.cluster.nodes["n1"].running
+            assert "n1 crashed." in repr(diagnose(live.timeline))
+
+
+async def test_keys_delay_one_direction_and_the_story_has_the_true_reasons() -> None:
+    with LiveEtcd(2, etcd=etcd_of("3.5"), flags=faults.FAST) as live:
+        async with showing(lambda: RealEtcdScreen(live), SMALL) as (_, pilot):
+            await pilot.press("l", "1", "2", "4", "ctrl+u", *"5ms", "enter")
+        assert [(it.source, it.model.latency_us) for it in live.timeline if isinstance(it, LinkChanged)] == [
+            ("n1", 5000)
+        ]
+
+        old, start = faults.settle(live), len(live.timeline)
+        new = "n2" if old == "n1" else "n1"
+        faults.insist(live, c.TransferLeadership(new), lambda state: state.nodes[old].leader == new)
+        assert any("leader has asked" in beat.reason for beat in Show(live.timeline, start=start).beats)
+
+
+def test_a_closed_terminal_leaves_the_trace(tmp_path: Path) -> None:
+    ours, theirs = os.openpty()
+    termios.tcsetwinsize(theirs, (24, 80))
+    trace = tmp_path / "up.trace"
+    options = ["--nodes=1", f"--etcd={etcd_of('3.5')}", f"--output={trace}", "--", *faults.FAST]
+    command, env = [sys.executable, "-m", "raftlab", "etcd", "up", *options], os.environ | {"TERM": "xterm"}
+
+    with (
+        subprocess.Popen(command, stdin=theirs, stdout=theirs, stderr=theirs, env=env),
+        open(ours, "rb", 0) as terminal,
+    ):
+        os.close(theirs)
+        seen = b""
+        while b"real etcd" not in seen:
+            seen += terminal.read(4096)
+
+    assert open_traces([str(trace)]).timeline.postings("BecameLeader")
 
 
 def test_up_prints_events_and_leaves_a_trace(tmp_path: Path) -> None:

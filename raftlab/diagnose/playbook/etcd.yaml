@@ -119,6 +119,8 @@ advice:  # a list inside a list is a group of actions that several kinds share
       command: etcdctl endpoint status --cluster -w table
       reason: This changes nothing. It shows the leader, the terms and the alarms.
     - text: Give raftlab the log files of all nodes for the same 5 minutes.
+  crashed: &on-purpose [{text: "Open this run with `raftlab debug`, and press `f` to go to the next fault.", reason: A command in `raftlab etcd up` caused this fault.}]
+  pause: *on-purpose
   swapped:
     - text: "Stop {nodes}. Start each one with its own data directory and its own address."
       reason: Check the mounts and `--data-dir`. Don't remove a node, and don't delete any data.

@@ -476,6 +476,12 @@ defragmentation:
   headline: "{node} was busy with a defragmentation for at least {length}."
   effect: "From {time} on, {node} answered no requests."
   steps: {first: "{node} starts the defragmentation.", back: "{node} is done."}
+pause:
+  each: sign
+  when: [until_resumed]
+  headline: ["{node} was paused, so {new_leader} replaced it as the leader.", "{node} was paused."]
+  effect: &lasts ["This lasted from {time} to {back.time}.", "This lasts from {time} to the end."]
+  steps: {first: "{node} is paused.", back: "{node} goes on.", <<: *takeover}
 paused:
   sign: heartbeat-late
   each: sign
@@ -499,12 +505,6 @@ paused-leader:
   headline: "{node} was probably paused, so {first} replaced it as the leader."
   effect: "{node} noticed nothing for {length} after the election at {time}."
   steps: *takeover
-pause:
-  each: sign
-  when: [until_resumed]
-  headline: ["{node} was paused, so {new_leader} replaced it as the leader.", "{node} was paused."]
-  effect: &lasts ["This lasted from {time} to {back.time}.", "This lasts from {time} to the end."]
-  steps: {first: "{node} is paused.", back: "{node} goes on.", <<: *takeover}
 not-listening:
   sign: unreachable
   about: peer
@@ -517,7 +517,7 @@ not-listening:
 crashed:
   sign: down
   each: sign
-  when: [simulated]
+  when: [done_by_raftlab]
   unless: [majority-lost]
   headline: ["Leader {node} crashed, and {new_leader} replaced it.", "{node} crashed."]
   effect: *lasts

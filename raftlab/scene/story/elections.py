@@ -9,6 +9,7 @@ from msgspec import Struct
 
 from raftlab.core import events as e
 from raftlab.core.log import UNKNOWN
+from raftlab.core.messages import TimeoutNow
 from raftlab.core.model import LEADER
 from raftlab.core.origin import OWN_RAFT
 from raftlab.language import sentences, tr, tr_count
@@ -89,7 +90,9 @@ class Elections:
         """A node asks for votes."""
         name, walk = str(event.node), self.walk
         cause = tr("Its timer has run out.")
-        if event.rule == "take_over":
+        trigger = None if event.cause is None else walk.timeline.event(event.cause)
+        is_asked = isinstance(trigger, e.MessageReceived) and isinstance(trigger.message, TimeoutNow)
+        if event.rule == "take_over" or is_asked:
             cause = tr("The leader has asked for this election.")
         elif event.rule != "ask_first" and walk.cluster.nodes[name].current_term == 1 and not self._had_leader():
             cause = tr("There is no leader yet.")

@@ -154,7 +154,7 @@ class Faults:
                         len(who),
                     )
                 because = because or (disk if kind is e.NodeRestarted else "")
-            elif kind is e.NodeRemoved and (needed := [name for name in who if name in self.walk.voters]):
+            elif kind is e.NodeRemoved and (needed := [name for name in who if self._still_votes(name)]):
                 because = tr_count(
                     "{nodes} is still a voter.", "{nodes} are still voters.", len(needed), nodes=listed(needed)
                 )
@@ -167,6 +167,11 @@ class Faults:
             else:
                 because = _who_is_left(cluster, self._config, any(isinstance(event, _BACK) for event, _ in now))
         return said, _lost_entries([event for event, _ in now if isinstance(event, e.NodeCrashed)]) or because
+
+    def _still_votes(self, name: str) -> bool:
+        """A real node stops itself when its removal is committed. The others can learn of that later."""
+        timeline, own = self.walk.timeline, config_of(self.walk.cluster, name)
+        return name in self.walk.voters and (timeline.origin(self._last) is None or name in voters_of(own))
 
     def _network(self, links: list[e.LinkChanged]) -> tuple[str, str]:
         """Say who still reaches whom."""
