@@ -28,7 +28,7 @@ if TYPE_CHECKING:
 NEXT: Final = ("pagedown", "right", "space", "enter", "down", "n")
 BACK: Final = ("pageup", "left", "up", "backspace", "p")
 BLACK: Final = ("b", ".")
-KEYS: Final = (
+KEYS: Final[tuple[Key, ...]] = (
     ("1-9", "node"), ("w", "write"), ("/", "cut"), ("x", "repair"), ("u", "undo"), ("b", "black"), ("esc", "scenes"),
 )  # fmt: skip
 """What `?` shows."""

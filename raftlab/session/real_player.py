@@ -81,7 +81,7 @@ class RealPlayer(Player):
             self.skip_to_now()
             if is_story:
                 self.playing = True
-                self._begin(0, by_key=False)  # This leaves time to read the first sentence.
+                self._begin(0, by_key=False)
         elif self.playing or self._moves:
             if self.playing and self.at_ms + elapsed_ms >= self.show.duration_ms(self.beat, by_key=self._by_key):
                 self._add_news()
