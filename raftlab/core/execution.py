@@ -111,7 +111,7 @@ def _all_of(machine: Machine, outcome: str, operations: tuple[Simple, ...]) -> R
         answer = read[0][1]
     else:
         parts = (f"{key} missing" if value is None else f"{key}={value}" for key, value in read)  # not for people
-    answer = "; ".join(parts) or None
+        answer = "; ".join(parts) or None
     return Result(outcome, answer, tuple(changes.values()))
 
 

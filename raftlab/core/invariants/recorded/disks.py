@@ -51,8 +51,8 @@ class Disks:
         """Check that a leader doesn't need its own unsaved copy for the majority."""
         if not state.unsaved or state.role is not LEADER or not (entry := state.log.entry(state.commit)):
             return
-        stored = state.since(entry)
-        is_unsaved = stored.unsaved and stored.log.snapshot_index == state.log.snapshot_index
+        storing = state.since(entry)
+        is_unsaved = storing.unsaved and storing.log.snapshot_index == state.log.snapshot_index
         # While newer entries wait for the disk, `unsaved` says nothing about this one.
         if (
             is_unsaved
@@ -66,7 +66,7 @@ class Disks:
                     node=state.node,
                     index=entry.index,
                 ),
-                Proof(stored, "unsaved", stored("{node} changes its log, but doesn't save it.", node=state.node)),
+                Proof(storing, "unsaved", stored("{node} changes its log, but doesn't save it.", node=state.node)),
                 Proof(
                     state,
                     "commit",
