@@ -33,17 +33,9 @@ def choose(arguments: Sequence[str], environment: Mapping[str, str]) -> str:
     return wish if wish in LANGUAGES else "en"
 
 
-def _printable(language: str) -> str:
-    """Return a language, or English if the terminal can't print its letters."""
-    try:
-        LANGUAGES[language].encode(getattr(sys.stdout, "encoding", None) or "utf-8")
-    except UnicodeError:
-        return "en"
-    return language
-
-
 WANTED: Final = choose(sys.argv[1:], os.environ)
-LANGUAGE: Final = _printable(WANTED)
+LANGUAGE: Final = WANTED if (getattr(sys.stdout, "encoding", None) or "utf").lower().startswith("utf") else "en"
+"""Without UTF-8, the screens have only ASCII letters. So such a terminal gets English."""
 
 
 def tr(text: str, /, **values: object) -> str:
