@@ -19,6 +19,7 @@ from raftlab.core.model import CRASHED, PAUSED
 from raftlab.scene.hall import PLACES, Key, View
 from raftlab.scene.reach import sides
 from raftlab.session.player import Player
+from raftlab.session.real_player import RealPlayer
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Sequence
@@ -60,7 +61,10 @@ class Presenter:
     """A lecture, or a few scenes to choose from. `act` gives a command of the teacher to a player."""
 
     def __init__(
-        self, parts: Sequence[Part], others: Sequence[Part] = (), act: Callable[[Player, AnyCommand], None] = Player.act
+        self,
+        parts: Sequence[Part],
+        others: Sequence[Part] = (),
+        act: Callable[[Player, AnyCommand], None] = lambda player, command: player.act(command),
     ) -> None:
         self._give_command = act
         self.parts = list(parts)
@@ -133,6 +137,8 @@ class Presenter:
         elif key == "home":
             self._last = False
             player.rewind()
+        elif key == "end" and isinstance(player, RealPlayer):
+            player.skip_to_now()
         elif key == "end":
             self._last = bool(self._rules)
         elif key == "escape":

@@ -27,6 +27,8 @@ from raftlab.lab.live import LiveEtcd
 from raftlab.lab.wire import append_frames, decode
 from raftlab.scene.scene import Show
 from raftlab.session.opening import open_traces
+from raftlab.session.presenter import Part, Presenter
+from raftlab.session.real_player import RealPlayer
 from raftlab.tui.real_etcd import RealEtcdScreen
 from tests.lab import faults, killed
 from tests.lab.conftest import etcd_of
@@ -87,6 +89,16 @@ async def test_keys_delay_one_direction_and_the_story_has_the_true_reasons() -> 
         new = "n2" if old == "n1" else "n1"
         faults.insist(live, c.TransferLeadership(new), lambda state: state.nodes[old].leader == new)
         assert any("leader has asked" in beat.reason for beat in Show(live.timeline, start=start).beats)
+
+
+def test_the_keys_of_the_window_act_on_a_real_node() -> None:
+    with LiveEtcd(1, etcd=etcd_of("3.5"), flags=faults.FAST) as live:
+        presenter = Presenter([Part("etcd", "Real etcd", lambda: RealPlayer(live))])
+        for key in ("1", "c", "end"):
+            presenter.press(key)
+
+        assert not live.cluster.nodes["n1"].running
+        assert presenter.player.scene().sentence == "There is no leader."
 
 
 def test_a_closed_terminal_leaves_the_trace(tmp_path: Path) -> None:
