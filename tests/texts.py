@@ -24,6 +24,11 @@ TRANSLATED = ROOT / "tests" / "data" / "translated.json"
 CALLS = {"tr": 1, "stored": 1, "tr_count": 2, "tr_as": 2}
 """The functions that take texts, and how many."""
 DATA = {
+    # The course
+    "lessons/course.yaml": ":",
+    "lessons/*/lesson.yaml": r"steps\.(beats\.(say|why)|tables\.round-trips)"
+    r"|boards\.[\w-]+\.(table\.(say|why|rows(\.\w+)?)|plot\.(source|bars:|bars\.[^.:]+)|recording\.beats\..+)",
+    #
     # Scenarios and lessons
     "lessons/scenarios/*.yaml": r"title|topic|teaches|beats\.(say|why|ask|options|because)",
     "lessons/lecture/scenarios/*.yaml": r"title|teaches",
@@ -59,11 +64,13 @@ def in_code(path: Path) -> Iterator[Key]:
 def in_data(value: object, keys: str, place: str = "") -> Iterator[Key]:
     if isinstance(value, dict):
         for key, inner in value.items():
+            if ":" in keys and re.fullmatch(keys, f"{place[1:]}:"):  # "bars:" means the keys under `bars`
+                yield None, key
             yield from in_data(inner, keys, f"{place}.{key}")
     elif isinstance(value, list):
         for inner in value:
             yield from in_data(inner, keys, place)
-    elif isinstance(value, str) and value and re.fullmatch(keys, place[1:]):
+    elif isinstance(value, str) and re.fullmatch(keys, place[1:]) and re.sub(r"n?\d|\W|ms|MB", "", value):
         yield None, value
 
 

@@ -10,6 +10,7 @@ from raftlab.boards.board import Board, Key
 from raftlab.core.errors import CommandError
 from raftlab.lab.config_check import check
 from raftlab.lab.config_file import Address, ConfigFile, read_config
+from raftlab.language import sentences, tr, tr_as
 from raftlab.scene.sheet import Box, Sheet
 from raftlab.scene.story.words import listed
 
@@ -34,7 +35,7 @@ class EtcdConf(Board, frozen=True):
     def read(cls, reader: Reader, folder: Path) -> Self:
         configs = tuple(read_config(text.text(), host) for host, text in reader.pairs().items())
         if not configs or not all(it.lines for it in configs):
-            reader.wrong("each computer needs a file with settings, such as `10.0.0.1: ETCD_NAME=n1`")
+            reader.wrong(tr("each computer needs a file with settings, such as `10.0.0.1: ETCD_NAME=n1`"))
         return cls(configs)
 
     def sheet(self) -> Sheet:
@@ -47,12 +48,14 @@ class EtcdConf(Board, frozen=True):
             start = f"{'#' * line.is_comment}{line.name}="
             parts = (start + line.value.replace(",", ",\n" + " " * len(start))).split("\n")
             rows += [(Box(part, "muted" if line.is_comment else "plain"),) for part in parts]
-            moves += [f"line {line.name}"] * len(parts)
-        sentence = self._result() if self.tried else f"This is `/etc/etcd/etcd.conf` on {config.file}."
+            moves += ["line " + line.name] * len(parts)
+        sentence = self._result() if self.tried else tr("This is `/etc/etcd/etcd.conf` on {file}.", file=config.file)
         if len(self.configs) > 1:
-            sentence = f"File {self.shown + 1} of {len(self.configs)}. {sentence}"
+            sentence = sentences(
+                tr("File {number} of {count}.", number=self.shown + 1, count=len(self.configs)), sentence
+            )
         line = config.lines[self.cursor]
-        reason = config.explain(line) + " The # turns this line off." * line.is_comment
+        reason = sentences(config.explain(line), tr("The # turns this line off.") * line.is_comment)
         return Sheet(sentence, f"▸ {reason}", tuple(rows), cursor, moves=tuple(moves))
 
     def facts(self) -> dict[str, object]:
@@ -68,16 +71,19 @@ class EtcdConf(Board, frozen=True):
     def controls(self) -> list[Key]:
         line = self.configs[self.shown].lines[self.cursor]
         return [
-            Key("up", "up", button="up"),
-            Key("down", "down", "line", button="down"),
+            Key("up", "up", button=tr_as("direction", "up")),
+            Key("down", "down", tr_as("cursor", "line"), button=tr_as("direction", "down")),
             *(
-                [Key("left", "left", button="previous file"), Key("right", "right", "file", button="next file")]
+                [
+                    Key("left", "left", button=tr("previous file")),
+                    Key("right", "right", tr("file"), button=tr("next file")),
+                ]
                 if len(self.configs) > 1
                 else []
             ),
-            Key("e", f"set {line.name}", "edit", line.name, text=line.value),
-            Key("#", f"comment {line.name}", "on/off"),
-            Key("r", "start", "start"),
+            Key("e", "set " + line.name, tr("edit"), line.name, text=line.value),
+            Key("#", "comment " + line.name, tr("on/off")),
+            Key("r", "start", tr_as("a program", "start")),
         ]
 
     def move(self, word: str, rest: str) -> list[Self]:
@@ -91,7 +97,7 @@ class EtcdConf(Board, frozen=True):
         configs, lines = list(self.configs), list(self.configs[self.shown].lines)
         places = [number for number, line in enumerate(lines) if line.name == name]
         if not places:
-            raise CommandError(f"this file has no line with {name!r}")
+            raise CommandError(tr("this file has no line with {name!r}", name=name))
         cursor = self.cursor if self.cursor in places else places[-1]
         if word == "line":
             return [replace(self, cursor=cursor)]
@@ -106,13 +112,17 @@ class EtcdConf(Board, frozen=True):
         """Say what happens at the start."""
         for config in self.configs:
             if error := _error(config):
-                return f"{config.value('name')} doesn't start. {error}"
+                return sentences(tr("{name} doesn't start.", name=config.value("name")), error)
         clusters = self._clusters()
         said = [
-            f"{listed(it)} elect a leader." if len(it) > 1 else f"{it[0]} leads its own cluster." for it in clusters
+            tr("{names} elect a leader.", names=listed(it))
+            if len(it) > 1
+            else tr("{name} leads its own cluster.", name=it[0])
+            for it in clusters
         ]
         names = [it.value("name") for it in self.configs]
-        return " ".join(said + [f"{name} finds no leader." for name in names if not any(name in it for it in clusters)])
+        said += [tr("{name} finds no leader.", name=name) for name in names if not any(name in it for it in clusters)]
+        return sentences(*said)
 
     def _clusters(self) -> list[list[str]]:
         """Return the names of the nodes in each cluster that has a majority."""
@@ -146,5 +156,7 @@ def _error(config: ConfigFile) -> str:
     errors = [it.text for it in check([config]) if it.level == "error"]
     for it in sorted(config.addresses("listen-peer-urls") | config.addresses("listen-client-urls")):
         if not (it.is_local or it.is_any or it.host == config.file):
-            errors.append(f"It can't listen at {it.host}, because its computer is {config.file}.")
+            errors.append(
+                tr("It can't listen at {host}, because its computer is {file}.", host=it.host, file=config.file)
+            )
     return errors[0] if errors else ""

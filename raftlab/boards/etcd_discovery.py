@@ -8,6 +8,7 @@ from msgspec.structs import replace
 
 from raftlab.boards.board import Board, Key
 from raftlab.core.errors import CommandError
+from raftlab.language import tr
 from raftlab.scene.sheet import Box, Sheet
 
 if TYPE_CHECKING:
@@ -33,26 +34,28 @@ class EtcdDiscovery(Board, frozen=True):
         rows = tuple(
             (Box(f"n{it}", "filled", 1), Box(f"http://10.0.0.{it}:2380"))
             if it <= self.started
-            else (Box("", "dashed"), Box("no address yet", "muted"))
+            else (Box("", "dashed"), Box(tr("no address yet"), "muted"))
             for it in range(1, self.size + 1)
         )
-        count = f"The discovery service has {self.started} of {self.size} addresses."
+        count = tr("The discovery service has {started} of {size} addresses.", started=self.started, size=self.size)
         if self.started == self.size:
-            sentence = "The cluster commits `x=1`." if self.asked else count
-            return Sheet(sentence, "All nodes have read the full list, and have elected a leader.", rows)
+            sentence = tr("The cluster commits `x=1`.") if self.asked else count
+            return Sheet(sentence, tr("All nodes have read the full list, and have elected a leader."), rows)
         if self.asked:
-            return Sheet("A client sends `x=1`, and gets no answer.", "Raft starts only when the list is full.", rows)
-        return Sheet(count, "When a node starts, it adds its own address.", rows)
+            return Sheet(
+                tr("A client sends `x=1`, and gets no answer."), tr("Raft starts only when the list is full."), rows
+            )
+        return Sheet(count, tr("When a node starts, it adds its own address."), rows)
 
     def facts(self) -> dict[str, object]:
         return {"started": self.started, "written": self.asked and self.started == self.size}
 
     def controls(self) -> list[Key]:
-        return [Key("r", "start", "start a node"), Key("p", "put", "write")]
+        return [Key("r", "start", tr("start a node")), Key("p", "put", tr("write"))]
 
     def move(self, word: str, rest: str) -> list[Self]:
         if word == "put":
             return [replace(self, asked=True)]
         if self.started == self.size:
-            raise CommandError("all nodes have started already")
+            raise CommandError(tr("all nodes have started already"))
         return [replace(self, started=self.started + 1, asked=False)]

@@ -7,6 +7,7 @@ from typing import TYPE_CHECKING, Final, Self
 from msgspec.structs import replace
 
 from raftlab.boards.board import Board, Key
+from raftlab.language import sentences, tr
 from raftlab.scene.sheet import Box, Sheet
 
 if TYPE_CHECKING:
@@ -14,7 +15,7 @@ if TYPE_CHECKING:
 
     from raftlab.documents import Reader
 
-_REFUSED: Final = "`put` fails: `database space exceeded`."
+_REFUSED: Final = tr("`put` fails: `database space exceeded`.")
 
 
 class EtcdQuota(Board, frozen=True):
@@ -44,16 +45,16 @@ class EtcdQuota(Board, frozen=True):
 
     def sheet(self) -> Sheet:
         bars = (
-            ("quota", self.quota, 0),
-            ("database file", self.size, 2),
-            ("  useful keys", self.needed, 1),
-            ("  useless keys", self.junk, 1),
-            ("  old values", self.old, 1),
-            ("  empty space", self.free, 1),
+            (tr("quota"), self.quota, 0),
+            (tr("database file"), self.size, 2),
+            (tr("  useful keys"), self.needed, 1),
+            (tr("  useless keys"), self.junk, 1),
+            (tr("  old values"), self.old, 1),
+            (tr("  empty space"), self.free, 1),
         )
         rows = [(Box(name), Box(f"{size} MB", "bar", colour, size / self.quota)) for name, size, colour in bars]
-        alarm = Box("on: etcd refuses new values", "bad") if self.alarm else Box("off")
-        return Sheet(self.said, rows=(*rows, (Box("alarm"), alarm)))
+        alarm = Box(tr("on: etcd refuses new values"), "bad") if self.alarm else Box(tr("off"))
+        return Sheet(self.said, rows=(*rows, (Box(tr("alarm")), alarm)))
 
     def facts(self) -> dict[str, object]:
         return {name: getattr(self, name) for name in ("junk", "old", "free", "alarms", "written")}
@@ -65,18 +66,34 @@ class EtcdQuota(Board, frozen=True):
     def move(self, word: str, rest: str) -> list[Self]:
         match word:
             case "del":
-                said = "deletes the useless keys. etcd keeps their old values" if self.junk else "finds no useless keys"
-                return [replace(self, junk=0, old=self.old + self.junk, said=f"`del` {said}.")]
+                said = (
+                    tr("`del` deletes the useless keys. etcd keeps their old values.")
+                    if self.junk
+                    else tr("`del` finds no useless keys.")
+                )
+                return [replace(self, junk=0, old=self.old + self.junk, said=said)]
             case "compact":
-                said = "forgets the old values. The file keeps its size" if self.old else "finds no old values"
-                return [replace(self, old=0, free=self.free + self.old, said=f"`compact` {said}.")]
+                said = (
+                    tr("`compact` forgets the old values. The file keeps its size.")
+                    if self.old
+                    else tr("`compact` finds no old values.")
+                )
+                return [replace(self, old=0, free=self.free + self.old, said=said)]
             case "defrag":
-                said = "writes a new file without the empty space" if self.free else "finds no empty space"
-                return [replace(self, free=0, said=f"`defrag` {said}.")]
+                said = (
+                    tr("`defrag` writes a new file without the empty space.")
+                    if self.free
+                    else tr("`defrag` finds no empty space.")
+                )
+                return [replace(self, free=0, said=said)]
             case "disarm":
-                return [replace(self, alarm=False, said="After `alarm disarm`, the alarm is off.")]
+                return [replace(self, alarm=False, said=tr("After `alarm disarm`, the alarm is off."))]
         if self.alarm:
-            return [replace(self, said=f"{_REFUSED} The alarm is still on.")]
+            return [replace(self, said=sentences(_REFUSED, tr("The alarm is still on.")))]
         if self.size >= self.quota:
-            return [replace(self, alarm=True, alarms=self.alarms + 1, said=f"{_REFUSED} The alarm is on again.")]
-        return [replace(self, written=True, said="`put` works again.")]
+            return [
+                replace(
+                    self, alarm=True, alarms=self.alarms + 1, said=sentences(_REFUSED, tr("The alarm is on again."))
+                )
+            ]
+        return [replace(self, written=True, said=tr("`put` works again."))]

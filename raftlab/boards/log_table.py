@@ -5,6 +5,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Self
 
 from raftlab.boards.board import Board
+from raftlab.language import tr
 from raftlab.scene.sheet import Box, Sheet
 
 if TYPE_CHECKING:
@@ -24,7 +25,7 @@ class LogTable(Board, frozen=True):
 
     def sheet(self) -> Sheet:
         longest = max(map(len, self.logs.values()), default=0)
-        head = (Box("entry", "muted"), *(Box(f"{index:>3}", "muted") for index in range(1, longest + 1)))
+        head = (Box(tr("entry"), "muted"), *(Box(f"{index:>3}", "muted") for index in range(1, longest + 1)))
         # The entries are dashed, because a filled entry means "committed" in all pictures.
         rows = [(Box(name, "strong"), *(Box(f"{it}", "dashed", it) for it in log)) for name, log in self.logs.items()]
-        return Sheet(reason="Each box is an entry. The number in the box is its term.", rows=(head, *rows))
+        return Sheet(reason=tr("Each box is an entry. The number in the box is its term."), rows=(head, *rows))

@@ -15,6 +15,7 @@ from raftlab.boards.board import Board
 from raftlab.core.errors import CommandError
 from raftlab.core.events import ClientAnswered, ClientAsked, Event, MessageSent, ReadAnswered
 from raftlab.documents.scenario import read_fields
+from raftlab.language import tr, tr_as
 from raftlab.scene.sheet import Box, Sheet
 from raftlab.sim import Simulation
 
@@ -26,9 +27,9 @@ if TYPE_CHECKING:
     from raftlab.documents import Reader
 
 MEASURES: Final = {
-    "latency": ("ms", "the typical time (median) from a request to its answer"),
-    "rate": ("a second", "how many requests get their answer"),
-    "messages": ("messages", "what the busiest node sends for 100 requests"),
+    "latency": ("ms", tr("the typical time (median) from a request to its answer")),
+    "rate": (tr("a second"), tr("how many requests get their answer")),
+    "messages": (tr_as("unit", "messages"), tr("what the busiest node sends for 100 requests")),
 }
 """The unit and the meaning of all that can be measured."""
 
@@ -79,10 +80,10 @@ class Plot(Board, frozen=True):
         fields = reader.fields(("bars",), ("measure", "source"))
         bars = fields["bars"].pairs().items() if "bars" in fields else ()
         if ("measure" in fields) == ("source" in fields):
-            reader.wrong("a plot needs either the key 'measure' or the key 'source'")
+            reader.wrong(tr("a plot needs either the key 'measure' or the key 'source'"))
             return cls(())
         if "source" in fields:
-            return cls(tuple(_given(*bar) for bar in bars), source=fields["source"].text())
+            return cls(tuple(_given(*bar) for bar in bars), source=tr(fields["source"].text()))
         what = fields["measure"].choice(MEASURES)
         scenarios: dict[str, Reader] = {}
         for label, bar in bars:
@@ -96,15 +97,26 @@ class Plot(Board, frozen=True):
         # Only the bars that are shown set the scale. Otherwise the scale would give a prediction away.
         longest = max(self.facts()["values"], default=0) or 1
         rows = [
-            (Box(it.label), Box(f"{it.value():,.12g} {it.words}", "bar", 2 if self.source else 1, it.value() / longest))
+            (
+                Box(tr(it.label)),
+                Box(f"{it.value():,.12g} {it.words}", "bar", 2 if self.source else 1, it.value() / longest),
+            )
             for it in self.bars[: self.shown]
         ]
-        rows += [(Box(it.label), Box("?", "bar")) for it in self.bars[self.shown :]]
-        return Sheet("", f"Source: {self.source}" if self.source else f"Simulation: {self.meaning}.", tuple(rows))
+        rows += [(Box(tr(it.label)), Box("?", "bar")) for it in self.bars[self.shown :]]
+        return Sheet(
+            "",
+            tr("Source: {source}", source=self.source)
+            if self.source
+            else tr("Simulation: {meaning}.", meaning=self.meaning),
+            tuple(rows),
+        )
 
     def move(self, word: str, rest: str) -> list[Self]:
         if rest not in ("", *map(str, range(1, len(self.bars) + 1))):
-            raise CommandError(f"can't measure {rest!r} bars: write a number from 1 to {len(self.bars)}")
+            raise CommandError(
+                tr("can't measure {rest!r} bars: write a number from 1 to {count}", rest=rest, count=len(self.bars))
+            )
         states = [replace(self, shown=it + 1) for it in range(self.shown, int(rest or len(self.bars)))]
         return states[-1:] if self.source else states
 
@@ -112,13 +124,13 @@ class Plot(Board, frozen=True):
 def _measured(label: str, reader: Reader, what: str) -> Bar:
     scenario = read_fields(reader, label)
     if scenario.end_us is None or not scenario.workloads:
-        reader.wrong("with 'measure', a bar needs the keys 'workload' and 'until'")
+        reader.wrong(tr("with 'measure', a bar needs the keys 'workload' and 'until'"))
     return Bar(label, cache(partial(measure, what, scenario)), MEASURES[what][0])
 
 
 def _given(label: str, reader: Reader) -> Bar:
     parts = reader.items()
     if len(parts) != 2 or not 0 <= (value := parts[0].number()) < inf:
-        reader.wrong("with 'source', a bar needs a number (0 or more) and a unit, such as [583, a second]")
+        reader.wrong(tr("with 'source', a bar needs a number (0 or more) and a unit, such as [583, a second]"))
         return Bar(label, float, "")
-    return Bar(label, lambda: value, parts[1].text())
+    return Bar(label, lambda: value, tr(parts[1].text()))

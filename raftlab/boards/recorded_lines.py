@@ -15,6 +15,7 @@ from raftlab.core import messages as m
 from raftlab.core.events import MessageReceived
 from raftlab.core.log import UNKNOWN
 from raftlab.core.model import CANDIDATE, CRASHED, LEADER
+from raftlab.language import tr
 from raftlab.scene.acts import Flight
 from raftlab.scene.picture import Row
 from raftlab.trace import Timeline
@@ -25,7 +26,7 @@ if TYPE_CHECKING:
     from raftlab.core.model import Cluster
 
 _ENVELOPE: Final = ("level", "ts", "caller", "logger", "msg")
-_NOISE: Final = ("prober detected", "failed to reach the peer URL")
+_NOISE: Final = ("prober detected", "failed to reach the peer URL")  # not for people
 """etcd repeats these warnings seconds after their cause. They would hide the lines of Raft."""
 
 
@@ -103,9 +104,9 @@ def _flights(event: MessageReceived, cluster: Cluster) -> tuple[Flight, ...]:
     message, node = event.message, cluster.nodes[event.node]
     if message is None or message.term is UNKNOWN or event.sender not in cluster.nodes:
         return ()
-    kind, text = "term", f"term {message.term}"
+    kind, text = "term", tr("term {term}", term=message.term)
     if isinstance(message, m.RequestVote | m.PreVote):
         kind, text = "ask", "?"
     elif isinstance(message, m.RequestVoteReply | m.PreVoteReply):
-        kind, text = ("vote", event.sender) if message.granted else ("no", "no")
+        kind, text = ("vote", event.sender) if message.granted else ("no", tr("no"))
     return (Flight(kind, event.sender, node.name, text, message.term, back=node.role in (LEADER, CANDIDATE)),)

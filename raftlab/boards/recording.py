@@ -16,6 +16,7 @@ from raftlab.boards.board import Board, Key
 from raftlab.boards.recorded_lines import Line, read_lines
 from raftlab.content import data_path
 from raftlab.core.errors import CommandError, TraceError
+from raftlab.language import tr, tr_as
 from raftlab.scene.acts import Act
 from raftlab.scene.picture import Picture
 from raftlab.scene.sheet import Box, Sheet
@@ -25,6 +26,12 @@ if TYPE_CHECKING:
 
     from raftlab.documents import Reader
 
+_ROLES: Final = {
+    "leader": tr("leader"),
+    "old": tr("old leader"),
+    "candidate": tr("candidate"),
+    "follower": tr("follower"),
+}
 WIDTH: Final = 58
 """So many characters of a line fit beside its time and its node, in 80 columns."""
 PLAYED: Final = 7
@@ -46,13 +53,13 @@ class Files(Struct, frozen=True, dict=True):
         try:
             lines = list(read_lines(self.paths, self.end))
         except (TraceError, OSError, EOFError, zlib.error) as error:
-            raise CommandError(f"raftlab can't read this recording: {error}") from None
+            raise CommandError(tr("raftlab can't read this recording: {error}", error=error)) from None
         for time in filter(_is_time, self.beats):
             place = sum(line.time <= time for line in lines)
             lines.insert(place, Line(time, time, "", f"({self.beats[time]})", lines[place - 1].rows if place else ()))
         lines = [line for line in lines if line.time >= self.start and line.rows]
         if not lines:
-            raise CommandError("this recording has no lines between 'from' and 'to': change these times")
+            raise CommandError(tr("this recording has no lines between 'from' and 'to': change these times"))
         return lines
 
     def place(self, name: str) -> int:
@@ -60,7 +67,13 @@ class Files(Struct, frozen=True, dict=True):
         for place, line in enumerate(self.lines):
             if line.name == name:
                 return place
-        raise CommandError(f"this recording shows no line {name!r}. Name a line such as {self.lines[-1].name}")
+        raise CommandError(
+            tr(
+                "this recording shows no line {name!r}. Name a line such as {example}",
+                name=name,
+                example=self.lines[-1].name,
+            )
+        )
 
     def picture(self, place: int) -> Picture:
         """Return the cluster after a line."""
@@ -88,20 +101,22 @@ class Recording(Board, frozen=True):
         files = fields["files"].items() if "files" in fields else []
         for file in files:
             if not os.path.isfile(folder / file.text()):  # Path.is_file fails for a very long name
-                file.wrong(f"there is no file {file.text()!r} in the lesson's folder")
+                file.wrong(tr("there is no file {text!r} in the lesson's folder", text=file.text()))
             elif (
                 folder.resolve() not in (folder / file.text()).resolve().parents
                 and data_path("lessons") != folder.parent
             ):
                 # Installers can replace the files of raftlab's own lessons with links.
-                file.wrong(f"{file.text()!r} is outside the lesson's folder. Copy the file into this folder")
+                file.wrong(
+                    tr("{text!r} is outside the lesson's folder. Copy the file into this folder", text=file.text())
+                )
         beats, cuts = (fields[key].pairs() if key in fields else {} for key in ("beats", "cuts"))
         return cls(
             Files(
                 tuple(folder / file.text() for file in files),
                 _time(fields["from"]) if "from" in fields else "00",
                 _time(fields["to"]) if "to" in fields else "24",
-                {name: it.text() for name, it in beats.items()},
+                {name: tr(it.text()) for name, it in beats.items()},
                 {_time(it.key or it): it.texts() for it in cuts.values()},
             )
         )
@@ -123,7 +138,7 @@ class Recording(Board, frozen=True):
         rows = [*map(_row, played), *_whole(line)][-PLAYED:]
         return Sheet(
             self.files.beats.get(line.name, ""),
-            f"{line.time}  {line.text if line.node else 'This note is not from a log file.'}",
+            f"{line.time}  {line.text if line.node else tr('This note is not from a log file.')}",
             (*rows, *[()] * (PLAYED - len(rows))),
             act=Act(self.files.picture(self.at - 1), end, line.flights),
         )
@@ -132,16 +147,16 @@ class Recording(Board, frozen=True):
         places = self._places()
         rows, cursor = [_row(self.files.lines[it]) for it in places], places.index(self.at)
         rows[cursor : cursor + 1] = _whole(line)
-        moves = [f"line {self.files.lines[it].name}" for it in places]
+        moves = ["line " + self.files.lines[it].name for it in places]
         moves[cursor : cursor + 1] *= len(_whole(line))
         # A small screen has no room for the picture, so the sentence says the same.
-        nodes = (f"{it.name}: {it.role.replace('old', 'old leader')}, term {it.term or 0}" for it in line.rows)
-        files = (
-            f"{self.only}'s log file. Press 0 for all"
-            if self.only
-            else "all log files. Press 1 for the first file only"
+        nodes = (
+            tr("{name}: {role}, term {term}", name=it.name, role=_ROLES[it.role], term=it.term or 0) for it in line.rows
         )
-        return Sheet(" · ".join(nodes), f"These are Raft's lines in {files}.", tuple(rows), cursor, act, tuple(moves))
+        files = tr("These are Raft's lines in all log files. Press 1 for the first file only.")
+        if self.only:
+            files = tr("These are Raft's lines in {node}'s log file. Press 0 for all.", node=self.only)
+        return Sheet(" · ".join(nodes), files, tuple(rows), cursor, act, tuple(moves))
 
     def _places(self) -> list[int]:
         return [place for place, line in enumerate(self.files.lines) if self.only in ("", line.node)]
@@ -151,20 +166,23 @@ class Recording(Board, frozen=True):
             return []
         nodes = sorted({line.node for line in self.files.lines} - {""})[:9]
         return [
-            Key("enter", "pick", "pick", button="pick this line"),
-            Key("up", "up", button="up"),
-            Key("down", "down", "line", button="down"),
-            Key("left", "earlier", button="earlier"),
-            Key("right", "later", "jump", button="later"),
-            *(Key(f"{number}", f"only {node}", button=f"only {node}") for number, node in enumerate(nodes, 1)),
-            Key("0", "only", button="all files"),
+            Key("enter", "pick", tr("pick"), button=tr("pick this line")),
+            Key("up", "up", button=tr_as("direction", "up")),
+            Key("down", "down", tr_as("cursor", "line"), button=tr_as("direction", "down")),
+            Key("left", "earlier", button=tr("earlier")),
+            Key("right", "later", tr("jump"), button=tr("later")),
+            *(
+                Key(f"{number}", "only " + node, button=tr("only {node}", node=node))
+                for number, node in enumerate(nodes, 1)
+            ),
+            Key("0", "only", button=tr("all files")),
         ]
 
     def move(self, word: str, rest: str) -> list[Self]:
         if word == "only":
             places = replace(self, only=rest)._places()
             if not places:
-                raise CommandError(f"this recording has no lines from {rest!r}")
+                raise CommandError(tr("this recording has no lines from {rest!r}", rest=rest))
             return [replace(self, only=rest, at=next((it for it in places if it >= self.at), places[-1]))]
         if word == "line":
             at = self.files.place(rest)
@@ -178,7 +196,7 @@ class Recording(Board, frozen=True):
         if word == "open":
             return [type(self)(self.files, at, is_open=True)]
         if not self.files.lines[at].node:
-            raise CommandError("This is only a note. Pick a line of a log file.")
+            raise CommandError(tr("This is only a note. Pick a line of a log file."))
         return [replace(self, at=at, picked=self.files.lines[at], only="" if rest else self.only)]
 
     def _next_place(self, way: str) -> int:
@@ -210,5 +228,5 @@ def _is_time(text: str) -> bool:
 
 def _time(reader: Reader) -> str:
     if not _is_time(reader.text()):
-        reader.wrong(f"{reader.text()!r} isn't a time of day: write it as in 19:50:33.000")
+        reader.wrong(tr("{text!r} isn't a time of day: write it as in 19:50:33.000", text=reader.text()))
     return reader.text()

@@ -8,6 +8,7 @@ from msgspec.structs import replace
 
 from raftlab.boards.board import Board
 from raftlab.core.errors import CommandError
+from raftlab.language import tr
 from raftlab.scene.sheet import Box, Look, Rows, Sheet
 
 if TYPE_CHECKING:
@@ -33,7 +34,7 @@ class WordTable(Board, frozen=True):
             fields = item.fields((), ("say", "why", "rows", "point"))
             if "rows" in fields:
                 rows = tuple(tuple(map(_box, row.items())) for row in fields["rows"].items())
-            say, why = (fields[name].text() if name in fields else "" for name in ("say", "why"))
+            say, why = (tr(fields[name].text()) if name in fields else "" for name in ("say", "why"))
             pages.append(
                 Sheet(say, why, rows, fields["point"].integer(1, len(rows)) - 1 if "point" in fields else None)
             )
@@ -47,11 +48,13 @@ class WordTable(Board, frozen=True):
 
     def move(self, word: str, rest: str) -> list[Self]:
         if not rest.isdecimal() or not 1 <= int(rest) <= len(self.pages):
-            raise CommandError(f"there is no page {rest!r}. Choose one from 1 to {len(self.pages)}")
+            raise CommandError(
+                tr("there is no page {rest!r}. Choose one from 1 to {count}", rest=rest, count=len(self.pages))
+            )
         return [replace(self, page=page) for page in (*range(self.page + 1, int(rest)), int(rest))]
 
 
 def _box(reader: Reader) -> Box:
     if not reader.is_mapping:
-        return Box(reader.text())
-    return next((Box(text.text(), _LOOKS[look], 1) for look, text in reader.fields((), _LOOKS).items()), Box())
+        return Box(tr(reader.text()))
+    return next((Box(tr(text.text()), _LOOKS[look], 1) for look, text in reader.fields((), _LOOKS).items()), Box())

@@ -13,6 +13,7 @@ import re
 from typing import TYPE_CHECKING, Final
 
 from raftlab.core.errors import QueryError
+from raftlab.language import tr
 from raftlab.session.criteria import WORDS, is_criteria, parse_criteria
 from raftlab.session.search import Search, Tracks
 from raftlab.trace.query import Query
@@ -188,18 +189,20 @@ class Breakpoints:
 
     def search(self, position: int, way: int) -> Search:
         """Look for the next hit (way 1), or the last one before (-1), of those that are enabled; goes on in slices."""
-        what = "to a breakpoint" if way > 0 else "back to a breakpoint"
+        what = tr("to a breakpoint") if way > 0 else tr("back to a breakpoint")
         return Search(self.tracks, [breakpoint.track for breakpoint in self.enabled], position, way, what)
 
     def hit_words(self, position: int) -> str:
         """Which are hit there: "breakpoint 2: kind BecameLeader"."""
-        return " · ".join(f"breakpoint {it.number}: {it.words}" for it in self.at(position))
+        return " · ".join(
+            tr("breakpoint {number}: {words}", number=it.number, words=it.words) for it in self.at(position)
+        )
 
 
 def _parts(text: str, nodes: Collection[str]) -> tuple[str, str]:
     """What was typed, as criteria and predicate."""
     if not text:
-        raise QueryError("type a condition, such as `kind BecameLeader` or `n1.term > 3`")
+        raise QueryError(tr("type a condition, such as `kind BecameLeader` or `n1.term > 3`"))
     if is_criteria(text, nodes):
         criteria, *rest = re.split(r"\s+if\s+", text, maxsplit=1)
         return criteria, rest[0] if rest else ""
@@ -210,8 +213,22 @@ def _query(text: str, nodes: Collection[str]) -> Query:
     query = Query(text, describe)
     unknown = query.unknown_names(nodes)
     if unknown and nodes:
-        there = f"The nodes are {', '.join(nodes)}"
+        there = ", ".join(nodes)
         if len(unknown) == 1 and text == unknown[0]:
-            raise QueryError(f"raftlab doesn't know {text!r}. {there}. Or begin with one of {', '.join(WORDS)}")
-        raise QueryError(f"{text!r}: raftlab doesn't know {', '.join(map(repr, unknown))}. {there}")
+            raise QueryError(
+                tr(
+                    "raftlab doesn't know {text!r}. The nodes are {nodes}. Or begin with one of {words}",
+                    text=text,
+                    nodes=there,
+                    words=", ".join(WORDS),
+                )
+            )
+        raise QueryError(
+            tr(
+                "{text!r}: raftlab doesn't know {names}. The nodes are {nodes}",
+                text=text,
+                names=", ".join(map(repr, unknown)),
+                nodes=there,
+            )
+        )
     return query

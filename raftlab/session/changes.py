@@ -11,18 +11,19 @@ from raftlab.core.errors import CommandError, ScenarioError
 from raftlab.core.times import parse_duration
 from raftlab.documents import Document
 from raftlab.documents.settings import PARAMETERS, conflicts, read_words
+from raftlab.language import tr
 
 if TYPE_CHECKING:
     from raftlab.core.model import Cluster, Parameters
 
 OFFERED: Final = {
-    "election-timeout": "a range, such as 1s-2s. Each timer takes a random time in it",
-    "heartbeat-interval": "the time between two heartbeats, such as 100ms",
-    "pre-vote": "a node asks the others before it raises its term",
-    "check-quorum": "a leader without a majority steps down",
-    "noop-on-election": "a new leader adds an empty entry",
-    "read-mode": "log, read-index or lease",
-    "snapshot-count": "a node takes a snapshot after so many entries (0: never)",
+    "election-timeout": tr("a range, such as 1s-2s. Each timer takes a random time in it"),
+    "heartbeat-interval": tr("the time between two heartbeats, such as 100ms"),
+    "pre-vote": tr("a node asks the others before it raises its term"),
+    "check-quorum": tr("a leader without a majority steps down"),
+    "noop-on-election": tr("a new leader adds an empty entry"),
+    "read-mode": tr("log, read-index or lease"),
+    "snapshot-count": tr("a node takes a snapshot after so many entries (0: never)"),
 }
 """The parameters that are offered if a lesson names no others, with a hint for each."""
 
@@ -34,13 +35,14 @@ MOST_HEARTBEATS: Final = 500
 def link_changes(cluster: Cluster, one: str, other: str) -> dict[str, SetLink]:
     """Return what can change on the link between two nodes, by its words. A repair of both directions is first."""
     ways = {way: cluster.is_cut(*way) for way in ((one, other), (other, one))}
-    verbs = {True: "repair", False: "cut"}
+    whole = {True: tr("repair both directions"), False: tr("cut both directions")}
+    half = {True: tr("repair only {a} → {b}"), False: tr("cut only {a} → {b}")}
     both = {
-        f"{verb} both directions": SetLink(one, other, both=True, cut=not is_cut)
-        for is_cut, verb in verbs.items()
+        words: SetLink(one, other, both=True, cut=not is_cut)
+        for is_cut, words in whole.items()
         if is_cut in ways.values()
     }
-    return both | {f"{verbs[is_cut]} only {a} → {b}": SetLink(a, b, cut=not is_cut) for (a, b), is_cut in ways.items()}
+    return both | {half[is_cut].format(a=a, b=b): SetLink(a, b, cut=not is_cut) for (a, b), is_cut in ways.items()}
 
 
 def link_delay(source: str, target: str, text: str) -> SetLink:
@@ -50,14 +52,14 @@ def link_delay(source: str, target: str, text: str) -> SetLink:
     except ValueError as error:
         raise CommandError(str(error)) from None
     if delay_us > 10_000_000:
-        raise CommandError("Choose a delay of at most 10s, or cut the link.")
+        raise CommandError(tr("Choose a delay of at most 10s, or cut the link."))
     return SetLink(source, target, latency_us=delay_us)
 
 
 def link_state(cluster: Cluster, one: str, other: str) -> str:
     """Return whether the link between two nodes works, in words."""
-    cut = [f"{a} → {b} is cut" for a, b in ((one, other), (other, one)) if cluster.is_cut(a, b)]
-    return "the link is cut" if len(cut) == 2 else cut[0] if cut else "the link works"
+    cut = [tr("{a} → {b} is cut", a=a, b=b) for a, b in ((one, other), (other, one)) if cluster.is_cut(a, b)]
+    return tr("the link is cut") if len(cut) == 2 else cut[0] if cut else tr("the link works")
 
 
 def parameter_text(parameters: Parameters, word: str) -> str:
@@ -72,7 +74,7 @@ def parameter_change(parameters: Parameters, word: str, text: str) -> SetParamet
         CommandError: the parameter can't have this value, or the value doesn't fit the other parameters.
     """
     if PARAMETERS[word].fields[0].endswith("_us") and text[:1].isdecimal() and text[-1].isdecimal():
-        raise CommandError(f"a time needs a unit: write {text}ms or {text}s")
+        raise CommandError(tr("a time needs a unit: write {text}ms or {text}s", text=text))
     try:
         document = Document(f"{word}: {text}", word, ScenarioError)
         values = read_words(document.reader().fields((word,), ()), PARAMETERS)
@@ -84,11 +86,18 @@ def parameter_change(parameters: Parameters, word: str, text: str) -> SetParamet
         raise CommandError(wrong[0][1])
     if word == "heartbeat-interval" and changed.heartbeat_interval_us < LEAST_HEARTBEAT_US:
         raise CommandError(
-            f"raftlab can't show so many heartbeats. Choose an interval of at least {LEAST_HEARTBEAT_US // 1000}ms"
+            tr(
+                "raftlab can't show so many heartbeats. Choose an interval of at least {least}ms",
+                least=LEAST_HEARTBEAT_US // 1000,
+            )
         )
     longest_us = MOST_HEARTBEATS * changed.heartbeat_interval_us
     if word in ("election-timeout", "heartbeat-interval") and changed.election_timeout_max_us > longest_us:
         raise CommandError(
-            f"the election timeout can be at most {MOST_HEARTBEATS} heartbeat intervals ({longest_us / 1e6:g}s)"
+            tr(
+                "the election timeout can be at most {most} heartbeat intervals ({seconds:g}s)",
+                most=MOST_HEARTBEATS,
+                seconds=longest_us / 1e6,
+            )
         )
     return SetParameters(values)

@@ -8,6 +8,7 @@ from typing import TYPE_CHECKING, Final
 
 from raftlab.core.errors import RaftlabError
 from raftlab.core.times import format_us, parse_duration
+from raftlab.language import sentences, tr
 from raftlab.session.time_of_day import moment_us
 
 if TYPE_CHECKING:
@@ -25,7 +26,7 @@ def short_time(time_us: int, unit: str) -> str:
     if unit == "clock":
         return (_EPOCH + timedelta(microseconds=time_us)).strftime("%H:%M:%S.%f")[:-3]
     if unit == "step":
-        return f"step {time_us}"
+        return tr("step {number}", number=time_us)
     seconds, rest = divmod(time_us, 1_000_000)
     return f"{seconds}.{rest // 1000:03d} s"
 
@@ -34,7 +35,7 @@ def full_time(time_us: int, unit: str) -> str:
     """The same, whole."""
     if unit == "clock":
         return (_EPOCH + timedelta(microseconds=time_us)).strftime("%Y-%m-%d %H:%M:%S.%f UTC")
-    return f"step {time_us}" if unit == "step" else format_us(time_us)
+    return tr("step {number}", number=time_us) if unit == "step" else format_us(time_us)
 
 
 def parse_place(text: str, timeline: Timeline) -> int:
@@ -47,15 +48,17 @@ def parse_place(text: str, timeline: Timeline) -> int:
         return max(-1, min(int(text), len(timeline) - 1))
     unit = timeline.header.unit
     if unit == "step":
-        raise RaftlabError("These logs have no times. Type the number of an event.")
+        raise RaftlabError(tr("These logs have no times. Type the number of an event."))
     clock = unit == "clock"
     with suppress(ValueError):
         return timeline.index_at(parse_duration(text) + (timeline.time_of(0) if clock else 0))
     with suppress(ValueError):
         if clock:
             return timeline.index_at(moment_us(text, timeline))
-    times = "19:50:36.070, or 2.5s since the first event" if clock else "a time such as 2.5s or 250ms"
-    raise RaftlabError(f"{text!r} is neither an event nor a time. Type the number of an event, or {times}.")
+    advice = tr("Type the number of an event, or a time such as 2.5s or 250ms.")
+    if clock:
+        advice = tr("Type the number of an event, or 19:50:36.070, or 2.5s since the first event.")
+    raise RaftlabError(sentences(tr("{text!r} is neither an event nor a time.", text=text), advice))
 
 
 def row_time(time_us: int, unit: str) -> str:
@@ -69,13 +72,13 @@ def row_time(time_us: int, unit: str) -> str:
 def scale_time(time_us: int, unit: str, step_us: int) -> str:
     """Return a round time for a scale on which two times are `step_us` apart: 35 s, 250 ms, 19:50, step 400."""
     if unit == "step":
-        return f"step {time_us}"
+        return tr("step {number}", number=time_us)
     if unit == "clock" and step_us >= 60_000_000:
         return short_time(time_us, unit)[:5]
     seconds = time_us % 60_000_000 if unit == "clock" else time_us
     if step_us < 1_000_000:
         return f"{seconds / 1e6:.3f} s" if unit == "clock" else f"{seconds // 1000} ms"
-    return f"{seconds // 1_000_000} s" if step_us < 60_000_000 else f"{seconds // 60_000_000} min"
+    return f"{seconds // 1_000_000} s" if step_us < 60_000_000 else tr("{minutes} min", minutes=seconds // 60_000_000)
 
 
 def round_times(start_us: int, end_us: int, least_us: int) -> range:

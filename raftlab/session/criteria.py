@@ -18,6 +18,7 @@ from msgspec import Struct
 from raftlab.core.errors import QueryError
 from raftlab.core.events import Event, InvariantBroken, MessageDropped
 from raftlab.core.messages import Message
+from raftlab.language import sentences, tr, tr_as
 from raftlab.trace.terms import event_terms, message_type
 from raftlab.view.describe import describe
 
@@ -107,7 +108,7 @@ class Criteria(Struct, frozen=True):
         ]
         said = [f"{word} {', '.join(values)}" for word, values in parts if values]
         if self.broken:
-            said.append(f"invariant {', '.join(sorted(self.invariants))}".rstrip())
+            said.append(f"invariant {', '.join(sorted(self.invariants))}".rstrip())  # not for people
         return " ".join(said)
 
 
@@ -141,12 +142,14 @@ def parse_criteria(text: str, nodes: Iterable[str]) -> Criteria:
     for match in _TOKEN.finditer(text):
         quoted, value = match[1] if match[1] is not None else match[2], match[3]
         if match[5]:
-            raise QueryError(f"a quotation mark is missing in {text!r}")
+            raise QueryError(tr("a quotation mark is missing in {text!r}", text=text))
         if match[4]:
             comma = True
         elif quoted is None and value.lower() in WORDS and not (word == "text" and comma):
             if comma and word and not found[word]:
-                raise QueryError(f"`{word}` needs a value. Write, for example, `{_EXAMPLES[word]}`")
+                raise QueryError(
+                    tr("`{word}` needs a value. Write, for example, `{example}`", word=word, example=_EXAMPLES[word])
+                )
             word, comma = value.lower(), True
             if word == "invariant":
                 found[word].append("")
@@ -158,7 +161,9 @@ def parse_criteria(text: str, nodes: Iterable[str]) -> Criteria:
             found[word].append(_meant(word, value if quoted is None else quoted, known))
             comma = False
     if word and comma and not found[word]:
-        raise QueryError(f"`{word}` needs a value. Write, for example, `{_EXAMPLES[word]}`")
+        raise QueryError(
+            tr("`{word}` needs a value. Write, for example, `{example}`", word=word, example=_EXAMPLES[word])
+        )
     return _made(found)
 
 
@@ -201,26 +206,28 @@ def _word_of(value: str, quoted: str | None, known: list[str], word: str) -> str
     for name, values in (("kind", KINDS), ("message", MESSAGES)):
         if spelt(value, values):
             return name
-    hint = f"Write {', '.join(WORDS[:-1])} or invariant before this word"
-    raise QueryError(f"raftlab doesn't know {value!r}. {hint}, for example `text {value!r}`")
+    problem = tr(
+        "raftlab doesn't know {value!r}. Write {words} or invariant before this word, for example `text {value!r}`"
+    )
+    raise QueryError(problem.format(value=value, words=", ".join(WORDS[:-1])))
 
 
 def _meant(word: str, value: str, known: list[str]) -> str:
     """The value as it is spelt."""
     if word == "term":
         if not value.isdecimal():
-            raise QueryError(f"a term must be a number, not {value!r}")
+            raise QueryError(tr("a term must be a number, not {value!r}", value=value))
         return value
     if word == "kind":
-        return _chosen("kind of event", value, KINDS)
+        return _chosen(tr("there is no kind of event {value!r}.", value=value), value, KINDS)
     if word == "message":
-        return _chosen("message", value, MESSAGES)
+        return _chosen(tr("there is no message {value!r}.", value=value), value, MESSAGES)
     if word == "node" and known and value not in known:
-        raise QueryError(f"there is no node {value!r}. The nodes are {', '.join(known)}")
+        raise QueryError(tr("there is no node {value!r}. The nodes are {known}", value=value, known=", ".join(known)))
     return value
 
 
-def _chosen(what: str, value: str, values: tuple[str, ...]) -> str:
+def _chosen(problem: str, value: str, values: tuple[str, ...]) -> str:
     """One of some names, as it is spelt."""
     found = spelt(value, values)
     if found:
@@ -229,8 +236,6 @@ def _chosen(what: str, value: str, values: tuple[str, ...]) -> str:
     asked = _small(value)
     close = get_close_matches(asked, plain, 1)
     within = [name for small, name in plain.items() if asked in small]
-    hint = (
-        f"Did you mean {' or '.join(within[:4])}?" if within
-        else f"Did you mean {plain[close[0]]}?" if close else f"Choose one of {', '.join(values)}"
-    )  # fmt: skip
-    raise QueryError(f"there is no {what} {value!r}. {hint}")
+    if guesses := within[:4] or [plain[it] for it in close]:
+        raise QueryError(sentences(problem, tr("Did you mean {names}?", names=tr_as("list", " or ").join(guesses))))
+    raise QueryError(sentences(problem, tr("Choose one of {values}", values=", ".join(values))))

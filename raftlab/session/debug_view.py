@@ -10,6 +10,7 @@ from msgspec import Struct
 
 from raftlab.core.errors import TraceError
 from raftlab.core.log import UNKNOWN
+from raftlab.language import tr
 from raftlab.trace.why import explain
 from raftlab.view.describe import describe
 
@@ -28,7 +29,7 @@ if TYPE_CHECKING:
 EFFECTS: Final = 6
 EFFECTS_WITHIN: Final = 400
 """So many effects of an event are looked for, within so many events."""
-FILTERS: Final = ("all events", "no routine events", "only the main steps", "only important events")
+FILTERS: Final = (tr("all events"), tr("no routine events"), tr("only the main steps"), tr("only important events"))
 """What the list shows at each level."""
 _LINES_AT_ONCE: Final = 1000
 
@@ -59,7 +60,7 @@ class View(Struct, frozen=True):
     @property
     def sentence(self) -> str:
         """What the event did."""
-        return "Nothing has happened yet." if self.event is None else words_of(self.event)
+        return tr("Nothing has happened yet.") if self.event is None else words_of(self.event)
 
     @property
     def listed(self) -> Sequence[int]:
@@ -118,7 +119,7 @@ def line_of(path: str, number: int) -> str:
         lines = {} if source.binary else _lines(path, source.size, max(0, number - 1) // _LINES_AT_ONCE)
     except (TraceError, OSError) as error:
         return str(error)
-    return lines[number].decode("utf-8", "replace").strip() if number in lines else "This line isn't text."
+    return lines[number].decode("utf-8", "replace").strip() if number in lines else tr("This line isn't text.")
 
 
 @lru_cache(maxsize=9)

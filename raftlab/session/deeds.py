@@ -30,6 +30,7 @@ from raftlab.core.errors import CommandError
 from raftlab.core.model import LEADER, REMOVED, UP
 from raftlab.core.operations import Put, parse
 from raftlab.core.times import parse_duration
+from raftlab.language import tr, tr_as
 from raftlab.sim.commands import check, resolve
 from raftlab.view.quorum import configuration
 
@@ -65,68 +66,107 @@ def _rate_ppm(text: str) -> int:
     """A percentage of true time in millionths: "110%" is 1,100,000."""
     found = re.fullmatch(r"(\d{1,5})(?:\.(\d{1,4}))?\s*%?", text)
     if found is None:
-        raise CommandError(f"{text!r} is not a speed. Write a percentage, such as 110%.")
+        raise CommandError(tr("{text!r} is not a speed. Write a percentage, such as 110%.", text=text))
     return int(found[1]) * 10_000 + int((found[2] or "").ljust(4, "0"))
 
 
-_KEY: Final = "the name of a key. {} gets the request"
+_KEY: Final = tr("the name of a key. {} gets the request")
 DEEDS: Final = {
     "read": Deed(
-        "read a key", "you get the newest value, or no answer", "read",
-        lambda node, key: Read(key, node or None), "Which node should answer?", ("read", "", _KEY),
+        tr("read a key"),
+        tr("you get the newest value, or no answer"),
+        "read",
+        lambda node, key: Read(key, node or None),
+        tr("Which node should answer?"),
+        (tr_as("a key", "read"), "", _KEY),
     ),
     "read-old": Deed(
-        "read what a node has", "the answer comes at once, but can be old", "read",
-        lambda node, key: Read(key, node or None, "serializable"), "Which node should answer?", ("read", "", _KEY),
+        tr("read what a node has"),
+        tr("the answer comes at once, but can be old"),
+        "read",
+        lambda node, key: Read(key, node or None, "serializable"),
+        tr("Which node should answer?"),
+        (tr_as("a key", "read"), "", _KEY),
     ),
     "watch": Deed(
-        "watch a key", "a node reports each change of the key", "watch",
-        lambda node, key: Watch(key, node or None), "Which node should report the changes?",
-        ("watch", "", f"{_KEY}. x* watches all keys that begin with x"),
+        tr("watch a key"),
+        tr("a node reports each change of the key"),
+        "watch",
+        lambda node, key: Watch(key, node or None),
+        tr("Which node should report the changes?"),
+        (
+            tr_as("a key", "watch"),
+            "",
+            tr("the name of a key. {} gets the request. x* watches all keys that begin with x"),
+        ),
     ),
     "transfer": Deed(
-        "hand over", "the leader asks another node to lead", "transfer",
-        lambda node, _: TransferLeadership(node), "Which node should lead?",
+        tr("hand over"),
+        tr("the leader asks another node to lead"),
+        "transfer",
+        lambda node, _: TransferLeadership(node),
+        tr("Which node should lead?"),
     ),
-    "members": Deed("change the membership", "add or remove voters and learners", "members"),
+    "members": Deed(tr("change the membership"), tr("add or remove voters and learners"), "members"),
     "leave-joint": Deed(
-        "leave joint consensus", "use only the new list of voters", "leave-joint", lambda _, __: LeaveJoint()
+        tr("leave joint consensus"), tr("use only the new list of voters"), "leave-joint", lambda _, __: LeaveJoint()
     ),
     "snapshot": Deed(
-        "take a snapshot", "a snapshot replaces old entries", "snapshot",
-        lambda node, _: TakeSnapshot(node), "Which node should take a snapshot?",
+        tr("take a snapshot"),
+        tr("a snapshot replaces old entries"),
+        "snapshot",
+        lambda node, _: TakeSnapshot(node),
+        tr("Which node should take a snapshot?"),
     ),
     "disk": Deed(
-        "slow a disk", "you choose how long each fsync takes", "disk",
-        lambda node, text: SetDisk(node, fsync_us=_duration(text)), "Which disk should be slow?",
-        ("fsync takes", "20ms", "how long each fsync on {} takes, such as 20ms"),
+        tr("slow a disk"),
+        tr("you choose how long each fsync takes"),
+        "disk",
+        lambda node, text: SetDisk(node, fsync_us=_duration(text)),
+        tr("Which disk should be slow?"),
+        (tr("fsync takes"), "20ms", tr("how long each fsync on {} takes, such as 20ms")),
     ),
     "stall": Deed(
-        "stop a disk", "the disk writes nothing for a while", "stall",
-        lambda node, text: StallDisk(node, _duration(text)), "Which disk should stop for a while?",
-        ("stop for", "500ms", "how long the disk of {} writes nothing, such as 500ms"),
+        tr("stop a disk"),
+        tr("the disk writes nothing for a while"),
+        "stall",
+        lambda node, text: StallDisk(node, _duration(text)),
+        tr("Which disk should stop for a while?"),
+        (tr("stop for"), "500ms", tr("how long the disk of {} writes nothing, such as 500ms")),
     ),
     "timer": Deed(
-        "start an election", "the timer of a node runs out now", "timer",
-        lambda node, _: SetTimer(node, 0), "Which node should start an election?",
+        tr("start an election"),
+        tr("the timer of a node runs out now"),
+        "timer",
+        lambda node, _: SetTimer(node, 0),
+        tr("Which node should start an election?"),
     ),
-    "link": Deed("cut or repair one link", "both directions, or only one", "link"),
-    "set": Deed("change a parameter", "timeouts, PreVote, CheckQuorum and others", "set"),
+    "link": Deed(tr("cut or repair one link"), tr("both directions, or only one"), "link"),
+    "set": Deed(tr("change a parameter"), tr("timeouts, PreVote, CheckQuorum and others"), "set"),
     "clock": Deed(
-        "change a clock", "a node's clock runs fast or slow", "clock",
-        lambda node, text: SetClock(node, _rate_ppm(text)), "Which clock should run fast or slow?",
-        ("run at", "110%", "the clock speed of {}: 100% is normal, 110% is 10% too fast, 50% is half as fast"),
+        tr("change a clock"),
+        tr("a node's clock runs fast or slow"),
+        "clock",
+        lambda node, text: SetClock(node, _rate_ppm(text)),
+        tr("Which clock should run fast or slow?"),
+        (tr("run at"), "110%", tr("the clock speed of {}: 100% is normal, 110% is 10% too fast, 50% is half as fast")),
     ),
     "keep-alive": Deed(
-        "keep a lease alive", "the lease's timer starts again", "keep-alive",
-        lambda _, lease: KeepAlive(lease), field=("keep alive", "", "the name of a lease"),
+        tr("keep a lease alive"),
+        tr("the lease's timer starts again"),
+        "keep-alive",
+        lambda _, lease: KeepAlive(lease),
+        field=(tr("keep alive"), "", tr("the name of a lease")),
     ),
     "remove": Deed(
-        "switch off for ever", "the node never starts again", "remove",
-        lambda node, _: Remove(node), "Which node should never start again?",
+        tr("switch off for ever"),
+        tr("the node never starts again"),
+        "remove",
+        lambda node, _: Remove(node),
+        tr("Which node should never start again?"),
     ),
-    "histories": Deed("check the answers", "are the clients' answers linearizable?", "histories"),
-}  # fmt: skip
+    "histories": Deed(tr("check the answers"), tr("are the clients' answers linearizable?"), "histories"),
+}
 """In the order in which they are offered."""
 WITH_KEY: Final = ("timer", "link", "set")
 """These deeds also have a key of their own."""
@@ -144,29 +184,29 @@ def refusal(cluster: Cluster, command: AnyCommand) -> str:
 def why_not(cluster: Cluster, name: str) -> str:
     """Why a deed can't be done now; "" when it can."""
     if name in ("transfer", "members", "leave-joint", "keep-alive") and cluster.leader() is None:
-        return "there is no leader to ask"
+        return tr("there is no leader to ask")
     if name == "leave-joint" and not configuration(cluster).outgoing:
-        return "there is only one list of voters"
+        return tr("there is only one list of voters")
     if name == "keep-alive" and not leases(cluster):
-        return "there is no lease. First write: lease grant L1 10s"
+        return tr("there is no lease. First write: lease grant L1 10s")
     if not DEEDS[name].question:
         return ""
     reasons = [node_refusal(cluster, name, node) for node in present(cluster)]
-    return "" if not all(reasons) else (reasons[0] if len(set(reasons)) == 1 else "no node can do this now")
+    return "" if not all(reasons) else (reasons[0] if len(set(reasons)) == 1 else tr("no node can do this now"))
 
 
 def node_refusal(cluster: Cluster, name: str, node: str) -> str:
     """Why a deed can't be done to a node now; "" when it can."""
     if name == "timer" and cluster.nodes[node].status is not UP:
-        return "doesn't run"
+        return tr("doesn't run")
     if name == "timer" and cluster.nodes[node].role is LEADER:
-        return "is a leader already"
+        return tr("is a leader already")
     if name == "transfer":
         leader = cluster.leader()
         if leader is not None and leader.name == node:
-            return "is the leader already"
+            return tr("is the leader already")
         if node not in configuration(cluster).voters:
-            return "has no vote, so it can't lead"
+            return tr("has no vote, so it can't lead")
     deed = DEEDS[name]
     assert deed.command is not None
     return refusal(cluster, deed.command(node, deed.field[1] if deed.field else ""))

@@ -6,6 +6,7 @@ from typing import Final
 
 from raftlab.core.commands import AnyCommand, ChangeMembers, Partition, SetLink
 from raftlab.core.model import Cluster
+from raftlab.language import tr
 from raftlab.session.deeds import members_now, next_name, present, refusal
 from raftlab.view.command_words import describe_command
 
@@ -15,7 +16,7 @@ _WAYS: Final = (None, "joint", "single")
 class Cut:
     """The two sides of a cut. `places` has the column of each node."""
 
-    COLUMNS: Final = ("one side", "other side")
+    COLUMNS: Final = (tr("one side"), tr("other side"))
 
     def __init__(self, cluster: Cluster) -> None:
         self.cluster, self.places = cluster, dict.fromkeys(present(cluster), 1)
@@ -35,7 +36,7 @@ class Cut:
 class Membership:
     """Who shall vote, and who shall learn. `stays`: the cluster stays in joint consensus."""
 
-    COLUMNS: Final = ("voter", "learner", "not in the cluster")
+    COLUMNS: Final = (tr("voter"), tr("learner"), tr("not in the cluster"))
 
     def __init__(self, cluster: Cluster) -> None:
         self.cluster = cluster
@@ -58,7 +59,7 @@ class Membership:
     def words(self) -> str:
         """Return what the change does, or why it isn't possible."""
         if not self.is_new:
-            return "You have not changed anything yet."
+            return tr("You have not changed anything yet.")
         return refusal(self.cluster, self.wish) or describe_command(self.wish)
 
     def commands(self) -> tuple[AnyCommand, ...]:

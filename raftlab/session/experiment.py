@@ -18,6 +18,7 @@ from raftlab.core import commands as c
 from raftlab.core.errors import CommandError, RaftlabError, ScenarioError
 from raftlab.core.rulebook import RULES
 from raftlab.documents.settings import PARAMETERS
+from raftlab.language import tr
 from raftlab.scene.scene import Show
 from raftlab.session.changes import LEAST_HEARTBEAT_US, OFFERED
 from raftlab.session.lane import Lane
@@ -30,7 +31,7 @@ MOST_ACTIONS: Final = 100
 VARIANTS: Final = {it.id: it for rule in RULES for it in rule.variants}
 _LONGEST_TEXT: Final = 200
 _LARGEST_NUMBER: Final = 3_600_000_000
-_DAMAGED: Final = "A part of this link is wrong or missing. Ask for the whole link."
+_DAMAGED: Final = tr("A part of this link is wrong or missing. Ask for the whole link.")
 
 Action = tuple[int, c.AnyCommand | None]
 """A beat, and the command that was given there. None only lets time pass."""
@@ -45,7 +46,7 @@ class Experiment:
 
     def __init__(self, name: str, options: Mapping[str, str]) -> None:
         if name not in scenario_names():  # a link must not name a file
-            raise RaftlabError("raftlab has no scenario with this name.")
+            raise RaftlabError(tr("raftlab has no scenario with this name."))
         self.scenario = it = open_scenario(name)
         self.seed, self.off = number_in(options, "seed", it.seed), options.get("off", "")
         if self.off and self.off not in VARIANTS:
@@ -54,7 +55,7 @@ class Experiment:
             lane = Lane.begin(replace(it, seed=self.seed, off=(self.off,) if self.off else it.off))
             lane.run_limited(it.end_us or WITHOUT_END_US, MOST_EVENTS)
         if self.setup():  # the author's sentences are true only for the author's run
-            show = Show(lane.timeline, "broken rules" if self.off else it.topic)
+            show = Show(lane.timeline, "broken rules" if self.off else it.topic)  # not for people
         else:
             show = Show(lane.timeline, it.topic, it.teaches, it.beats)
         self.player = Player(Lane(lane.timeline, title=it.title), show)
@@ -86,7 +87,7 @@ class Replay:
             act_within_limits(self._player, command)
         except CommandError:
             self.waiting = []
-            raise CommandError("An action in this link doesn't work. You see the moment before it.") from None
+            raise CommandError(tr("An action in this link doesn't work. You see the moment before it.")) from None
         if not self.waiting:
             self._player.go(self._beat)
 
@@ -94,11 +95,11 @@ class Replay:
 def act_within_limits(player: Player, command: c.AnyCommand | None) -> None:
     """Do something at the player's beat, if a link can have it. After a CommandError, nothing has changed."""
     if not player.can_act:
-        raise CommandError("You can't change this picture.")
+        raise CommandError(tr("You can't change this picture."))
     if len(player.actions) >= MOST_ACTIONS:
-        raise CommandError(f"One run can have at most {MOST_ACTIONS} actions. Start again.")
+        raise CommandError(tr("One run can have at most {most} actions. Start again.", most=MOST_ACTIONS))
     if command is not None and not (_is_offered(command) and _is_small(astuple(command))):
-        raise CommandError("This page can't simulate this command. Try a smaller value.")
+        raise CommandError(tr("This page can't simulate this command. Try a smaller value."))
     with _limits(is_modified=bool(player.lane.timeline.header.modified)):
         player.act(command, MOST_EVENTS)
 
@@ -118,17 +119,24 @@ def _limits(*, is_modified: bool) -> Iterator[None]:
     try:
         yield
     except ScenarioError:
-        raise CommandError(f"This page stops at {MOST_EVENTS:,} events. Try something else, or start again.") from None
+        raise CommandError(
+            tr(
+                "This page stops at {most:,} events. Try something else, or start again.",
+                most=MOST_EVENTS,
+            )
+        ) from None
     except AssertionError:
         if not is_modified:
             raise
-        raise CommandError("With this broken rule, a node gets into an impossible state. Try something else.") from None
+        raise CommandError(
+            tr("With this broken rule, a node gets into an impossible state. Try something else.")
+        ) from None
 
 
 def number_in(options: Mapping[str, str], name: str, default: int) -> int:
     """Return a number from the options of a link, or raise a RaftlabError."""
     if not re.fullmatch("[0-9]{1,9}", text := options.get(name, str(default))):
-        raise RaftlabError(f"The value of '{name}' must be a whole number with at most 9 digits.")
+        raise RaftlabError(tr("The value of '{name}' must be a whole number with at most 9 digits.", name=name))
     return int(text)
 
 

@@ -11,6 +11,7 @@ from time import monotonic
 from typing import TYPE_CHECKING, Final
 
 from raftlab.core.errors import TraceError
+from raftlab.language import tr
 from raftlab.session.opening import open_traces
 
 if TYPE_CHECKING:
@@ -39,7 +40,7 @@ class Following:
 
     def __init__(self, paths: Sequence[str], kind: str | None, opened: Opened) -> None:
         if "-" in paths:
-            raise TraceError("--follow doesn't work with standard input. Name files instead")
+            raise TraceError(tr("--follow doesn't work with standard input. Name files instead"))
         self.paths, self.kind, self.opened = tuple(paths), kind, opened
         self.ours = not opened.files
         self._sizes = self._look_at_sizes()

@@ -5,6 +5,7 @@ from __future__ import annotations
 from time import perf_counter
 from typing import TYPE_CHECKING
 
+from raftlab.language import tr
 from raftlab.trace.search import QueryMatcher, TextMatcher, sweep
 from raftlab.view.describe import describe
 
@@ -39,7 +40,7 @@ class Hunt:
         """What it looks for, and how far it has got."""
         whole = len(self._timeline) - self._begin if self.way > 0 else self._begin
         part = abs(self._at - self._begin) / max(1, whole)
-        return f"searching {self.what!r} {part:.0%} · esc stops"
+        return tr("searching {what!r} {part:.0%} · esc stops", what=self.what, part=part)
 
     def step(self, budget_s: float = 0.02) -> None:
         """Go on for about that long.

@@ -13,6 +13,7 @@ from typing import TYPE_CHECKING
 
 from raftlab.core.errors import CommandError
 from raftlab.core.origin import FOUND_RUN
+from raftlab.language import tr
 from raftlab.trace import Timeline, TraceHeader
 from raftlab.trace.codec import VERSION
 
@@ -163,7 +164,7 @@ class Lane:
         """
         if not self.can_fork:
             raise CommandError(
-                "this trace comes from another system. You can look at it, but you can't change what happens"
+                tr("this trace comes from another system. You can look at it, but you can't change what happens")
             )
         from raftlab.core.invariants import Checker
         from raftlab.sim import Simulation

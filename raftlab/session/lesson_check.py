@@ -9,6 +9,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from typing import TYPE_CHECKING
 
+from raftlab.language import tr
 from raftlab.session.lesson_play import LessonPlay
 from raftlab.session.lesson_show import LessonShow
 from raftlab.tutor.lesson import LATE, NOT_YET
@@ -34,7 +35,12 @@ def _problems(play: LessonPlay) -> Iterator[str]:
         yield from dict.fromkeys(play.problems)
         play.problems.clear()
         if not play.passed:
-            yield f"{play.lesson.file}:{play.step.line}: {play.step.id}: the steps after it can't be reached"
+            yield tr(
+                "{file}:{line}: {id}: the steps after it can't be reached",
+                file=play.lesson.file,
+                line=play.step.line,
+                id=play.step.id,
+            )
             return
         if not play.next():
             return
@@ -44,29 +50,38 @@ def _step_problems(play: LessonPlay) -> Iterator[str]:
     """Yield the problems of the step that is shown, and leave it solved, if possible."""
     step = play.step
     if step.taught_in and step.taught_in not in lesson_names():
-        yield f"there is no lesson {step.taught_in!r}. For 'taught-in', choose one of {', '.join(lesson_names())}"
+        yield tr(
+            "there is no lesson {taught_in!r}. For 'taught-in', choose one of {names}",
+            taught_in=step.taught_in,
+            names=", ".join(lesson_names()),
+        )
     if play.already_met:
-        yield "its goal is met before anything happens. Add a condition that is false when the step begins"
+        yield tr("its goal is met before anything happens. Add a condition that is false when the step begins")
     if step.allow:
         play.let_pass(_IDLE_US)
         if play.verdict is not None and play.verdict.right:
-            yield "doing nothing solves it"
+            yield tr("doing nothing solves it")
     for number, path in enumerate(step.wrong, 1):
         led_to = _try(play, path.actions, wait=path.leads_to != NOT_YET)
         if led_to != path.leads_to:
-            yield f"wrong path {number} leads to {led_to or 'the goal'!r}, not to {path.leads_to!r}"
+            yield tr(
+                "wrong path {number} leads to {led_to!r}, not to {leads_to!r}",
+                number=number,
+                led_to=led_to or tr("the goal"),
+                leads_to=path.leads_to,
+            )
     if step.beats and step.show:
         play.reset()
         show = LessonShow(play)
         show.solve()
         if len(show.missed) == len(step.show):
-            yield f"its beats can't be shown: {show.missed[0]}"
+            yield tr("its beats can't be shown: {missed}", missed=show.missed[0])
     if step.solution or step.goal:
         led_to = _try(play, step.solution)
         if led_to in (LATE, NOT_YET):
-            yield "its goal isn't reached in time"
+            yield tr("its goal isn't reached in time")
         elif led_to:
-            yield f"its solution leads to {led_to!r}, not to the goal"
+            yield tr("its solution leads to {led_to!r}, not to the goal", led_to=led_to)
 
 
 def _try(play: LessonPlay, actions: tuple[Action, ...], *, wait: bool = True) -> str:

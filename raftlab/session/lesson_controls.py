@@ -6,9 +6,10 @@ from contextlib import contextmanager
 from typing import TYPE_CHECKING
 
 from raftlab.core.errors import CommandError
+from raftlab.language import tr, tr_as
 from raftlab.session.lesson_play import LessonPlay
 from raftlab.session.lesson_show import LessonShow
-from raftlab.tutor.exam import lesson_title
+from raftlab.tutor.exam import where_to_learn
 from raftlab.tutor.library import open_lesson
 from raftlab.tutor.progress import Progress
 from raftlab.view.command_words import describe_command
@@ -85,28 +86,28 @@ class LessonControls:
         """What `enter` does now. None: the learner must act first."""
         play = self.play
         if self.show.telling:
-            return "go on"
+            return tr("go on")
         if play.kind == "act" and play.verdict is None:
             return None
         if play.passed:
-            return "next step" if play.index + 1 < play.steps else "finish the lesson"
-        return {"watch": "watch", "act": "try again"}.get(play.kind, "check my answer")
+            return tr("next step") if play.index + 1 < play.steps else tr("finish the lesson")
+        return {"watch": tr_as("a story", "watch"), "act": tr("try again")}.get(play.kind, tr("check my answer"))
 
     @property
     def goal(self) -> str:
         """The question, or the goal with its label."""
         text = self.play.goal_text
-        return text if self.play.step.answer or not text else f"Goal: {text}"
+        return text if self.play.step.answer or not text else tr("Goal: {text}", text=text)
 
     @property
     def hints(self) -> list[str]:
         """The hints that the learner has asked for, with their label."""
-        return [f"Hint: {hint}" for hint in self.play.hints_shown]
+        return [tr("Hint: {hint}", hint=hint) for hint in self.play.hints_shown]
 
     @property
     def remark(self) -> str:
         """The answer to the last action."""
-        still = "It is your turn. Time stands still until you act or press `space`."
+        still = tr("It is your turn. Time stands still until you act or press `space`.")
         return self.said or (still if self.show.learners_turn else "")
 
     def reply(self) -> tuple[bool, str, str, str] | None:
@@ -115,8 +116,8 @@ class LessonControls:
         if verdict is None or not verdict.words or self.show.telling:
             return None
         is_shown = step.answer and self.play.solution_shown
-        title = "This is the solution." if is_shown else step.verdicts[not verdict.right]
-        where = step.taught_in and f"You learn this in {lesson_title(step.taught_in)}"
+        title = tr("This is the solution.") if is_shown else step.verdicts[not verdict.right]
+        where = step.taught_in and where_to_learn(step.taught_in)
         return verdict.right, title, verdict.words, where
 
     def options(self) -> Iterator[tuple[str, bool, bool]]:
@@ -145,7 +146,7 @@ class LessonControls:
             self._next_step()
         elif play.choices:
             if self.choice < 0:
-                self.said = "Choose an answer first: press its number, or ↓."
+                self.said = tr("Choose an answer first: press its number, or ↓.")
             else:
                 self.answer(play.choices[self.choice].name)
         elif play.asks_number:
@@ -174,7 +175,7 @@ class LessonControls:
         if self.play.back():
             self._begin_step()
         else:
-            self.said = "This is the first step."
+            self.said = tr("This is the first step.")
 
     def go(self, index: int) -> None:
         """Go to a step that the learner has reached before."""
@@ -191,7 +192,7 @@ class LessonControls:
     def hint(self) -> None:
         """Show one more hint."""
         if self.play.hint() is None:
-            self.said = "There are no more hints." if self.play.hints_shown else "This step has no hints."
+            self.said = tr("There are no more hints.") if self.play.hints_shown else tr("This step has no hints.")
 
     def solve(self) -> None:
         """Show the solution."""
@@ -207,7 +208,7 @@ class LessonControls:
         elif self.play.verdict is None and self.play.kind == "act":
             self.show.wait()
             is_quiet = not self.show.telling and self.play.verdict is None
-            self.said = "Some time passes. Nothing new happens." if is_quiet else ""
+            self.said = tr("Some time passes. Nothing new happens.") if is_quiet else ""
 
     def _next_step(self) -> None:
         if self.play.index + 1 < self.play.steps:
@@ -271,7 +272,7 @@ class LessonControls:
         with self._attempt():
             self.show.do(command)
             if not self.show.telling:
-                self.said = f"Done: {describe_command(command)}."
+                self.said = tr("Done: {command}.", command=describe_command(command))
 
     @contextmanager
     def _attempt(self) -> Iterator[None]:

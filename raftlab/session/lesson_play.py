@@ -14,6 +14,7 @@ from typing import TYPE_CHECKING
 from msgspec import Struct
 
 from raftlab.boards.result import Result
+from raftlab.language import tr
 from raftlab.session.lane import Lane
 from raftlab.session.lesson_runner import LessonRunner
 from raftlab.session.played_step import PlayedStep
@@ -122,7 +123,7 @@ class LessonPlay:
         passed = {played.step.id for played in self._played if played.passed}
         secret = {name for step in self.lesson.exam if step.id not in passed for name in step.show}
         labels = [
-            modified_label(("which rule?",) if name in secret else off)
+            modified_label((tr("which rule?"),) if name in secret else off)
             for name, lane in zip(self.step.show, self.session.lanes, strict=True)
             if (off := variants_of(lane.timeline, lane.state()))
         ]

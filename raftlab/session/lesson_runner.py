@@ -10,6 +10,7 @@ from typing import TYPE_CHECKING
 
 from raftlab.core.errors import CommandError
 from raftlab.documents.commands import word_of
+from raftlab.language import tr
 from raftlab.tutor.lesson import Give, Move
 
 if TYPE_CHECKING:
@@ -85,7 +86,13 @@ class LessonRunner:
         board = played.boards[-1]
         word, _, rest = text.partition(" ")
         if word not in (*board.moves, *board.looks):
-            raise CommandError(f"there is no move {word!r}. This board has {', '.join(board.moves) or 'no moves'}")
+            raise CommandError(
+                tr(
+                    "there is no move {word!r}. This board has {moves}",
+                    word=word,
+                    moves=", ".join(board.moves) or tr("no moves"),
+                )
+            )
         if by_learner and word not in board.looks:
             _may(played, word)
         played.boards += board.move(word, rest)
@@ -124,7 +131,7 @@ class LessonRunner:
 def _may(played: PlayedStep, word: str) -> None:
     """Refuse what isn't for the learner now."""
     if word not in played.step.allow:
-        words = ", ".join(played.step.allow) or "no commands"
-        raise CommandError(f"you can't use `{word}` here: this step allows {words}")
+        words = ", ".join(played.step.allow) or tr("no commands")
+        raise CommandError(tr("you can't use `{word}` here: this step allows {words}", word=word, words=words))
     if played.judge.verdict is not None and not played.judge.verdict.right:
-        raise CommandError("this attempt has failed: start the step again")
+        raise CommandError(tr("this attempt has failed: start the step again"))

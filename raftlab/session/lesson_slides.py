@@ -8,6 +8,7 @@ from typing import TYPE_CHECKING, Final
 
 from msgspec.structs import replace
 
+from raftlab.language import sentences, tr
 from raftlab.scene.acts import Act
 from raftlab.scene.sheet import Box, Sheet
 from raftlab.scene.slides import Slide
@@ -26,22 +27,28 @@ _ABOUT_A_KEY: Final = re.compile(
     r"|`e` starts an election|`m` hands|`c` crashes|`l` can cut|`p` sends a command)[^.]*\."
 )
 """A sentence that only explains keys. The verbs are part of it, because a key of the store can be called `c`, too."""
+_CHINESE_KEYS: Final = re.compile(
+    rf"（(?:按 )?{_KEY}[^）]*）|按 (?:`↑`|\d).*| ?▸ ?"
+    r"|(?:^|(?<=[。？]))(?:按键：|在弹出的窗口里|按 `[el]` (?:可以|发起)|按 `m` 把领导权"
+    r"|按 `.`[^。，]+，[按用] `)[^。]*。"
+    rf"|按 {_KEY}[， ]"
+)
 
 
 def solve_on_slides(play: LessonPlay) -> list[Slide]:
     """Solve the step as the lesson does, and return its slides."""
     show, step, words = LessonShow(play), play.step, play.words.steps[play.step.id]
     goal, text = plain(words.goal), paragraphs(words.text)
-    slides = [_page(show, f"The task: {goal}" if step.allow else play.words.title, text)]
+    slides = [_page(show, tr("The task: {goal}", goal=goal) if step.allow else play.words.title, text)]
     answer = paragraphs("\n\n".join(step.lines_for_a_hall(words.options, solved=True)))
     if step.answer:
-        question = Question((), 0, f"The answer is {step.spoken_answer}.")
+        question = Question((), 0, tr("The answer is {answer}.", answer=step.spoken_answer))
         if step.options:
             options, right = tuple(plain(it.label) for it in play.choices), step.options.index(step.answer)
-            question = Question(options, right, f"The answer is {LETTERS[right]}.")
+            question = Question(options, right, tr("The answer is {answer}.", answer=LETTERS[right]))
         items = paragraphs("\n\n".join(step.lines_for_a_hall(words.options, solved=False)))
         slides.append(replace(_page(show, goal, text), question=question, items=items))
-        goal = f"{question.because} {question.options[question.right]}" if step.options else question.because
+        goal = sentences(question.because, question.options[question.right]) if step.options else question.because
     resting = list(show.players)
     show.solve()
     if show.board is not None:
@@ -101,5 +108,5 @@ def paragraphs(text: str) -> tuple[str, ...]:
 
 def plain(text: str) -> str:
     """Return a text in one line, without bold words and the keys of the terminal. Code keeps its backticks."""
-    line = _KEYS.sub("", " ".join(text.replace("**", "").split()))
+    line = _KEYS.sub("", _CHINESE_KEYS.sub("", " ".join(text.replace("**", "").split())))
     return _PRESS.sub(lambda it: it[1].upper(), _ABOUT_A_KEY.sub("", line)).strip()

@@ -11,6 +11,7 @@ from msgspec import Struct
 from raftlab.core.commands import AnyCommand, Crash, Heal, Pause, Propose, Restart, Resume
 from raftlab.core.errors import CommandError
 from raftlab.core.model import CRASHED, PAUSED, UP, Cluster
+from raftlab.language import tr
 from raftlab.session.changes import OFFERED, link_changes, link_delay, link_state, parameter_change, parameter_text
 from raftlab.session.deeds import DEEDS, last_key, leases, next_value, node_refusal, present, refusal, why_not
 from raftlab.session.drafts import Cut, Membership
@@ -103,7 +104,7 @@ class Menus:
     def crash(self) -> None:
         """Ask which node crashes."""
         leader = self._cluster.leader()
-        self._choose_node("Which node should crash?", Crash, leader.name if leader else None)
+        self._choose_node(tr("Which node should crash?"), Crash, leader.name if leader else None)
 
     def restart(self) -> None:
         """Restart the crashed node. If there are several, ask."""
@@ -111,16 +112,16 @@ class Menus:
         if len(crashed) == 1:
             self._display.give(Restart(crashed[0]))
         elif not crashed:
-            self._display.refused("There is no crashed node now.")
+            self._display.refused(tr("There is no crashed node now."))
         else:
-            self._choose_node("Which node should restart?", Restart, None)
+            self._choose_node(tr("Which node should restart?"), Restart, None)
 
     def pause(self) -> None:
         """Ask which node pauses, or which paused node runs again."""
         if paused := [node.name for node in self._cluster.nodes.values() if node.status is PAUSED]:
-            self._choose_node("Which node should run again?", Resume, paused[0])
+            self._choose_node(tr("Which node should run again?"), Resume, paused[0])
         else:
-            self._choose_node("Which node should pause?", Pause, None)
+            self._choose_node(tr("Which node should pause?"), Pause, None)
 
     def write(self, offer: Sequence[str] = ()) -> None:
         """Ask for a client's command. A lesson can offer some."""
@@ -132,8 +133,8 @@ class Menus:
                 self._display.ask(Writing(next_value(self._cluster), self._propose))
 
         if offer:
-            options = [*(Option(text, text) for text in offer), Option("", "type another command")]
-            self._display.ask(Choice("Which command do you send?", options, then=take))
+            options = [*(Option(text, text) for text in offer), Option("", tr("type another command"))]
+            self._display.ask(Choice(tr("Which command do you send?"), options, then=take))
         else:
             take("")
 
@@ -152,19 +153,19 @@ class Menus:
         if len(options) == 1 and options[0].possible:
             then(options[0].value)
         elif len(options) == 1:
-            self._display.refused(f"You can't do this now: {options[0].note}.")
+            self._display.refused(tr("You can't do this now: {reason}.", reason=options[0].note))
         else:
-            self._display.ask(Choice("What do you want to do?", options, then=then))
+            self._display.ask(Choice(tr("What do you want to do?"), options, then=then))
 
     def deed(self, name: str) -> None:
         """Ask for all that this deed needs, and give its command."""
         if not DEEDS[name].question and (reason := why_not(self._cluster, name)):
-            self._display.refused(f"You can't do this now: {reason}.")
+            self._display.refused(tr("You can't do this now: {reason}.", reason=reason))
         elif name == "members":
             self._display.ask(Membership(self._cluster))
         elif name == "link":
             options = node_options(self._cluster, lambda node: True)
-            self._display.ask(Choice("Which node is at one end of the link?", options, then=self._ask_other_end))
+            self._display.ask(Choice(tr("Which node is at one end of the link?"), options, then=self._ask_other_end))
         elif name == "set":
             self._ask_parameter()
         elif DEEDS[name].question:
@@ -178,11 +179,11 @@ class Menus:
             place = next((place for place, option in enumerate(options) if option.value == wanted), 0)
             self._display.ask(Choice(title, options, place, lambda name: self._display.give(command(name))))
         else:
-            self._display.refused("No node can do that now.")
+            self._display.refused(tr("No node can do that now."))
 
     def _propose(self, command: Propose) -> None:
         if command.node is None and self._cluster.leader() is None:
-            self._display.refused("There is no leader now, so no node can store the value.")
+            self._display.refused(tr("There is no leader now, so no node can store the value."))
         else:
             self._display.give(command)
 
@@ -190,7 +191,7 @@ class Menus:
         """Ask for a node. Those to which this can't be done say why. A client can also ask whoever leads."""
         cluster, place = self._cluster, 0
         if DEEDS[name].word in ("read", "watch"):
-            options = [*node_options(cluster, lambda node: True), Option("", "  the leader")]
+            options = [*node_options(cluster, lambda node: True), Option("", "  " + tr("the leader"))]
             running = (at for at, node in enumerate(present(cluster)) if cluster.nodes[node].status is UP)
             place = len(options) - 1 if cluster.leader() else next(running, 0)
         else:
@@ -217,7 +218,7 @@ class Menus:
             Field(
                 label,
                 value=value,
-                hint=hint.format(node or "The leader"),
+                hint=hint.format(node or tr("The leader")),
                 check=possible,
                 then=lambda text: self._display.give(make(node, text)),
             )
@@ -231,16 +232,20 @@ class Menus:
         ]
         self._display.ask(
             Choice(
-                f"The link between {one} and which node?", options, then=lambda other: self._ask_link_change(one, other)
+                tr("The link between {one} and which node?", one=one),
+                options,
+                then=lambda other: self._ask_link_change(one, other),
             )
         )
 
     def _ask_link_change(self, one: str, other: str) -> None:
         changes = link_changes(self._cluster, one, other)
-        delays = {f"delay only {a} → {b}": (a, b) for a, b in ((one, other), (other, one)) if self._with_delays}
+        delays = {
+            tr("delay only {a} → {b}", a=a, b=b): (a, b) for a, b in ((one, other), (other, one)) if self._with_delays
+        }
         self._display.ask(
             Choice(
-                f"The link between {one} and {other}",
+                tr("The link between {one} and {other}", one=one, other=other),
                 [Option(it, it) for it in (*changes, *delays)],
                 then=lambda words: (
                     self._ask_delay(*delays[words]) if words in delays else self._display.give(changes[words])
@@ -250,8 +255,10 @@ class Menus:
 
     def _ask_delay(self, source: str, target: str) -> None:
         change = partial(link_delay, source, target)
-        hint = f"how long each message from {source} to {target} waits. 0ms ends the delay"
-        self._display.ask(Field("delay", "500ms", hint, change, lambda text: self._display.give(change(text))))
+        hint = tr(
+            "how long each message from {source} to {target} waits. 0ms ends the delay", source=source, target=target
+        )
+        self._display.ask(Field(tr("delay"), "500ms", hint, change, lambda text: self._display.give(change(text))))
 
     def _ask_parameter(self) -> None:
         words, now = self._display.parameters() or tuple(OFFERED), self._cluster.parameters
@@ -259,7 +266,7 @@ class Menus:
             self._ask_value(words[0])
         else:
             options = [Option(it, f"{it}: {parameter_text(now, it)}", OFFERED.get(it, "")) for it in words]
-            self._display.ask(Choice("Which parameter should change?", options, then=self._ask_value))
+            self._display.ask(Choice(tr("Which parameter should change?"), options, then=self._ask_value))
 
     def _ask_value(self, word: str) -> None:
         """Ask for the new value of a parameter. A switch needs no question."""
@@ -272,7 +279,7 @@ class Menus:
                 Field(
                     word,
                     value=value,
-                    hint=OFFERED.get(word, "the new value"),
+                    hint=OFFERED.get(word, tr("the new value")),
                     check=change,
                     then=lambda text: self._display.give(change(text)),
                 )

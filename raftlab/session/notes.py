@@ -22,6 +22,7 @@ from msgspec.structs import replace
 
 from raftlab.core.errors import TraceError
 from raftlab.files import change_file, read_text_file, set_aside
+from raftlab.language import tr
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
@@ -140,7 +141,7 @@ class Notes:
         if position in self._all:
             self._take_away(self._all[position])
         told = self._save()
-        return "Somebody else has written a note here. It stays." if position in self._all else told
+        return tr("Somebody else has written a note here. It stays.") if position in self._all else told
 
     def _take_away(self, note: Note) -> None:
         del self._all[note.position]
@@ -150,7 +151,7 @@ class Notes:
     def _save(self) -> str:
         """Write what has changed into the file. What another raftlab has written there stays."""
         if self.where is None:
-            return "kept until you leave: this run has no file of its own"
+            return tr("kept until you leave: this run has no file of its own")
         try:
             told = self._write(self.where)
         except OSError as error:
@@ -172,17 +173,19 @@ class Notes:
                 raise error
             self._write(self._apart)
         except OSError as last:
-            raise TraceError(f"the notes can't be written: {last.strerror}", file=str(self._apart)) from None
+            raise TraceError(
+                tr("the notes can't be written: {reason}", reason=last.strerror), file=str(self._apart)
+            ) from None
         self.where = self._apart
         if os.path.lexists(beside):
-            return f"raftlab can't write {beside.name}. Your notes are in {self.where}"
-        return f"raftlab can't write in {beside.parent}. Your notes are in {self.where}"
+            return tr("raftlab can't write {name}. Your notes are in {where}", name=beside.name, where=self.where)
+        return tr("raftlab can't write in {parent}. Your notes are in {where}", parent=beside.parent, where=self.where)
 
     def _write(self, file: Path) -> str:
         """Change one file, and return what to tell the user, "" for nothing."""
         if os.path.lexists(file) and not os.path.isfile(file):
             # A link that came with somebody's trace could create a file anywhere, or write to a device.
-            raise OSError(errno.EINVAL, "this is not a normal file")
+            raise OSError(errno.EINVAL, tr("this is not a normal file"))
         told = ""
 
         def merge(old: bytes | None) -> bytes:
@@ -192,7 +195,7 @@ class Notes:
                 try:
                     found = _read(file)
                 except TraceError:
-                    told = f"{file.name} is damaged. It is kept as {set_aside(file).name}"
+                    told = tr("{name} is damaged. It is kept as {copy}", name=file.name, copy=set_aside(file).name)
                     self.problem = ""
             kept = {at: note for at, note in found.items() if note not in self._gone}
             for at, note in self._new.items():
@@ -254,7 +257,7 @@ def _read(file: Path) -> dict[int, Note]:
     try:
         text = read_text_file(file, TraceError)
     except OSError as error:
-        raise TraceError(f"the notes can't be read: {error.strerror}", file=str(file)) from None
+        raise TraceError(tr("the notes can't be read: {reason}", reason=error.strerror), file=str(file)) from None
     document = Document(text, str(file), TraceError)
     fields = document.reader().fields(("notes",))
     listed = fields.get("notes")
@@ -275,7 +278,7 @@ def _note(reader: Reader) -> Note:
     return Note(position, at_us, _plain(text), what)
 
 
-def _written(notes: list[Note]) -> bytes:
+def _written(notes: list[Note]) -> bytes:  # not for people
     """The file, as people may read and edit it: an event's number, its time in microseconds, the words."""
     import json
 

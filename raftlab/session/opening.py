@@ -11,6 +11,7 @@ from msgspec import Struct
 from raftlab.content import data_path
 from raftlab.core.errors import ScenarioError, TraceError
 from raftlab.files import check_readable, read_text_file
+from raftlab.language import tr
 from raftlab.session.notes import ENDING
 from raftlab.trace import Timeline, TraceHeader
 from raftlab.trace.codec import VERSION
@@ -80,7 +81,7 @@ def open_traces(
         return opened
     if kind is None and any(is_ours(path) for path in paths):
         if len(paths) > 1:
-            raise TraceError("a trace of raftlab contains a whole cluster. Open one trace at a time")
+            raise TraceError(tr("a trace of raftlab contains a whole cluster. Open one trace at a time"))
         timeline = Timeline.open(paths[0])
         if whole:
             timeline.load(progress)
@@ -128,13 +129,19 @@ def _standard_input() -> Iterator[str]:
                     file.write(data)
         except OSError as error:
             raise TraceError(
-                f"raftlab can't copy standard input to {tempfile.gettempdir()}: {error.strerror}. "
-                "Save the input in a file, and open this file"
+                tr(
+                    "raftlab can't copy standard input to {folder}: {reason}. Save the input in a file, and "
+                    "open this file",
+                    folder=tempfile.gettempdir(),
+                    reason=error.strerror,
+                )
             ) from None
         if copy.stat().st_size > MOST_INPUT_BYTES:
             raise TraceError(
-                f"standard input has more than {MOST_INPUT_BYTES >> 30} GB. Save the part that matters in a file, "
-                "and open this file"
+                tr(
+                    "standard input has more than {most} GB. Save the part that matters in a file, and open this file",
+                    most=MOST_INPUT_BYTES >> 30,
+                )
             )
         try:
             yield str(copy)
@@ -146,8 +153,11 @@ def refuse_scenario(name: str) -> None:
     """Raise a TraceError if the name is that of a shipped scenario, and no file has it."""
     if name in scenario_names() and not Path(name).exists():
         raise TraceError(
-            f"{name} is a scenario, not a trace. Record it with `raftlab run {name} -o {name}.trace`. "
-            f"Then open {name}.trace"
+            tr(
+                "{name} is a scenario, not a trace. Record it with `raftlab run {name} -o {name}.trace`. Then "
+                "open {name}.trace",
+                name=name,
+            )
         )
 
 
@@ -188,15 +198,19 @@ def open_scenario(name: str) -> Scenario:
         if not path.exists():
             names = scenario_names()
             close = get_close_matches(name, names, 1)
-            hint = f"Did you mean {close[0]!r}?" if close else f"The scenarios are {', '.join(names)}"
-            raise ScenarioError(f"there is no scenario or file {name!r}. {hint}")
+            hint = (
+                tr("Did you mean {close!r}?", close=close[0])
+                if close
+                else tr("The scenarios are {names}", names=", ".join(names))
+            )
+            raise ScenarioError(tr("there is no scenario or file {name!r}. {hint}", name=name, hint=hint))
         return read_scenario(path.read_text("utf-8"), name, path.name)
     try:
         text = read_text_file(path, ScenarioError)
     except FileNotFoundError:
-        raise ScenarioError("there is no such file", file=name) from None
+        raise ScenarioError(tr("there is no such file"), file=name) from None
     except IsADirectoryError:
-        raise ScenarioError("this is a folder. Name the YAML file of a scenario", file=name) from None
+        raise ScenarioError(tr("this is a folder. Name the YAML file of a scenario"), file=name) from None
     return read_scenario(text, path.stem, name)
 
 

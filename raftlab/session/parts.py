@@ -12,6 +12,7 @@ from raftlab.core.errors import RaftlabError, ScenarioError
 from raftlab.core.scenario import StoryLine
 from raftlab.documents.lecture import read_lecture
 from raftlab.files import read_text_file
+from raftlab.language import sentences, tr
 from raftlab.scene.scene import Show
 from raftlab.session.lane import Lane
 from raftlab.session.opening import open_scenario, open_traces, scenario_names
@@ -96,7 +97,7 @@ def _range(timeline: Timeline, first: str | None, last: str | None) -> tuple[int
     start = 0 if first is None else parse_position(first, timeline)
     stop = len(timeline) if last is None else parse_position(last, timeline) + 1
     if start >= min(stop, len(timeline)):
-        raise RaftlabError(f"there is no event in this range. {known_events(timeline)}")
+        raise RaftlabError(sentences(tr("there is no event in this range."), known_events(timeline)))
     return max(0, start), stop
 
 
@@ -151,9 +152,11 @@ def _scene(scene: LectureScene, folder: Path) -> Part:
 
     def begin_without() -> Player:
         lane = recorded(replace(scenario(), off=(scene.without,)))
-        return Player(lane, Show(lane.timeline, "broken rules"))
+        return Player(lane, Show(lane.timeline, "broken rules"))  # not for people
 
-    without = Part(scene.without, f"{scene.title} Without the rule", begin_without) if scene.without else None
+    without = (
+        Part(scene.without, tr("{title} Without the rule", title=scene.title), begin_without) if scene.without else None
+    )
     return Part(
         scene.scenario or scene.trace, scene.title, begin, scene.rule, scene.notes, without, is_live=scene.is_live
     )  # fmt: skip
@@ -163,5 +166,5 @@ def _files(folder: Path, name: str) -> list[str]:
     """Return the log files of a recording, which lies beside the lecture."""
     found = sorted(str(path) for path in (folder / name).glob("*.log*"))
     if not found:
-        raise RaftlabError(f"there is no recording {name!r} in the folder of the lecture")
+        raise RaftlabError(tr("there is no recording {name!r} in the folder of the lecture", name=name))
     return found

@@ -11,6 +11,7 @@ from typing import TYPE_CHECKING, Final
 
 from raftlab.core.errors import CommandError
 from raftlab.core.scenario import StoryLine
+from raftlab.language import tr
 from raftlab.scene.scene import Show
 
 if TYPE_CHECKING:
@@ -49,7 +50,7 @@ class Player:
     @classmethod
     def finding(cls, lane: Lane, find: Callable[[], Show]) -> Player:
         """Return a player for a long run, whose beats are still being found in the background."""
-        line = StoryLine(at_us=0, say="One moment: raftlab reads all events.")
+        line = StoryLine(at_us=0, say=tr("One moment: raftlab reads all events."))
         player = cls(lane, Show(lane.timeline, stop=1, lines=(line,), only_lines=True))
         player.finish()
 
@@ -59,7 +60,7 @@ class Player:
             except Exception as error:
                 player._found = error
 
-        player._search = Thread(target=work, name="find beats", daemon=True)
+        player._search = Thread(target=work, name="find-beats", daemon=True)
         player._search.start()
         return player
 
@@ -115,7 +116,7 @@ class Player:
     def _moment(self) -> tuple[Timeline, int]:
         moment = self.show.moment(self.beat)
         if moment is None:
-            raise CommandError("this works only in a picture of exactly one cluster")
+            raise CommandError(tr("this works only in a picture of exactly one cluster"))
         return moment
 
     def tick(self, elapsed_ms: float) -> None:

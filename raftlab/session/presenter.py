@@ -16,6 +16,7 @@ from msgspec import Struct
 from raftlab.core.commands import Crash, Heal, Partition, Pause, Propose, Restart, Resume
 from raftlab.core.errors import CommandError
 from raftlab.core.model import CRASHED, PAUSED
+from raftlab.language import tr, tr_as
 from raftlab.scene.hall import PLACES, Key, View
 from raftlab.scene.reach import sides
 from raftlab.session.player import Player
@@ -30,8 +31,14 @@ NEXT: Final = ("pagedown", "right", "space", "enter", "down", "n")
 BACK: Final = ("pageup", "left", "up", "backspace", "p")
 BLACK: Final = ("b", ".")
 KEYS: Final[tuple[Key, ...]] = (
-    ("1-9", "node"), ("w", "write"), ("/", "cut"), ("x", "repair"), ("u", "undo"), ("b", "black"), ("esc", "scenes"),
-)  # fmt: skip
+    ("1-9", tr("node")),
+    ("w", tr("write")),
+    ("/", tr_as("action", "cut")),
+    ("x", tr("repair")),
+    ("u", tr("undo")),
+    ("b", tr("black")),
+    ("esc", tr("scenes")),
+)
 """What `?` shows."""
 
 
@@ -163,12 +170,14 @@ class Presenter:
             return
         if self.player.has_acted and not self._leaving:
             self._leaving = True
-            self._message = "Nothing more happens. Change something, or press the key again to go on with the lecture."
+            self._message = tr(
+                "Nothing more happens. Change something, or press the key again to go on with the lecture."
+            )
             if self.part.is_live:
                 self._message = self.part.rule  # it holds for what the hall has just seen
         elif not self.part.is_live and self.player.leave_actions():
             self._leaving = False
-            self._message = "Back to the moment before your first change. The story goes on from here."
+            self._message = tr("Back to the moment before your first change. The story goes on from here.")
         elif self.at + 1 < len(self.parts):
             self.go(self.at + 1)
             self.player.start()
@@ -241,7 +250,9 @@ class Presenter:
 
     def _refuse(self) -> None:
         is_run = self.player.show.moment(self.player.beat) is not None
-        self._message = "This is a recording. You can't change it." if is_run else "You can't change this picture."
+        self._message = (
+            tr("This is a recording. You can't change it.") if is_run else tr("You can't change this picture.")
+        )
 
     def _node_for(self, key: str) -> str | None:
         """Return the node that a digit chooses. 3 is n3 in any row. With other names, 3 is the third row."""
@@ -261,12 +272,12 @@ class Presenter:
     def _node_keys(self, name: str) -> tuple[Key, ...]:
         node = self.player.state().nodes[name]
         if node.status is CRASHED:
-            return (("r", "restart"),)
+            return (("r", tr("restart")),)
         if node.status is PAUSED:
-            return (("z", "run again"), ("c", "crash"))
+            return (("z", tr("run again")), ("c", tr("crash")))
         cluster = self.player.state()
         alone = all(cluster.is_cut(name, other) for other in cluster.nodes if other != name)
-        return (("c", "crash"), ("z", "pause"), ("x", "repair") if alone else ("/", "cut off"))
+        return (("c", tr("crash")), ("z", tr("pause")), ("x", tr("repair")) if alone else ("/", tr("cut off")))
 
     def _act_on(self, name: str, key: str) -> None:
         """A node is chosen: a key says what happens to it."""
@@ -299,7 +310,7 @@ class Presenter:
             cluster = self.player.state()
             last = max((node.log.last_index for node in cluster.nodes.values()), default=0)
             if cluster.leader() is None:
-                self._message = "No node leads now, so nobody can store your entry."
+                self._message = tr("No node leads now, so nobody can store your entry.")
             else:
                 self._do(Propose(f"z={last + 1}"))
 
@@ -308,7 +319,7 @@ class Presenter:
         if any(cluster.is_cut(one, other) for one, other in permutations(cluster.nodes, 2)):
             self._do(Heal())
         else:
-            self._message = "The network isn't cut."
+            self._message = tr("The network isn't cut.")
 
     def _move_cut(self, key: str) -> None:
         names = self._names()
@@ -351,12 +362,12 @@ class Presenter:
             return View(rules=self._rules, scene=self.player.scene())
         scene = self.player.scene()
         if self._cut is not None:
-            keys: tuple[Key, ...] = (("↑ ↓", "move the line"), ("enter", "cut"))
+            keys: tuple[Key, ...] = (("↑ ↓", tr("move the line")), ("enter", tr_as("action", "cut")))
             return View(scene, cut=self._cut, keys=keys)
         if self._node is not None:
             return View(scene, node=self._node, keys=self._node_keys(self._node))
         if self._helping:
-            rule = (("o", "rule off"),) if self.part.without is not None else ()
+            rule = (("o", tr("rule off")),) if self.part.without is not None else ()
             keys = tuple(it for it in KEYS if it[0] != "u" or self.player.lane.can_fork)
             return View(scene, keys=(*(keys if self.player.can_act else KEYS[-2:]), *rule))
         return View(scene, message=self._message)

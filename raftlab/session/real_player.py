@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Final
 
+from raftlab.language import tr
 from raftlab.scene.scene import Show
 from raftlab.session.lane import Lane
 from raftlab.session.player import Player
@@ -28,10 +29,10 @@ _NEWS: Final = (
 def _show(timeline: Timeline, start: int) -> Show:
     """Return the story from an event on. It explains entries such as `n1 up`, which no client has sent."""
     show = Show(timeline, start=start)
-    nodes = {f"`{name} up`": name for name in timeline.header.nodes}
+    nodes = {f"`{name} up`": name for name in timeline.header.nodes}  # not for people
     for beat in show.beats:
         if beat.kind == "entry.send" and (name := nodes.get(beat.facts["what"])):
-            beat.reason = f"With this entry, {name} tells all nodes its address for clients."
+            beat.reason = tr("With this entry, {name} tells all nodes its address for clients.", name=name)
     return show
 
 
@@ -39,7 +40,7 @@ class RealPlayer(Player):
     """Its `show` has the events from `_start` to `_stop`. A new show begins after an action, or after the last beat."""
 
     def __init__(self, live: LiveEtcd) -> None:
-        super().__init__(Lane(live.timeline, title="real etcd"), _show(live.timeline, 0))
+        super().__init__(Lane(live.timeline, title=tr("real etcd")), _show(live.timeline, 0))
         self.live = live
         self.playing = True
         self._start, self._stop = 0, len(live.timeline)

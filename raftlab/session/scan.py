@@ -29,7 +29,7 @@ _JUMPS: Final[dict[str, Matcher]] = {
     "election": KeyMatcher(("BecameCandidate", "BecamePreCandidate")),
     "conflict": KeyMatcher(("LogTruncated", "AppendRefused")),
     "broken": KeyMatcher(("InvariantBroken",)),
-    "commit": QueryMatcher(Query('kind == "CommitAdvanced" and rule != "follow_commit"')),
+    "commit": QueryMatcher(Query('kind == "CommitAdvanced" and rule != "follow_commit"')),  # not for people
 }
 """What is found by the timeline's posting lists, also where nobody has looked yet."""
 

@@ -15,6 +15,7 @@ from time import perf_counter
 from typing import TYPE_CHECKING, Protocol
 
 from raftlab.core.model import Cluster
+from raftlab.language import tr
 from raftlab.trace.codec import BLOCK
 from raftlab.trace.scope import UNASKED_KINDS
 
@@ -183,7 +184,7 @@ class Tracks:
         return length == 0 or track.knows(number, length)
 
 
-Eye = tuple["Callable[[Cluster, Event, int], bool]", list[tuple[int, int]]]
+Eye = tuple["Callable[[Cluster, Event, int], bool]", list[tuple[int, int]]]  # not for people
 """What looks at an event, and where it puts the positions and times of what it sees."""
 
 
@@ -278,7 +279,7 @@ class Search:
         last = (len(self._tracks.timeline) - 1) // BLOCK
         first = max(self._start, 0) // BLOCK
         whole = last - first + 1 if self.way > 0 else first + 1
-        return f"{self.what} {abs(self._number - first) / max(1, whole):.0%} · esc stops"
+        return tr("{what} {part:.0%} · esc stops", what=self.what, part=abs(self._number - first) / max(1, whole))
 
     def step(self, budget_s: float = 0.02) -> None:
         """Go on for about that long.

@@ -8,6 +8,7 @@ from typing import TYPE_CHECKING, Final
 
 from raftlab.core.errors import RaftlabError
 from raftlab.core.times import parse_duration
+from raftlab.language import sentences, tr, tr_as
 
 if TYPE_CHECKING:
     from raftlab.trace import Timeline
@@ -25,7 +26,7 @@ def parse_time(text: str, timeline: Timeline) -> int:
     """
     unit = timeline.header.unit
     if unit == "step":
-        raise RaftlabError("these logs show the order of the events, but no times. Use the number of an event")
+        raise RaftlabError(tr("these logs show the order of the events, but no times. Use the number of an event"))
     try:
         if unit == "us":
             return parse_duration(text)
@@ -34,10 +35,10 @@ def parse_time(text: str, timeline: Timeline) -> int:
         except ValueError:
             return moment_us(text, timeline)
     except ValueError:
-        wanted = "a time such as 12.345s or 250ms"
+        advice = tr("Write a time such as 12.345s or 250ms")
         if unit == "clock":
-            wanted = "19:50:36.070 (UTC), 2026-11-23T19:50:36.070Z, or a time since the first event (2.5s)"
-        raise RaftlabError(f"{text!r} isn't a time. Write {wanted}") from None
+            advice = tr("Write 19:50:36.070 (UTC), 2026-11-23T19:50:36.070Z, or a time since the first event (2.5s)")
+        raise RaftlabError(sentences(tr("{text!r} isn't a time.", text=text), advice)) from None
 
 
 def parse_position(text: str, timeline: Timeline) -> int:
@@ -49,7 +50,7 @@ def parse_position(text: str, timeline: Timeline) -> int:
 
 def known_events(timeline: Timeline) -> str:
     """Return which events there are, for the message of a mistake."""
-    return f"The events are 0 to {len(timeline) - 1}" if len(timeline) else "The trace has no events"
+    return tr("The events are 0 to {last}", last=len(timeline) - 1) if len(timeline) else tr("The trace has no events")
 
 
 def moment_us(text: str, timeline: Timeline) -> int:
@@ -64,7 +65,7 @@ def moment_us(text: str, timeline: Timeline) -> int:
         return _on_its_day(text.strip(), _of_day(found), timeline)
     moment = datetime.fromisoformat(text.strip())
     if moment.tzinfo is None:
-        raise RaftlabError(f"{text!r} has no time zone. Add Z for UTC, or an offset such as +01:00")
+        raise RaftlabError(tr("{text!r} has no time zone. Add Z for UTC, or an offset such as +01:00", text=text))
     return (moment - _EPOCH) // timedelta(microseconds=1)
 
 
@@ -72,7 +73,7 @@ def _of_day(found: re.Match[str]) -> int:
     """Microseconds since midnight."""
     hour, minute, second = int(found[1]), int(found[2]), int(found[3] or 0)
     if hour > 23 or minute > 59 or second > 59:
-        raise ValueError(f"{found[0]!r} isn't a time of day")
+        raise ValueError(tr("{found!r} isn't a time of day", found=found[0]))
     return ((hour * 60 + minute) * 60 + second) * 1_000_000 + int((found[4] or "0").ljust(6, "0"))
 
 
@@ -86,6 +87,15 @@ def _on_its_day(text: str, of_day_us: int, timeline: Timeline) -> int:
     # What is shown is cut to milliseconds, so the first event's own time may lie a little before it.
     within = [moment for moment in moments if first - first % 1000 <= moment <= last]
     if len(within) > 1:
-        whole = " or ".join(f"{_EPOCH + timedelta(microseconds=it):%Y-%m-%dT}{text.rstrip('Zz')}Z" for it in within[:2])
-        raise RaftlabError(f"this trace has the time {text} on {len(within)} days. Write the day, too: {whole}")
+        whole = tr_as("list", " or ").join(
+            f"{_EPOCH + timedelta(microseconds=it):%Y-%m-%dT}{text.rstrip('Zz')}Z" for it in within[:2]
+        )
+        raise RaftlabError(
+            tr(
+                "this trace has the time {text} on {count} days. Write the day, too: {whole}",
+                text=text,
+                count=len(within),
+                whole=whole,
+            )
+        )
     return within[0] if within else next(moment for moment in [*moments, moments[-1] + _DAY_US] if moment >= first)

@@ -10,6 +10,7 @@ from typing import TYPE_CHECKING, Any
 
 from raftlab.core.errors import QueryError
 from raftlab.core.log import UNKNOWN
+from raftlab.language import tr
 from raftlab.session.search import Search, Tracks
 from raftlab.trace.expression import Expression, value_text
 from raftlab.view.describe import describe
@@ -92,7 +93,12 @@ class Watches:
         unknown = found.unknown_names(self.nodes)
         if unknown and self.nodes:
             raise QueryError(
-                f"{text!r}: raftlab doesn't know {', '.join(map(repr, unknown))}. The nodes are {', '.join(self.nodes)}"
+                tr(
+                    "{text!r}: raftlab doesn't know {names}. The nodes are {nodes}",
+                    text=text,
+                    names=", ".join(map(repr, unknown)),
+                    nodes=", ".join(self.nodes),
+                )
             )
         timeline = self.tracks.timeline
         if len(timeline):
@@ -131,7 +137,8 @@ class Watches:
     def search(self, watches: Iterable[Watch], position: int, way: int) -> Search:
         """Look for the next change (way 1), or for the last one before (-1), of some watches; goes on in slices."""
         wanted = list(watches)
-        what = f"{'to the next' if way > 0 else 'to the last'} change of {', '.join(it.words for it in wanted)}"
+        what = tr("to the next change of {names}") if way > 0 else tr("to the last change of {names}")
+        what = what.format(names=", ".join(it.words for it in wanted))
         return Search(self.tracks, [it.track for it in wanted], position, way, what)
 
     def last_change(self, watch: Watch, position: int) -> int | None:

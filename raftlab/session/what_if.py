@@ -12,6 +12,7 @@ from msgspec import Struct
 
 from raftlab.core.errors import CommandError
 from raftlab.core.events import CommandGiven, CommandLeftOut
+from raftlab.language import tr, tr_as
 from raftlab.session.lane import Lane, Simulated
 from raftlab.view.clock_words import span
 from raftlab.view.command_words import describe_command
@@ -42,7 +43,7 @@ def without(lane: Lane, position: int) -> Lane:
     old = lane.timeline
     given = old.event(position) if position >= 0 else None
     if not isinstance(given, CommandGiven):
-        raise CommandError("this event isn't a command. First go to a command, such as a crash or a partition")
+        raise CommandError(tr("this event isn't a command. First go to a command, such as a crash or a partition"))
     from raftlab.core.invariants import Checker
     from raftlab.sim import Simulation
 
@@ -56,7 +57,9 @@ def without(lane: Lane, position: int) -> Lane:
         timeline.append(skipped)
     simulation = Simulation.resume(cluster, timeline.append, checker=checker)
     timeline.follow(simulation.cluster)
-    other = Lane(timeline, live=Simulated(simulation), title=f"without: {describe_command(given.command)}")
+    other = Lane(
+        timeline, live=Simulated(simulation), title=tr("without: {command}", command=describe_command(given.command))
+    )
     other.move_to(old.end_us)
     return other
 
@@ -68,7 +71,7 @@ def instead(lane: Lane, position: int, command: AnyCommand) -> Lane:
         CommandError: it can't be carried out there, or the trace isn't a run of ours.
     """
     _ours(lane)
-    other = Lane(lane.timeline, title=f"with: {describe_command(command)}")
+    other = Lane(lane.timeline, title=tr("with: {command}", command=describe_command(command)))
     other.position = position
     other.do(command, other.now_us)
     other.move_to(lane.timeline.end_us)
@@ -102,21 +105,23 @@ def course(timeline: Timeline) -> Course:
 def _ours(lane: Lane) -> None:
     if not lane.can_fork:
         raise CommandError(
-            "this trace comes from another system. You can look at it, but you can't change what happens"
+            tr("this trace comes from another system. You can look at it, but you can't change what happens")
         )
 
 
 def compared(was: Course, would: Course) -> list[tuple[str, str, str]]:
     """Return a table of how two runs went. The first row has the headings."""
     return [
-        ("", "what happened", "what would have happened"),
-        ("elections", str(was.elections), str(would.elections)),
-        ("leaders", _leaders(was), _leaders(would)),
-        ("no leader for", span(was.leaderless_us), span(would.leaderless_us)),
-        ("highest commit", str(was.commit), str(would.commit)),
-        ("broken rules", ", ".join(was.broken) or "none", ", ".join(would.broken) or "none"),
+        ("", tr("what happened"), tr("what would have happened")),
+        (tr_as("count", "elections"), str(was.elections), str(would.elections)),
+        (tr("leaders"), _leaders(was), _leaders(would)),
+        (tr("no leader for"), span(was.leaderless_us), span(would.leaderless_us)),
+        (tr("highest commit"), str(was.commit), str(would.commit)),
+        (tr_as("result", "broken rules"), ", ".join(was.broken) or tr("none"), ", ".join(would.broken) or tr("none")),
     ]
 
 
 def _leaders(course: Course) -> str:
-    return ", ".join(f"{leader} (term {term})" for term, leader in course.leaders) or "none"
+    return ", ".join(tr("{leader} (term {term})", leader=leader, term=term) for term, leader in course.leaders) or tr(
+        "none"
+    )

@@ -10,7 +10,7 @@ from msgspec import Struct, json
 from raftlab.core.errors import LessonError
 from raftlab.documents import Document
 from raftlab.files import read_text_file
-from raftlab.language import LANGUAGE
+from raftlab.language import LANGUAGE, tr, tr_as
 from raftlab.tutor.library import course_folder, lesson_names, open_lesson, own_course
 from raftlab.tutor.progress import LessonRecord
 
@@ -31,12 +31,12 @@ class Entry(Struct, frozen=True):
     is_exam: bool = False
 
     def progress(self, record: LessonRecord) -> str:
-        """Return how far a learner is: "done", "step 4 of 10", or "" before the first step is done."""
+        """Return how far a learner is: tr_as("lesson", "done"), "step 4 of 10", or "" before the first step is done."""
         if record.done:
-            return "done"
+            return tr_as("lesson", "done")
         if not record.steps or record.at not in self.steps:
             return ""
-        return f"step {self.steps.index(record.at) + 1} of {len(self.steps)}"
+        return tr("step {at} of {count}", at=self.steps.index(record.at) + 1, count=len(self.steps))
 
 
 class Group(Struct, frozen=True):
@@ -63,12 +63,17 @@ def _names_by_group() -> dict[str, list[str]]:
             for item in names.items():
                 if item.text() in left:
                     left.remove(item.text())
-                    groups.setdefault(title, []).append(item.text())
+                    groups.setdefault(tr(title), []).append(item.text())
                 else:
-                    item.wrong(f"use only these lessons, and name no lesson twice: {', '.join(lesson_names())}")
+                    item.wrong(
+                        tr(
+                            "use only these lessons, and name no lesson twice: {names}",
+                            names=", ".join(lesson_names()),
+                        )
+                    )
         document.finish()
     if left:
-        groups.setdefault("More lessons" if groups else "Lessons", []).extend(left)
+        groups.setdefault(tr("More lessons") if groups else tr("Lessons"), []).extend(left)
     return groups
 
 

@@ -8,6 +8,7 @@ from typing import TYPE_CHECKING, Final, Literal
 from msgspec import Struct
 
 from raftlab.core.errors import LessonError
+from raftlab.language import tr, tr_as
 from raftlab.scene.sheet import Box, Look, Sheet
 from raftlab.tutor.course import Entry, course
 
@@ -18,11 +19,11 @@ if TYPE_CHECKING:
 
 Mark = Literal["right", "hint", "wrong", "shown", "open"]
 MARKS: Final[dict[Mark, str]] = {
-    "right": "right",
-    "hint": "right with a hint",
-    "wrong": "wrong",
-    "shown": "asked for the solution",
-    "open": "not answered",
+    "right": tr_as("answer", "right"),
+    "hint": tr("right with a hint"),
+    "wrong": tr_as("answer", "wrong"),
+    "shown": tr("asked for the solution"),
+    "open": tr("not answered"),
 }
 
 
@@ -51,7 +52,7 @@ def _question(number: int, step: Step, record: LessonRecord) -> Question:
 
 def score(asked: list[Question]) -> str:
     """Return how many first tries were right without a hint, such as "2 of 3"."""
-    return f"{sum(it.mark == 'right' for it in asked)} of {len(asked)}"
+    return tr_as("score", "{count} of {total}", count=sum(it.mark == "right" for it in asked), total=len(asked))
 
 
 def by_lesson(asked: list[Question]) -> dict[str, list[Question]]:
@@ -59,16 +60,20 @@ def by_lesson(asked: list[Question]) -> dict[str, list[Question]]:
     entries, found = _entries(), dict[str, list[Question]]()
     for question in asked:
         found.setdefault(question.step.taught_in, []).append(question)
-    return {f"Lesson {_title(name, entries)}": found[name] for name in (*entries, *found) if name in found}
+    return {_title(name, entries): found[name] for name in (*entries, *found) if name in found}
 
 
-def lesson_title(name: str) -> str:
-    """Return words such as "lesson 4: Elections"."""
-    return f"lesson {_title(name, _entries())}"
+def where_to_learn(name: str) -> str:
+    """Return the sentence that sends the learner to a lesson."""
+    if entry := _entries().get(name):
+        return tr("You learn this in lesson {number}: {title}", number=entry.number, title=entry.title)
+    return tr("You learn this in lesson {name}", name=name)
 
 
 def _title(name: str, entries: dict[str, Entry]) -> str:
-    return f"{entries[name].number}: {entries[name].title}" if name in entries else name
+    if entry := entries.get(name):
+        return tr("Lesson {number}: {title}", number=entry.number, title=entry.title)
+    return tr("Lesson {name}", name=name)
 
 
 def _entries() -> dict[str, Entry]:
@@ -85,5 +90,7 @@ def result_sheet(lesson: Lesson, record: LessonRecord) -> Sheet:
         boxes = [Box(f"{it.number:>2}", "filled" if it.mark == "right" else "dashed", 1) for it in own]
         look: Look = "muted" if all(it.mark == "right" for it in own) else "strong"
         rows.append((Box(title, look), Box(score(own), look), *boxes))
-    advice = "Each box is a question. If a box isn't filled, play its lesson again."
-    return Sheet(f"You got {score(asked)} questions right at the first try, without a hint.", advice, tuple(rows))
+    advice = tr("Each box is a question. If a box isn't filled, play its lesson again.")
+    return Sheet(
+        tr("You got {score} questions right at the first try, without a hint.", score=score(asked)), advice, tuple(rows)
+    )

@@ -14,6 +14,7 @@ from typing import TYPE_CHECKING
 from msgspec import Struct
 
 from raftlab.core.errors import CommandError
+from raftlab.language import tr
 from raftlab.tutor.goals import WatchedGoal
 from raftlab.tutor.lesson import GENERAL, LATE
 from raftlab.tutor.text_file import wrong_words
@@ -151,7 +152,7 @@ class Judge:
             CommandError: nothing is asked, it was answered, or this can't be an answer.
         """
         if self.step.answer and (self.done or self.revealing):
-            raise CommandError("you have answered this question: start the step again to change your answer")
+            raise CommandError(tr("you have answered this question: start the step again to change your answer"))
         self.chosen = self.step.read_answer(text.strip())
         if self.step.goal is None:
             self._decide()

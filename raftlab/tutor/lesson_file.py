@@ -19,6 +19,7 @@ from raftlab.documents import Document, Reader, read_scenario
 from raftlab.documents.commands import COMMANDS, read_commands
 from raftlab.documents.scenario import check_names, read_fields
 from raftlab.documents.story import read_story
+from raftlab.language import tr
 from raftlab.scene.tables import KINDS as TABLES
 from raftlab.scene.tables import Table
 from raftlab.trace.query import Query
@@ -53,9 +54,9 @@ def read_lesson(text: str, name: str, file: str, folder: Path | None = None) -> 
     return Lesson(name, minutes, clusters, steps, file, boards, folder)
 
 
-def _check_name(reader: Reader, name: str, what: str) -> None:
+def _check_name(reader: Reader, name: str, problem: str) -> None:
     if not NAME.fullmatch(name):
-        reader.wrong(f"{what} must be lower-case words with hyphens, not {name!r}")
+        reader.wrong(problem.format(name=name))
 
 
 def _boards(reader: Reader, clusters: dict[str, Scenario], folder: Path) -> dict[str, Board]:
@@ -63,9 +64,9 @@ def _boards(reader: Reader, clusters: dict[str, Scenario], folder: Path) -> dict
     for name, value in reader.pairs().items():
         kinds = value.fields((), BOARDS)
         if name in clusters:
-            value.wrong(f"a cluster has the name {name!r}, too: change one")
+            value.wrong(tr("a cluster has the name {name!r}, too: change one", name=name))
         elif len(kinds) != 1:
-            value.wrong(f"a board needs exactly one of these keys: {', '.join(BOARDS)}")
+            value.wrong(tr("a board needs exactly one of these keys: {boards}", boards=", ".join(BOARDS)))
         else:
             kind, described = kinds.popitem()
             found[name] = resolve_name(BOARDS[kind]).read(described, folder)
@@ -78,9 +79,11 @@ def _clusters(reader: Reader) -> dict[str, Scenario]:
         described[name] = value.extended("like", described)
     found = {name: _cluster(name, value) for name, value in described.items()}
     for name, value in reader.pairs().items():
-        _check_name(value.key or value, name, "a cluster's name")
+        _check_name(
+            value.key or value, name, tr("a cluster's name must be lower-case words with hyphens, not {name!r}")
+        )
     if not found and reader.is_mapping:
-        reader.wrong("a lesson needs at least one cluster")
+        reader.wrong(tr("a lesson needs at least one cluster"))
     return found
 
 
@@ -93,7 +96,7 @@ def _cluster(name: str, reader: Reader) -> Scenario:
     try:
         return read_scenario(path.read_text("utf-8"), chosen, path.name)
     except ScenarioError as error:
-        reader.wrong(f"the scenario {chosen!r} has mistakes: {error}")
+        reader.wrong(tr("the scenario {chosen!r} has mistakes: {error}", chosen=chosen, error=error))
         return Scenario(name=name)
 
 
@@ -114,7 +117,10 @@ def _steps(reader: Reader, clusters: dict[str, Scenario], boards: dict[str, Boar
         kinds = [kind for kind in item.pairs() if kind in KINDS] if item.is_mapping else []
         if len(kinds) != 1:
             item.wrong(
-                f"begin a step with its kind and its id, as in `read: welcome`. The kinds are {', '.join(KINDS)}"
+                tr(
+                    "begin a step with its kind and its id, as in `read: welcome`. The kinds are {kinds}",
+                    kinds=", ".join(KINDS),
+                )
             )
             continue
         kind = KINDS[kinds[0]]
@@ -122,9 +128,9 @@ def _steps(reader: Reader, clusters: dict[str, Scenario], boards: dict[str, Boar
         fields = StepFields(found, clusters, boards, show, focus)
         show, focus = fields.show, fields.focus  # the next step shows the same, unless it says otherwise
         identifier = found[kind.kind].text()
-        _check_name(found[kind.kind], identifier, "a step's id")
+        _check_name(found[kind.kind], identifier, tr("a step's id must be lower-case words with hyphens, not {name!r}"))
         if any(step.id == identifier for step in steps):
-            found[kind.kind].wrong(f"two steps have the id {identifier!r}: change one")
+            found[kind.kind].wrong(tr("two steps have the id {identifier!r}: change one", identifier=identifier))
         setup = fields.actions("do")
         beats = read_story(found["beats"]) if "beats" in found else ()
         if all(name in found for name in kind.required):
@@ -133,7 +139,7 @@ def _steps(reader: Reader, clusters: dict[str, Scenario], boards: dict[str, Boar
             own.update(real_etcd=found["real-etcd"].texts() if "real-etcd" in found else ())
             steps.append(kind(id=identifier, line=item.line, focus=focus, setup=setup, beats=beats, **own))
     if not steps and reader.is_list:
-        reader.wrong("a lesson needs at least one step")
+        reader.wrong(tr("a lesson needs at least one step"))
     return tuple(steps)
 
 
@@ -157,9 +163,9 @@ class StepFields:
         if "show" in fields:
             names = tuple(each.choice([*clusters, *boards]) for each in fields["show"].items())
             if not 1 <= len(set(names)) == len(names) <= 2:
-                fields["show"].wrong("a step can show one or two clusters, not more")
+                fields["show"].wrong(tr("a step can show one or two clusters, not more"))
             elif len(names) == 2 and set(names) <= set(boards):
-                fields["show"].wrong("a step can show only one board: leave one out")
+                fields["show"].wrong(tr("a step can show only one board: leave one out"))
             self.show = names or show
             self.focus = self.show[0]
         if "focus" in fields:
@@ -194,7 +200,7 @@ class StepFields:
         """The tables below the cluster."""
         found = self["tables"].fields((), (*TABLES, "timeout")) if "tables" in self else {}
         if found and not self.clusters:
-            self["tables"].wrong("tables need a cluster: name one in 'show'")
+            self["tables"].wrong(tr("tables need a cluster: name one in 'show'"))
         timeout_us = found.pop("timeout").duration(1000) if "timeout" in found else None
         return tuple(Table(kind, names.texts(), timeout_us) for kind, names in found.items())
 
@@ -203,9 +209,9 @@ class StepFields:
         reader = self._fields[name]
         names = reader.texts()
         for item in reader.items():
-            _check_name(item, item.text(), "an option's name")
+            _check_name(item, item.text(), tr("an option's name must be lower-case words with hyphens, not {name!r}"))
         if len(set(names)) != len(names):
-            reader.wrong("two options have the same name: change one")
+            reader.wrong(tr("two options have the same name: change one"))
         return names
 
     def fails(self, name: str) -> tuple[Fail, ...]:
@@ -213,7 +219,9 @@ class StepFields:
         found = self._fields[name].pairs() if name in self._fields else {}
         for fail, value in found.items():
             if not NAME.fullmatch(fail) or fail in (LATE, NOT_YET):
-                (value.key or value).wrong(f"a failure's name must be lower-case words with hyphens, not {fail!r}")
+                (value.key or value).wrong(
+                    tr("a failure's name must be lower-case words with hyphens, not {fail!r}", fail=fail)
+                )
         return tuple(Fail(fail, self._condition(value, self.focus)) for fail, value in found.items())
 
     def wrong_paths(self, name: str, ends: tuple[str, ...]) -> tuple[WrongPath, ...]:
@@ -224,14 +232,14 @@ class StepFields:
             actions = self._actions(fields["path"]) if "path" in fields else ()
             found.append(WrongPath(actions, fields["leads-to"].choice(ends) if "leads-to" in fields else NOT_YET))
         if not found and self._fields[name].is_list:
-            self._fields[name].wrong("a step needs at least one wrong path. Add a mistake that a student can make")
+            self._fields[name].wrong(tr("a step needs at least one wrong path. Add a mistake that a student can make"))
         return tuple(found)
 
     def _goal(self, reader: Reader, fields: dict[str, Reader]) -> Goal:
         holds_for = fields["holds-for"].duration() if "holds-for" in fields else 0
         within = fields["within"].duration() if "within" in fields else _DEFAULT_WITHIN_US
         if within <= holds_for:
-            fields.get("within", reader).wrong("'within' must be longer than 'holds-for'")
+            fields.get("within", reader).wrong(tr("'within' must be longer than 'holds-for'"))
         return replace(self._condition(reader, self._cluster(fields)), holds_for_us=holds_for, within_us=within)
 
     def _condition(self, reader: Reader, focus: str) -> Goal:
@@ -240,7 +248,9 @@ class StepFields:
             if name in self.show:
                 queries[name] = self._query(value, name)
             else:
-                (value.key or value).wrong(f"this step shows {', '.join(self.show)}, not {name!r}")
+                (value.key or value).wrong(
+                    tr("this step shows {show}, not {name!r}", show=", ".join(self.show), name=name)
+                )
         queries = queries or {self.focus: _NOTHING}
         on_board = queries.pop(self.board, None)
         return Goal(tuple(queries.items()), on_board=on_board)
@@ -257,12 +267,31 @@ class StepFields:
         if cluster in self._boards:
             facts = self._boards[cluster].facts()
             if unknown := sorted(query.asks_for.difference(facts)):
-                reader.wrong(f"a query can't use {', '.join(unknown)}. This board has {', '.join(facts) or 'no names'}")
+                reader.wrong(
+                    tr(
+                        "a query can't use {unknown}. This board has {names}",
+                        unknown=", ".join(unknown),
+                        names=", ".join(facts) or tr("no names"),
+                    )
+                )
         elif unknown := query.unknown_names(self._clusters[cluster].nodes):
             nodes = ", ".join(self._clusters[cluster].nodes)
-            reader.wrong(f"a query can't use {', '.join(unknown)}. The nodes of {cluster!r} are {nodes}")
+            reader.wrong(
+                tr(
+                    "a query can't use {unknown}. The nodes of {cluster!r} are {nodes}",
+                    unknown=", ".join(unknown),
+                    cluster=cluster,
+                    nodes=nodes,
+                )
+            )
         elif unknown := query.unknown_fields():
-            reader.wrong(f"a node has no {unknown[0]!r}. It has {', '.join(NODE_NAMES)}")
+            reader.wrong(
+                tr(
+                    "a node has no {unknown!r}. It has {names}",
+                    unknown=unknown[0],
+                    names=", ".join(NODE_NAMES),
+                )
+            )
         return query
 
     def _actions(self, reader: Reader) -> tuple[Action, ...]:
@@ -275,7 +304,7 @@ class StepFields:
             elif "move" in words:
                 found.append(Move(item.fields(("move",))["move"].text()))
                 if not self.board:
-                    item.wrong("a move needs a board: name one in 'show'")
+                    item.wrong(tr("a move needs a board: name one in 'show'"))
             elif "until" in words:
                 fields = item.fields(("until",), ("in", "within", "holds-for"))
                 found.append(Until(self._goal(fields["until"], fields)))
@@ -287,7 +316,7 @@ class StepFields:
         fields = item.fields((), (*COMMANDS, "in", "wait", "until"))
         cluster = self._cluster(fields)
         if cluster in self._boards:
-            item.wrong(f"{cluster!r} is a board. Write {{move: ...}}, or name a cluster with 'in'")
+            item.wrong(tr("{cluster!r} is a board. Write {{move: ...}}, or name a cluster with 'in'", cluster=cluster))
             return []
         given = read_commands(fields, item)
         for command in given:

@@ -12,7 +12,7 @@ from pathlib import Path
 from raftlab.content import data_path
 from raftlab.core.errors import LessonError
 from raftlab.files import read_text_file
-from raftlab.language import LANGUAGE
+from raftlab.language import LANGUAGE, tr
 from raftlab.tutor.lesson import Lesson
 from raftlab.tutor.lesson_file import NAME, read_lesson
 from raftlab.tutor.text_file import Words, read_words
@@ -46,10 +46,16 @@ def lesson_folders() -> dict[str, Path]:
     found: dict[str, Path] = {}
     for folder in _folders_in(course_folder()):
         if (other := found.setdefault(_name_of(folder), folder)) != folder:
-            raise LessonError(f"the lessons {other} and {folder} have the same name: rename one")
+            raise LessonError(
+                tr("the lessons {other} and {folder} have the same name: rename one", other=other, folder=folder)
+            )
     if not found:
         raise LessonError(
-            f"there are no lessons in {course_folder()}. To write one: raftlab lessons {course_option()}--new NAME"
+            tr(
+                "there are no lessons in {folder}. To write one: raftlab lessons {option}--new NAME",
+                folder=course_folder(),
+                option=course_option(),
+            )
         )
     return found
 
@@ -71,9 +77,11 @@ def new_lesson(name: str) -> Path:
     course = own_course() or Path()
     others = _folders_in(course)
     if not NAME.fullmatch(name):
-        raise LessonError(f"a lesson's name must be lower-case words with hyphens, such as one-crash, not {name!r}")
+        raise LessonError(
+            tr("a lesson's name must be lower-case words with hyphens, such as one-crash, not {name!r}", name=name)
+        )
     if name in map(_name_of, others):
-        raise LessonError(f"the lesson {name!r} already exists: choose another name")
+        raise LessonError(tr("the lesson {name!r} already exists: choose another name", name=name))
     folder = course / f"{max(map(_number_of, others), default=0) + 1:02}-{name}"
     folder.mkdir(parents=True)
     try:
@@ -112,10 +120,14 @@ def open_lesson(name: str, language: str = LANGUAGE) -> tuple[Lesson, Words]:
         folder = Path(name)
         if not (folder / STRUCTURE).is_file():
             if folder.is_dir():
-                raise LessonError(f"there is no {STRUCTURE} in this folder", file=name)
+                raise LessonError(tr("there is no {structure} in this folder", structure=STRUCTURE), file=name)
             close = get_close_matches(name, folders, 1)
-            hint = f"Did you mean {close[0]!r}?" if close else f"The lessons are {', '.join(folders)}"
-            raise LessonError(f"there is no lesson {name!r}. {hint}")
+            hint = (
+                tr("Did you mean {close!r}?", close=close[0])
+                if close
+                else tr("The lessons are {names}", names=", ".join(folders))
+            )
+            raise LessonError(tr("there is no lesson {name!r}. {hint}", name=name, hint=hint))
     lesson = read_lesson(_text(folder / STRUCTURE), _name_of(folder), _shown(folder / STRUCTURE), folder)
     path = folder / f"text.{language}.md"
     if not path.exists():
@@ -141,4 +153,6 @@ def _text(path: Path) -> str:
     try:
         return read_text_file(path, LessonError)
     except OSError as error:
-        raise LessonError(f"raftlab can't read this file: {error.strerror}", file=_shown(path)) from None
+        raise LessonError(
+            tr("raftlab can't read this file: {reason}", reason=error.strerror), file=_shown(path)
+        ) from None

@@ -17,6 +17,7 @@ from msgspec.structs import replace
 
 from raftlab.core.errors import LessonError
 from raftlab.files import JSON_ERRORS, change_file, read_text_file, set_aside, whole_file
+from raftlab.language import tr
 from raftlab.tutor.library import own_course
 
 FILE = "progress.json"
@@ -106,6 +107,7 @@ class Progress:
         self.path = path
         self.notice = ""
         self.lessons: dict[str, LessonRecord] = {}
+        self._save_problem = ""
         self._unsaved: list[tuple[str, Change]] = []
         if path is not None:
             try:
@@ -114,8 +116,10 @@ class Progress:
                 pass
             except OSError as error:
                 self.path = None
-                self.notice = (
-                    f"progress can't be read from {path}: {error.strerror}. raftlab won't save what you do now"
+                self.notice = tr(
+                    "progress can't be read from {path}: {reason}. raftlab won't save what you do now",
+                    path=path,
+                    reason=error.strerror,
                 )
 
     @classmethod
@@ -195,10 +199,12 @@ class Progress:
         try:
             change_file(path, merge)
         except OSError as error:
-            self.notice = f"progress can't be saved in {path}: {error.strerror or error}"
+            self.notice = self._save_problem = tr(
+                "progress can't be saved in {path}: {reason}", path=path, reason=error.strerror or error
+            )
         else:
             self._unsaved.clear()
-            if self.notice.startswith("progress can't be saved"):
+            if self.notice == self._save_problem:
                 self.notice = ""
 
     def _change(self, lesson: str, change: Change) -> None:
@@ -214,11 +220,16 @@ class Progress:
         """
         try:
             if msgspec.json.decode(document, type=_Version).raftlab_progress > _VERSION:
-                raise OSError(None, "a newer raftlab wrote this file")
+                raise OSError(None, tr("a newer raftlab wrote this file"))
             kept = msgspec.json.decode(document, type=_Kept)
         except JSON_ERRORS as error:
             aside = set_aside(path)
-            self.notice = f"{path} was damaged ({error}). It is kept as {aside.name}, and raftlab begins a new file"
+            self.notice = tr(
+                "{path} was damaged ({error}). It is kept as {name}, and raftlab begins a new file",
+                path=path,
+                error=error,
+                name=aside.name,
+            )
             return
         self.lessons = kept.lessons
 
@@ -237,9 +248,9 @@ def read_records(text: str, file: str) -> dict[str, LessonRecord]:
     try:
         kept = msgspec.json.decode(text, type=_Kept)
     except JSON_ERRORS:
-        raise LessonError("this file is not from `raftlab progress export`. Name another file", file=file) from None
+        raise LessonError(tr("this file is not from `raftlab progress export`. Name another file"), file=file) from None
     if kept.raftlab_progress > _VERSION:
-        raise LessonError("a newer raftlab wrote this file. Update raftlab first", file=file)
+        raise LessonError(tr("a newer raftlab wrote this file. Update raftlab first"), file=file)
     return kept.lessons
 
 

@@ -11,6 +11,7 @@ from string import Template
 from typing import TYPE_CHECKING
 
 from raftlab.files import whole_file
+from raftlab.language import LANGUAGE, tr
 from raftlab.scene.colours import term_colour, text_on_term
 from raftlab.tutor.course import course
 from raftlab.tutor.exam import MARKS, by_lesson, questions, score
@@ -40,8 +41,11 @@ def report_page(progress: Progress, name: str, exams: Sequence[tuple[Lesson, Wor
     """Return the report as HTML."""
     parts = [part for lesson, words in exams for part in _exam(lesson, words, progress.lesson(lesson.name))]
     return Template(Path(__file__).with_suffix(".html").read_text("utf-8")).substitute(
-        name=escape(name.strip() or "My Raft course"),
-        day=time.strftime("%Y-%m-%d"),
+        name=escape(name.strip() or tr("My Raft course")),
+        language=LANGUAGE,
+        title=tr("raftlab report"),
+        day=tr("Report of {day}", day=time.strftime("%Y-%m-%d")),
+        footer=tr("raftlab wrote this page on the learner's computer. Playing again doesn't change a first try."),
         body="\n".join([*parts, *_course(progress)]),
     )
 
@@ -55,52 +59,59 @@ def free_path() -> Path:
 def _exam(lesson: Lesson, words: Words, record: LessonRecord) -> Iterator[str]:
     asked = questions(lesson, record)
     left = sum(it.mark == "open" for it in asked)
-    yield f'<section><div class="top"><h2>{_text(words.title)}</h2>'
+    yield f'<section><div class="top"><h2>{_text(words.title)}</h2>'  # not for people
     if record.was_reset:
-        yield "<p>The learner has reset this exam, and so has seen some questions before.</p>"
+        yield _p(tr("The learner has reset this exam, and so has seen some questions before."))
     if left == len(asked):
-        yield "<p>No question is answered yet.</p></div></section>"
+        yield _p(tr("No question is answered yet.")) + "</div></section>"
         return
-    yield f"<p><strong>{score(asked)}</strong> questions right at the first try, without a hint</p>"
+    yield _p(tr("<strong>{score}</strong> questions right at the first try, without a hint", score=score(asked)))
     if left:
-        yield f"<p>Not answered yet: {left} of {len(asked)} questions.</p>"
-    yield f'<div class="log">{"".join(map(_box, asked))}</div></div>'
+        yield _p(tr("Not answered yet: {left} of {total} questions.", left=left, total=len(asked)))
+    yield f'<div class="log">{"".join(map(_box, asked))}</div></div>'  # not for people
     for title, own in by_lesson(asked).items():
-        yield f'<div class="row"><h3>{_text(title)}<small>{score(own)} right</small></h3><div>'
+        right = tr("{score} right", score=score(own))
+        yield f'<div class="row"><h3>{_text(title)}<small>{right}</small></h3><div>'  # not for people
         yield from (_question(it, words.steps[it.step.id]) for it in own)
         yield "</div></div>"
     yield "</section>"
 
 
 def _box(question: Question) -> str:
-    return f'<b class="box {question.mark}" title="{MARKS[question.mark]}">{question.number}</b>'
+    return f'<b class="box {question.mark}" title="{MARKS[question.mark]}">{question.number}</b>'  # not for people
 
 
 def _question(question: Question, words: StepWords) -> str:
     text = _text(words.goal)
     if question.mark == "wrong":
-        for label, answer in (("First answer", question.answer), ("Right answer", question.step.answer)):
-            text += f"<small>{label}: {_text(words.options.get(answer, answer))}</small>"
+        answers = {tr("First answer: {answer}"): question.answer, tr("Right answer: {answer}"): question.step.answer}
+        for line, answer in answers.items():
+            text += f"<small>{line.format(answer=_text(words.options.get(answer, answer)))}</small>"
         if not question.step.options and (part := words.options.get(question.step.mistake(question.answer))):
-            text += f"<small>The first mistake is at “{_text(part.rstrip(':'))}”</small>"
-    return f'<div class="question">{_box(question)}<span>{text}</span><small>{MARKS[question.mark]}</small></div>'
+            text += "<small>" + tr("The first mistake is at “{part}”", part=_text(part.rstrip(":："))) + "</small>"
+    inner = f"{_box(question)}<span>{text}</span><small>{MARKS[question.mark]}</small>"
+    return f'<div class="question">{inner}</div>'  # not for people
 
 
 def _course(progress: Progress) -> Iterator[str]:
     groups = course()
     done = [progress.lesson(lesson.name).done for group in groups for lesson in group.lessons]
-    yield '<section class="course"><div class="top"><h2>The course</h2>'
-    yield f"<p><strong>{sum(done)} of {len(done)}</strong> lessons done</p></div>"
+    yield f'<section class="course"><div class="top"><h2>{tr("The course")}</h2>'  # not for people
+    yield _p(tr("<strong>{count} of {total}</strong> lessons done", count=sum(done), total=len(done))) + "</div>"
     for term, group in enumerate(groups, 1):
-        yield f'<div class="row" style="--fill: {term_colour(term)}; --on: {text_on_term(term)}">'
-        yield f'<h3>{_text(group.title)}</h3><div class="lessons">'
+        yield f'<div class="row" style="--fill: {term_colour(term)}; --on: {text_on_term(term)}">'  # not for people
+        yield f'<h3>{_text(group.title)}</h3><div class="lessons">'  # not for people
         for lesson in group.lessons:
             state = lesson.progress(progress.lesson(lesson.name))
-            look = {"done": "right", "": "open"}.get(state, "hint")
-            yield f'<div class="box {look}"><b>{lesson.number}</b>'
+            look = "right" if progress.lesson(lesson.name).done else "hint" if state else "open"
+            yield f'<div class="box {look}"><b>{lesson.number}</b>'  # not for people
             yield f"<span>{_text(lesson.title)}<small>{state}</small></span></div>"
         yield "</div></div>"
     yield "</section>"
+
+
+def _p(html: str) -> str:
+    return f"<p>{html}</p>"
 
 
 def _text(markdown: str) -> str:

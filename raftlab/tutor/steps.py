@@ -14,6 +14,7 @@ from msgspec import Struct
 
 from raftlab.core.errors import CommandError
 from raftlab.documents.settings import PARAMETERS
+from raftlab.language import tr
 from raftlab.tutor.lesson import LATE, NOT_YET, Answer, Fail, WrongPath
 
 if TYPE_CHECKING:
@@ -96,7 +97,7 @@ class Step(Struct, frozen=True, kw_only=True):
         Raises:
             CommandError: this can't be an answer.
         """
-        raise CommandError("this step asks no question")
+        raise CommandError(tr("this step asks no question"))
 
     def type_key(self, typed: str, key: str) -> str:
         """Return the typed answer after one more key: a digit, or " " at the end of a number."""
@@ -104,11 +105,11 @@ class Step(Struct, frozen=True, kw_only=True):
 
     def missing(self, typed: str) -> str:
         """Return what the learner must still type. "": the answer is complete."""
-        return "" if typed else "Type a number first."
+        return "" if typed else tr("Type a number first.")
 
     def form(self, typed: str, labels: Mapping[str, str], cursor: str) -> list[str]:
         """Return the lines that show a typed answer, in Markdown. `labels` are the words of the options."""
-        return [f"Your answer: {_bold(typed)}{cursor}"]
+        return [tr("Your answer: {typed}{cursor}", typed=_bold(typed), cursor=cursor)]
 
     @property
     def spoken_answer(self) -> str:
@@ -172,8 +173,8 @@ class AskStep(Step, frozen=True, kw_only=True):
     parts: tuple[str, ...] = ()
 
     kind = "ask"
-    wanted = "First answer the question."
-    verdicts = ("Right.", "Not yet.")
+    wanted = tr("First answer the question.")
+    verdicts = (tr("Right."), tr("Not yet."))
     required: ClassVar[tuple[str, ...]] = ("answer",)
     optional: ClassVar[tuple[str, ...]] = ("options", "wrong", "hints", "taught-in")
 
@@ -183,36 +184,46 @@ class AskStep(Step, frozen=True, kw_only=True):
         if "options" in fields:
             options = fields.names("options")
             if len(options) < 2:
-                fields["options"].wrong("a choice needs at least two options")
+                fields["options"].wrong(tr("a choice needs at least two options"))
             if "wrong" in fields:
-                fields["wrong"].wrong("remove 'wrong': the wrong answers are already in 'options'")
+                fields["wrong"].wrong(tr("remove 'wrong': the wrong answers are already in 'options'"))
             answer = fields["answer"].choice(options) if options else ""
             wrong = tuple(option for option in options if option != answer)
         else:
             answer = str(fields["answer"].integer())
             wrong = tuple(str(item.integer()) for item in fields["wrong"].items()) if "wrong" in fields else ()
             if "wrong" not in fields:
-                fields["answer"].wrong("this question also needs 'wrong': a list of wrong numbers, such as [2, 5]")
+                fields["answer"].wrong(tr("this question also needs 'wrong': a list of wrong numbers, such as [2, 5]"))
             elif answer in wrong or not wrong:
-                fields["wrong"].wrong(f"'wrong' must list at least one number, but not the right one ({answer})")
+                fields["wrong"].wrong(
+                    tr("'wrong' must list at least one number, but not the right one ({answer})", answer=answer)
+                )
         return {"options": options, **_question(fields, answer, {text: text for text in wrong})}
 
     @property
     def sections(self) -> tuple[str, ...]:
-        options = [f"option {name}" for name in self.options or self.parts]
+        options = [f"option {name}" for name in self.options or self.parts]  # not for people
         general = [] if options else ["wrong"]
-        return ("question", *options, "right", *general, *(f"wrong {path.leads_to}" for path in self.wrong))
+        return (
+            "question",
+            *options,
+            "right",
+            *general,
+            *(f"wrong {path.leads_to}" for path in self.wrong),  # not for people
+        )
 
     def read_answer(self, text: str) -> str:
         if not self.options:
             try:
                 return str(int(text))
             except ValueError:
-                raise CommandError(f"the answer must be a whole number, not {text!r}") from None
+                raise CommandError(tr("the answer must be a whole number, not {text!r}", text=text)) from None
         if text.isdecimal() and 1 <= int(text) <= len(self.options):
             return self.options[int(text) - 1]
         if text not in self.options:
-            raise CommandError(f"there is no answer {text!r}. Choose one of {', '.join(self.options)}")
+            raise CommandError(
+                tr("there is no answer {text!r}. Choose one of {options}", text=text, options=", ".join(self.options))
+            )
         return text
 
 
@@ -220,8 +231,8 @@ class PredictStep(AskStep, frozen=True, kw_only=True):
     """A question that the cluster answers: after the learner's answer, the script runs until the goal is reached."""
 
     kind = "predict"
-    wanted = "First say what you expect."
-    verdicts = ("Right.", "It went differently.")
+    wanted = tr("First say what you expect.")
+    verdicts = (tr("Right."), tr("It went differently."))
     required = ("options", "answer", "shows")
     optional = ("then", "hints", "within", "holds-for", "taught-in")
 
@@ -244,10 +255,10 @@ class OrderStep(AskStep, frozen=True, kw_only=True):
     def read(fields: StepFields) -> dict[str, Any]:
         parts, order = fields.names("options"), fields.names("answer")
         if not 2 <= len(parts) <= 9:
-            fields["options"].wrong("name 2 to 9 sentences to put in order")
+            fields["options"].wrong(tr("name 2 to 9 sentences to put in order"))
         elif sorted(parts) != sorted(order) or parts == order:
             fields["answer"].wrong(
-                "the answer must name each option once. Its order must differ from the order in 'options'"
+                tr("the answer must name each option once. Its order must differ from the order in 'options'")
             )
         digits = {name: str(parts.index(name) + 1) for name in order if name in parts}
         answer = "".join(digits.values())
@@ -256,21 +267,25 @@ class OrderStep(AskStep, frozen=True, kw_only=True):
 
     def read_answer(self, text: str) -> str:
         if sorted(text) != sorted(self.answer):
-            raise CommandError(f"the answer must have each number from 1 to {len(self.parts)} once")
+            raise CommandError(tr("the answer must have each number from 1 to {count} once", count=len(self.parts)))
         return text
 
     def type_key(self, typed: str, key: str) -> str:
         return typed + key if key in self.answer and key not in typed else typed
 
     def missing(self, typed: str) -> str:
-        return "" if len(typed) == len(self.parts) else f"Type the numbers of all {len(self.parts)} sentences first."
+        return (
+            ""
+            if len(typed) == len(self.parts)
+            else tr("Type the numbers of all {count} sentences first.", count=len(self.parts))
+        )
 
     def form(self, typed: str, labels: Mapping[str, str], cursor: str) -> list[str]:
         """Return the chosen sentences in the learner's order, and the others below them."""
         left = {str(number): f"**{number}**  {labels[name]}" for number, name in enumerate(self.parts, 1)}
         chosen = [left.pop(digit) for digit in typed]
-        rest = ["", "Type the number of the next sentence:", *left.values()] if left else []
-        return [f"Your order: {_bold(' '.join(typed))}{cursor}", *chosen, *rest]
+        rest = ["", tr("Type the number of the next sentence:"), *left.values()] if left else []
+        return [tr("Your order: {typed}{cursor}", typed=_bold(" ".join(typed)), cursor=cursor), *chosen, *rest]
 
     @property
     def spoken_answer(self) -> str:
@@ -297,13 +312,15 @@ class NumbersStep(AskStep, frozen=True, kw_only=True):
     def read(fields: StepFields) -> dict[str, Any]:
         numbers = {name: value.integer(0, 99_999) for name, value in fields["answer"].pairs().items()}
         if len(numbers) < 2:
-            fields["answer"].wrong("name at least two numbers, such as {voters: 5, majority: 3}")
+            fields["answer"].wrong(tr("name at least two numbers, such as {voters: 5, majority: 3}"))
         wrong = {name: " ".join(str(it + (part == name)) for part, it in numbers.items()) for name in numbers}
         return {"parts": tuple(numbers), **_question(fields, " ".join(map(str, numbers.values())), wrong)}
 
     def read_answer(self, text: str) -> str:
         if self.missing(text):
-            raise CommandError(f"the answer must have {len(self.parts)} numbers, with spaces between them")
+            raise CommandError(
+                tr("the answer must have {count} numbers, with spaces between them", count=len(self.parts))
+            )
         return " ".join(AskStep.read_answer(self, number) for number in text.split())
 
     def type_key(self, typed: str, key: str) -> str:
@@ -313,7 +330,7 @@ class NumbersStep(AskStep, frozen=True, kw_only=True):
         return before + space + Step.type_key(self, last, key)
 
     def missing(self, typed: str) -> str:
-        return "" if len(typed.split()) == len(self.parts) else "Type a number first."
+        return "" if len(typed.split()) == len(self.parts) else tr("Type a number first.")
 
     def form(self, typed: str, labels: Mapping[str, str], cursor: str) -> list[str]:
         values = [_bold(number) for number in typed.split(" ")]
@@ -344,8 +361,8 @@ class ActStep(Step, frozen=True, kw_only=True):
     """The learner gives commands until the clusters reach the goal."""
 
     kind = "act"
-    wanted = "First do your task. h gives you a hint."
-    verdicts = ("Done.", "Not yet.")
+    wanted = tr("First do your task. h gives you a hint.")
+    verdicts = (tr("Done."), tr("Not yet."))
     required = ("allow", "goal", "hints", "solution", "wrong")
     optional = ("holds-for", "within", "offer", "parameters", "experiment", "fail")
 
@@ -368,7 +385,7 @@ class ActStep(Step, frozen=True, kw_only=True):
 
     @property
     def sections(self) -> tuple[str, ...]:
-        return ("goal", "right", "wrong", *(f"wrong {fail.name}" for fail in self.fails))
+        return ("goal", "right", "wrong", *(f"wrong {fail.name}" for fail in self.fails))  # not for people
 
 
 KINDS: dict[str, type[Step]] = {

@@ -27,6 +27,7 @@ from typing import TYPE_CHECKING
 from msgspec import Struct
 
 from raftlab.core.errors import LessonError
+from raftlab.language import tr
 from raftlab.tutor.lesson import GENERAL
 
 if TYPE_CHECKING:
@@ -90,10 +91,12 @@ class _Check:
     def read(self, text: str) -> Words:
         titles = self._sections(text)
         if len(titles) != 1:
-            self._wrong(titles[1].line if titles else 1, "a lesson needs one title, in its first line: # Quorum math")
+            self._wrong(
+                titles[1].line if titles else 1, tr("a lesson needs one title, in its first line: # Quorum math")
+            )
         top = titles[0] if titles else _Section("", 1)
         if not top.text:
-            self._wrong(top.line, "the title needs one sentence below it, for the list of lessons")
+            self._wrong(top.line, tr("the title needs one sentence below it, for the list of lessons"))
         known = {step.id: step for step in self._lesson.steps}
         found = self._by_name(top.parts, [*known, _CLUSTERS])
         clusters = self._clusters(found.pop(_CLUSTERS, None))
@@ -103,7 +106,10 @@ class _Check:
                 steps[name] = self._step(step, found[name])
             else:
                 place = f"{self._lesson.file}:{step.line}"
-                self._wrong(len(text.splitlines()) or 1, f"add a section '## {name}' for the step in {place}")
+                self._wrong(
+                    len(text.splitlines()) or 1,
+                    tr("add a section '## {name}' for the step in {place}", name=name, place=place),
+                )
         self._finish()
         return Words(top.title, top.text, clusters, steps)
 
@@ -119,11 +125,18 @@ class _Check:
                 if open_:
                     open_[-1].lines.append(line)
                 elif line.strip():
-                    self._wrong(number, "the title must be in the first line: # Title of the lesson")
+                    self._wrong(number, tr("the title must be in the first line: # Title of the lesson"))
                 continue
             level = len(heading[1])
             if level - 1 > len(open_):
-                self._wrong(number, f"there is no {'#' * (level - 1)} heading above this {'#' * level}")
+                self._wrong(
+                    number,
+                    tr(
+                        "there is no {outer} heading above this {inner}",
+                        outer="#" * (level - 1),
+                        inner="#" * level,
+                    ),
+                )
                 continue
             section = _Section(heading[2], number)
             (open_[level - 2].parts if level > 1 else tops).append(section)
@@ -135,11 +148,18 @@ class _Check:
         for section in sections:
             if section.title not in known:
                 close = get_close_matches(section.title, known, 1)
-                hint = f"Did you mean '{close[0]}'?" if close else f"The sections are {', '.join(known)}"
-                self._wrong(section.line, f"unknown section '{section.title}'. {hint}")
+                hint = (
+                    tr("Did you mean '{close}'?", close=close[0])
+                    if close
+                    else tr("The sections are {known}", known=", ".join(known))
+                )
+                self._wrong(section.line, tr("unknown section '{title}'. {hint}", title=section.title, hint=hint))
             elif section.title in found:
                 first = found[section.title].line
-                self._wrong(section.line, f"'{section.title}' is here twice (first in line {first}): keep one")
+                self._wrong(
+                    section.line,
+                    tr("'{title}' is here twice (first in line {first}): keep one", title=section.title, first=first),
+                )
             else:
                 found[section.title] = section
         return found
@@ -147,26 +167,45 @@ class _Check:
     def _clusters(self, section: _Section | None) -> dict[str, str]:
         names = [*self._lesson.clusters, *self._lesson.boards]
         if section is None:
-            self._wrong(1, f"add a section '## {_CLUSTERS}' with a title for each of {', '.join(names)}")
+            self._wrong(
+                1,
+                tr(
+                    "add a section '## {clusters}' with a title for each of {names}",
+                    clusters=_CLUSTERS,
+                    names=", ".join(names),
+                ),
+            )
             return {}
         parts = self._by_name(section.parts, names)
         for name in names:
             if name not in parts:
-                self._wrong(section.line, f"'## {_CLUSTERS}' needs '### {name}', with the cluster's title")
+                self._wrong(
+                    section.line,
+                    tr("'## {clusters}' needs '### {name}', with the cluster's title", clusters=_CLUSTERS, name=name),
+                )
         return {name: self._filled(part) for name, part in parts.items()}
 
     def _step(self, step: Step, section: _Section) -> StepWords:
         hints = [part for part in section.parts if part.title == "hint"]
         if len(hints) != step.hints:
             place = f"{self._lesson.file}:{step.line}"
-            self._wrong(section.line, f"'{step.id}' has {len(hints)} hints here, but {step.hints} in {place}")
+            self._wrong(
+                section.line,
+                tr(
+                    "'{id}' has {count} hints here, but {hints} in {place}",
+                    id=step.id,
+                    count=len(hints),
+                    hints=step.hints,
+                    place=place,
+                ),
+            )
         others = [part for part in section.parts if part.title != "hint"]
         parts = self._by_name(others, [*step.sections, *step.optional_sections])
         for name in step.sections:
             if name not in parts:
-                self._wrong(section.line, f"'{step.id}' needs a section '### {name}'")
+                self._wrong(section.line, tr("'{id}' needs a section '### {name}'", id=step.id, name=name))
         if not section.text:
-            self._wrong(section.line, f"'{step.id}' needs a text")
+            self._wrong(section.line, tr("'{id}' needs a text", id=step.id))
         filled = {name: self._filled(part) for name, part in parts.items()}
         return StepWords(
             section.text,
@@ -179,7 +218,7 @@ class _Check:
 
     def _filled(self, section: _Section) -> str:
         if not section.text:
-            self._wrong(section.line, f"'### {section.title}' is empty: add its text")
+            self._wrong(section.line, tr("'### {title}' is empty: add its text", title=section.title))
         return section.text
 
     def _wrong(self, line: int, message: str) -> None:

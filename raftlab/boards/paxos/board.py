@@ -11,6 +11,7 @@ from raftlab.boards.board import Board, Key
 from raftlab.boards.paxos import pictures
 from raftlab.boards.paxos.rules import Accepted, Node, Paxos
 from raftlab.core.errors import CommandError
+from raftlab.language import tr, tr_as
 
 if TYPE_CHECKING:
     from pathlib import Path
@@ -19,12 +20,12 @@ if TYPE_CHECKING:
     from raftlab.scene.sheet import Sheet
 
 _KEYS: Final = (
-    Key("p", "prepare", "prepare", "Which node prepares a new ballot?"),
-    Key("a", "accept", "accept", "Which node asks the others to accept its value?"),
-    Key("c", "crash", "crash", "Which node crashes?"),
-    Key("r", "restart", "restart", "Which node restarts?"),
-    Key("/", "cut", "cut", "Which link do you cut?"),
-    Key("x", "repair", "repair", "Which link do you repair?"),
+    Key("p", "prepare", tr("prepare"), tr("Which node prepares a new ballot?")),
+    Key("a", "accept", tr("accept"), tr("Which node asks the others to accept its value?")),
+    Key("c", "crash", tr("crash"), tr("Which node crashes?")),
+    Key("r", "restart", tr("restart"), tr("Which node restarts?")),
+    Key("/", "cut", tr_as("action", "cut"), tr("Which link do you cut?")),
+    Key("x", "repair", tr("repair"), tr("Which link do you repair?")),
 )
 
 
@@ -68,10 +69,17 @@ class PaxosBoard(Board, frozen=True):
         """Return the nodes or links for which a move is possible now, each with its words for the learner."""
         nodes = self.paxos.nodes
         if word == "prepare":
-            return {it.name: f"{it.name} wants {it.wants}" for it in nodes if it.wants and it.is_up}
+            return {
+                it.name: tr("{name} wants {wants}", name=it.name, wants=it.wants)
+                for it in nodes
+                if it.wants and it.is_up
+            }
         if word == "accept":
             rounds = {it.name: it.round for it in nodes if it.round and it.round.value}
-            return {name: f"{name} sends {it.value} with ballot {it.ballot}" for name, it in rounds.items()}
+            return {
+                name: tr("{name} sends {value} with ballot {ballot}", name=name, value=it.value, ballot=it.ballot)
+                for name, it in rounds.items()
+            }
         if word in ("crash", "restart"):
             return {it.name: it.name for it in nodes if it.is_up == (word == "crash")}
         # Only the links of proposers carry messages.
@@ -82,7 +90,14 @@ class PaxosBoard(Board, frozen=True):
         names, before, refused = sorted(rest.split()), self.paxos, self.refused
         if " ".join(names) not in self._targets(word):
             possible = ", ".join(f"`{move} {it}`" for move in self.moves for it in self._targets(move))
-            raise CommandError(f"`{word} {rest}` isn't possible now. The possible moves are {possible}")
+            raise CommandError(
+                tr(
+                    "`{word} {rest}` isn't possible now. The possible moves are {possible}",
+                    word=word,
+                    rest=rest,
+                    possible=possible,
+                )
+            )
         after: Paxos = getattr(before, word)(*names)
         name = names[0]
         if word == "prepare":
@@ -100,5 +115,5 @@ class PaxosBoard(Board, frozen=True):
 def _history(reader: Reader) -> tuple[Accepted, ...]:
     if reader.is_list and len(items := reader.items()) == 2:
         return (Accepted(items[0].integer(1, 99), items[1].text()),)
-    reader.wrong("write a ballot and a value, such as [2, tea]")
+    reader.wrong(tr("write a ballot and a value, such as [2, tea]"))
     return ()

@@ -10,15 +10,19 @@ from typing import TYPE_CHECKING
 
 from msgspec.structs import replace
 
+from raftlab.language import listed, sentences, tr
 from raftlab.scene.acts import APART_MS, Act, Flight
 from raftlab.scene.picture import Bar, Cell, Picture, Row
 from raftlab.scene.sheet import Box, Rows, Sheet
-from raftlab.view.describe.phrases import listed
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
 
     from raftlab.boards.paxos.rules import Node, Paxos
+
+
+_PROMISED = tr("{count} of {total} promised ballot {ballot}")
+_ACCEPTED = tr("{count} of {total} accepted ballot {ballot}")
 
 
 def picture(paxos: Paxos) -> Picture:
@@ -27,8 +31,8 @@ def picture(paxos: Paxos) -> Picture:
     bars = []
     for node in paxos.nodes:
         if own := node.round:
-            counted, verb = (own.accepts, "accepted") if own.accepts else (own.promises, "promised")
-            label = f"{len(counted)} of {len(names)} {verb} ballot {own.ballot}"
+            counted, words = (own.accepts, _ACCEPTED) if own.accepts else (own.promises, _PROMISED)
+            label = words.format(count=len(counted), total=len(names), ballot=own.ballot)
             bars.append(Bar(node.name, names, counted, own.ballot, label))
     cuts = (at for at in range(1, len(names)) if all(paxos.is_cut(*it) for it in product(names[:at], names[at:])))
     return Picture(tuple(_row(paxos, node) for node in paxos.nodes), tuple(bars), (1,), cuts=tuple(cuts))
@@ -46,19 +50,20 @@ def _row(paxos: Paxos, node: Node) -> Row:
 
 def notes(paxos: Paxos) -> Rows:
     """Return one line with what the nodes don't show: the proposers' own values, and the cut links."""
-    wishes = [Box(f"{it.name} wants {it.wants}.", "muted") for it in paxos.nodes if it.wants]
+    wishes = [Box(tr("{name} wants {wants}.", name=it.name, wants=it.wants), "muted") for it in paxos.nodes if it.wants]
     return ((*wishes, Box(_cut_links(paxos), "bad")),)
 
 
 def _cut_links(paxos: Paxos) -> str:
-    return f"Cut links: {', '.join(sorted('–'.join(sorted(it)) for it in paxos.cuts))}." if paxos.cuts else ""
+    links = sorted("–".join(sorted(it)) for it in paxos.cuts)
+    return tr("Cut links: {links}.", links=", ".join(links)) if links else ""
 
 
 def still(paxos: Paxos) -> Sheet:
     """Return the sheet before the first move."""
-    reason = "A node shows the ballot it promised. Its box shows what it accepted."
+    reason = tr("A node shows the ballot it promised. Its box shows what it accepted.")
     return Sheet(
-        "" if paxos.ballot else "No node has promised or accepted anything yet.",
+        "" if paxos.ballot else tr("No node has promised or accepted anything yet."),
         reason,
         act=Act(picture(paxos), picture(paxos)),
     )
@@ -67,10 +72,10 @@ def still(paxos: Paxos) -> Sheet:
 def changed(before: Paxos, after: Paxos, word: str, names: Sequence[str]) -> list[Sheet]:
     """Return the beat of a move that changes a node or a link."""
     sentence, reason = {
-        "crash": ("{} crashes.", "A node keeps its promise and its accepted value on its disk."),
-        "restart": ("{} restarts.", "A node reads its promise and its accepted value from its disk."),
-        "cut": ("The link between {} and {} is cut.", _cut_links(after)),
-        "repair": ("The link between {} and {} works again.", _cut_links(after)),
+        "crash": (tr("{} crashes."), tr("A node keeps its promise and its accepted value on its disk.")),
+        "restart": (tr("{} restarts."), tr("A node reads its promise and its accepted value from its disk.")),
+        "cut": (tr("The link between {} and {} is cut."), _cut_links(after)),
+        "repair": (tr("The link between {} and {} works again."), _cut_links(after)),
     }[word]
     return [Sheet(sentence.format(*names), reason, act=Act(picture(before), picture(after)))]
 
@@ -88,8 +93,8 @@ def prepared(before: Paxos, after: Paxos, name: str) -> list[Sheet]:
     ]
     return [
         Sheet(
-            f"Round 1: {name} prepares ballot {own.ballot}.",
-            _missing(after, name) or f"{name} asks each node for a promise to refuse all lower ballots.",
+            tr("Round 1: {name} prepares ballot {ballot}.", name=name, ballot=own.ballot),
+            _missing(after, name) or tr("{name} asks each node for a promise to refuse all lower ballots.", name=name),
             act=Act(_not_arrived(asked, before, name), asked, asks),
         ),
         Sheet(*_after_promises(after, name), act=Act(asked, picture(after), _answers(promises))),
@@ -98,18 +103,23 @@ def prepared(before: Paxos, after: Paxos, name: str) -> list[Sheet]:
 
 def _after_promises(paxos: Paxos, name: str) -> tuple[str, str]:
     own, highest, wants = paxos.round_of(name), paxos.highest(name), paxos.node(name).wants
-    gets = f"{name} gets {len(own.promises)} of {len(paxos.nodes)} promises"
     if not own.value:
-        return f"{gets}. That is not a majority.", f"{name} can't send a value in this ballot."
-    if highest is None:
-        return f"{gets}, and can send its own value: {wants}.", "None of these nodes has accepted a value."
-    if paxos.own_value:
-        return f"{gets}, and keeps its own value: {wants}.", f"It ignores {highest.value} from ballot {highest.ballot}."
-    but = "The" if wants == own.value else f"{name} wants {wants}. But the"
-    return (
-        f"{gets}, and must send {own.value}.",
-        f"{but} highest ballot in the answers is {highest.ballot}, with {own.value}.",
-    )
+        sentence = tr("{name} gets {count} of {total} promises. That is not a majority.")
+        reason = tr("{name} can't send a value in this ballot.", name=name)
+    elif highest is None:
+        sentence = tr("{name} gets {count} of {total} promises, and can send its own value: {value}.")
+        reason = tr("None of these nodes has accepted a value.")
+    elif paxos.own_value:
+        sentence = tr("{name} gets {count} of {total} promises, and keeps its own value: {value}.")
+        reason = tr("It ignores {value} from ballot {ballot}.", value=highest.value, ballot=highest.ballot)
+    else:
+        sentence = tr("{name} gets {count} of {total} promises, and must send {value}.")
+        reason = (
+            tr("The highest ballot in the answers is {ballot}, with {value}.")
+            if wants == own.value
+            else tr("{name} wants {wants}. But the highest ballot in the answers is {ballot}, with {value}.")
+        ).format(name=name, wants=wants, ballot=highest.ballot, value=own.value)
+    return sentence.format(name=name, count=len(own.promises), total=len(paxos.nodes), value=own.value), reason
 
 
 def accepted(before: Paxos, after: Paxos, name: str) -> list[Sheet]:
@@ -122,12 +132,13 @@ def accepted(before: Paxos, after: Paxos, name: str) -> list[Sheet]:
         start, sent = _waiting(start, own.value), _waiting(sent, own.value)
     values = tuple(Flight("entry", name, it, f"{own.ballot} {own.value}", own.ballot) for it in others)
     answers = [
-        Flight("vote", it, name, it, own.ballot) if it in own.accepts else Flight("no", it, name, "no") for it in others
+        Flight("vote", it, name, it, own.ballot) if it in own.accepts else Flight("no", it, name, tr("no"))
+        for it in others
     ]
     return [
         Sheet(
-            f"Round 2: {name} sends {own.value} with ballot {own.ballot}.",
-            _missing(after, name) or "A node accepts it, unless the node has promised a higher ballot.",
+            tr("Round 2: {name} sends {value} with ballot {ballot}.", name=name, value=own.value, ballot=own.ballot),
+            _missing(after, name) or tr("A node accepts it, unless the node has promised a higher ballot."),
             act=Act(start, sent, values),
         ),
         Sheet(*_after_accepts(before, after, name), act=Act(sent, end, _answers(answers))),
@@ -136,25 +147,33 @@ def accepted(before: Paxos, after: Paxos, name: str) -> list[Sheet]:
 
 def _after_accepts(before: Paxos, after: Paxos, name: str) -> tuple[str, str]:
     own = after.round_of(name)
-    count = f"{len(own.accepts)} of {len(after.nodes)} nodes accepted {own.value} in ballot {own.ballot}."
+    count = tr(
+        "{count} of {total} nodes accepted {value} in ballot {ballot}.",
+        count=len(own.accepts),
+        total=len(after.nodes),
+        value=own.value,
+        ballot=own.ballot,
+    )
     if len(own.accepts) >= after.majority:
         if len(after.chosen) > 1:
-            return f"Paxos is broken: {listed(after.chosen)} are chosen.", count
-        return f"The value {own.value} {'stays' if before.chosen else 'is'} chosen.", f"{count} That is a majority."
+            return tr("Paxos is broken: {chosen} are chosen.", chosen=listed(after.chosen)), count
+        chosen = tr("The value {value} stays chosen.") if before.chosen else tr("The value {value} is chosen.")
+        return chosen.format(value=own.value), sentences(count, tr("That is a majority."))
     if refusing := after.refusing(name):
-        return f"Ballot {own.ballot} is refused.", f"{listed(sorted(refusing))} promised a higher ballot."
-    return count, f"That is not a majority. {_missing(after, name)}"
+        reason = tr("{names} promised a higher ballot.", names=listed(sorted(refusing)))
+        return tr("Ballot {ballot} is refused.", ballot=own.ballot), reason
+    return count, sentences(tr("That is not a majority."), _missing(after, name))
 
 
 def _missing(paxos: Paxos, name: str) -> str:
     missing = [it.name for it in paxos.nodes if it not in paxos.reached(name)]
-    return f"{name} can't reach {listed(missing)}." if missing else ""
+    return tr("{name} can't reach {missing}.", name=name, missing=listed(missing)) if missing else ""
 
 
 def _counting(paxos: Paxos, name: str, counted: tuple[str, ...]) -> Picture:
     """Return the picture in which a proposer has counted these answers of round 2."""
     whole = picture(paxos)
-    label = f"{len(counted)} of {len(paxos.nodes)} accepted ballot {paxos.round_of(name).ballot}"
+    label = _ACCEPTED.format(count=len(counted), total=len(paxos.nodes), ballot=paxos.round_of(name).ballot)
     bars = tuple(replace(it, counted=counted, label=label) if it.node == name else it for it in whole.bars)
     return replace(whole, bars=bars)
 
