@@ -38,7 +38,8 @@ class Table(Struct, frozen=True):
     def rows(self, timeline: Timeline, position: int, *, heading: bool = False) -> Rows:
         """Return the table as it is after an event."""
         title, make = KINDS[self.kind]
-        rows = [(Box(name), *row) for name, row in zip(self.names, make(self, timeline, position), strict=True)]
+        names = (tr(it) if self.kind == "round-trips" else tr("you") if it == "you" else it for it in self.names)
+        rows = [(Box(name), *row) for name, row in zip(names, make(self, timeline, position), strict=True)]
         if self.kind in _IN_ONE_ROW and not heading:
             times = "  ".join(f"{name.text.partition(' ')[0]}: {time.text}" for name, time in rows)
             return ((Box(_IN_ONE_ROW[self.kind]), Box(times, "strong")),)

@@ -8,7 +8,7 @@ import pytest
 from raftlab.scene.colours import DARK
 from raftlab.scene.hall import Hall, View
 from raftlab.scene.shapes import Text
-from raftlab.session.lesson_slides import paragraphs
+from raftlab.session.lesson_slides import paragraphs, plain
 from raftlab.session.parts import lesson_parts
 from raftlab.session.presenter import Presenter
 from raftlab.tutor.library import lesson_names, open_lesson
@@ -108,3 +108,7 @@ def test_a_hall_hears_which_disks_become_slow() -> None:
     show = next(it for it in parts_of("cost") if it.name == "slow-disks").open().show
 
     assert show.beats[1].sentence == "An fsync takes 20 ms on n3, n4 and n5 now."
+
+
+def test_a_chinese_slide_names_no_keys():
+    assert plain("按 `p` 写入 `x=2`（`enter`）。按 `c` 让节点崩溃，按 `r` 重启。") == "写入 `x=2`。"
