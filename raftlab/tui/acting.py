@@ -8,6 +8,7 @@ from textual.binding import BindingType
 from textual.screen import Screen
 
 from raftlab.core.commands import AnyCommand
+from raftlab.language import tr, tr_as
 from raftlab.session.drafts import Cut, Membership
 from raftlab.session.menus import Choice, Field, Menus, Question, Writing
 from raftlab.tui.chooser import Chooser
@@ -25,16 +26,16 @@ class Acting(Screen[None]):
     """A screen whose keys act on the cluster that it shows. `give` carries a command out."""
 
     BINDINGS: ClassVar[list[BindingType]] = [
-        shown("c", "crash", "crash", "crash a node"),
-        shown("r", "restart", "restart", "restart a crashed node"),
-        shown("p", "propose", "write", "write a value"),
-        shown("slash", "cut", "cut", "cut the network in two", display="/"),
-        shown("x", "heal", "repair", "repair the network"),
-        shown("e", "deed('timer')", "election", "start an election on a node"),
-        shown("l", "deed('link')", "one link", "cut or repair one link, or one direction of it"),
-        shown("o", "deed('set')", "parameters", "change the timeouts or another parameter"),
-        shown("m", "more", "more", "more actions, such as reading a key"),
-        shown("z", "freeze", "pause node", "pause a node, or let a paused node run again"),
+        shown("c", "crash", tr_as("key", "crash"), tr("crash a node")),
+        shown("r", "restart", tr_as("key", "restart"), tr("restart a crashed node")),
+        shown("p", "propose", tr_as("key", "write"), tr("write a value")),
+        shown("slash", "cut", tr_as("key", "cut"), tr("cut the network in two"), display="/"),
+        shown("x", "heal", tr_as("key", "repair"), tr("repair the network")),
+        shown("e", "deed('timer')", tr_as("key", "election"), tr("start an election on a node")),
+        shown("l", "deed('link')", tr("one link"), tr("cut or repair one link, or one direction of it")),
+        shown("o", "deed('set')", tr_as("key", "parameters"), tr("change the timeouts or another parameter")),
+        shown("m", "more", tr_as("key", "more"), tr("more actions, such as reading a key")),
+        shown("z", "freeze", tr("pause node"), tr("pause a node, or let a paused node run again")),
     ]
 
     # -- what a screen must say -----------------------------------------------------------------------------------

@@ -19,6 +19,7 @@ from textual.widgets import Input, Static
 
 from raftlab.core.errors import TraceError
 from raftlab.core.screen_text import screen_text
+from raftlab.language import tr, tr_as
 from raftlab.tui.chooser import Chooser, Option
 from raftlab.tui.help import KeyHelp
 from raftlab.tui.keys import bindings_of, hidden, key_words, shown
@@ -59,13 +60,21 @@ class RaftlabApp(App[None]):
     ENABLE_COMMAND_PALETTE = False
     CSS_PATH = "raftlab.tcss"
     BINDINGS: ClassVar[list[BindingType]] = [
-        shown("question_mark", "keys", "keys", "show these keys", display="?"),
-        hidden("T", "next_theme", "change the colours"),
-        hidden("ctrl+p", "commands", "search for a command"),
+        shown("question_mark", "keys", tr_as("key", "keys"), tr("show these keys"), display="?"),
+        hidden("T", "next_theme", tr("change the colours")),
+        hidden("ctrl+p", "commands", tr("search for a command")),
         Binding(
-            "ctrl+c,ctrl+q", "leave", "leave", show=False, priority=True, key_display="ctrl+c", tooltip="leave at once"
+            "ctrl+c,ctrl+q",
+            "leave",
+            "leave",
+            show=False,
+            priority=True,
+            key_display="ctrl+c",
+            tooltip=tr("leave at once"),
         ),
-        Binding("ctrl+z", "pause", "pause", show=False, priority=True, tooltip="go to the shell. Type fg to return"),
+        Binding(
+            "ctrl+z", "pause", "pause", show=False, priority=True, tooltip=tr("go to the shell. Type fg to return")
+        ),
     ]
 
     def __init__(self, first: Callable[[], Screen[None]], save: Callable[[], None] = lambda: None) -> None:
@@ -200,14 +209,14 @@ class RaftlabApp(App[None]):
             Option(f"{place}", binding.tooltip or binding.description, key_words(binding))
             for place, (_, binding) in enumerate(found)
         ]
-        Chooser("What do you want to do?", options).ask(self.screen, do)
+        Chooser(tr("What do you want to do?"), options).ask(self.screen, do)
 
 
 class TooSmall(ModalScreen[None]):
     """Covers all while the window is too small."""
 
     def compose(self) -> ComposeResult:
-        yield Static(f"raftlab needs at least\n{LEAST[0]}x{LEAST[1]}", id="too-small")
+        yield Static(tr("raftlab needs at least\n{width}x{height}", width=LEAST[0], height=LEAST[1]), id="too-small")
 
 
 def _textual_theme(theme: Theme) -> TextualTheme:

@@ -4,12 +4,14 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
+from rich.cells import cell_len
+
 from raftlab.scene.cells import BOLD, UNDERLINE
 from raftlab.tui.cells import Cells
 from raftlab.tui.fitting import fit
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator
+    from collections.abc import Callable, Iterator, Mapping
 
     from textual import events
 
@@ -36,21 +38,21 @@ class TitleLine(Cells):
         canvas = self.blank(theme.panel)
         width = canvas.width
         right = fit(self._right, width // 2)
-        room = width - len(right) - 3
+        room = width - cell_len(right) - 3
         canvas.text(1, 0, "raftlab", theme.ink, "", BOLD)
         x = 9
         if self._label:
             said = fit(f" {self._label} ", width - 11)
             canvas.text(x, 0, said, theme.pill_text, theme.pill, BOLD)
-            x += len(said) + 1
-            right = right if x + len(right) < width else ""
-            room = width - len(right) - 3
+            x += cell_len(said) + 1
+            right = right if x + cell_len(right) < width else ""
+            room = width - cell_len(right) - 3
         for text, ink in ((self._title, theme.muted), (self._notes, theme.muted), (self._alarm, theme.bad_text)):
             if text and x + 1 < room:
                 said = fit(text, room - x - 1)
                 canvas.text(x + 1, 0, said, ink, "", BOLD if ink == theme.bad_text else 0)
-                x += len(said) + 3
-        canvas.text(width - len(right) - 1, 0, right, theme.muted)
+                x += cell_len(said) + 3
+        canvas.text(width - cell_len(right) - 1, 0, right, theme.muted)
         return canvas
 
 
@@ -60,25 +62,25 @@ class TabLine(Cells):
     def __init__(self, choose: Callable[[str], None], *, id: str | None = None) -> None:
         super().__init__(id=id)
         self._choose = choose
-        self._names: tuple[str, ...] = ()
+        self._names: Mapping[str, str] = {}
         self._front = ""
 
-    def show(self, names: tuple[str, ...], front: str) -> None:
-        """Show these names."""
+    def show(self, names: Mapping[str, str], front: str) -> None:
+        """Show these tabs. `names` has the label of each one."""
         self._names, self._front = names, front
         self.redraw()
 
     def _places(self) -> Iterator[tuple[str, int]]:
         """Return each name with its first column. Many names stand closer together."""
-        room = self.size.width - 1 - sum(map(len, self._names))
+        room = self.size.width - 1 - sum(map(cell_len, self._names.values()))
         gap, x = max(1, min(3, room // max(1, len(self._names) - 1))), 1
         for name in self._names:
             yield name, x
-            x += len(name) + gap
+            x += cell_len(self._names[name]) + gap
 
     def on_click(self, event: events.Click) -> None:
         for name, left in self._places():
-            if left <= event.x < left + len(name):
+            if left <= event.x < left + cell_len(self._names[name]):
                 self._choose(name)
 
     def draw(self) -> Canvas:
@@ -87,5 +89,5 @@ class TabLine(Cells):
         for name, left in self._places():
             is_front = name == self._front
             ink = theme.ink if is_front else theme.muted
-            canvas.text(left, 0, name, ink, "", BOLD | UNDERLINE if is_front else 0)
+            canvas.text(left, 0, self._names[name], ink, "", BOLD | UNDERLINE if is_front else 0)
         return canvas

@@ -9,12 +9,15 @@ import re
 from typing import TYPE_CHECKING, ClassVar, Final
 
 from msgspec import Struct
+from rich.cells import cell_len
 from textual.binding import BindingType
 from textual.containers import Vertical
 
+from raftlab.core.widths import padded
+from raftlab.language import tr, tr_as
 from raftlab.scene.cells import BOLD
 from raftlab.session.menus import Option as Option
-from raftlab.tui.fitting import wrap
+from raftlab.tui.fitting import join, wrap
 from raftlab.tui.keys import hidden, shown
 from raftlab.tui.modal import Modal
 from raftlab.tui.pane import Line, Pane, Said
@@ -53,14 +56,14 @@ class Chooser(Modal[str]):
     """
 
     BINDINGS: ClassVar[list[BindingType]] = [
-        hidden("up", "move(-1)", "up"),
-        hidden("down", "move(1)", "down"),
-        shown("enter", "take", "choose"),
-        hidden("pageup", f"jump(-{_PAGE})", "ten up"),
-        hidden("pagedown", f"jump({_PAGE})", "ten down"),
-        hidden("home", "jump(-9999)", "first"),
-        hidden("end", "jump(9999)", "last"),
-        hidden("backspace", "rub_out", "delete a letter"),
+        hidden("up", "move(-1)", tr_as("key", "up")),
+        hidden("down", "move(1)", tr_as("key", "down")),
+        shown("enter", "take", tr_as("key", "choose")),
+        hidden("pageup", f"jump(-{_PAGE})", tr("ten up")),
+        hidden("pagedown", f"jump({_PAGE})", tr("ten down")),
+        hidden("home", "jump(-9999)", tr_as("key", "first")),
+        hidden("end", "jump(9999)", tr_as("key", "last")),
+        hidden("backspace", "rub_out", tr("delete a letter")),
     ]
 
     def __init__(
@@ -69,13 +72,13 @@ class Chooser(Modal[str]):
         options: Sequence[Option] | Callable[[], Sequence[Option]],
         current: int = 0,
         deeds: Sequence[Deed] = (),
-        empty: str = "Nothing matches.",
+        empty: str = "",
     ) -> None:
         super().__init__(title)
         self._ask = options if callable(options) else lambda: options
         self._all = list(self._ask())
         self._options = self._all
-        self._deeds, self._empty = deeds, empty
+        self._deeds, self._empty = deeds, empty or tr("Nothing matches.")
         self._typed = ""
         # In a list of nodes, 3 means n3, even if the list has no n2.
         are_nodes = not deeds and all(re.fullmatch("n[1-9]", it.value) for it in self._all)
@@ -95,7 +98,7 @@ class Chooser(Modal[str]):
 
     def lines(self) -> list[Line]:
         """Return the list. `_places` remembers which option a row shows. None is a heading."""
-        width = max((len(option.label) for option in self._all), default=0)
+        width = max((cell_len(option.label) for option in self._all), default=0)
         is_noted, is_whole = self._fits(_LEAST_NOTE), self._fits()
         found: list[Line] = []
         self._places = []
@@ -104,14 +107,14 @@ class Chooser(Modal[str]):
                 found.append((Said(option.group, "gold_text", BOLD),))
                 self._places.append(None)
             is_here = place == self._current
-            note = option.note if is_whole else option.note.split(". ")[0]
+            note = option.note if is_whole else re.split(r"\. |。", option.note)[0]
             digit = self._digits[place] if place < _DIGITS and not self._typed and not self._deeds else " "
             found.append(
                 (
                     Said("▸ " if is_here else "  ", "gold_text"),
                     Said(f"{digit} " if not self._deeds else "", "gold_text" if option.possible else "muted", BOLD),
                     Said(
-                        option.label.ljust(width if is_noted else 0),
+                        padded(option.label, width if is_noted else 0),
                         "ink" if option.possible else "muted",
                         BOLD if is_here else 0,
                     ),
@@ -123,8 +126,8 @@ class Chooser(Modal[str]):
 
     def _fits(self, least: int = 0) -> bool:
         """Whether there is room for all notes beside their options, or for so many columns of them at least."""
-        beside = self._room() - 7 - max((len(option.label) for option in self._all), default=0)
-        return max((len(option.note) for option in self._all), default=0) <= beside or 0 < least <= beside
+        beside = self._room() - 7 - max((cell_len(option.label) for option in self._all), default=0)
+        return max((cell_len(option.note) for option in self._all), default=0) <= beside or 0 < least <= beside
 
     def _note_rows(self) -> int:
         """Return how many rows the longest note takes under the list. 0: all notes fit beside their options."""
@@ -139,12 +142,17 @@ class Chooser(Modal[str]):
         if self._deeds:
             possible = [(it.key.split(",")[0], it.words) for it in self._deeds if self._options or it.adds]
             keys = " · ".join(f"{_ARROWS.get(key, key)}: {words}" for key, words in possible)
-            keys = f"{'enter: go there · ' if self._options else ''}{keys} · esc: close"
+            keys = join([tr("enter: go there") if self._options else "", keys, tr("esc: close")])
         elif self._typed:
-            found = f"{self._typed!r} matches {len(self._options)} of {len(self._all)}"
-            keys = f"{found} · backspace: delete a letter · esc: delete all"
+            found = tr(
+                "{typed!r} matches {count} of {total}",
+                typed=self._typed,
+                count=len(self._options),
+                total=len(self._all),
+            )
+            keys = join([found, tr("backspace: delete a letter · esc: delete all")])
         else:
-            keys = "type to search · a digit, or ↑ ↓ and enter: choose · esc: close"
+            keys = tr("type to search · a digit, or ↑ ↓ and enter: choose · esc: close")
         return [(), *((Said(row),) for row in [*note, *[""] * (rows - len(note))]), (Said(keys, "muted"),)]
 
     def _room(self) -> int:
@@ -153,9 +161,12 @@ class Chooser(Modal[str]):
 
     def _width(self) -> int:
         """Return the width of the box. It stays the same while letters are typed."""
-        labels, notes = ([len(option.label) for option in self._all], [len(option.note) for option in self._all])
+        labels, notes = (
+            [cell_len(option.label) for option in self._all],
+            [cell_len(option.note) for option in self._all],
+        )
         wanted = max(labels, default=0) + max(notes, default=0) + 9
-        return max(48, min(max(wanted, len(self._empty) + 4), self._room() + 2))
+        return max(48, min(max(wanted, cell_len(self._empty) + 4), self._room() + 2))
 
     def refresh_lines(self) -> None:
         lines, foot = self.lines(), self._foot()

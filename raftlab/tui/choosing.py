@@ -10,6 +10,7 @@ from textual.containers import Horizontal, Vertical
 from textual.widgets import Input, Label
 
 from raftlab.core.commands import Propose
+from raftlab.language import tr, tr_as
 from raftlab.session.deeds import present
 from raftlab.tui.modal import Window
 from raftlab.view.looks import word_for
@@ -22,8 +23,8 @@ class ProposeScreen(Window[Propose]):
     """A value to write, and whom to ask: the leader, or (with tab) any node."""
 
     BINDINGS: ClassVar[list[BindingType]] = [
-        Binding("tab", "target(1)", "other node", priority=True),
-        Binding("shift+tab", "target(-1)", "other node", show=False, priority=True),
+        Binding("tab", "target(1)", tr("other node"), priority=True),
+        Binding("shift+tab", "target(-1)", tr("other node"), show=False, priority=True),
     ]
 
     def __init__(self, cluster: Cluster, value: str) -> None:
@@ -31,8 +32,8 @@ class ProposeScreen(Window[Propose]):
         nodes = present(cluster)
         self._targets: list[str | None] = [None, *nodes]
         self._words = [
-            "the leader",
-            *(f"{name} ({word_for(cluster, node)})" for name, node in nodes.items()),
+            tr("to the leader"),
+            *(tr("to {name} ({role})", name=name, role=word_for(cluster, node)) for name, node in nodes.items()),
         ]
         self._place = 0
         self._value = value
@@ -42,7 +43,7 @@ class ProposeScreen(Window[Propose]):
         with Vertical(classes="foot"):
             yield self._hint
             with Horizontal():
-                yield Label("write ", id="prompt-label", markup=False)
+                yield Label(tr_as("key", "write") + " ", id="prompt-label", markup=False)
                 yield Input(self._value, id="prompt-input", compact=True, select_on_focus=True)
 
     def on_mount(self) -> None:
@@ -50,8 +51,8 @@ class ProposeScreen(Window[Propose]):
 
     def action_target(self, way: int) -> None:
         self._place = (self._place + way) % len(self._targets)
-        words = f"to {self._words[self._place]} · tab: another node · enter: send · esc: close"
-        self._hint.update(words)
+        keys = tr("tab: another node · enter: send · esc: close")
+        self._hint.update(f"{self._words[self._place]} · {keys}")
 
     def on_input_submitted(self, event: Input.Submitted) -> None:
         text = event.value.strip()

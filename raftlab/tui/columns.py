@@ -7,6 +7,8 @@ from typing import TYPE_CHECKING, ClassVar, Final
 from textual.binding import BindingType
 
 from raftlab.core.commands import AnyCommand, ChangeMembers
+from raftlab.core.widths import padded
+from raftlab.language import tr, tr_as
 from raftlab.scene.cells import BOLD
 from raftlab.session.drafts import Cut, Membership
 from raftlab.session.menus import node_label
@@ -30,9 +32,9 @@ class Columns(Modal[Result]):
     """
 
     BINDINGS: ClassVar[list[BindingType]] = [
-        hidden("up", "move(-1)", "up"),
-        hidden("down", "move(1)", "down"),
-        shown("space", "move_over", "move over"),
+        hidden("up", "move(-1)", tr_as("key", "up")),
+        hidden("down", "move(1)", tr_as("key", "down")),
+        shown("space", "move_over", tr("move over")),
     ]
 
     def __init__(self, title: str, cluster: Cluster, columns: tuple[str, ...], places: dict[str, int]) -> None:
@@ -43,10 +45,10 @@ class Columns(Modal[Result]):
 
     def rows(self) -> list[Line]:
         """Return the names of the columns, and the nodes."""
-        found: list[Line] = [(Said("     " + "".join(f"{it:<{_WIDTH}}" for it in self._columns), "muted"),)]
+        found: list[Line] = [(Said("     " + "".join(padded(it, _WIDTH) for it in self._columns), "muted"),)]
         for number, (name, place) in enumerate(self.places.items()):
             here = number == self._current
-            label = node_label(self._cluster, name) if name in self._cluster.nodes else f"+ {name} new"
+            label = node_label(self._cluster, name) if name in self._cluster.nodes else tr("+ {name} new", name=name)
             found.append(
                 (
                     Said("▸ " if here else "  ", "gold_text"),
@@ -77,27 +79,29 @@ class Columns(Modal[Result]):
 class CutScreen(Columns[tuple[AnyCommand, ...]]):
     """Splits the nodes in two sides. `o` cuts only the way from the left side to the right."""
 
-    BINDINGS: ClassVar[list[BindingType]] = [shown("o", "one_way", "one way"), shown("enter", "cut", "cut")]
+    BINDINGS: ClassVar[list[BindingType]] = [
+        shown("o", "one_way", tr("one way")),
+        shown("enter", "cut", tr_as("key", "cut")),
+    ]
 
     def __init__(self, draft: Cut) -> None:
-        super().__init__("cut the network", draft.cluster, draft.COLUMNS, draft.places)
+        super().__init__(tr("cut the network"), draft.cluster, draft.COLUMNS, draft.places)
         self._draft = draft
         self._one_way = False
 
     def lines(self) -> list[Line]:
-        what = (
-            "only messages from the left side to the right" if self._one_way else "all messages between the two sides"
-        )
+        if len(set(self.places.values())) < 2:
+            what = tr("Move the nodes that you want to cut off.")
+        elif self._one_way:
+            what = tr("cuts only messages from the left side to the right")
+        else:
+            what = tr("cuts all messages between the two sides")
         return [
             *self.rows(),
             (),
-            (
-                Said(
-                    f"cuts {what}" if len(set(self.places.values())) > 1 else "Move the nodes that you want to cut off."
-                ),
-            ),
-            (Said("a digit or space: move a node · enter: cut · esc: close", "muted"),),
-            (Said("o: cut one direction, or both", "muted"),),
+            (Said(what),),
+            (Said(tr("a digit or space: move a node · enter: cut · esc: close"), "muted"),),
+            (Said(tr("o: cut one direction, or both"), "muted"),),
         ]
 
     def action_one_way(self) -> None:
@@ -115,14 +119,14 @@ class MembersScreen(Columns[ChangeMembers]):
     """Asks for another configuration."""
 
     BINDINGS: ClassVar[list[BindingType]] = [
-        shown("a", "add", "add a node"),
-        shown("w", "way", "choose how the voters change"),
-        shown("s", "stay", "stay joint"),
-        shown("enter", "ask", "send the change"),
+        shown("a", "add", tr("add a node")),
+        shown("w", "way", tr("choose how the voters change")),
+        shown("s", "stay", tr("stay joint")),
+        shown("enter", "ask", tr("send the change")),
     ]
 
     def __init__(self, draft: Membership, *, with_joint: bool = True) -> None:
-        super().__init__("change the membership", draft.cluster, draft.COLUMNS, draft.places)
+        super().__init__(tr("change the membership"), draft.cluster, draft.COLUMNS, draft.places)
         self.draft, self._with_joint = draft, with_joint
 
     def check_action(self, action: str, parameters: tuple[object, ...]) -> bool:
@@ -169,7 +173,7 @@ class MembersScreen(Columns[ChangeMembers]):
 
 
 _HINTS: Final[tuple[Line, ...]] = (
-    (Said("a digit or space: move a node · a: add a new node", "muted"),),
-    (Said("w: choose how the voters change · s: stay in joint consensus", "muted"),),
-    (Said("enter: send the change · esc: close", "muted"),),
+    (Said(tr("a digit or space: move a node · a: add a new node"), "muted"),),
+    (Said(tr("w: choose how the voters change · s: stay in joint consensus"), "muted"),),
+    (Said(tr("enter: send the change · esc: close"), "muted"),),
 )

@@ -8,10 +8,13 @@ from __future__ import annotations
 from functools import partial
 from typing import TYPE_CHECKING, ClassVar, Final
 
+from rich.cells import cell_len
 from textual.binding import BindingType
 from textual.containers import Horizontal, Vertical
 from textual.screen import Screen
 
+from raftlab.core.widths import padded
+from raftlab.language import tr, tr_as
 from raftlab.scene.cells import BOLD
 from raftlab.scene.moment import Moments
 from raftlab.session.clock import short_time
@@ -40,16 +43,22 @@ class CompareScreen(Screen[None]):
     """Shows a session with two lanes: 0 is what happened, 1 what would have happened."""
 
     BINDINGS: ClassVar[list[BindingType]] = [
-        shown("right,n", "step(1)", "event", "one event back, one event forward (also p and n)", display="← →"),
+        shown(
+            "right,n",
+            "step(1)",
+            tr_as("key", "event"),
+            tr("one event back, one event forward (also p and n)"),
+            display="← →",
+        ),
         hidden("left,p", "step(-1)"),
-        shown("tab", "turn", "other run", "go to the other run"),
-        shown("d", "difference", "first difference", "go to the first difference"),
-        shown("space", "play", "play", "play or pause"),
-        hidden("home", "end(-1)", "go to the first event"),
-        hidden("end", "end(1)", "go to the last event"),
-        hidden("up", "row(-1)", "one row up in the list"),
-        hidden("down", "row(1)", "one row down in the list"),
-        shown("q,escape", "app.go_back", "back", "go back to the debugger", display="q"),
+        shown("tab", "turn", tr("other run"), tr("go to the other run")),
+        shown("d", "difference", tr("first difference"), tr("go to the first difference")),
+        shown("space", "play", tr_as("key", "play"), tr("play or pause")),
+        hidden("home", "end(-1)", tr("go to the first event")),
+        hidden("end", "end(1)", tr("go to the last event")),
+        hidden("up", "row(-1)", tr("one row up in the list")),
+        hidden("down", "row(1)", tr("one row down in the list")),
+        shown("q,escape", "app.go_back", tr_as("key", "back"), tr("go back to the debugger"), display="q"),
     ]
     HORIZONTAL_BREAKPOINTS = [(0, "-narrow"), (132, "-wide")]
 
@@ -83,18 +92,20 @@ class CompareScreen(Screen[None]):
         if not self.is_mounted or not self.children:  # not there yet, or closed
             return
         session = self.session
-        notes = "both runs are the same"
+        notes = tr("both runs are the same")
         if self._parted is not None:
             when = short_time(session.lanes[0].timeline.time_of(self._parted), "us")
-            notes = f"the first difference is event {self._parted:,}, {when}"
-        self.query_one(TitleLine).show("what if", notes, short_time(session.now_us, "us"))
+            notes = tr("the first difference is event {parted:,}, {when}", parted=self._parted, when=when)
+        self.query_one(TitleLine).show(tr("what if"), notes, short_time(session.now_us, "us"))
         for number, (lane, scan) in enumerate(zip(session.lanes, self._scans, strict=True)):
             scan.catch_up(LOOK_S)
             self.query_one(f"#run-{number}").set_class(session.focus == number, "-chosen")
             view = look(lane, scan, self._benches[number])
-            name = lane.title if number else "what happened"
+            name = lane.title if number else tr("what happened")
             sentence = view.sentence
-            place = f"{name}   event {max(0, lane.position):,} of {len(lane.timeline):,}"
+            place = f"{name}   " + tr(
+                "event {position:,} of {count:,}", position=max(0, lane.position), count=len(lane.timeline)
+            )
             self.query_one(f"#scene-{number}", SceneView).show(
                 self._moments[number].scene(lane.position, sentence, place)
             )
@@ -140,11 +151,11 @@ class CompareScreen(Screen[None]):
 def _table(was: Course, would: Course) -> list[Line]:
     """Return how both runs went as a whole. What differs is bold."""
     rows = compared(was, would)
-    width = max(len(one) for _, one, _ in rows) + 4
+    width = max(cell_len(one) for _, one, _ in rows) + 4
     return [
         (
-            Said(f"{name:<16}", "muted"),
-            Said(f"{one:<{width}}"),
+            Said(padded(name, 16), "muted"),
+            Said(padded(one, width)),
             Said(other, "ink", BOLD if name and one != other else 0),
         )
         for name, one, other in rows

@@ -10,10 +10,12 @@ from textual.app import ComposeResult
 from textual.binding import BindingType
 from textual.screen import Screen
 
+from raftlab.core.widths import padded
 from raftlab.lab.demos import DEMOS
 from raftlab.lab.demos.run import DemoRun
 from raftlab.lab.endpoint import EtcdError
 from raftlab.lab.live import LiveEtcd
+from raftlab.language import tr, tr_as
 from raftlab.scene.cells import BOLD
 from raftlab.tui.bars import TitleLine
 from raftlab.tui.chooser import Chooser, Option
@@ -22,12 +24,12 @@ from raftlab.tui.pane import Line, Pane, Said
 from raftlab.tui.prose import ProsePane, prose
 from raftlab.tui.real_etcd import RealEtcdScreen
 
-_TITLES: Final = {name: demo.title for name, demo in DEMOS.items()} | {"live": "Try your own faults on three nodes"}
+_TITLES: Final = {name: demo.title for name, demo in DEMOS.items()} | {"live": tr("Try your own faults on three nodes")}
 _ROLES: Final = {
-    "StateLeader": "leader",
-    "StateFollower": "follower",
-    "StateCandidate": "candidate",
-    "StatePreCandidate": "pre-candidate",
+    "StateLeader": tr("leader"),
+    "StateFollower": tr("follower"),
+    "StateCandidate": tr("candidate"),
+    "StatePreCandidate": tr("pre-candidate"),
 }
 
 
@@ -38,24 +40,24 @@ def open_demo(below: Screen[Any], names: Sequence[str]) -> None:
         if name in _TITLES:
             below.app.push_screen(DemoScreen(name) if name in DEMOS else LiveScreen())
         else:
-            below.notify(f"There is no demonstration {name!r}. `raftlab etcd demo` lists the names.")
+            below.notify(tr("There is no demonstration {name!r}. `raftlab etcd demo` lists the names.", name=name))
 
     if len(names) == 1:
         begin(names[0])
     else:
         options = [Option(name, _TITLES.get(name, name)) for name in names]
-        Chooser("What do you want to see on real etcd?", options).ask(below, begin)
+        Chooser(tr("What do you want to see on real etcd?"), options).ask(below, begin)
 
 
 class LiveScreen(Screen[None]):
     """Starts a cluster, and opens the picture of `raftlab etcd up` in front of itself. Both close together."""
 
-    BINDINGS: ClassVar[list[BindingType]] = [shown("q", "app.go_back", "back to the lesson")]
+    BINDINGS: ClassVar[list[BindingType]] = [shown("q", "app.go_back", tr("back to the lesson"))]
 
     def __init__(self) -> None:
         super().__init__()
         self._live: LiveEtcd | None = None
-        self._words, self._was_shown, self._left = "Waiting for etcd ...", False, threading.Event()
+        self._words, self._was_shown, self._left = tr("Waiting for etcd ..."), False, threading.Event()
 
     def compose(self) -> ComposeResult:
         yield ProsePane(margin=2)
@@ -91,10 +93,10 @@ class DemoScreen(Screen[None]):
     """One demonstration. Its cluster ends when the screen closes."""
 
     BINDINGS: ClassVar[list[BindingType]] = [
-        shown("enter", "next", "go on"),
-        shown("down", "scroll(1)", "scroll", display="↑↓"),
+        shown("enter", "next", tr("go on")),
+        shown("down", "scroll(1)", tr_as("key", "scroll"), display="↑↓"),
         hidden("up", "scroll(-1)"),
-        shown("q", "app.go_back", "back to the lesson"),
+        shown("q", "app.go_back", tr("back to the lesson")),
     ]
 
     def __init__(self, name: str) -> None:
@@ -109,7 +111,7 @@ class DemoScreen(Screen[None]):
         yield KeyLine(id="keys")
 
     def on_mount(self) -> None:
-        self.query_one(TitleLine).show(self._title, "", "on real etcd", "", "")
+        self.query_one(TitleLine).show(self._title, "", tr("on real etcd"), "", "")
         self.set_interval(0.1, self._show)
 
     def on_unmount(self) -> None:
@@ -122,10 +124,10 @@ class DemoScreen(Screen[None]):
         if run.is_over and not run.problem:
             self.app.pop_screen()
             return
-        nodes = [_node_line(*node) for node in run.nodes.items()] or [(Said("No node runs yet.", "muted"),)]
+        nodes = [_node_line(*node) for node in run.nodes.items()] or [(Said(tr("No node runs yet."), "muted"),)]
         self.query_one("#real-nodes", Pane).show_lines([(), *nodes])
         lines = [line for step in run.steps for line in (*prose(step), ())]
-        lines += prose("Waiting for etcd ...", "muted") if run.is_busy else prose(run.problem, "bad_text")
+        lines += prose(tr("Waiting for etcd ..."), "muted") if run.is_busy else prose(run.problem, "bad_text")
         if lines != self._lines:
             self._lines, pane = lines, self.query_one(ProsePane)
             pane.top = pane.height_of(lines, pane.size.width)
@@ -144,7 +146,9 @@ class DemoScreen(Screen[None]):
 def _node_line(name: str, status: dict[str, Any] | None) -> Line:
     label = Said(f"{name:<5}", "ink", BOLD)
     if not status:
-        return label, Said("crashed", "bad_text") if status is None else Said("runs, but doesn't answer", "muted")
-    role = Said(f"{_ROLES[status['raftState']]:<15}", "gold_text" if status["raftState"] == "StateLeader" else "ink")
-    term = Said(f" term {status['term']} ", term=status["term"])
-    return label, role, term, Said("   "), Said(f"commit index {status['commit']:,}", "muted")
+        return label, Said(tr("crashed"), "bad_text") if status is None else Said(
+            tr("runs, but doesn't answer"), "muted"
+        )
+    role = Said(padded(_ROLES[status["raftState"]], 15), "gold_text" if status["raftState"] == "StateLeader" else "ink")
+    term = Said(f" {tr('term {term}', term=status['term'])} ", term=status["term"])
+    return label, role, term, Said("   "), Said(tr("commit index {index:,}", index=status["commit"]), "muted")

@@ -19,6 +19,11 @@ def fit(text: str, width: int) -> str:
     return f"{set_cell_size(text, width - 1).rstrip()}…" if width > 0 else ""
 
 
+def right_aligned(text: str, width: int) -> str:
+    """Return a text with spaces before it, in at least `width` cells."""
+    return " " * (width - cell_len(text)) + text
+
+
 def wrap(text: str, width: int) -> list[str]:
     """The text in lines of at most `width`, broken at spaces where there are any."""
     if width > 0 and cell_len(text) > len(text):

@@ -5,6 +5,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Final
 
 from raftlab.core.errors import TraceError
+from raftlab.language import tr, tr_as
 from raftlab.session.following import same_place
 
 if TYPE_CHECKING:
@@ -21,7 +22,7 @@ class Follow:
     def __init__(self, screen: DebugScreen, following: Following) -> None:
         self._screen, self._following = screen, following
         self._looking = False
-        self.words = "following"
+        self.words = tr_as("files", "following")
 
     def look(self) -> None:
         """Look for news."""
@@ -38,7 +39,11 @@ class Follow:
         try:
             return self._following.look()
         except TraceError as error:
-            self.words = f"no longer following: {error}" if self._following.ours else f"following; {error}"
+            self.words = (
+                tr("no longer following: {error}", error=error)
+                if self._following.ours
+                else tr("following; {error}", error=error)
+            )
             return None
 
     def _read_beside(self) -> None:

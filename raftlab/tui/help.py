@@ -5,10 +5,13 @@ from __future__ import annotations
 from itertools import zip_longest
 from typing import TYPE_CHECKING, ClassVar, Final
 
+from rich.cells import cell_len
 from textual.binding import BindingType
 
+from raftlab.language import tr, tr_as
 from raftlab.scene.cells import BOLD
 from raftlab.scene.cells.canvas import CROWN
+from raftlab.tui.fitting import right_aligned
 from raftlab.tui.keys import bindings_of, hidden, key_words
 from raftlab.tui.modal import Modal
 from raftlab.tui.pane import Line, Said
@@ -29,15 +32,15 @@ class KeyHelp(Modal[None]):
     """The keys, by what they are for; then the signs. Any of escape, ? and q closes it."""
 
     BINDINGS: ClassVar[list[BindingType]] = [
-        hidden("question_mark,q,enter,space", "close", "close"),
-        hidden("down", "scroll(1)", "down"),
-        hidden("up", "scroll(-1)", "up"),
-        hidden("pagedown", "scroll(10)", "down"),
-        hidden("pageup", "scroll(-10)", "up"),
+        hidden("question_mark,q,enter,space", "close", tr_as("key", "close")),
+        hidden("down", "scroll(1)", tr_as("key", "down")),
+        hidden("up", "scroll(-1)", tr_as("key", "up")),
+        hidden("pagedown", "scroll(10)", tr_as("key", "down")),
+        hidden("pageup", "scroll(-10)", tr_as("key", "up")),
     ]
 
     def __init__(self, owners: Iterable[DOMNode]) -> None:
-        super().__init__("keys")
+        super().__init__(tr_as("key", "keys"))
         self._owners = list(owners)
 
     def lines(self) -> list[Line]:
@@ -57,7 +60,7 @@ class KeyHelp(Modal[None]):
                     continue
                 said.add(binding.key)
                 title = binding.group.description if binding.group is not None else ""
-                title = title or ("everywhere" if owner is self.app else "keys")
+                title = title or (tr("everywhere") if owner is self.app else tr_as("key", "keys"))
                 lines = found.setdefault(title, [(Said(title, "muted", BOLD),)])
                 lines.append((Said(f"{key_words(binding):>{_KEYS}}", "gold_text", BOLD), Said(f"   {words}")))
         return list(found.values())
@@ -69,18 +72,18 @@ class KeyHelp(Modal[None]):
 def _signs() -> list[Line]:
     """What the signs mean."""
     signs = [
-        ("n1  2", "node n1, in term 2"),
-        (CROWN, "the leader"),
-        ("×", "crashed"),
-        ("║", "paused"),
-        ("┆n4  2┆", "a node without a vote"),
-        ("3 x=5", "an entry from term 3"),
-        ("filled", "a committed entry"),
-        ("dashed", "an entry that isn't committed yet"),
-        ("● ✎ ⚑", "a breakpoint, a note, the mark"),
+        ("n1  2", tr("node n1, in term 2")),
+        (CROWN, tr("the leader")),
+        ("×", tr("crashed")),
+        ("║", tr("paused")),
+        ("┆n4  2┆", tr("a node without a vote")),
+        ("3 x=5", tr("an entry from term 3")),
+        (tr("filled"), tr("a committed entry")),
+        (tr("dashed"), tr("an entry that isn't committed yet")),
+        ("● ✎ ⚑", tr("a breakpoint, a note, the mark")),
     ]
-    rows: list[Line] = [(Said(f"{sign:>{_KEYS}}", "ink", BOLD), Said(f"   {words}")) for sign, words in signs]
-    return [(Said("signs", "muted", BOLD),), *rows]
+    rows: list[Line] = [(Said(right_aligned(sign, _KEYS), "ink", BOLD), Said(f"   {words}")) for sign, words in signs]
+    return [(Said(tr("signs"), "muted", BOLD),), *rows]
 
 
 def _side_by_side(parts: list[list[Line]]) -> list[Line]:
@@ -91,9 +94,9 @@ def _side_by_side(parts: list[list[Line]]) -> list[Line]:
     for part in parts:
         column = left if not right and len(left) + len(part) / 2 < whole / 2 else right
         column += [*([()] if column else []), *part]
-    width = max(sum(len(said.text) for said in line) for line in left) + 4
+    width = max(sum(cell_len(said.text) for said in line) for line in left) + 4
     found: list[Line] = []
     for one, other in zip_longest(left, right, fillvalue=()):
-        used = sum(len(said.text) for said in one)
+        used = sum(cell_len(said.text) for said in one)
         found.append((*one, Said(" " * (width - used)), *other) if other else one or ())
     return found

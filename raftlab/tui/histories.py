@@ -8,6 +8,7 @@ from typing import TYPE_CHECKING, ClassVar, Final
 from textual.binding import BindingType
 
 from raftlab.core.linearizability import History, Outcome, Verdict, check, partitions
+from raftlab.language import tr
 from raftlab.scene.cells import BOLD
 from raftlab.tui.fitting import wrap
 from raftlab.tui.keys import shown
@@ -36,14 +37,14 @@ def inspect(timeline: Timeline, verdicts: list[Verdict]) -> Iterator[str]:
     """
     history, at = History(), 0
     while at < len(timeline) or not timeline.complete:
-        yield f"reading the clients' requests {at / max(1, len(timeline)):.0%}"
+        yield tr("reading the clients' requests {part:.0%}", part=at / max(1, len(timeline)))
         news = timeline.events(at, at + _EACH)
         for position, event in enumerate(news, at):
             history.observe(position, event)
         at += len(news)
     keys = [operations for _, operations in partitions(history.operations())]
     for operations in keys:
-        yield f"looking for an order: {len(verdicts)} of {len(keys)} keys"
+        yield tr("looking for an order: {done} of {count} keys", done=len(verdicts), count=len(keys))
         verdicts += check(operations, STEPS, when=history.when)
     yield histories_line(verdicts, history.left_out())
 
@@ -51,10 +52,10 @@ def inspect(timeline: Timeline, verdicts: list[Verdict]) -> Iterator[str]:
 class HistoriesScreen(Modal[int]):
     """How far it has got, and what was found. Enter goes to an answer that is wrong: its position is the result."""
 
-    BINDINGS: ClassVar[list[BindingType]] = [shown("enter", "take", "go there")]
+    BINDINGS: ClassVar[list[BindingType]] = [shown("enter", "take", tr("go there"))]
 
     def __init__(self, timeline: Timeline) -> None:
-        super().__init__("the answers that clients got")
+        super().__init__(tr("the answers that clients got"))
         self.verdicts: list[Verdict] = []
         self._timeline, self._pieces, self._words = timeline, inspect(timeline, self.verdicts), ""
         self._working: Timer | None = None
@@ -89,7 +90,9 @@ class HistoriesScreen(Modal[int]):
                 ink = "bad_text" if _is_wrong(verdict) else "muted"
                 found += [(), *((Said(row, ink),) for row in wrap(verdict.words, width))]
         hint = (
-            "esc: close" if self.wrong is None else f"enter: go to the wrong answer, event {self.wrong:,} · esc: close"
+            tr("esc: close")
+            if self.wrong is None
+            else tr("enter: go to the wrong answer, event {wrong:,} · esc: close", wrong=self.wrong)
         )
         return [*found, (), (Said(hint, "muted"),)]
 

@@ -7,11 +7,14 @@ from contextlib import suppress
 from pathlib import Path
 from typing import TYPE_CHECKING, ClassVar, Final
 
+from rich.cells import cell_len
 from textual.binding import BindingType
 from textual.containers import Container, Vertical
 from textual.screen import Screen
 
 from raftlab.core.errors import RaftlabError
+from raftlab.core.widths import padded
+from raftlab.language import tr, tr_as
 from raftlab.scene.cells import BOLD
 from raftlab.scene.sheet import Sheet
 from raftlab.tui.bars import TitleLine
@@ -36,9 +39,9 @@ if TYPE_CHECKING:
 
 _WIDE: Final = 100
 """From so many columns on, the chosen lesson is described beside the list, else below it."""
-_RAFT: Final = (
-    "**Raft** lets several computers agree on the same data, even if some of them crash. "
-    "You learn it here on a small cluster that you can break."
+_RAFT: Final = tr(
+    "**Raft** lets several computers agree on the same data, even if some of them crash. You learn it "
+    "here on a small cluster that you can break."
 )
 
 
@@ -52,19 +55,19 @@ class HomeScreen(Screen[None]):
     """Lists the lessons. The cursor begins on the next lesson to do."""
 
     BINDINGS: ClassVar[list[BindingType]] = [
-        shown("enter,l", "learn", "learn", "open the lesson", display="enter"),
-        shown("w", "watch", "watch", "watch and control a cluster"),
-        shown("b", "break", "break Raft", "switch a rule off, and watch what goes wrong"),
-        shown("d", "debug", "debug log files", "step through a trace or log files"),
-        hidden("up", "move(-1)", "the lesson above"),
-        hidden("down", "move(1)", "the lesson below"),
-        hidden("pageup", "move(-8)", "8 lessons up"),
-        hidden("pagedown", "move(8)", "8 lessons down"),
-        hidden("home", "move(-99)", "the first lesson"),
-        hidden("end", "move(99)", "the last lesson"),
-        hidden("0", "digit(0)", "choose a lesson by its number", display="0-9"),
+        shown("enter,l", "learn", tr_as("key", "learn"), tr("open the lesson"), display="enter"),
+        shown("w", "watch", tr_as("key", "watch"), tr("watch and control a cluster")),
+        shown("b", "break", tr("break Raft"), tr("switch a rule off, and watch what goes wrong")),
+        shown("d", "debug", tr("debug log files"), tr("step through a trace or log files")),
+        hidden("up", "move(-1)", tr("the lesson above")),
+        hidden("down", "move(1)", tr("the lesson below")),
+        hidden("pageup", "move(-8)", tr("8 lessons up")),
+        hidden("pagedown", "move(8)", tr("8 lessons down")),
+        hidden("home", "move(-99)", tr("the first lesson")),
+        hidden("end", "move(99)", tr("the last lesson")),
+        hidden("0", "digit(0)", tr("choose a lesson by its number"), display="0-9"),
         *(hidden(f"{number}", f"digit({number})") for number in range(1, 10)),
-        shown("q", "app.go_back", "quit", "leave"),
+        shown("q", "app.go_back", tr_as("key", "quit"), tr_as("key", "leave")),
     ]
 
     def __init__(self) -> None:
@@ -113,8 +116,8 @@ class HomeScreen(Screen[None]):
             self._soon = self.set_timer(0.12, self.show_cluster)  # later, so that a held key stays fast
         self.call_after_refresh(self._show_lines)
         done = sum(self._progress.lesson(lesson.name).done for lesson in self._lessons)
-        words = f"{done} of {len(self._lessons)} lessons done"
-        self.query_one("#title", TitleLine).show("learn Raft", "", words, self._progress.notice)
+        words = tr("{done} of {count} lessons done", done=done, count=len(self._lessons))
+        self.query_one("#title", TitleLine).show(tr("learn Raft"), "", words, self._progress.notice)
         self.query_one("#keys", KeyLine).redraw()
 
     def _show_lines(self) -> None:
@@ -140,9 +143,9 @@ class HomeScreen(Screen[None]):
                 style = BOLD | REVERSE if lesson is self._lessons[self._current] else 0
                 ink = "ink" if style or record.steps or record.done else "muted"
                 state = lesson.progress(record)
-                room = max(1, width - len(state) - 7)
+                room = max(1, width - cell_len(state) - 7)
                 entry = Said(f"{edge}{lesson.number:>2}{edge}", ink, style, term if record.done else 0)
-                lines.append((entry, Said(f" {fit(lesson.title, room):<{room}} {state} ", ink, style)))
+                lines.append((entry, Said(f" {padded(fit(lesson.title, room), room)} {state} ", ink, style)))
                 self._rows.append(lesson.number - 1)
         return lines
 
@@ -151,9 +154,9 @@ class HomeScreen(Screen[None]):
         if not self._lessons:
             return []
         lesson = self._lessons[self._current]
-        state = lesson.progress(self._progress.lesson(lesson.name)) or f"{lesson.minutes} minutes"
+        state = lesson.progress(self._progress.lesson(lesson.name)) or tr("{minutes} minutes", minutes=lesson.minutes)
         lines: list[Line] = [
-            (Said(join([f"Lesson {lesson.number}: {lesson.title}", state]), "muted"),),
+            (Said(join([tr("Lesson {number}: {title}", number=lesson.number, title=lesson.title), state]), "muted"),),
             (Said(lesson.problem or lesson.summary, "bad_text" if lesson.problem else "ink", BOLD),),
         ]
         if self.size.width < _WIDE:
@@ -210,8 +213,8 @@ class HomeScreen(Screen[None]):
         """Choose a scenario to watch."""
         from raftlab.session.opening import shipped_scenarios
 
-        options = [Option(it.name, it.title, it.teaches, group=it.topic) for it in shipped_scenarios()]
-        Chooser("What do you want to watch?", options).ask(self, self._watch)
+        options = [Option(it.name, tr(it.title), tr(it.teaches), group=tr(it.topic)) for it in shipped_scenarios()]
+        Chooser(tr("What do you want to watch?"), options).ask(self, self._watch)
 
     def _watch(self, name: str) -> None:
         from raftlab.session import open_scenario
@@ -232,14 +235,17 @@ class HomeScreen(Screen[None]):
         if not recent:
             self._ask_for_path()
             return
-        options = [Option("", "other files …"), *(Option("\n".join(paths), recent_words(paths)) for paths in recent)]
-        Chooser("Which files do you want to debug?", options, 1).ask(
+        options = [
+            Option("", tr("other files …")),
+            *(Option("\n".join(paths), recent_words(paths)) for paths in recent),
+        ]
+        Chooser(tr("Which files do you want to debug?"), options, 1).ask(
             self, lambda joined: self._debug(joined.split("\n")) if joined else self._ask_for_path()
         )
 
     def _ask_for_path(self) -> None:
-        hint = "a trace of raftlab, or the log files of all nodes with spaces between them. * and ~ work, too"
-        Prompt("files", hint=hint, check=_paths_of).ask(self, lambda text: self._debug(_paths_of(text)))
+        hint = tr("a trace of raftlab, or the log files of all nodes with spaces between them. * and ~ work, too")
+        Prompt(tr("files"), hint=hint, check=_paths_of).ask(self, lambda text: self._debug(_paths_of(text)))
 
     def _debug(self, paths: list[str]) -> None:
         from raftlab.session import open_traces
@@ -266,11 +272,11 @@ def _paths_of(text: str) -> list[str]:
     try:
         words = shlex.split(text)
     except ValueError as error:
-        raise RaftlabError(f"{text!r} can't be read: {error}") from None
+        raise RaftlabError(tr("{text!r} can't be read: {error}", text=text, error=error)) from None
     found: list[str] = []
     for word in words:
         paths = sorted(glob.glob(os.path.expanduser(word)))
         if not paths:
-            raise RaftlabError(f"there is no file {word!r}")
+            raise RaftlabError(tr("there is no file {word!r}", word=word))
         found.extend(paths)
     return found

@@ -5,6 +5,7 @@ from __future__ import annotations
 from dataclasses import replace
 from typing import TYPE_CHECKING, Final
 
+from rich.cells import cell_len
 from textual.binding import Binding
 
 from raftlab.scene.cells import BOLD
@@ -109,29 +110,30 @@ class KeyLine(Cells):
         ]
         last = [hint for hint in hints if hint[0] in _ALWAYS]
         rest = [hint for hint in hints if hint[0] not in _ALWAYS]
-        reserve = sum(len(key) + len(word) + 4 for key, word, _ in last)
+        reserve = sum(cell_len(key) + cell_len(word) + 4 for key, word, _ in last)
         # The message matters more than the keys: `?` lists them, too.
         busy = fit(self._busy, width - reserve - 2)
-        room = width - (len(busy) + 2 if busy else 0)
+        room = width - (cell_len(busy) + 2 if busy else 0)
         fitting = _fitting(rest, room - reserve - 1)
-        if ("h", "hint", "do('hint')") in rest[len(fitting) :]:
-            last[0] = ("h", "hint", "do('hint')")  # In a hard task, a learner needs `h` more than `q`.
+        for hint in rest[len(fitting) :]:
+            if hint[2] == "do('hint')":
+                last[0] = hint  # In a hard task, a learner needs `h` more than `q`.
         x = 1
         for key, word, action in [*fitting, *last]:
             canvas.text(x, 0, key, theme.ink, "", BOLD)
-            canvas.text(x + len(key) + 1, 0, word, theme.muted)
-            end = x + len(key) + 1 + len(word)
+            canvas.text(x + cell_len(key) + 1, 0, word, theme.muted)
+            end = x + cell_len(key) + 1 + cell_len(word)
             self._left.append((action, x, end))
             x = end + 3
         if busy:
-            canvas.text(width - len(busy) - 1, 0, busy, theme.muted)
+            canvas.text(width - cell_len(busy) - 1, 0, busy, theme.muted)
         return canvas
 
 
 def _fitting(hints: list[tuple[str, str, str]], room: int) -> list[tuple[str, str, str]]:
     found, used = [], 1
     for hint in hints:
-        used += len(hint[0]) + len(hint[1]) + 4
+        used += cell_len(hint[0]) + cell_len(hint[1]) + 4
         if used > room:
             break
         found.append(hint)

@@ -9,6 +9,7 @@ from textual.containers import Container, Vertical
 from textual.content import Content
 
 from raftlab.core.errors import RaftlabError
+from raftlab.language import tr, tr_as
 from raftlab.scene.sheet import Sheet
 from raftlab.session.deeds import DEEDS, WITH_KEY
 from raftlab.session.lesson_controls import LessonControls
@@ -57,26 +58,26 @@ class LearnScreen(Acting):
     """One lesson."""
 
     BINDINGS: ClassVar[list[BindingType]] = [
-        shown("enter", "do('enter')", "go on"),
-        shown("up,down", "choice(1)", "choose", "choose an answer, or scroll the text", display="↑↓"),
+        shown("enter", "do('enter')", tr("go on")),
+        shown("up,down", "choice(1)", tr_as("key", "choose"), tr("choose an answer, or scroll the text"), display="↑↓"),
         hidden("up", "choice(-1)"),
         *Acting.BINDINGS,
-        shown("space", "do('space')", "play", "pause, or let time run"),
-        shown("h", "do('hint')", "hint", "get a hint"),
-        shown("e", "report", "report", "after an exam: write a report for your teacher"),
-        shown("g", "game", "game", "find out which rule is off"),
-        shown("d", "demo", "real etcd", "see a demonstration on a real etcd"),
-        shown("tab", "tab", "other picture", "show the other cluster, or switch between text and picture"),
-        shown("t", "do('reset')", "try again", "start this step again"),
-        shown("b", "do('back')", "back", "go back to the step before"),
-        hidden("n", "do('next')", "go to the next step, without waiting for the picture"),
-        hidden("s", "do('solve')", "show the solution"),
-        hidden("pageup", "scroll(-5)", "scroll the text up"),
-        hidden("pagedown", "scroll(5)", "scroll the text down"),
-        hidden("1", "digit(1)", "choose an answer, or type a number", display="0-9"),
+        shown("space", "do('space')", tr_as("key", "play"), tr("pause, or let time run")),
+        shown("h", "do('hint')", tr_as("key", "hint"), tr("get a hint")),
+        shown("e", "report", tr_as("key", "report"), tr("after an exam: write a report for your teacher")),
+        shown("g", "game", tr_as("key", "game"), tr("find out which rule is off")),
+        shown("d", "demo", tr("real etcd"), tr("see a demonstration on a real etcd")),
+        shown("tab", "tab", tr("other picture"), tr("show the other cluster, or switch between text and picture")),
+        shown("t", "do('reset')", tr("try again"), tr("start this step again")),
+        shown("b", "do('back')", tr_as("key", "back"), tr("go back to the step before")),
+        hidden("n", "do('next')", tr("go to the next step, without waiting for the picture")),
+        hidden("s", "do('solve')", tr("show the solution")),
+        hidden("pageup", "scroll(-5)", tr("scroll the text up")),
+        hidden("pagedown", "scroll(5)", tr("scroll the text down")),
+        hidden("1", "digit(1)", tr("choose an answer, or type a number"), display="0-9"),
         *(hidden(f"{number}", f"digit({number})") for number in (0, *range(2, 10))),
-        hidden("backspace", "erase", "delete the last digit"),
-        shown("q", "quit", "quit", "go back, or leave. raftlab keeps your progress"),
+        hidden("backspace", "erase", tr("delete the last digit")),
+        shown("q", "quit", tr_as("key", "quit"), tr("go back, or leave. raftlab keeps your progress")),
     ]
 
     def __init__(self, play: LessonPlay) -> None:
@@ -135,7 +136,7 @@ class LearnScreen(Acting):
         self.query_one(TitleLine).show(
             self.play.words.title,
             "",
-            f"step {self.play.index + 1} of {self.play.steps}  {marks}",
+            tr("step {number} of {count}", number=self.play.index + 1, count=self.play.steps) + f"  {marks}",
             self.play.progress.notice,
             self.play.label,
         )
@@ -165,7 +166,7 @@ class LearnScreen(Acting):
             # The newest lines must be seen: the reply from its beginning, or else the question.
             pane.top = 0 if not with_picture else max(0, min(needed - room, before if reply else needed))
             self._moved = False
-        way = [] if with_picture else [(), *prose("Press `tab` to see the picture.", "muted")]
+        way = [] if with_picture else [(), *prose(tr("Press `tab` to see the picture."), "muted")]
         pane.show_lines(step + reply + way)
 
     def _tables(self) -> Sheet:
@@ -199,7 +200,7 @@ class LearnScreen(Acting):
             view.display = self._with_picture and name in pictures and (both or name == self._front)
             if name in pictures:
                 title = self.play.words.clusters[pictures[name]].replace("`", "")
-                title += "" if both else " (tab: the other picture)"
+                title = title if both else tr("{title} (tab: the other picture)", title=title)
                 view.border_title = Content(f"{'▸ ' if name == focus else ''}{title}")
             view.set_class(len(pictures) > 1, "one-of-two")
         self._show_scenes()
@@ -267,7 +268,7 @@ class LearnScreen(Acting):
             play = LessonPlay(*open_lesson(str(old.lesson.folder)), old.progress, old.step.id)
             self.controls = LessonControls(play, self._enter_step, self._end)
             self._enter_step()
-            self.controls.said = "\n\n".join(play.problems) or "raftlab has loaded your change."
+            self.controls.said = "\n\n".join(play.problems) or tr("raftlab has loaded your change.")
         except RaftlabError as error:
             self.controls.said = str(error).replace("\n", "\n\n")
         self._changed()
@@ -284,15 +285,18 @@ class LearnScreen(Acting):
         self.app.push_screen(RoomScreen(Room("game")))
 
     def action_report(self) -> None:
-        Prompt("Your name for the report:", empty=True).ask(self, self._write_report)
+        Prompt(tr("Your name for the report:"), empty=True).ask(self, self._write_report)
 
     def _write_report(self, name: str) -> None:
         try:
             path = free_path()
             write_report(path, self.play.progress, name, [(self.play.lesson, self.play.words)])
-            self.controls.said = f"Your report is `{path.name}`, in the folder where you started raftlab."
+            self.controls.said = tr("Your report is `{name}`, in the folder where you started raftlab.", name=path.name)
         except OSError as error:
-            self.controls.said = f"raftlab can't write here: {error.strerror}. Use `raftlab progress report FILE.html`."
+            self.controls.said = tr(
+                "raftlab can't write here: {strerror}. Use `raftlab progress report FILE.html`.",
+                strerror=error.strerror,
+            )
         except RaftlabError as error:
             self.controls.said = str(error)
         self._changed()
@@ -414,23 +418,25 @@ class LearnScreen(Acting):
         if action == "more" and len(words := play.allowed.intersection(_WORDS[action])) == 1:
             return next(deed.label for deed in DEEDS.values() if deed.word in words)
         if action == "deed('set')" and len(play.step.parameters) == 1:
-            return f"set {play.step.parameters[0]}"
+            return tr("set {parameter}", parameter=play.step.parameters[0])
         if action == "tab":
             return "" if len(self._pictures()) > 1 and self._with_picture and not self.beside else None
         if action.startswith("choice"):
             return "" if self.controls.asks and play.choices and "down" not in self.controls.board_keys() else None
         if action == "do('space')":
-            return "stop" if self.show.moving else "go on" if self.show.telling or play.kind == "watch" else "wait"
+            if self.show.moving:
+                return tr_as("key", "stop")
+            return tr("go on") if self.show.telling or play.kind == "watch" else tr_as("key", "wait")
         if action == "do('reset')" and self.controls.has_failed:
             return None
         if action == "do('hint')" and play.passed:
-            return "free hint"
+            return tr("free hint")
         if (
             action == "do('enter')"
             and self.controls.asks
             and play.step.type_key(self.controls.typed, " ").endswith(" ")
         ):
-            return "next number"
+            return tr("next number")
         return self.controls.enter_words if action == "do('enter')" else ""
 
     def action_tab(self) -> None:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any, ClassVar, Generic, TypeVar
 
+from rich.cells import cell_len
 from textual.app import ComposeResult
 from textual.await_complete import AwaitComplete
 from textual.binding import BindingType
@@ -11,6 +12,7 @@ from textual.containers import Vertical
 from textual.events import Event, InputEvent
 from textual.screen import ModalScreen, Screen
 
+from raftlab.language import tr_as
 from raftlab.tui.keys import shown
 from raftlab.tui.pane import Line, Pane
 
@@ -26,7 +28,7 @@ class Window(ModalScreen[Result | None], Generic[Result]):
     Somebody may press a key twice before the window is gone. The second key would close the screen below it.
     """
 
-    BINDINGS: ClassVar[list[BindingType]] = [shown("escape", "close", "close", display="esc")]
+    BINDINGS: ClassVar[list[BindingType]] = [shown("escape", "close", tr_as("key", "close"), display="esc")]
 
     async def on_event(self, event: Event) -> None:
         """Handle an event; drop keys and clicks that come after the window has closed."""
@@ -76,7 +78,7 @@ class Modal(Window[Result]):
     def refresh_lines(self) -> None:
         """Show the lines as they are now; the box is as high as they need, within the screen."""
         lines, pane = self.lines(), self.pane
-        widest = max((sum(len(said.text) for said in line) for line in lines), default=0)
+        widest = max((sum(cell_len(said.text) for said in line) for line in lines), default=0)
         pane.styles.width = max(40, min(widest + 2, self.app.size.width - 8))
         pane.styles.height = max(1, min(len(lines), self.app.size.height - 6))
         pane.show_lines(lines)

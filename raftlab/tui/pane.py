@@ -5,7 +5,9 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from msgspec import Struct
+from rich.cells import cell_len
 
+from raftlab.language import tr
 from raftlab.scene.cells.palette import hue
 from raftlab.tui.cells import Cells
 from raftlab.tui.fitting import fit, wrap
@@ -68,7 +70,7 @@ class Pane(Cells):
                 canvas.text(x, y, text, getattr(theme, said.ink), "", said.attributes)
                 if said.term:
                     canvas.text(x, y, text, self.palette.on_fills[hue(said.term)], self.palette.fills[hue(said.term)])
-                x += len(text)
+                x += cell_len(text)
                 if text != said.text:
                     break  # what follows has no room either
         below = len(rows) - self.top - height
@@ -84,7 +86,8 @@ class Pane(Cells):
             return [line]
         said = line[0]
         inset = " " * (len(said.text) - len(said.text.lstrip(" ")))
-        first, *rest = wrap(said.text, room) if len(said.text) <= room else wrap(said.text, max(8, room - len(inset)))
+        fits = cell_len(said.text) <= room
+        first, *rest = wrap(said.text, room) if fits else wrap(said.text, max(8, room - len(inset)))
         return [
             (Said(first, said.ink, said.attributes),),
             *((Said(inset + more, said.ink, said.attributes),) for more in rest),
@@ -92,7 +95,7 @@ class Pane(Cells):
 
     def _mark(self, canvas: Canvas, y: int, row: Line, arrow: str, hidden: int) -> None:
         """Say how many rows are hidden. If that would cover words, show only the arrow."""
-        theme, text = self.word_colours, f" {arrow} {hidden} more "
-        if self._margin + len("".join(said.text for said in row).rstrip(" ─") + text) > canvas.width:
+        theme, text = self.word_colours, f" {tr('{arrow} {hidden} more', arrow=arrow, hidden=hidden)} "
+        if self._margin + cell_len("".join(said.text for said in row).rstrip(" ─") + text) > canvas.width:
             text = arrow
-        canvas.text(max(0, canvas.width - len(text)), y, text, theme.ground, theme.muted)
+        canvas.text(max(0, canvas.width - cell_len(text)), y, text, theme.ground, theme.muted)

@@ -5,6 +5,8 @@ from __future__ import annotations
 from time import monotonic
 from typing import TYPE_CHECKING, Final
 
+from raftlab.language import tr
+
 if TYPE_CHECKING:
     from collections.abc import Callable
 
@@ -72,7 +74,9 @@ class Playing(Clock):
     def words(self) -> str:
         """The speed, such as "plays at 1/4 of the speed"."""
         speed = self._session.speed
-        return f"plays at {f'{speed:g} times' if speed >= 1 else f'1/{round(1 / speed)} of'} the speed"
+        if speed >= 1:
+            return tr("plays at {speed:g} times the speed", speed=speed)
+        return tr("plays at 1/{factor} of the speed", factor=round(1 / speed))
 
     def advance(self, elapsed_us: int) -> None:
         """Let so much of the user's time pass."""

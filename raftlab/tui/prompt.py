@@ -15,11 +15,14 @@ from textual.suggester import Suggester
 from textual.widgets import Input, Label
 
 from raftlab.core.errors import RaftlabError
+from raftlab.language import tr
 from raftlab.tui.keys import hidden
 from raftlab.tui.modal import Window
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping, Sequence
+
+_HINT = tr("enter: done · esc: close")
 
 
 class Prompt(Window[str]):
@@ -35,10 +38,10 @@ class Prompt(Window[str]):
         select: whether the value is selected, so that typing replaces it.
     """
 
-    BINDINGS: ClassVar[list[BindingType]] = [hidden("tab", "complete", "use the first suggested word")]
+    BINDINGS: ClassVar[list[BindingType]] = [hidden("tab", "complete", tr("use the first suggested word"))]
 
     def __init__(
-        self, label: str, *, value: str = "", hint: str = "enter: done · esc: close",
+        self, label: str, *, value: str = "", hint: str = _HINT,
         check: Callable[[str], object] | None = None, following: Mapping[str, Sequence[str]] | None = None,
         empty: bool = False, select: bool = True,
     ) -> None:  # fmt: skip
@@ -62,7 +65,8 @@ class Prompt(Window[str]):
         """Offer the words that can follow."""
         offered = offers(event.value, self._following) if event.value.strip() else []
         self._words.remove_class("bad")
-        self._words.update(f"tab: {'  '.join(offered[:12])}{'  …' * (len(offered) > 12)}" if offered else self._hint)
+        words = "  ".join(offered[:12]) + "  …" * (len(offered) > 12)
+        self._words.update("tab: " + words if offered else self._hint)
 
     def action_complete(self) -> None:
         field = self._field

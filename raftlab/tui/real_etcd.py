@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Final
 
+from raftlab.language import tr
 from raftlab.session import Lane, Opened, Session
 from raftlab.session.drafts import Membership
 from raftlab.session.following import Following
@@ -35,18 +36,20 @@ class RealEtcdScreen(WatchScreen):
     player: RealPlayer
 
     def __init__(self, live: LiveEtcd) -> None:
-        super().__init__(RealPlayer(live), "real etcd")
+        super().__init__(RealPlayer(live), tr("real etcd"))
 
     def on_mount(self) -> None:
         self.set_interval(0.5, self.update_views)
 
     def update_views(self) -> None:
         if self.is_mounted and self.children:
-            note = "live" if self.player.shows_now else "slow replay (End: live)"
+            note = tr("live") if self.player.shows_now else tr("slow replay (End: live)")
             live = self.player.live
             leader = live.timeline.state(len(live.timeline) - 1).leader()
             node = live.cluster.nodes.get(leader.name) if leader else None
-            self.query_one(TitleLine).show(f"real etcd at {node.endpoint.url}" if node else self._title, "", note)
+            self.query_one(TitleLine).show(
+                tr("real etcd at {url}", url=node.endpoint.url) if node else self._title, "", note
+            )
             self.query_one(SceneView).follow()
             self.query_one(KeyLine).redraw()
             while self.player.live.refusals:

@@ -4,10 +4,13 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, ClassVar, Final
 
+from rich.cells import cell_len
 from textual.binding import Binding, BindingType
 from textual.containers import Container
 
 from raftlab.core.errors import CommandError
+from raftlab.core.widths import padded
+from raftlab.language import tr, tr_as
 from raftlab.scene.cells import BOLD
 from raftlab.session.room import Offer, Panel, Room
 from raftlab.session.room.game import ALLOWED
@@ -30,6 +33,7 @@ if TYPE_CHECKING:
 _WIDE: Final = 124
 _KEYS: Final = {"left": "←", "escape": "esc"}
 _ACTIONS: Final = ("crash", "restart", "propose", "cut", "heal", "more")
+_ON, _OFF = tr_as("switch", "on"), tr_as("switch", "off")
 _BLUE, _ORANGE, _GREEN = 1, 2, 3
 """The terms that have these colours."""
 
@@ -38,17 +42,17 @@ class RoomScreen(Acting):
     """Words and keys, beside or below the options, the bars or the cluster."""
 
     BINDINGS: ClassVar[list[BindingType]] = [
-        hidden("up", "move(-1)", "the line above"),
-        hidden("down", "move(1)", "the line below"),
-        hidden("enter", "press('enter')", "choose, or go on"),
-        hidden("right,space", "next", "play the next step"),
-        hidden("left", "press('left')", "go to the previous step"),
-        hidden("escape", "press('escape')", "go back to the list"),
+        hidden("up", "move(-1)", tr("the line above")),
+        hidden("down", "move(1)", tr("the line below")),
+        hidden("enter", "press('enter')", tr("choose, or go on")),
+        hidden("right,space", "next", tr("play the next step")),
+        hidden("left", "press('left')", tr("go to the previous step")),
+        hidden("escape", "press('escape')", tr("go back to the list")),
         *(hidden(key, f"press('{key}')") for key in "1234567ghnuL"),
-        shown("e", "deed('timer')", "election", "start an election on a node"),
+        shown("e", "deed('timer')", tr_as("key", "election"), tr("start an election on a node")),
         *(it for it in Acting.BINDINGS if isinstance(it, Binding) and it.action in ("propose", "cut", "heal", "crash")),
-        shown("m", "deed('read')", "read", "read a key"),
-        shown("q", "app.go_back", "quit", "go back, or leave"),
+        shown("m", "deed('read')", tr_as("key", "read"), tr("read a key")),
+        shown("q", "app.go_back", tr_as("key", "quit"), tr("go back, or leave")),
     ]
 
     def __init__(self, room: Room) -> None:
@@ -91,7 +95,7 @@ class RoomScreen(Acting):
             self._picture.show(panel.player.scene())
         else:
             self._list.show_lines(self._options(panel, width, height) if panel.options else _bars(panel, width, height))
-        self.query_one(TitleLine).show("Break Raft", panel.title if self.room.name else "")
+        self.query_one(TitleLine).show(tr("Break Raft"), panel.title if self.room.name else "")
         self.query_one(KeyLine).redraw()
         self._clock.follow()
 
@@ -106,13 +110,13 @@ class RoomScreen(Acting):
             if room > 2:
                 lines.append(())
             style = BOLD | REVERSE if place == cursor else BOLD
-            mark = Said(" on  ", term=_GREEN) if it.look == "switch" else Said(f"{it.key or '•':^5}", "ink", style)
-            label = Said(f" {it.label}".ljust(width - 6 - len(it.badge)), "ink", style)
+            mark = Said(f" {_ON}  ", term=_GREEN) if it.look == "switch" else Said(f"{it.key or '•':^5}", "ink", style)
+            label = Said(padded(f" {it.label}", width - 6 - cell_len(it.badge)), "ink", style)
             ink = "ink" if place == cursor else "bad_text" if it.look == "bad" else "muted"
             self._rows[len(lines)] = place
             lines.append((mark, label, Said(f"{it.badge} ", ink, style & REVERSE)))
             if it.note and (room > 1 or place == cursor):
-                lines.append((Said(" " * min(6, width - len(it.note))), *prose(it.note, "muted")[0]))
+                lines.append((Said(" " * min(6, width - cell_len(it.note))), *prose(it.note, "muted")[0]))
             if place == cursor:
                 self._list.top = max(0, min(max(self._list.top, len(lines) + 1 - height), len(lines) - 4))
         return lines
@@ -121,7 +125,10 @@ class RoomScreen(Acting):
 
     def changing_keys(self) -> list[Binding]:
         """Return the keys of a list, for the last line."""
-        keys = [shown("down", "move(1)", "move", display="↑↓"), shown("enter", "press('enter')", "choose")]
+        keys = [
+            shown("down", "move(1)", tr_as("key", "move"), display="↑↓"),
+            shown("enter", "press('enter')", tr_as("key", "choose")),
+        ]
         return keys if self.room.panel().options else []
 
     def check_action(self, action: str, parameters: tuple[object, ...]) -> bool:
@@ -188,7 +195,7 @@ def _words(panel: Panel, *, is_wide: bool) -> list[Line]:
     lines: list[Line] = [(Said(panel.title, "ink", BOLD),), ()] if is_wide else []
     if panel.switch:
         sentence, is_on = panel.switch
-        state = Said(" on " if is_on else " off ", "ink" if is_on else "bad_text", BOLD | REVERSE)
+        state = Said(f" {_ON if is_on else _OFF} ", "ink" if is_on else "bad_text", BOLD | REVERSE)
         lines += [(Said(""), state, Said(f" {sentence}")), ()]
     for text in filter(None, (panel.text, panel.news)):
         lines += [*prose(text), ()]
@@ -203,7 +210,10 @@ def _words(panel: Panel, *, is_wide: bool) -> list[Line]:
         return (
             lines
             + others
-            + ([(), *prose("You can also act on your own, with the keys in the last line.", "muted")] * panel.can_act)
+            + (
+                [(), *prose(tr("You can also act on your own, with the keys in the last line."), "muted")]
+                * panel.can_act
+            )
         )
     return [line for line in (*lines, tuple(said for it in others for said in it)) if line]
 
@@ -214,5 +224,5 @@ def _bars(panel: Panel, width: int, height: int) -> list[Line]:
     for label, count in bars:
         bar = Said("·" * (1 + (width - 20) * count // most), term=_ORANGE if label == bars[-1][0] else _BLUE)
         lines += [()] * (2 * len(bars) < height)
-        lines.append((Said(f"{label:<9}", "muted"), bar, Said(f" {count:,}")))
+        lines.append((Said(padded(label, 9), "muted"), bar, Said(f" {count:,}")))
     return lines

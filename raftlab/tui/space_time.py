@@ -6,8 +6,11 @@ from __future__ import annotations
 from bisect import bisect_right
 from typing import TYPE_CHECKING, Final
 
+from rich.cells import cell_len
+
 from raftlab.core.errors import TraceError
-from raftlab.session.clock import short_time
+from raftlab.language import tr, tr_count
+from raftlab.session.clock import row_time, short_time
 from raftlab.tui.cells import Cells
 from raftlab.tui.fitting import top_with
 from raftlab.tui.space_time_art import Diagram, Plan, Words
@@ -153,17 +156,18 @@ class SpaceTime(Cells):
         theme = self.word_colours
         canvas, width = self.blank(theme.ground), self.size.width
         if self._timeline is None or self._state is None or self._window is None or not self._rows:
-            canvas.text(1, 0, "nothing has happened yet", theme.muted)
+            canvas.text(1, 0, tr("nothing has happened yet"), theme.muted)
             return canvas
         seen = self._rows[self.top : self.top + self._height]
         first, last = seen[0].moment.first, seen[-1].moment.first
         around = [row.moment for row in self._between(min(first, self._position), max(last, self._position))]
         hidden, times = self._hidden(seen), self._times(seen, width)
+        note = tr_count("{count:,} routine event hidden", "{count:,} routine events hidden", hidden)
         return Diagram(
             canvas, theme, self.app.no_color, self._plan(width, seen, times), self._rows, self._arrows,
             relations(around, self._position) if around else {}, self._position, self.top, times,
             states_of(self._state), self._window.before, self._words,
-            f"{hidden:,} routine event{'s' * (hidden != 1)} hidden" if hidden else "",
+            note if hidden else "",
         ).draw()  # fmt: skip
 
     def _times(self, seen: list[Row], width: int) -> list[str]:
@@ -179,7 +183,7 @@ class SpaceTime(Cells):
     def _plan(self, width: int, seen: list[Row], times: list[str]) -> Plan:
         """Which lanes fit, and where all stands."""
         assert self._timeline is not None
-        time_width = max([len(said) for said in times] or [0])
+        time_width = max([cell_len(said) for said in times] or [0])
         left = 2 + time_width + 1
         space = width - left
         here = self._timeline.event(self._position) if self._position >= 0 else None
@@ -201,7 +205,4 @@ def _row_at(rows: list[Row], position: int) -> int:
 
 def _stamp(at_us: int, unit: str, width: int) -> str:
     """A time as short as the pane is narrow."""
-    said = short_time(at_us, unit)
-    if width >= 64:
-        return said
-    return said[3:] if unit == "clock" else said.removeprefix("step ").removesuffix(" s")
+    return short_time(at_us, unit) if width >= 64 else row_time(at_us, unit)

@@ -14,10 +14,12 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING, Final
 
 from msgspec import Struct
+from rich.cells import cell_len
 
 from raftlab.core import events as e
 from raftlab.core.events import ALARM, TURN
 from raftlab.core.log import UNKNOWN
+from raftlab.language import tr
 from raftlab.scene.cells import BOLD
 from raftlab.scene.colours import mix, term_colour, text_on_term
 from raftlab.tui.cells import DIM, REVERSE
@@ -44,8 +46,8 @@ RELATION_SIGNS: Final = {
     Relation.CONCURRENT: "∥",
 }  # fmt: skip
 LEGEND: Final = (
-    "▸ here", "▲ cause", "▼ consequence", "∥ concurrent", "△▽ before, after", "✕ lost", "┃ leads", "╎ candidate",
-    "· down", "? other end unknown",
+    tr("▸ here"), tr("▲ cause"), tr("▼ consequence"), tr("∥ concurrent"), tr("△▽ before, after"), tr("✕ lost"),
+    tr("┃ leads"), tr("╎ candidate"), tr("· down"), tr("? other end unknown"),
 )  # fmt: skip
 """What the signs mean, the most needed first."""
 
@@ -147,23 +149,23 @@ class Diagram:
     def paint_names(self) -> None:
         canvas, theme, plan = self.canvas, self.theme, self.plan
         canvas.text(0, 0, " " * canvas.width, theme.muted, theme.panel)
-        canvas.text(2, 0, fit("time", plan.time_width), theme.muted, theme.panel)
+        canvas.text(2, 0, fit(tr("time"), plan.time_width), theme.muted, theme.panel)
         for name, x in plan.columns.items():
             state = self.now.get(name, ABSENT)
             glyph = GLYPHS[state.look] if name in self.now else " "
             said = f"{glyph} {name}"
             canvas.text(x, 0, fit(said, plan.room + 1), theme.ink, theme.panel, BOLD)
-            if state.term is not None and len(said) + len(str(state.term)) + 3 <= plan.room + 1:
-                self.chip(x + len(said) + 1, 0, state.term)
+            if state.term is not None and cell_len(said) + len(str(state.term)) + 3 <= plan.room + 1:
+                self.chip(x + cell_len(said) + 1, 0, state.term)
         if plan.sentences:
-            canvas.text(plan.sentences, 0, "what happens", theme.muted, theme.panel)
+            canvas.text(plan.sentences, 0, tr("what happens"), theme.muted, theme.panel)
 
     def chip(self, x: int, y: int, term: int) -> int:
         """A term as a small plate in its colour; how wide it is."""
         said = f"[{term}]" if self.mono else str(term)
         colour = term_colour(term)
         self.canvas.text(x, y, said, text_on_term(term), colour, BOLD)
-        return len(said)
+        return cell_len(said)
 
     def paint_ground(self) -> None:
         """The cursor's row stands out."""
@@ -180,10 +182,10 @@ class Diagram:
         parts = [*([not_shown(plan.missing)] if plan.missing else []), *([self.note] if self.note else [])]
         x = 0
         for number, part in enumerate([*parts, *LEGEND]):
-            if x + len(part) + 2 > canvas.width and x:
+            if x + cell_len(part) + 2 > canvas.width and x:
                 break
             canvas.text(x, y, f" {fit(part, canvas.width - 2)} ", theme.ink if number < len(parts) else theme.muted)
-            x += len(part) + 2
+            x += cell_len(part) + 2
 
     # -- lanes and arrows --------------------------------------------------------------------------------------------
 
@@ -314,7 +316,7 @@ class Diagram:
             at, left = self.words_at(place)
             chip = 0 if term is None else len(str(term)) + 1 + 2 * self.mono
             said = words_that_fit(self.words(moment).few, left - chip)
-            self.places.written[place] = range(self.plan.columns[moment.lane] - 1, at + chip + len(said) + 1)
+            self.places.written[place] = range(self.plan.columns[moment.lane] - 1, at + chip + cell_len(said) + 1)
 
     def words_at(self, place: int) -> tuple[int, int]:
         """Where the words beside a mark begin, and how much room they have."""
@@ -350,7 +352,7 @@ class Diagram:
         for x in set(range(first, last + self.plan.room)) - set(columns):
             self.put(x, y, "┄", theme.line)
         known = self.words(row.moment)
-        words = ", ".join(known.few) or known.sentence.rstrip(".")
+        words = ", ".join(known.few) or known.sentence.rstrip(".。")
         ink = theme.bad_text if known.level >= ALARM else theme.ink
         self.canvas.text(first + 2, y, f" {fit(words, last - first + self.plan.room - 5)} ", ink, "", extra | BOLD)
 
@@ -360,16 +362,16 @@ class Diagram:
             if row not in self.visible:
                 continue
             # Painted once more: a loss is never hidden by what else happens then.
-            self.put(x, self.y(row), "✕", self.theme.bad_text, BOLD | self.faint(row > self.now_row))
+            self.canvas.text(x, self.y(row), "✕", self.theme.bad_text, "", BOLD | self.faint(row > self.now_row))
             letters = [cell[0] for cell in self.canvas.rows[self.y(row)]]
             free = next((at for at in range(x + 1, len(letters)) if not is_line(letters[at])), len(letters))
-            if free - x - 2 >= min(6, len(label)):
+            if free - x - 2 >= min(6, cell_len(label)):
                 self.write(x + 1, self.y(row), f" {label}", free - x - 2, self.theme.muted)
 
     def write(self, x: int, y: int, text: str, room: int, ink: str, attributes: int = 0) -> None:
         """Words among lines: a blank keeps them apart from a line that goes on behind them."""
         said = fit(text, room)
-        after = self.canvas.rows[y][x + len(said) : x + len(said) + 1]
+        after = self.canvas.rows[y][x + cell_len(said) : x + cell_len(said) + 1]
         self.canvas.text(x, y, f"{said} " if said and after and is_line(after[0][0]) else said, ink, "", attributes)
 
     def sentence(self, y: int, text: str, level: int, place: int, here: bool, extra: int) -> None:
@@ -388,7 +390,7 @@ def words_that_fit(words: list[str], room: int) -> str:
     """As many of the words as fit beside one another; of the first, what fits."""
     said = fit(words[0], room) if words else ""
     for more in words[1:]:
-        if len(said) + len(more) + 3 <= room:
+        if cell_len(said) + cell_len(more) + 3 <= room:
             said = f"{said} · {more}"
     return said
 
@@ -396,4 +398,4 @@ def words_that_fit(words: list[str], room: int) -> str:
 def not_shown(missing: list[str]) -> str:
     """That some lanes don't fit, and what to do about it."""
     names = ", ".join(missing) if len(missing) <= 2 else f"{missing[0]} … {missing[-1]}"
-    return f"{names} not shown: use a wider window"
+    return tr("{names} not shown: use a wider window", names=names)

@@ -5,6 +5,7 @@ from __future__ import annotations
 from pathlib import Path
 from typing import TYPE_CHECKING
 
+from raftlab.language import sentences, tr
 from raftlab.session import Lane, Session
 from raftlab.tui.app import RaftlabApp
 from raftlab.tui.recent import remember
@@ -26,7 +27,7 @@ if TYPE_CHECKING:
 
 def debug_traces(opened: Opened, paths: Sequence[str], following: Following | None = None) -> None:
     """The debugger on a trace; what isn't loaded yet is loaded while it is looked at."""
-    require_size("raftlab debug")
+    require_size("raftlab debug")  # not for people
     if "-" not in paths:
         remember(opened=tuple(paths))
     _run(lambda: debug_screen(opened, paths, following))
@@ -38,7 +39,7 @@ def debug_screen(opened: Opened, paths: Sequence[str], following: Following | No
     from raftlab.tui.debug import DebugScreen
 
     names = [Path(path).name for path in paths]
-    title = ", ".join(names) if len(names) <= 5 else f"{names[0]} and {len(names) - 1} more"
+    title = ", ".join(names) if len(names) <= 5 else tr("{name} and {count} more", name=names[0], count=len(names) - 1)
     session = Session([Lane(opened.timeline, title=title)], speed=1.0)
     notes = Notes(None if "-" in paths else Path(paths[0]))
     return DebugScreen(session, opened, title, notes, following)
@@ -53,7 +54,7 @@ def watch_screen(scenario: Scenario) -> WatchScreen:
 
     lane = recorded(scenario)
     show = Show(lane.timeline, scenario.topic, scenario.teaches, scenario.beats)
-    return WatchScreen(Player(lane, show), scenario.title or scenario.name)
+    return WatchScreen(Player(lane, show), tr(scenario.title) or scenario.name)
 
 
 def watch_etcd(live: LiveEtcd, save: Callable[[], None]) -> None:
@@ -70,8 +71,8 @@ def follow_etcd(following: Following, unseen: Sequence[str], save: Callable[[], 
     def first() -> DebugScreen:
         session = Session([Lane(following.opened.timeline)], speed=1.0)
         session.seek(len(session.timeline))
-        screen = DebugScreen(session, None, "real etcd (read only)", following=following)
-        screen.notify(" ".join(unseen), timeout=10, markup=False)
+        screen = DebugScreen(session, None, tr("real etcd (read only)"), following=following)
+        screen.notify(sentences(*unseen), timeout=10, markup=False)
         return screen
 
     _run(first, save)
@@ -91,7 +92,7 @@ def break_raft(name: str) -> None:
     from raftlab.session.room import Room
     from raftlab.tui.room import RoomScreen
 
-    require_size("raftlab break")
+    require_size("raftlab break")  # not for people
     room = Room(name)
     _run(lambda: RoomScreen(room))
 
@@ -117,7 +118,7 @@ def learn(name: str) -> None:
     Raises:
         LessonError: there is no such lesson, or its files have mistakes.
     """
-    require_size("raftlab learn")
+    require_size("raftlab learn")  # not for people
     screen = learn_screen(name)
     _run(lambda: screen)
 

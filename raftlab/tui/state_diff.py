@@ -6,8 +6,11 @@ from itertools import pairwise
 from typing import TYPE_CHECKING, Final
 
 from msgspec import Struct
+from rich.cells import cell_len
 
 from raftlab.core.log import UNKNOWN
+from raftlab.core.widths import padded
+from raftlab.language import tr, tr_as
 from raftlab.scene.cells import BOLD
 from raftlab.tui.pane import Line, Said
 from raftlab.view.message_words import entry_text
@@ -21,8 +24,6 @@ if TYPE_CHECKING:
 
 _FEW: Final = 4
 """So many entries that follow one another and fared alike are shown each by itself."""
-
-_LEAST_INTERESTING: Final = ("timer", "last answered", "lease")
 
 
 class EntryChange(Struct, frozen=True):
@@ -69,9 +70,9 @@ def entry_lines(changes: list[EntryChange]) -> list[Line]:
             found += [_entry_line(f"log[{it.index}]", it.fate[0], _text(it.old), _text(it.new)) for it in run]
             continue
         fate, was, now = run[0].fate
-        count = f"{len(run):,} entries of term"
+        old, new = (tr("{count:,} entries of term {term}", count=len(run), term=term) for term in (was, now))
         where = f"log[{run[0].index:,} … {run[-1].index:,}]"
-        found.append(_entry_line(where, fate, f"{count} {was}", f"{count} {now}"))
+        found.append(_entry_line(where, fate, old, new))
     return found
 
 
@@ -89,28 +90,27 @@ def _entry_line(where: str, fate: str, old: str, new: str) -> Line:
     if fate == "added":
         return head, Said(f"+ {new}", "ink", BOLD)
     if fate == "removed":
-        return head, Said(f"- {old}  removed", "bad_text")
+        return head, Said(f"- {old}  " + tr_as("entry", "removed"), "bad_text")
     return (
         head,
         Said(f"{old}", "bad_text"),
         Said(" → ", "muted"),
         Said(new, "ink", BOLD),
-        Said("  overwritten", "bad_text"),
+        Said("  " + tr_as("entry", "overwritten"), "bad_text"),
     )
 
 
 def _text(entry: Entry | None) -> str:
-    return "" if entry is None else f"term {entry.term} {entry_text(entry)}".rstrip()
+    return "" if entry is None else tr("term {term} {entry}", term=entry.term, entry=entry_text(entry)).rstrip()
 
 
 def node_lines(old: Node | None, new: Node) -> list[Line]:
     """What differs of one node; nothing when nothing does."""
     was, now = (node_facts(old) if old is not None else {}), node_facts(new)
-    fields = [field for field in dict.fromkeys([*was, *now]) if was.get(field) != now.get(field)]
-    fields.sort(key=lambda field: any(word in field for word in _LEAST_INTERESTING))
-    width = max(map(len, fields), default=0)
+    fields = [field for field in dict.fromkeys([*now, *was]) if was.get(field) != now.get(field)]
+    width = max(map(cell_len, fields), default=0)
     lines: list[Line] = [
-        _field_line(f"  {field:<{width}}  ", was.get(field, ""), now.get(field, "")) for field in fields
+        _field_line(f"  {padded(field, width)}  ", was.get(field, ""), now.get(field, "")) for field in fields
     ]
     if old is not None and UNKNOWN not in (old.log, new.log):
         lines += entry_lines(entry_changes(old.log, new.log))
@@ -133,15 +133,15 @@ def cluster_lines(old: Cluster, new: Cluster) -> list[Line]:
     for name, node in new.nodes.items():
         found += node_lines(old.nodes.get(name), node)
     was, now = _cuts(old), _cuts(new)
-    links = [(f"{one} → {other}", "cut") for one, other in sorted(now - was)]
-    links += [(f"{one} → {other}", "repaired") for one, other in sorted(was - now)]
+    links = [(f"{one} → {other}", tr_as("link", "cut")) for one, other in sorted(now - was)]
+    links += [(f"{one} → {other}", tr_as("link", "repaired")) for one, other in sorted(was - now)]
     if links:
-        found.append((Said("links", "gold_text", BOLD),))
+        found.append((Said(tr("links"), "gold_text", BOLD),))
         found += [(Said(f"  {link}  ", "muted"), Said(state, "ink", BOLD)) for link, state in links]
     gone, come = old.flights.keys() - new.flights.keys(), new.flights.keys() - old.flights.keys()
     if gone or come:
-        found.append((Said("network", "gold_text", BOLD),))
-        found.append(_field_line("  messages in flight  ", str(len(old.flights)), str(len(new.flights))))
+        found.append((Said(tr("network"), "gold_text", BOLD),))
+        found.append(_field_line(f"  {tr('messages in flight')}  ", str(len(old.flights)), str(len(new.flights))))
     return found
 
 

@@ -6,6 +6,7 @@ from contextlib import suppress
 from typing import TYPE_CHECKING
 
 from raftlab.core.errors import LessonError
+from raftlab.language import tr
 from raftlab.scene.cells import BOLD
 from raftlab.tui.cells import REVERSE
 from raftlab.tui.pane import Line, Said
@@ -36,7 +37,7 @@ def reply_lines(controls: LessonControls) -> list[Line]:
         if where:
             lines += [(), *prose(where, "muted")]
     if controls.demos:
-        lines += [(), *prose("**Now on real etcd**, if you like: press `d`.")]
+        lines += [(), *prose(tr("**Now on real etcd**, if you like: press `d`."))]
     if controls.is_over:
         lines += [(), *prose(_last_words(controls.play))]
     if controls.remark:
@@ -47,11 +48,15 @@ def reply_lines(controls: LessonControls) -> list[Line]:
 def _last_words(play: LessonPlay) -> str:
     """Return what comes after a lesson."""
     if play.lesson.exam:
-        return "**The exam is done.** `e` writes a report for your teacher, and `enter` closes the exam."
+        return tr("**The exam is done.** `e` writes a report for your teacher, and `enter` closes the exam.")
     with suppress(LessonError):  # the key that leads on reports a mistake in the course
         if following := lesson_after(play.lesson.name):
-            return f"**This lesson is done.** `enter` opens lesson {following.number}: {following.title}"
-    return "**This lesson is done.**"
+            return tr(
+                "**This lesson is done.** `enter` opens lesson {number}: {title}",
+                number=following.number,
+                title=following.title,
+            )
+    return tr("**This lesson is done.**")
 
 
 def _answers(controls: LessonControls) -> list[Line]:
@@ -62,7 +67,7 @@ def _answers(controls: LessonControls) -> list[Line]:
     found: list[Line] = [()] if play.choices else []
     for place, (label, marked, right) in enumerate(controls.options()):
         attributes = BOLD | REVERSE if marked else BOLD if right else 0
-        end = "  ← right" if right and not marked else ""
+        end = "  " + tr("← right") if right and not marked else ""
         pieces = prose(label, attributes=attributes)[0]
         found.append((Said(f" {place + 1}  ", "ink", attributes | BOLD), *pieces, Said(end, "muted")))
     return found

@@ -10,6 +10,7 @@ from functools import partial
 from typing import Final
 
 from raftlab.core.errors import RaftlabError
+from raftlab.language import tr
 
 LEAST: Final = (80, 24)
 """Columns and rows below which nothing sensible can be shown."""
@@ -37,7 +38,7 @@ def require_terminal(command: str, instead: str) -> None:
         RaftlabError: what is missing.
     """
     if not has_terminal():
-        raise RaftlabError(f"{command} needs a terminal. {instead}")
+        raise RaftlabError(tr("{command} needs a terminal. {instead}", command=command, instead=instead))
     require_size(command)
 
 
@@ -53,8 +54,15 @@ def require_size(command: str) -> None:
         return
     if 0 < size.columns < LEAST[0] or 0 < size.lines < LEAST[1]:
         raise RaftlabError(
-            f"your terminal has {size.columns}x{size.lines} characters. {command} needs at least {LEAST[0]}x{LEAST[1]}"
-            ". Make the window larger, or the letters smaller"
+            tr(
+                "your terminal has {columns}x{lines} characters. {command} needs at least {width}x{height}. "
+                "Make the window larger, or the letters smaller",
+                columns=size.columns,
+                lines=size.lines,
+                command=command,
+                width=LEAST[0],
+                height=LEAST[1],
+            )
         )
 
 

@@ -7,6 +7,7 @@ from typing import TYPE_CHECKING, ClassVar
 from textual.binding import BindingType
 
 from raftlab.core.errors import CommandError
+from raftlab.language import tr, tr_as
 from raftlab.scene.scene import Show
 from raftlab.session.lane import Lane
 from raftlab.session.player import Player
@@ -28,15 +29,15 @@ class WatchScreen(Acting):
     """Plays a story. At its end, the cluster lives on."""
 
     BINDINGS: ClassVar[list[BindingType]] = [
-        shown("right,enter,pagedown", "next", "next", "play the next step", display="→"),
-        shown("left,pageup", "back", "back", "go to the previous step", display="←"),
-        shown("space", "play", "play", "play the story, or stop it"),
+        shown("right,enter,pagedown", "next", tr_as("key", "next"), tr("play the next step"), display="→"),
+        shown("left,pageup", "back", tr_as("key", "back"), tr("go to the previous step"), display="←"),
+        shown("space", "play", tr_as("key", "play"), tr("play the story, or stop it")),
         *Acting.BINDINGS,
-        shown("u", "undo", "undo", "undo your last action"),
-        hidden("home", "end(0)", "go to the beginning"),
-        hidden("end", "end(-1)", "go to the end"),
-        shown("d", "debug", "debugger", "open the debugger, to see every event"),
-        shown("q", "app.go_back", "quit", "go back, or leave"),
+        shown("u", "undo", tr_as("key", "undo"), tr("undo your last action")),
+        hidden("home", "end(0)", tr("go to the beginning")),
+        hidden("end", "end(-1)", tr("go to the end")),
+        shown("d", "debug", tr_as("key", "debugger"), tr("open the debugger, to see every event")),
+        shown("q", "app.go_back", tr_as("key", "quit"), tr("go back, or leave")),
     ]
 
     def __init__(self, player: Player, title: str = "") -> None:
@@ -68,7 +69,7 @@ class WatchScreen(Acting):
         """Show the story where it is."""
         if self.is_mounted and self.children:  # else it is not there yet, or closed
             label = modified_label(variants_of(self.timeline(), self.cluster()))
-            note = "now you decide what happens" if self.player.has_acted else ""
+            note = tr("now you decide what happens") if self.player.has_acted else ""
             self.query_one(TitleLine).show(self._title, "", note, "", label)
             self.query_one(SceneView).follow()
             self.query_one(KeyLine).redraw()
@@ -81,7 +82,7 @@ class WatchScreen(Acting):
             if self.player.can_act:
                 self.player.act(None)
             else:
-                self.notify("This was the last step.", timeout=3)
+                self.notify(tr("This was the last step."), timeout=3)
         self.update_views()
 
     def action_back(self) -> None:
@@ -99,7 +100,7 @@ class WatchScreen(Acting):
 
     def action_undo(self) -> None:
         if not self.player.undo():
-            self.refused("You have changed nothing yet.")
+            self.refused(tr("You have changed nothing yet."))
         self.update_views()
 
     def action_debug(self) -> None:
@@ -128,4 +129,4 @@ class WatchScreen(Acting):
         """Say what a key does now, where that changes."""
         if action.startswith("deed"):
             return None  # the foot is full, and `m` lists them
-        return "stop" if action == "play" and self.player.playing else ""
+        return tr_as("key", "stop") if action == "play" and self.player.playing else ""

@@ -4,13 +4,18 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Final
 
+from rich.cells import cell_len
+
 from raftlab.core.errors import RaftlabError
+from raftlab.core.widths import padded
+from raftlab.language import sentences, tr, tr_as, tr_count
 from raftlab.scene.cells import BOLD
 from raftlab.session.clock import short_time
 from raftlab.session.criteria import message_of
 from raftlab.session.notes import what_of
 from raftlab.session.search import Search
 from raftlab.tui.chooser import Chooser, Deed, Option
+from raftlab.tui.fitting import join
 from raftlab.tui.pane import Line, Said
 from raftlab.tui.prompt import Prompt
 from raftlab.view.describe import describe
@@ -34,15 +39,15 @@ NODE_WORDS: Final = (
 def place_words(bench: Workbench, position: int) -> str:
     """Return an event's number and time: "1,402 at 2.610 s"."""
     unit = bench.timeline.header.unit
-    when = "" if unit == "step" else f" at {short_time(bench.timeline.time_of(position), unit)}"
-    return f"{position:,}{when}"
+    when = short_time(bench.timeline.time_of(position), unit)
+    return f"{position:,}" if unit == "step" else tr("{position:,} at {when}", position=position, when=when)
 
 
 def detail(options: Sequence[Option], hint: str) -> list[Line]:
     """Return the rows of a list as a detail."""
-    width = max((len(option.label) for option in options), default=0)
+    width = max((cell_len(option.label) for option in options), default=0)
     rows: list[Line] = [
-        (Said(option.label.ljust(width), "ink", BOLD), Said(f"  {option.note}", "muted")) for option in options
+        (Said(padded(option.label, width), "ink", BOLD), Said(f"  {option.note}", "muted")) for option in options
     ]
     return [*rows, *([()] if rows else []), (Said(hint, "muted"),)]
 
@@ -57,11 +62,13 @@ class Breaks:
         """Go to the nearest event after (way 1) or before (-1) at which a breakpoint stops."""
         breakpoints = self.screen.bench.breakpoints
         if not breakpoints.enabled:
-            off = " All breakpoints are off." if breakpoints.all else ""
-            self.screen.say(f"There is no breakpoint to run to.{off} Press b to set one.")
+            off = tr("All breakpoints are off.") if breakpoints.all else ""
+            self.screen.say(sentences(tr("There is no breakpoint to run to."), off, tr("Press b to set one.")))
             return
         search = breakpoints.search(self.screen.session.position, way)
-        nothing = f"No {'later' if way > 0 else 'earlier'} event matches a breakpoint."
+        nothing = (
+            tr("No later event matches a breakpoint.") if way > 0 else tr("No earlier event matches a breakpoint.")
+        )
         self.screen.searches.begin(search, nothing, breakpoints.hit_words)
 
     def ask(self, old: Breakpoint | None = None) -> None:
@@ -73,12 +80,14 @@ class Breaks:
                 breakpoints.change(old, text)
             found = old or breakpoints.add(text)
             self.screen.update_views()
-            self.screen.say(f"breakpoint {found.number}: {found.words}")
+            self.screen.say(tr("breakpoint {number}: {words}", number=found.number, words=found.words))
 
-        hint = f"Type where to stop, such as `kind BecameLeader` or `n1.term > 2`. {self._this_event()}"
+        hint = sentences(tr("Type where to stop, such as `kind BecameLeader` or `n1.term > 2`."), self._this_event())
         value = "" if old is None else old.condition.text
         words = words_after(self.screen)
-        Prompt("break at", value=value, hint=hint, check=breakpoints.condition, following=words).ask(self.screen, take)
+        Prompt(tr("break at"), value=value, hint=hint, check=breakpoints.condition, following=words).ask(
+            self.screen, take
+        )
 
     def _this_event(self) -> str:
         """Return what would stop at this event."""
@@ -87,8 +96,9 @@ class Breaks:
         if event is None:
             return ""
         message = message_of(event, session.timeline)
-        node = f" node {event.node}" if event.node else ""
-        return f"This event: kind {type(event).__name__}{node}{f' message {message}' if message else ''}"
+        parts = {"kind": type(event).__name__, "node": event.node, "message": message}
+        condition = " ".join(f"{word} {value}" for word, value in parts.items() if value)
+        return tr("This event: {condition}", condition=condition)
 
     def all(self) -> None:
         """Show all breakpoints."""
@@ -107,18 +117,22 @@ class Breaks:
 
         def run(value: str, way: int = 1) -> None:
             it = at(value)
-            words = f"breakpoint {it.number}: {it.words}"
-            search = Search(self.screen.bench.tracks, [it.track], self.screen.session.position, way, f"to {words}")
-            nothing = f"{words}: no {'later' if way > 0 else 'earlier'} event matches."
-            self.screen.searches.begin(search, nothing, lambda _: words)
+            words = tr("breakpoint {number}: {words}", number=it.number, words=it.words)
+            goal = tr("to breakpoint {number}: {words}", number=it.number, words=it.words)
+            search = Search(self.screen.bench.tracks, [it.track], self.screen.session.position, way, goal)
+            nothing = tr("{words}: no later event matches.") if way > 0 else tr("{words}: no earlier event matches.")
+            self.screen.searches.begin(search, nothing.format(words=words), lambda _: words)
 
         deeds = (
-            Deed("right,n", "next", run), Deed("left,p", "last", lambda value: run(value, -1)),
-            Deed("space", "on, off", switch, stays=True), Deed("e", "edit", lambda value: self.ask(at(value))),
-            Deed("d,delete", "delete", delete, stays=True), Deed("a", "add", lambda _: self.ask(), adds=True),
-        )  # fmt: skip
+            Deed("right,n", tr_as("match", "next"), run),
+            Deed("left,p", tr_as("match", "previous"), lambda value: run(value, -1)),
+            Deed("space", tr("on, off"), switch, stays=True),
+            Deed("e", tr_as("key", "edit"), lambda value: self.ask(at(value))),
+            Deed("d,delete", tr_as("key", "delete"), delete, stays=True),
+            Deed("a", tr_as("key", "add"), lambda _: self.ask(), adds=True),
+        )
         options = lambda: break_options(self.screen.view)  # noqa: E731
-        Chooser("breakpoints", options, 0, deeds, "There is no breakpoint.").ask(self.screen, run)
+        Chooser(tr("breakpoints"), options, 0, deeds, tr("There is no breakpoint.")).ask(self.screen, run)
 
 
 def break_options(view: View) -> list[Option]:
@@ -127,7 +141,8 @@ def break_options(view: View) -> list[Option]:
         Option(
             str(it.number),
             f"{'●' if it.enabled else '○'} {it.number}  {it.words}",
-            it.condition.problem or ("" if it.enabled else "off, ") + _hits(view.bench, it.track, view.position),
+            it.condition.problem
+            or join(["" if it.enabled else tr_as("switch", "off"), _hits(view.bench, it.track, view.position)], ", "),
         )
         for it in view.bench.breakpoints.all
     ]
@@ -136,9 +151,10 @@ def break_options(view: View) -> list[Option]:
 def _hits(bench: Workbench, track: Track, position: int) -> str:
     """Say how often a breakpoint stops, and where it does so next."""
     is_whole = bench.tracks.whole(track)
-    parts = [f"{track.count:,}{'' if is_whole else '+'} {'time' if track.count == 1 and is_whole else 'times'}"]
+    times = tr_count("{count:,} time", "{count:,} times", track.count)
+    parts = [times if is_whole else tr("{count:,}+ times", count=track.count)]
     if track.has(position):
-        parts.append("here")
+        parts.append(tr("here"))
     for arrow, way in (("←", -1), ("→", 1)):
         near = bench.tracks.surely(track, position, way)
         if near is not None:
@@ -173,24 +189,31 @@ class Watches:
 
         nodes = {key: words for key, words in words_after(self.screen).items() if key.endswith(".")}
         words = {"": (*self.screen.named, "leader", "leaders", "term", "commit", "quorum"), **nodes}
-        hint = "a value, such as  n1.commit  leader  len(leaders)  [n.term for n in nodes]"
+        hint = tr("a value, such as  n1.commit  leader  len(leaders)  [n.term for n in nodes]")
         value = "" if old is None else old.words
-        Prompt("watch", value=value, hint=hint, check=watches.expression, following=words).ask(self.screen, take)
+        Prompt(tr_as("value", "watch"), value=value, hint=hint, check=watches.expression, following=words).ask(
+            self.screen, take
+        )
 
     def go(self, way: int, watches: Sequence[Watch] = ()) -> None:
         """Go to the nearest event after (way 1) or before (-1) that changes a watched value."""
         screen, watches = self.screen, watches or self.screen.bench.watches.all
         if not watches:
-            screen.say("No value is watched. Press v to add one.")
+            screen.say(tr("No value is watched. Press v to add one."))
             return
 
         def arrived(position: int) -> str:
             state, event = screen.session.state(), screen.session.event()
-            return ", ".join(f"{it.words} is now {it.value(state, event)}" for it in watches if it.track.has(position))
+            return ", ".join(
+                tr("{watch} is now {value}", watch=it.words, value=it.value(state, event))
+                for it in watches
+                if it.track.has(position)
+            )
 
         search = screen.bench.watches.search(watches, screen.session.position, way)
-        nothing = f"{', '.join(it.words for it in watches)} doesn't change {'later' if way > 0 else 'earlier'}."
-        screen.searches.begin(search, nothing, arrived)
+        names = ", ".join(it.words for it in watches)
+        nothing = tr("{names} doesn't change later.") if way > 0 else tr("{names} doesn't change earlier.")
+        screen.searches.begin(search, nothing.format(names=names), arrived)
 
     def all(self) -> None:
         """Show all watched values."""
@@ -204,12 +227,14 @@ class Watches:
             self.go(way, [watches.all[int(value)]])
 
         deeds = (
-            Deed("right,n", "next change", lambda value: go(value, 1)), Deed("left,p", "previous change", go),
-            Deed("e", "edit", lambda value: self.ask(watches.all[int(value)])),
-            Deed("d,delete", "delete", delete, stays=True), Deed("a", "add", lambda _: self.ask(), adds=True),
-        )  # fmt: skip
+            Deed("right,n", tr("next change"), lambda value: go(value, 1)),
+            Deed("left,p", tr("previous change"), go),
+            Deed("e", tr_as("key", "edit"), lambda value: self.ask(watches.all[int(value)])),
+            Deed("d,delete", tr_as("key", "delete"), delete, stays=True),
+            Deed("a", tr_as("key", "add"), lambda _: self.ask(), adds=True),
+        )
         options = lambda: watch_options(self.screen.view)  # noqa: E731
-        Chooser("watches", options, 0, deeds, "No value is watched.").ask(self.screen, go)
+        Chooser(tr_as("tab", "watches"), options, 0, deeds, tr("No value is watched.")).ask(self.screen, go)
 
 
 def watch_options(view: View) -> list[Option]:
@@ -217,11 +242,11 @@ def watch_options(view: View) -> list[Option]:
     timeline, position, found = view.timeline, view.position, []
     before = timeline.state(position - 1) if position >= 0 else view.cluster
     previous = timeline.event(position - 1) if position > 0 else None
-    width = max((len(it.words) for it in view.bench.watches.all), default=0)
+    width = max((cell_len(it.words) for it in view.bench.watches.all), default=0)
     for place, it in enumerate(view.bench.watches.all):
         now, was = it.value(view.cluster, view.event), it.value(before, previous)
-        changed = f"before: {was}, " if now != was and position >= 0 else ""
-        found.append(Option(str(place), f"{it.words:<{width}}  {now}", changed + _change(view, it)))
+        changed = tr("before: {was}, ", was=was) if now != was and position >= 0 else ""
+        found.append(Option(str(place), f"{padded(it.words, width)}  {now}", changed + _change(view, it)))
     return found
 
 
@@ -229,7 +254,9 @@ def _change(view: View, watch: Watch) -> str:
     place = view.bench.watches.last_change(watch, view.position) if view.position >= 0 else None
     if place is None:
         return ""
-    return "it changes here" if place == view.position else f"since {place_words(view.bench, place)}"
+    return (
+        tr("it changes here") if place == view.position else tr("since {event}", event=place_words(view.bench, place))
+    )
 
 
 class Notes:
@@ -242,11 +269,13 @@ class Notes:
         """Ask for a note at an event, or for other words there."""
         position = self.screen.session.position if position is None else position
         if position < 0:
-            self.screen.say("A note belongs to an event. Go to an event first.")
+            self.screen.say(tr("A note belongs to an event. Go to an event first."))
             return
         old, at = self.screen.bench.notes.at(position), position
-        hint = f"A note at event {position:,}. A note without words is a bookmark."
-        prompt = Prompt("note", value=old.text if old is not None else "", hint=hint, empty=True, select=False)
+        hint = tr("A note at event {position:,}. A note without words is a bookmark.", position=position)
+        prompt = Prompt(
+            tr_as("key", "note"), value=old.text if old is not None else "", hint=hint, empty=True, select=False
+        )
         prompt.ask(self.screen, lambda text: self._put(at, text))
 
     def mark(self) -> None:
@@ -254,11 +283,11 @@ class Notes:
         position = self.screen.session.position
         old = self.screen.bench.notes.at(position)
         if position < 0:
-            self.screen.say("There is nothing to mark yet: go to an event first.")
+            self.screen.say(tr("There is nothing to mark yet: go to an event first."))
         elif old is None:
             self._put(position, "")
         elif old.text:
-            self.screen.say("There is a note here. Press a to change it, A to delete it.")
+            self.screen.say(tr("There is a note here. Press a to change it, A to delete it."))
         else:
             self._remove(position)
 
@@ -269,8 +298,13 @@ class Notes:
         except RaftlabError as error:
             told = str(error)
         self.screen.update_views()
-        where = "until you leave" if notes.where is None else f"in {notes.where.name}"
-        self.screen.say(told or f"The {'note' if text else 'bookmark'} is stored {where}.")
+        if notes.where is None:
+            where = tr("The note is stored until you leave.") if text else tr("The bookmark is stored until you leave.")
+        elif text:
+            where = tr("The note is stored in {name}.", name=notes.where.name)
+        else:
+            where = tr("The bookmark is stored in {name}.", name=notes.where.name)
+        self.screen.say(told or where)
 
     def _remove(self, position: int) -> None:
         try:
@@ -278,34 +312,36 @@ class Notes:
         except RaftlabError as error:
             told = str(error)
         self.screen.update_views()
-        self.screen.say(told or "You deleted the note or bookmark.")
+        self.screen.say(told or tr("You deleted the note or bookmark."))
 
     def go(self, way: int) -> None:
         """Go to the next note (way 1), or to the last one before (-1)."""
         note = self.screen.bench.notes.nearest(self.screen.session.position, way)
         if note is None or note.position >= len(self.screen.session.timeline):
-            self.screen.say(f"There is no {'later' if way > 0 else 'earlier'} note or bookmark.")
+            self.screen.say(
+                tr("There is no later note or bookmark.") if way > 0 else tr("There is no earlier note or bookmark.")
+            )
         else:
             self._go_to(str(note.position))
 
     def _go_to(self, value: str) -> None:
         position = int(value)
         if position >= len(self.screen.session.timeline):
-            self.screen.say("That event is after the end of this trace.")
+            self.screen.say(tr("That event is after the end of this trace."))
             return
         self.screen.seek(position)
         note = self.screen.bench.notes.at(position)
-        self.screen.say((note and note.text) or "bookmark")
+        self.screen.say((note and note.text) or tr("bookmark"))
 
     def all(self) -> None:
         """Show all notes."""
         deeds = (
-            Deed("e", "edit", lambda value: self.ask(int(value))),
-            Deed("d,delete", "delete", lambda value: self._remove(int(value)), stays=True),
-            Deed("a", "add a note", lambda _: self.ask(), adds=True),
+            Deed("e", tr_as("key", "edit"), lambda value: self.ask(int(value))),
+            Deed("d,delete", tr_as("key", "delete"), lambda value: self._remove(int(value)), stays=True),
+            Deed("a", tr("add a note"), lambda _: self.ask(), adds=True),
         )
         options = lambda: note_options(self.screen.view)  # noqa: E731
-        Chooser("notes", options, 0, deeds, "There is no note.").ask(self.screen, self._go_to)
+        Chooser(tr_as("tab", "notes"), options, 0, deeds, tr("There is no note.")).ask(self.screen, self._go_to)
 
 
 def note_options(view: View) -> list[Option]:
@@ -313,9 +349,9 @@ def note_options(view: View) -> list[Option]:
     found = []
     for note in view.bench.notes:
         is_there = note.position < len(view.timeline)
-        sentence = describe(view.timeline.event(note.position)) if is_there else "after the end of this trace"
+        sentence = describe(view.timeline.event(note.position)) if is_there else tr("after the end of this trace")
         where = place_words(view.bench, note.position) if is_there else f"{note.position:,}"
-        found.append(Option(str(note.position), f"✎ {where}  {note.text or 'bookmark'}", sentence))
+        found.append(Option(str(note.position), f"✎ {where}  {note.text or tr('bookmark')}", sentence))
     return found
 
 
@@ -324,10 +360,16 @@ def note_lines(view: View) -> list[Line]:
     notes = view.bench.notes
     lines = detail(
         note_options(view),
-        "Press a to write a note here, or k to set a bookmark. Press '.' for the next one, or ',' for the previous "
-        "one.",
+        tr(
+            "Press a to write a note here, or k to set a bookmark. Press '.' for the next one, or ',' for the "
+            "previous one."
+        ),
     )
     if notes.problem:
-        lines.append((Said(f"{notes.problem} (the file stays as it is)", "bad_text"),))
-    where = "These notes are gone when you leave." if notes.where is None else f"The notes are in {notes.where}."
+        lines.append((Said(tr("{problem} (the file stays as it is)", problem=notes.problem), "bad_text"),))
+    where = (
+        tr("These notes are gone when you leave.")
+        if notes.where is None
+        else tr("The notes are in {where}.", where=notes.where)
+    )
     return [*lines, (Said(where, "muted"),)]

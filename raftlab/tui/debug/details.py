@@ -8,8 +8,11 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Final
 
 import msgspec
+from rich.cells import cell_len
 
 from raftlab.core.log import UNKNOWN
+from raftlab.core.widths import padded
+from raftlab.language import sentences, tr, tr_as
 from raftlab.scene.cells import BOLD
 from raftlab.session.clock import full_time, row_time
 from raftlab.session.debug_view import line_of, words_of
@@ -27,8 +30,18 @@ if TYPE_CHECKING:
 
 LONGEST: Final = 300_000
 """Longer traces aren't diagnosed by themselves: the screen would stand still for more than half a second."""
-PARTS: Final = ("roles", "terms", "votes", "leaders", "entries", "commits", "messages", "timers", "progress")
+PARTS: Final = {
+    "roles": tr("roles"), "terms": tr("terms"), "votes": tr("votes"), "leaders": tr("leaders"),
+    "entries": tr("entries"), "commits": tr("commits"), "messages": tr("messages"), "timers": tr("timers"),
+    "progress": tr("progress"),
+}  # fmt: skip
 """What a source can tell of a node."""
+LABELS: Final = {
+    "diagnosis": tr_as("tab", "diagnosis"), "why": tr_as("tab", "why"), "node": tr_as("tab", "node"),
+    "diff": tr_as("tab", "diff"), "line": tr_as("tab", "line"), "breaks": tr_as("tab", "breaks"),
+    "watches": tr_as("tab", "watches"), "notes": tr_as("tab", "notes"), "space-time": tr_as("tab", "space-time"),
+}  # fmt: skip
+"""The label of each tab."""
 
 
 def _muted(text: str) -> list[Line]:
@@ -42,21 +55,24 @@ def diagnosis(view: View, *, advice_first: bool = False) -> list[Line]:
     """Say what went wrong, in a few steps, and what to do first. A low window needs `advice_first`."""
     found = view.diagnosis
     if found is None:
-        return _muted("This run has not been diagnosed.")
+        return _muted(tr("This run has not been diagnosed."))
     lines: list[Line] = [(Said(found.headline, "ink", BOLD),)]
     for finding in found.findings[:1]:
-        lines += _muted(f"{finding.effect} {found.remarks}".strip())
+        lines += _muted(sentences(finding.effect, found.remarks))
         for number, step in enumerate(finding.steps, 1):
             text = f"{number}  {step.when}  {step.text}  {step.file.rpartition('/')[2]}:{step.line}"
             lines.append((Said(text, "ink", BOLD if step.event == view.position else 0),))
         lines.append(())
         for number, action in enumerate(finding.do_first):
-            advice: list[Line] = [(Said(f"{'Then' if number else 'Do this first'}: {action.text}", "gold_text", BOLD),)]
+            text = tr("Then: {text}", text=action.text) if number else tr("Do this first: {text}", text=action.text)
+            advice: list[Line] = [(Said(text, "gold_text", BOLD),)]
             advice += [(Said(row, "ink", BOLD),) for row in action.command.splitlines()]
             advice += _muted(action.reason) if action.reason else []
             place = 1 if advice_first and not number else len(lines)
             lines[place:place] = advice
-    return lines + [(Said(f"Also found: {it.headline}", "ink", BOLD),) for it in found.findings[1:]]
+    return lines + [
+        (Said(tr("Also found: {headline}", headline=it.headline), "ink", BOLD),) for it in found.findings[1:]
+    ]
 
 
 # -- why ----------------------------------------------------------------------------------------------------------
@@ -65,15 +81,15 @@ def diagnosis(view: View, *, advice_first: bool = False) -> list[Line]:
 def why(view: View) -> list[Line]:
     """The events that led to this one, the oldest first, and the first ones that followed from it."""
     if view.position < 0:
-        return _muted("Nothing has happened yet. → goes to the first event.")
+        return _muted(tr("Nothing has happened yet. → goes to the first event."))
     lines = [
         _event(view.timeline, place, words, is_here=place == view.position) for place, words in view.causes.items()
     ]
     if len(lines) == 1:
-        lines += [(), *_muted("No cause of this event is known.")]
+        lines += [(), *_muted(tr("No cause of this event is known."))]
     effects = view.effects
     if effects:
-        lines += [(), (Said("It led to", "muted"),), *(_event(view.timeline, place) for place in effects)]
+        lines += [(), (Said(tr("It led to"), "muted"),), *(_event(view.timeline, place) for place in effects)]
     return lines
 
 
@@ -91,16 +107,16 @@ def node(view: View) -> list[Line]:
     name = view.node or (view.event.node if view.event is not None else None) or next(iter(view.cluster.nodes), None)
     found = view.cluster.nodes.get(name or "")
     if found is None:
-        return _muted("There is no node yet.")
+        return _muted(tr("There is no node yet."))
     facts = node_facts(found, view.now_us)
-    width = max(map(len, facts), default=0)
-    others = f"   1 to {min(9, len(view.cluster.nodes))}: another node, 0: the node of the event"
+    width = max(map(cell_len, facts), default=0)
+    others = "   " + tr("1 to {last}: another node, 0: the node of the event", last=min(9, len(view.cluster.nodes)))
     lines: list[Line] = [(Said(found.name, "ink", BOLD), Said(others, "muted"))]
-    lines += [(Said(f"{field:<{width}}  ", "muted"), Said(value)) for field, value in facts.items()]
+    lines += [(Said(f"{padded(field, width)}  ", "muted"), Said(value)) for field, value in facts.items()]
     if found.log is not UNKNOWN and len(found.log):
-        lines += [(), (Said("log, newest first", "muted", BOLD),), *((Said(line),) for line in log_words(found))]
-    missing = [what for what in PARTS if what not in view.timeline.header.knows]
-    return [*lines, (), *_muted(f"These files don't say: {', '.join(missing)}.")] if missing else lines
+        lines += [(), (Said(tr("log, newest first"), "muted", BOLD),), *((Said(line),) for line in log_words(found))]
+    missing = tr_as("list", ", ").join(word for part, word in PARTS.items() if part not in view.timeline.header.knows)
+    return [*lines, (), *_muted(tr("These files don't say: {missing}.", missing=missing))] if missing else lines
 
 
 # -- what changed -------------------------------------------------------------------------------------------------
@@ -111,15 +127,23 @@ def diff(view: View) -> list[Line]:
     timeline, position, mark = view.timeline, view.position, view.bench.mark
     if mark is not None and mark != position:
         first, last = sorted((mark, position))
-        where = {mark: "the mark", position: "here"}
-        ends = [f"{'before event 0' if at < 0 else f'event {at:,}'} ({where[at]})" for at in (first, last)]
-        head: list[Line] = [(Said(f"from {ends[0]} to {ends[1]}", "ink", BOLD),), ()]
-        return head + (cluster_lines(timeline.state(first), timeline.state(last)) or _muted("Nothing is different."))
+        if first < 0 and first == mark:
+            title = tr("from before event 0 (the mark) to event {last:,} (here)", last=last)
+        elif first < 0:
+            title = tr("from before event 0 (here) to event {last:,} (the mark)", last=last)
+        elif first == mark:
+            title = tr("from event {first:,} (the mark) to event {last:,} (here)", first=first, last=last)
+        else:
+            title = tr("from event {first:,} (here) to event {last:,} (the mark)", first=first, last=last)
+        head: list[Line] = [(Said(title, "ink", BOLD),), ()]
+        return head + (
+            cluster_lines(timeline.state(first), timeline.state(last)) or _muted(tr("Nothing is different."))
+        )
     if position < 0:
-        return _muted("Nothing has changed yet.")
+        return _muted(tr("Nothing has changed yet."))
     lines = cluster_lines(timeline.state(position - 1), timeline.state(position))
-    hint = "Press m to mark this event. Then go to another event to see what changes between them."
-    return [*(lines or _muted("This event changes nothing.")), (), *_muted(hint)]
+    hint = tr("Press m to mark this event. Then go to another event to see what changes between them.")
+    return [*(lines or _muted(tr("This event changes nothing."))), (), *_muted(hint)]
 
 
 # -- the line in the file -----------------------------------------------------------------------------------------
@@ -128,25 +152,25 @@ def diff(view: View) -> list[Line]:
 def line(view: View) -> list[Line]:
     """Where the event comes from: the line of a log file, or the event itself as a trace stores it."""
     if view.event is None:
-        return _muted("Choose an event to see its line.")
+        return _muted(tr("Choose an event to see its line."))
     origin, event = view.timeline.origin(view.position), view.event
-    facts = [("event", f"{view.position:,}, {type(event).__name__}")]
-    facts.append(("time", full_time(event.at_us, view.timeline.header.unit)))
+    facts = [(tr("event"), f"{view.position:,}, {type(event).__name__}")]
+    facts.append((tr("time"), full_time(event.at_us, view.timeline.header.unit)))
     if event.rule:
-        facts.append(("rule", f"{event.rule} {section(event)}".rstrip()))
+        facts.append((tr("rule"), f"{event.rule} {section(event)}".rstrip()))
     if origin is not None:
-        facts.append(("file", f"{origin.file}:{origin.line}"))
+        facts.append((tr("file"), f"{origin.file}:{origin.line}"))
     text = msgspec.json.encode(event).decode() if origin is None else line_of(origin.file, origin.line)
-    return [*((Said(f"{name:<5}  ", "muted"), Said(value)) for name, value in facts), (), (Said(text),)]
+    return [*((Said(f"{padded(name, 5)}  ", "muted"), Said(value)) for name, value in facts), (), (Said(text),)]
 
 
 DETAILS: Final[dict[str, Callable[[View], list[Line]]]] = {
     "diagnosis": diagnosis, "why": why, "node": node, "diff": diff, "line": line,
     "breaks": lambda view: detail(
-        break_options(view), "r: next breakpoint · R: previous · b: add one · B: edit the list"
+        break_options(view), tr('r: next breakpoint · R: previous · b: add one · B: edit the list')
     ),
     "watches": lambda view: detail(
-        watch_options(view), "x: next change · X: previous · v: add a value · V: edit the list"
+        watch_options(view), tr('x: next change · X: previous · v: add a value · V: edit the list')
     ),
     "notes": note_lines,
 }  # fmt: skip

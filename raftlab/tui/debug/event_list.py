@@ -7,8 +7,11 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Final
 
+from rich.cells import cell_len
+
 from raftlab.core.errors import TraceError
 from raftlab.core.events import ALARM, NOISE, TURN
+from raftlab.language import tr
 from raftlab.scene.cells import BOLD
 from raftlab.scene.cells.palette import hue
 from raftlab.session.clock import row_time
@@ -91,7 +94,7 @@ class EventList(Cells):
         muted = self.palette.muted
         canvas.text(1, 0, fit(_title(view), canvas.width - 1), muted)
         if not listed:
-            canvas.text(1, TOP, "No event yet." if view.is_behind else "There is no such event.", muted)
+            canvas.text(1, TOP, tr("No event yet.") if view.is_behind else tr("There is no such event."), muted)
         before = ""
         for y, position in enumerate(listed[self.top : self.top + self.rows], TOP):
             before = self._row(canvas, y, view, position, before)
@@ -123,7 +126,8 @@ class EventList(Cells):
         canvas.text(left, y, fit(text, canvas.width - left), ink, style=BOLD if level >= TURN or is_chosen else 0)
         found = text.lower().find(view.needle.lower()) if view.needle else -1
         if found >= 0 and not is_chosen:
-            canvas.text(left + found, y, text[found : found + len(view.needle)], palette.ground, palette.gold)
+            left += cell_len(text[:found])
+            canvas.text(left, y, text[found : found + len(view.needle)], palette.ground, palette.gold)
         return when
 
 
@@ -131,7 +135,9 @@ def _title(view: View) -> str:
     """Say what the list leaves out."""
     if view.listing is not None:
         level = f", {FILTERS[view.level]}" if view.level else ""
-        count = f"{len(view.listed):,} of {len(view.timeline):,}{' so far' if view.is_behind else ''}"
-        return f"only {view.listing.words}{level}: {count}"
+        title = tr("only {words}: {count:,} of {total:,}")
+        if view.is_behind:
+            title = tr("only {words}: {count:,} of {total:,} so far")
+        return title.format(words=view.listing.words + level, count=len(view.listed), total=len(view.timeline))
     hidden = len(view.timeline) - len(view.listed)
-    return f"{FILTERS[view.level]}, {hidden:,} hidden" if view.level else ""
+    return tr("{filter}, {hidden:,} hidden", filter=FILTERS[view.level], hidden=hidden) if view.level else ""

@@ -13,6 +13,7 @@ from textual.screen import Screen
 
 from raftlab.core.errors import RaftlabError, TraceError
 from raftlab.diagnose import Diagnosis, diagnose
+from raftlab.language import tr, tr_count
 from raftlab.scene.moment import Moments
 from raftlab.session.clock import short_time
 from raftlab.session.criteria import parse_criteria
@@ -24,10 +25,10 @@ from raftlab.session.stepping import back_over, into, out, over
 from raftlab.session.workbench import Workbench
 from raftlab.tui.bars import TabLine, TitleLine
 from raftlab.tui.debug.bench import Breaks, Notes, Watches, words_after
-from raftlab.tui.debug.details import DETAILS, LONGEST, diagnosis
+from raftlab.tui.debug.details import DETAILS, LABELS, LONGEST, diagnosis
 from raftlab.tui.debug.event_list import EventList
 from raftlab.tui.debug.keys import DEBUG_KEYS
-from raftlab.tui.debug.searches import Searches
+from raftlab.tui.debug.searches import NOT_FOUND, Searches
 from raftlab.tui.debug.time_scale import TimeScale
 from raftlab.tui.fitting import join
 from raftlab.tui.follow import LOOK_EVERY_S, Follow
@@ -266,7 +267,11 @@ class DebugScreen(Screen[None]):
             if self._opened is not None and 0 < len(timeline) <= LONGEST:
                 self._diagnose_soon(self._opened)
             if moved := bench.notes.settle(timeline):
-                self._said = f"{moved} note{'s' * (moved != 1)} moved, because raftlab reads the trace differently now."
+                self._said = tr_count(
+                    "{count} note moved, because raftlab reads the trace differently now.",
+                    "{count} notes moved, because raftlab reads the trace differently now.",
+                    moved,
+                )
         if self._is_behind and self._working is None:
             self._working = self.set_interval(EVERY_S, self._work)
 
@@ -278,15 +283,19 @@ class DebugScreen(Screen[None]):
             cuts = [mark.position for mark in view.scan.tape.marks if mark.kind == "partition"]
             self._moments = key, Moments(timeline, cuts)
         if view.event is None:
-            return self._moments[1].scene(-1, view.sentence, "→ goes to the first event.")
+            return self._moments[1].scene(-1, view.sentence, tr("→ goes to the first event."))
         origin, unit = timeline.origin(view.position), timeline.header.unit
-        place = f"event {view.position:,}" if origin is None else f"{origin.file.rpartition('/')[2]}:{origin.line}"
+        place = (
+            tr("event {position:,}", position=view.position)
+            if origin is None
+            else f"{origin.file.rpartition('/')[2]}:{origin.line}"
+        )
         note = self.bench.notes.at(view.position)
         said = (
             f"{place}   {short_time(view.event.at_us, unit)}",
-            "" if note is None else f"✎ {note.text or 'bookmark'}",
-            f"(written for {note.what})" if note and note.what not in ("", what_of(view.event)) else "",
-            "⚑ the mark" if self.bench.mark == view.position else "",
+            "" if note is None else f"✎ {note.text or tr('bookmark')}",
+            tr("(written for {what})", what=note.what) if note and note.what not in ("", what_of(view.event)) else "",
+            tr("⚑ the mark") if self.bench.mark == view.position else "",
             self.bench.breakpoints.hit_words(view.position),
         )
         return self._moments[1].scene(view.position, view.sentence, join(said, "   "))
@@ -307,7 +316,7 @@ class DebugScreen(Screen[None]):
             if self.front == "why":  # the event itself is always to be seen, with its nearest causes
                 pane.top = max(0, len(view.causes) - pane.size.height)
             pane.show_lines(lines)
-        self.query_one(TabLine).show(self.tabs, self.front)
+        self.query_one(TabLine).show({name: LABELS[name] for name in self.tabs}, self.front)
 
     def _show_title(self, view: View) -> None:
         timeline, header = view.timeline, view.timeline.header
@@ -315,15 +324,19 @@ class DebugScreen(Screen[None]):
         notes = (
             self._follow.words if self._follow is not None else "",
             clock_note(header.clocks),
-            f"{skipped:,} lines skipped" if skipped else "",
-            timeline.cut_short and "cut short",
+            tr("{skipped:,} lines skipped", skipped=skipped) if skipped else "",
+            timeline.cut_short and tr("cut short"),
         )
         broken = len(self._opened.broken_until(view.position)) if self._opened and self._opened.broken else 0
         alarm = (
-            f"{broken} broken rule{'s' * (broken != 1)}" if broken else "",
+            tr_count("{count} broken rule", "{count} broken rules", broken) if broken else "",
             str(timeline.failure) if timeline.failure else "",
         )
-        right = f"event {view.position:,} of {len(timeline):,}" if view.position >= 0 else f"{len(timeline):,} events"
+        right = (
+            tr("event {position:,} of {count:,}", position=view.position, count=len(timeline))
+            if view.position >= 0
+            else tr("{count:,} events", count=len(timeline))
+        )
         label = modified_label(variants_of(timeline, view.cluster))
         self.query_one(TitleLine).show(self._title, join(notes), right, join(alarm), label)
 
@@ -378,9 +391,9 @@ class DebugScreen(Screen[None]):
         elif self._said:
             words = self._said
         elif self._is_loading:
-            words = f"loading {timeline.progress:.0%}"
+            words = tr("loading {progress:.0%}", progress=timeline.progress)
         elif self.scan.behind:
-            words = f"reading {self.scan.seen / max(1, len(timeline)):.0%}"
+            words = tr("reading {part:.0%}", part=self.scan.seen / max(1, len(timeline)))
         else:
             words = self.playing.words if self.session.playing else ""
         self.query_one(KeyLine).say(words)
@@ -401,7 +414,7 @@ class DebugScreen(Screen[None]):
     def action_step(self, way: int) -> None:
         self.session.playing = False
         moved = self.session.step() if way > 0 else self.session.step_back()
-        self._said = "" if moved else "This is the last event." if way > 0 else "There is no earlier event."
+        self._said = "" if moved else tr("This is the last event.") if way > 0 else tr("There is no earlier event.")
         self.update_views()
 
     def action_over(self, way: int) -> None:
@@ -409,22 +422,22 @@ class DebugScreen(Screen[None]):
         timeline, position = self.session.timeline, self.session.position
         place = over(timeline, position) if way > 0 else back_over(timeline, position)
         if way < 0 and position < 0:
-            self.say("There is no earlier event.")
+            self.say(tr("There is no earlier event."))
         else:
             self.seek(len(timeline) - 1 if place is None else place)
             if place is None:
-                self.say("This is the last step.")
+                self.say(tr("This is the last step."))
 
     def action_into(self) -> None:
         """Go to the event that caused this one."""
         position = self.session.position
         cause = into(self.session.timeline, position)
         if cause is None:
-            self.say("raftlab doesn't know what caused this event.")
+            self.say(tr("raftlab doesn't know what caused this event."))
             return
         self.bench.trail.went(position, cause)
         self.seek(cause)
-        self.say("Press U to go back.")
+        self.say(tr("Press U to go back."))
 
     def action_out(self) -> None:
         """Go back to where `into` began, or else to the first event that this one caused."""
@@ -432,16 +445,16 @@ class DebugScreen(Screen[None]):
         back = self.bench.trail.back(position)
         effect = out(self.session.timeline, position) if back is None else back
         if effect is None:
-            self.say("As far as raftlab knows, this event caused nothing.")
+            self.say(tr("As far as raftlab knows, this event caused nothing."))
             return
         self.seek(effect)
         if back is None:
-            self.say("You jumped from an event to its first effect.")
+            self.say(tr("You jumped from an event to its first effect."))
 
     def action_return(self) -> None:
         """Go to where the last jump began."""
         if self._jumped_from is None:
-            self.say("There is no jump to undo.")
+            self.say(tr("There is no jump to undo."))
         else:
             self.seek(self._jumped_from)
 
@@ -457,11 +470,11 @@ class DebugScreen(Screen[None]):
         if found is not None:
             self.seek(found)
         elif kind == "commit" and "commits" not in self.session.timeline.header.knows:
-            self.say("These files don't show commits.")
+            self.say(tr("These files don't show commits."))
         else:
-            what = {"important": "important event", "broken": "broken rule"}.get(kind, kind)
-            yet = " yet: the trace is still being read" if self.scan.behind and way > 0 else ""
-            self.say(f"There is no {'later' if way > 0 else 'earlier'} {what}{yet}.")
+            earlier, later = NOT_FOUND[kind]
+            reading = tr("raftlab has found none yet: it still reads the trace.")
+            self.say(earlier if way < 0 else reading if self.scan.behind else later)
 
     def action_row(self, way: int) -> None:
         self._go_on(self.query_one(EventList).step(way))
@@ -547,7 +560,7 @@ class DebugScreen(Screen[None]):
         self._level = (self._level + 1) % len(FILTERS)
         self.query_one(SpaceTime).filter(self._level)
         self.update_views()
-        self.say(f"The list shows {FILTERS[self._level]}.")
+        self.say(tr("The list shows {filter}.", filter=FILTERS[self._level]))
 
     def action_only(self) -> None:
         """Ask which events to list."""
@@ -556,11 +569,11 @@ class DebugScreen(Screen[None]):
         def take(text: str) -> None:
             self.bench.criteria = parse_criteria(text, self.named) if text else None
             self.update_views()
-            self.say("Press esc to list all events again." if text else "")
+            self.say(tr("Press esc to list all events again.") if text else "")
 
         Prompt(
-            "list only", value=old.words if old is not None else "", empty=True,
-            hint='such as  node n1 kind VoteGranted term 3 text "lease"   Leave it empty to list all events.',
+            tr('list only'), value=old.words if old is not None else "", empty=True,
+            hint=tr('such as  node n1 kind VoteGranted term 3 text "lease"   Leave it empty to list all events.'),
             check=lambda text: parse_criteria(text, self.named), following=words_after(self),
         ).ask(self, take)  # fmt: skip
 
@@ -570,12 +583,14 @@ class DebugScreen(Screen[None]):
         self.bench.mark = None if self.bench.mark == position else position
         self.update_views()
         self.say(
-            "The mark is gone." if self.bench.mark is None else "The view `diff` shows what changes after this event."
+            tr("The mark is gone.")
+            if self.bench.mark is None
+            else tr("The view `diff` shows what changes after this event.")
         )
 
     def action_to_mark(self) -> None:
         if self.bench.mark is None:
-            self.say("There is no mark. Press m to mark this event.")
+            self.say(tr("There is no mark. Press m to mark this event."))
         else:
             self.seek(self.bench.mark)
 
@@ -613,7 +628,7 @@ class DebugScreen(Screen[None]):
         from raftlab.tui.watch import WatchScreen
 
         if not self.session.lane.can_fork:
-            self.say("This cluster did not run in raftlab, so it can't continue here.")
+            self.say(tr("This cluster did not run in raftlab, so it can't continue here."))
             return
         try:
             self.app.push_screen(WatchScreen.at(self.session.timeline, self.session.position, self._title))

@@ -5,9 +5,10 @@ A search goes on slice by slice, so that the screen answers keys in the meantime
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Final
 
 from raftlab.core.errors import RaftlabError
+from raftlab.language import tr
 from raftlab.session.clock import parse_place
 from raftlab.session.hunt import Hunt
 from raftlab.tui.prompt import Prompt
@@ -19,6 +20,16 @@ if TYPE_CHECKING:
     from raftlab.session.search import Search
     from raftlab.trace.query import Query
     from raftlab.tui.debug.screen import DebugScreen
+
+NOT_FOUND: Final = {
+    "election": (tr("There is no earlier election."), tr("There is no later election.")),
+    "commit": (tr("There is no earlier commit."), tr("There is no later commit.")),
+    "fault": (tr("There is no earlier fault."), tr("There is no later fault.")),
+    "important": (tr("There is no earlier important event."), tr("There is no later important event.")),
+    "conflict": (tr("There is no earlier conflict."), tr("There is no later conflict.")),
+    "broken": (tr("There is no earlier broken rule."), tr("There is no later broken rule.")),
+}
+"""What to say if a jump finds no event of its kind: backward, and forward."""
 
 
 class Searches:
@@ -78,7 +89,7 @@ class Searches:
 
     def text(self) -> None:
         """Ask for a text to find."""
-        hint = "the text to find. Then enter goes to the next match, and backspace to the previous one."
+        hint = tr("the text to find. Then enter goes to the next match, and backspace to the previous one.")
         value = "" if self._last[1] else self._last[0]
 
         def find(text: str) -> None:
@@ -89,7 +100,7 @@ class Searches:
 
     def until(self) -> None:
         """Ask for a condition, and go to the next event at which it comes to hold."""
-        hint = (
+        hint = tr(
             'such as  n2.term > 3  or  kind == "BecameLeader" and node == "n2"  or  any(n.term < term for n in nodes)'
         )
         value = self._last[0] if self._last[1] else ""
@@ -117,14 +128,20 @@ class Searches:
         if text:
             query = Query(text, describe) if is_condition else None
             session = self.screen.session
-            nothing = f"There is no {'later' if way > 0 else 'earlier'} event with {text!r}."
+            nothing = (
+                tr("There is no later event with {text!r}.", text=text)
+                if way > 0
+                else tr("There is no earlier event with {text!r}.", text=text)
+            )
             self.begin(Hunt(session.timeline, text, session.position, way, query=query), nothing)
 
     def go(self) -> None:
         """Ask for a place to go to."""
         timeline = self.screen.session.timeline
-        times = {"us": "2.5s, 250ms", "clock": "19:50:36.070, or 2.5s since the first event"}
-        unit = timeline.header.unit
-        hint = f"the number of an event{f', or a time: {times[unit]}' if unit in times else ''}"
-        prompt = Prompt("go to", hint=hint, check=lambda text: parse_place(text, timeline))
+        hints = {
+            "us": tr("the number of an event, or a time: 2.5s, 250ms"),
+            "clock": tr("the number of an event, or a time: 19:50:36.070, or 2.5s since the first event"),
+        }
+        hint = hints.get(timeline.header.unit, tr("the number of an event"))
+        prompt = Prompt(tr("go to"), hint=hint, check=lambda text: parse_place(text, timeline))
         prompt.ask(self.screen, lambda text: self.screen.seek(parse_place(text, timeline)))

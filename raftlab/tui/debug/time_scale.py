@@ -4,6 +4,9 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Final
 
+from rich.cells import cell_len
+
+from raftlab.language import tr
 from raftlab.scene.cells import BOLD
 from raftlab.scene.cells.palette import hue
 from raftlab.session.clock import round_times, scale_time
@@ -84,8 +87,12 @@ class TimeScale(Cells):
         left, right = self._x(view, span.from_us), self._x(view, span.to_us)
         width = max(1, right - left)
         canvas.fill(left, 1, width, 1, palette.fills[term])
-        for words in (f"{span.leader} leads term {span.term}", f"{span.leader}", f"{span.term}"):
-            if len(words) + 2 <= width:
+        for words in (
+            tr("{leader} leads term {term}", leader=span.leader, term=span.term),
+            f"{span.leader}",
+            f"{span.term}",
+        ):
+            if cell_len(words) + 2 <= width:
                 canvas.text(left + 1, 1, words, palette.on_fills[term])
                 break
 
@@ -101,5 +108,5 @@ class TimeScale(Cells):
         times = round_times(start, end, least)
         for time_us in times:
             x, words = self._x(view, time_us), scale_time(time_us, unit, times.step)
-            if x + len(words) < canvas.width:
+            if x + cell_len(words) < canvas.width:
                 canvas.text(x, 2, words, self.palette.slot)
