@@ -6,7 +6,6 @@ import os
 import re
 import zlib
 from functools import cached_property
-from textwrap import wrap
 from typing import TYPE_CHECKING, Final, Self
 
 from msgspec import Struct
@@ -16,6 +15,7 @@ from raftlab.boards.board import Board, Key
 from raftlab.boards.recorded_lines import Line, read_lines
 from raftlab.content import data_path
 from raftlab.core.errors import CommandError, TraceError
+from raftlab.core.widths import wrap
 from raftlab.language import tr, tr_as
 from raftlab.scene.acts import Act
 from raftlab.scene.picture import Picture
