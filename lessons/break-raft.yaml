@@ -8,10 +8,10 @@ symptoms:
   Liveness: The data stays right, but many commands fail.
 
 groups:
-  "Switch off a rule of elections":
-    [vote-twice, forget-vote-at-restart, count-vote-twice, stand-without-raising-term, lead-on-in-higher-term, vote-without-comparing]
-  "Switch off a rule of the log":
-    [append-without-comparing, truncate-without-conflict, commit-past-message, acknowledge-past-message, commit-old-term-by-counting, acknowledge-before-fsync]
+  - title: Switch off a rule of elections
+    rules: [vote-twice, forget-vote-at-restart, count-vote-twice, stand-without-raising-term, lead-on-in-higher-term, vote-without-comparing]
+  - title: Switch off a rule of the log
+    rules: [append-without-comparing, truncate-without-conflict, commit-past-message, acknowledge-past-message, commit-old-term-by-counting, acknowledge-before-fsync]
 
 rules:
   vote-twice:

@@ -17,6 +17,7 @@ from raftlab.core.scenario import is_alias
 from raftlab.documents import kinds
 from raftlab.documents.settings import DISK, LINK, PARAMETERS, Setting, read_words
 from raftlab.documents.yaml_reader import Reader
+from raftlab.language import tr
 
 CONSISTENCY: Final = kinds.choice("linearizable", "serializable")
 """What a read promises about the age of its answer."""
@@ -45,7 +46,7 @@ class Wording(Struct, frozen=True):
         """Return the command in a list, or an empty list if a needed key is missing."""
         if not self.words:
             if not reader.is_null:
-                reader.wrong(f"{reader.path!r} can't have a value: write only the word and a colon")
+                reader.wrong(tr("{path!r} can't have a value: write only the word and a colon", path=reader.path))
             return [self.command()]
         if len(self.words) == 1 or (self.alone and not reader.is_mapping):
             given: Mapping[str, Reader] = {next(iter(self.words)): reader}
@@ -62,19 +63,21 @@ class Wording(Struct, frozen=True):
 
 def _check_link(reader: Reader, given: Mapping[str, Reader], command: c.SetLink) -> None:
     if command.source == command.target:
-        given["to"].wrong(f"a link can't lead from {command.source} to itself: name two different nodes")
+        given["to"].wrong(
+            tr("a link can't lead from {source} to itself: name two different nodes", source=command.source)
+        )
 
 
 def _check_members(reader: Reader, given: Mapping[str, Reader], command: c.ChangeMembers) -> None:
     names = [*command.voters, *command.learners]
     at = given["voters"]
     if not command.voters and at.is_list:
-        at.wrong("a cluster needs voters: name at least one")
+        at.wrong(tr("a cluster needs voters: name at least one"))
     for name in sorted({name for name in names if names.count(name) > 1}):
-        at.wrong(f"{name!r} is here twice. Name each node once")
+        at.wrong(tr("{name!r} is here twice. Name each node once", name=name))
     for name in names:
         if is_alias(name):
-            at.wrong(f"{name!r} can't be used here: write the name of a node, such as n1")
+            at.wrong(tr("{name!r} can't be used here: write the name of a node, such as n1", name=name))
 
 
 def _one(kind: Any, field: str) -> Setting:
@@ -157,8 +160,12 @@ def read_commands(fields: dict[str, Reader], at: Reader) -> list[c.AnyCommand]:
     """Return the commands that one word among the fields means. `set` can mean several commands."""
     words = [name for name in fields if name in COMMANDS]
     if len(words) != 1:
-        found = f"there are {len(words)} commands here ({', '.join(words)}): keep one" if words else ""
-        at.wrong(found or f"the command is missing: write one of {', '.join(COMMANDS)}")
+        found = (
+            tr("there are {count} commands here ({words}): keep one", count=len(words), words=", ".join(words))
+            if words
+            else ""
+        )
+        at.wrong(found or tr("the command is missing: write one of {commands}", commands=", ".join(COMMANDS)))
         return []
     wording = COMMANDS[words[0]]
     return _set(fields[words[0]]) if wording is None else wording.read(fields[words[0]])

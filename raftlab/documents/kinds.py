@@ -16,6 +16,7 @@ from msgspec import Struct
 
 from raftlab.core.times import parse_duration
 from raftlab.documents.yaml_reader import Reader
+from raftlab.language import tr
 
 
 class Kind(Struct, frozen=True):
@@ -95,7 +96,9 @@ def _read_part(reader: Reader) -> int:
     except ValueError:
         part = -1.0
     if not 0 <= part <= 1:
-        reader.wrong(f"{reader.path!r} must be from 0% to 100%, such as 10% or 0.1, not {text!r}")
+        reader.wrong(
+            tr("{path!r} must be from 0% to 100%, such as 10% or 0.1, not {text!r}", path=reader.path, text=text)
+        )
         return 0
     return round(part * 1_000_000)
 
@@ -109,8 +112,12 @@ def _read_bandwidth(reader: Reader) -> int:
         rate = int(exact)
     if found is None or (rate == 0 and text != "0"):
         reader.wrong(
-            f"{reader.path!r} must be a bandwidth such as 10MB/s, 1Gbit/s or 1500 (bytes per second), not {text!r}. "
-            "For no limit, write 0"
+            tr(
+                "{path!r} must be a bandwidth such as 10MB/s, 1Gbit/s or 1500 (bytes per second), not {text!r}. "
+                "For no limit, write 0",
+                path=reader.path,
+                text=text,
+            )
         )
         return 0
     return rate
@@ -131,8 +138,11 @@ def _read_clock_rate(reader: Reader) -> int:
         ppm = round(exact * 1_000_000)
     if not 1 <= ppm <= _FASTEST_PPM:
         reader.wrong(
-            f"{reader.path!r} must be the speed of a clock from 0.000001 to 100, such as 1.01, +1% or -0.5%, "
-            f"not {text!r}"
+            tr(
+                "{path!r} must be the speed of a clock from 0.000001 to 100, such as 1.01, +1% or -0.5%, not {text!r}",
+                path=reader.path,
+                text=text,
+            )
         )
         return 1_000_000
     return ppm
@@ -149,7 +159,13 @@ def _read_range(reader: Reader) -> tuple[int, int]:
     except ValueError:
         low = high = 0
     if low > high or low <= 0:
-        reader.wrong(f"{reader.path!r} must be a time or a range of times such as 150ms-300ms, not {text!r}")
+        reader.wrong(
+            tr(
+                "{path!r} must be a time or a range of times such as 150ms-300ms, not {text!r}",
+                path=reader.path,
+                text=text,
+            )
+        )
         return 150_000, 300_000
     return low, high
 
@@ -158,7 +174,7 @@ def _read_groups(reader: Reader) -> tuple[tuple[str, ...], ...]:
     groups = tuple(item.texts() for item in reader.items())
     names = [name for group in groups for name in group]
     if len(names) != len(set(names)):
-        reader.wrong("a node is in two groups: keep it in one")
+        reader.wrong(tr("a node is in two groups: keep it in one"))
     return groups
 
 

@@ -68,7 +68,7 @@ def read_lecture(text: str, file: str) -> Lecture:
 def _scene(item: Reader) -> LectureScene:
     fields = item.fields(("title", "beats"), _OPTIONAL)
     if ("scenario" in fields) == ("trace" in fields):
-        item.wrong("a scene needs either a scenario or a trace")
+        item.wrong(tr("a scene needs either a scenario or a trace"))
     words = {
         key: fields[key].text() for key in ("title", "scenario", "trace", "rule", "notes", "without") if key in fields
     }

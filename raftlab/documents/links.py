@@ -18,6 +18,7 @@ from itertools import combinations
 from raftlab.core.model import LinkModel
 from raftlab.documents.settings import LINK, read_model, read_words
 from raftlab.documents.yaml_reader import Reader
+from raftlab.language import tr
 
 Links = dict[str, dict[str, LinkModel]]
 
@@ -28,7 +29,9 @@ def read_links(fields: dict[str, Reader], nodes: tuple[str, ...], base: LinkMode
     if "regions" in fields:
         _read_wan(fields, nodes, base, links)
     elif "wan" in fields:
-        (fields["wan"].key or fields["wan"]).wrong("`wan` needs regions: list the nodes of each region under `regions`")
+        (fields["wan"].key or fields["wan"]).wrong(
+            tr("`wan` needs regions: list the nodes of each region under `regions`")
+        )
     for item in fields["links"].items() if "links" in fields else ():
         _read_exception(item, nodes, base, links)
     return links
@@ -42,7 +45,7 @@ def _read_exception(item: Reader, nodes: tuple[str, ...], base: LinkModel, links
     if source is None or target is None:
         return
     if source == target:
-        given["to"].wrong(f"a link can't lead from {source} to itself: name two different nodes")
+        given["to"].wrong(tr("a link can't lead from {source} to itself: name two different nodes", source=source))
         return
     changed = read_words(given, LINK)
     ways = [(source, target)]
@@ -59,7 +62,7 @@ def known_node(reader: Reader, nodes: tuple[str, ...]) -> str | None:
     name = reader.text()
     if name in nodes:
         return name
-    reader.wrong(f"there is no node {name!r}. The nodes are {', '.join(nodes)}")
+    reader.wrong(tr("there is no node {name!r}. The nodes are {nodes}", name=name, nodes=", ".join(nodes)))
     return None
 
 
@@ -74,16 +77,25 @@ def _read_wan(fields: dict[str, Reader], nodes: tuple[str, ...], base: LinkModel
         pair = names.get(name)
         if pair is None:
             known = ", ".join("-".join(pair) for pair in pairs)
-            hint = f"write one of {known}" if known else "there is only one region"
-            at.wrong(f"{name!r} is not a pair of regions: {hint}")
+            at.wrong(
+                tr("{name!r} is not a pair of regions: write one of {known}", name=name, known=known)
+                if known
+                else tr("{name!r} is not a pair of regions: there is only one region", name=name)
+            )
         elif pair in found:
-            at.wrong(f"the links between {pair[0]} and {pair[1]} are here twice: keep one")
+            at.wrong(tr("the links between {one} and {other} are here twice: keep one", one=pair[0], other=pair[1]))
         else:
             found[pair] = read_model(value, LINK, base)
     missing = ["-".join(pair) for pair in pairs if pair not in found]
     if missing and len(wan) == len(found):
         at = fields.get("wan", fields["regions"])
-        at.wrong(f"`wan` needs {', '.join(missing)}: add the links, such as {missing[0]}: {{latency: 40ms}}")
+        at.wrong(
+            tr(
+                "`wan` needs {pairs}: add the links, such as {pair}: {{latency: 40ms}}",
+                pairs=", ".join(missing),
+                pair=missing[0],
+            )
+        )
     for (one, other), model in found.items():
         for a in regions[one]:
             for b in regions[other]:
@@ -101,11 +113,11 @@ def _read_regions(reader: Reader, nodes: tuple[str, ...]) -> dict[str, list[str]
             if name is None:
                 continue
             if name in place:
-                item.wrong(f"{name} is already in the region {place[name]}: keep it in one")
+                item.wrong(tr("{name} is already in the region {place}: keep it in one", name=name, place=place[name]))
                 continue
             place[name] = region
             regions[region].append(name)
     missing = [name for name in nodes if name not in place]
     if missing:
-        reader.wrong(f"every node needs a region: add {', '.join(missing)} to one")
+        reader.wrong(tr("every node needs a region: add {missing} to one", missing=", ".join(missing)))
     return regions

@@ -80,7 +80,9 @@ def read_fields(reader: Reader, name: str) -> Scenario:
     learners = _learners(fields["learners"], nodes) if "learners" in fields else ()
     voters = len(nodes) - len(learners)
     if "needs-odd" in fields and fields["needs-odd"].boolean() and voters % 2 == 0:
-        fields.get("nodes", fields["needs-odd"]).wrong(f"this scenario needs an odd number of voters, not {voters}")
+        fields.get("nodes", fields["needs-odd"]).wrong(
+            tr("this scenario needs an odd number of voters, not {voters}", voters=voters)
+        )
     parameters = settings.read_parameters(fields.get("parameters"), Parameters(), fields.get("disk"))
     link = settings.read_model(fields["link"], settings.LINK, LinkModel()) if "link" in fields else LinkModel()
     loads = [fields["workload"]] if "workload" in fields else []
@@ -119,11 +121,13 @@ def _nodes(reader: Reader) -> tuple[str, ...]:
     names = reader.texts()
     for item in reader.items():
         if not _NAME.fullmatch(item.text()) or is_alias(item.text()):
-            item.wrong(f"{item.text()!r} can't be the name of a node: write a name such as n1")
+            item.wrong(tr("{text!r} can't be the name of a node: write a name such as n1", text=item.text()))
     if len(set(names)) != len(names):
-        reader.wrong("two nodes have the same name: change one")
+        reader.wrong(tr("two nodes have the same name: change one"))
     if not 1 <= len(names) <= MOST_NODES:
-        reader.wrong(f"a cluster can have 1 to {MOST_NODES} nodes, not {len(names)}")
+        reader.wrong(
+            tr("a cluster can have 1 to {most_nodes} nodes, not {count}", most_nodes=MOST_NODES, count=len(names))
+        )
     return names
 
 
@@ -132,9 +136,9 @@ def _learners(reader: Reader, nodes: tuple[str, ...]) -> tuple[str, ...]:
     for item in reader.items():
         known_node(item, nodes)
     if len(set(names)) != len(names):
-        reader.wrong("a learner is here twice: name it only once")
+        reader.wrong(tr("a learner is here twice: name it only once"))
     if set(nodes) <= set(names):
-        reader.wrong("all nodes are learners, so nobody can vote: remove at least one from this list")
+        reader.wrong(tr("all nodes are learners, so nobody can vote: remove at least one from this list"))
     return names
 
 
@@ -160,7 +164,7 @@ def _off(reader: Reader) -> tuple[str, ...]:
         if wrong:
             item.wrong(wrong)
     if len(set(names)) != len(names):
-        reader.wrong("a variant is here twice: name it only once")
+        reader.wrong(tr("a variant is here twice: name it only once"))
     return names
 
 
@@ -173,7 +177,9 @@ def _workload(reader: Reader, number: int, nodes: tuple[str, ...]) -> Workload:
         # Without a node, the client asks the leader. `leader` would be looked up only once, so it is not allowed.
         known_node(fields["node"], nodes)
     if "every" in fields and (every := fields["every"].text()).isdecimal() and len(every) < 4 and int(every):
-        fields["every"].wrong(f"a number without a unit means microseconds. Write {every}s, {every}ms or {every}us")
+        fields["every"].wrong(
+            tr("a number without a unit means microseconds. Write {every}s, {every}ms or {every}us", every=every)
+        )
     given: dict[str, Any] = {"every_us": 1_000_000, "client": f"c{number}", **settings.read_words(fields, WORKLOAD)}
     return Workload(**given)
 
@@ -196,7 +202,11 @@ def _script(reader: Reader, nodes: tuple[str, ...], parameters: Parameters) -> t
                 parameters = replace(parameters, **command.values)
         if len(known) > MOST_NODES:
             item.wrong(
-                f"a cluster can have at most {MOST_NODES} nodes, including removed ones. This one has {len(known)}"
+                tr(
+                    "a cluster can have at most {most_nodes} nodes, including removed ones. This one has {count}",
+                    most_nodes=MOST_NODES,
+                    count=len(known),
+                )
             )
         for _, message in settings.conflicts(parameters) if isinstance(command, SetParameters) else ():
             item.wrong(message)
@@ -207,7 +217,13 @@ def check_names(at: Reader, scheduled: Scheduled, nodes: tuple[str, ...]) -> Non
     """Note each name in a command that no node has. A membership change can name new nodes: they are created."""
     for name in sorted(names_in(Scenario(nodes=nodes, script=(scheduled,)))):
         if name not in nodes and not is_alias(name):
-            at.wrong(f"there is no node {name!r}. You can write {', '.join(nodes)}, leader, follower-1 ...")
+            at.wrong(
+                tr(
+                    "there is no node {name!r}. You can write {nodes}, leader, follower-1 ...",
+                    name=name,
+                    nodes=", ".join(nodes),
+                )
+            )
 
 
 # -- What was before ----------------------------------------------------------------------------------------------
@@ -221,12 +237,17 @@ def _histories(reader: Reader, nodes: tuple[str, ...]) -> dict[str, History]:
         log = tuple(_entry(index, item) for index, item in enumerate(items, 1))
         terms = [entry.term for entry in log]
         if terms != sorted(terms):
-            fields["log"].wrong("the terms in a log can't go down: sort the entries by term")
+            fields["log"].wrong(tr("the terms in a log can't go down: sort the entries by term"))
         last = terms[-1] if terms else 0
         term = fields["term"].integer(0) if "term" in fields else last
         if term < last:
             fields["term"].wrong(
-                f"{name} has an entry from term {last}, so its own term can't be {term}: write {last} or more"
+                tr(
+                    "{name} has an entry from term {last}, so its own term can't be {term}: write {last} or more",
+                    name=name,
+                    last=last,
+                    term=term,
+                )
             )
         histories[name] = History(term, fields["vote"].text() if "vote" in fields else None, log)
     return histories
@@ -238,10 +259,10 @@ def _entry(index: int, reader: Reader) -> Entry:
         return Entry(index, reader.integer(1))
     parts = reader.items()
     if len(parts) not in (2, 3):
-        reader.wrong("write an entry as a term, as [term, text] or as [term, kind, text]")
+        reader.wrong(tr("write an entry as a term, as [term, text] or as [term, kind, text]"))
         return Entry(index, 1)
     kind = parts[1].choice(("normal", "noop", "config")) if len(parts) == 3 else "normal"
     text = parts[-1].text()
     if kind == "config" and not re.match(r"voters [\w,-]+( |$)", text):
-        parts[-1].wrong(f'write a configuration as "voters n1,n2 learners n3", not {text!r}')
+        parts[-1].wrong(tr('write a configuration as "voters n1,n2 learners n3", not {text!r}', text=text))
     return Entry(index, parts[0].integer(1), kind, text)

@@ -21,6 +21,7 @@ from raftlab.core.scenario import Scenario
 from raftlab.core.settings import PRESETS
 from raftlab.documents import kinds
 from raftlab.documents.yaml_reader import Document, Reader
+from raftlab.language import tr
 
 Model = TypeVar("Model", LinkModel, DiskModel)
 
@@ -108,7 +109,7 @@ def read_parameters(reader: Reader | None, base: Parameters, disk: Reader | None
     for name, value in ({} if disk is None else disk.fields((), DISK)).items():
         word = _DISK_PARAMETERS[name]
         if word in fields:
-            (value.key or value).wrong(f"the parameter {word!r} sets this already: keep one of the two")
+            (value.key or value).wrong(tr("the parameter {word!r} sets this already: keep one of the two", word=word))
         fields[word] = value
     if PRESET in fields:
         base = PRESETS[fields[PRESET].choice(PRESETS)]
@@ -126,14 +127,20 @@ def conflicts(it: Parameters) -> list[tuple[tuple[str, ...], str]]:
     write = kinds.TIME.write
     shortest_us, beat_us, drift = it.election_timeout_min_us, it.heartbeat_interval_us, it.clock_drift_ppm
     if beat_us >= shortest_us:
-        message = f"the heartbeat-interval ({write(beat_us)}) must be shorter than the election-timeout "
-        found.append((("heartbeat-interval", "election-timeout"), f"{message}({write(shortest_us)})"))
+        message = tr(
+            "the heartbeat-interval ({interval}) must be shorter than the election-timeout ({timeout})",
+            interval=write(beat_us),
+            timeout=write(shortest_us),
+        )
+        found.append((("heartbeat-interval", "election-timeout"), message))
     lease_us = shortest_us * (1_000_000 - drift) // (1_000_000 + drift)
     if it.read_mode == "lease" and lease_us <= beat_us < shortest_us:
-        message = (
-            f"with a clock-drift of {kinds.PART.write(drift)}, a read lease lasts {write(lease_us)} and ends before "
-            f"the next heartbeat ({write(beat_us)}): lower the clock-drift, raise the election-timeout, or set "
-            "read-mode to read-index"
+        message = tr(
+            "with a clock-drift of {drift}, a read lease lasts {lease} and ends before the next heartbeat "
+            "({interval}): lower the clock-drift, raise the election-timeout, or set read-mode to read-index",
+            drift=kinds.PART.write(drift),
+            lease=write(lease_us),
+            interval=write(beat_us),
         )
         found.append((("clock-drift", "read-mode", "election-timeout", "heartbeat-interval"), message))
     return found
@@ -149,9 +156,9 @@ def wrong_variant(name: str) -> str:
     known = rulebook.VARIANT_IDS
     if name in known:
         return ""
-    close = get_close_matches(name, known, 1)
-    there = f"The variants are {', '.join(sorted(known))}"
-    return f"there is no variant {name!r}. " + (f"Did you mean {close[0]!r}?" if close else there)
+    if close := get_close_matches(name, known, 1):
+        return tr("there is no variant {name!r}. Did you mean {close!r}?", name=name, close=close[0])
+    return tr("there is no variant {name!r}. The variants are {known}", name=name, known=", ".join(sorted(known)))
 
 
 def apply_settings(scenario: Scenario, settings: Sequence[str]) -> Scenario:
@@ -174,7 +181,7 @@ def apply_settings(scenario: Scenario, settings: Sequence[str]) -> Scenario:
 def _apply(scenario: Scenario, setting: str) -> Scenario:
     key, given, value = setting.partition("=")
     if not given:
-        raise ScenarioError(f"--set needs KEY=VALUE, not {setting!r}")
+        raise ScenarioError(tr("--set needs KEY=VALUE, not {setting!r}", setting=setting))
     try:
         return _changed(scenario, Document(f"{key}: {value}", "--set", ScenarioError))
     except ScenarioError as error:

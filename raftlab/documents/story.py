@@ -20,6 +20,7 @@ from typing import Final
 from raftlab.core.scenario import StoryLine
 from raftlab.documents.kinds import write_duration, write_list, write_mapping, write_text
 from raftlab.documents.yaml_reader import Reader
+from raftlab.language import tr
 
 _KEYS: Final = ("see", "at", "message", "say", "why", "ask", "options", "right", "because", "check", "skip")
 
@@ -39,11 +40,11 @@ def _line(item: Reader) -> StoryLine:
     options = fields["options"].texts() if "options" in fields else ()
     right = fields["right"].integer(1, max(1, len(options))) if "right" in fields else 0
     if words.get("ask") and (not 2 <= len(options) <= 4 or not right):
-        item.wrong("a question needs two to four options and the number of the right one")
+        item.wrong(tr("a question needs two to four options and the number of the right one"))
     at_us = fields["at"].duration() if "at" in fields else None
     message = fields["message"].texts() if "message" in fields else ()
     if message and len(message) != 2:
-        fields["message"].wrong("name the sender and the receiver of the message, such as [n1, n2]")
+        fields["message"].wrong(tr("name the sender and the receiver of the message, such as [n1, n2]"))
     return StoryLine(**words, at_us=at_us, message=message, options=options, right=right)
 
 

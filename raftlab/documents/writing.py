@@ -4,6 +4,8 @@ The tables that reading uses also define how words and values are written. This 
 what can be left out. If a scenario contains something that has no word, that is our mistake, and an assertion names it.
 """
 
+# not for people: the strings are YAML
+
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence

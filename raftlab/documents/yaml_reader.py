@@ -14,6 +14,7 @@ import yaml
 
 from raftlab.core.errors import Located
 from raftlab.core.times import parse_duration
+from raftlab.language import tr
 
 _LOADER = getattr(yaml, "CSafeLoader", yaml.SafeLoader)
 _BOOLEANS = {"true": True, "false": False}
@@ -52,15 +53,18 @@ class Document:
             mark = problem.problem_mark or problem.context_mark
             line, column = (mark.line + 1, mark.column + 1) if mark else (1, 1)
             raise error(
-                f"this isn't valid YAML: {problem.problem or problem.context}", file=file, line=line, column=column
+                tr("this isn't valid YAML: {problem}", problem=problem.problem or problem.context),
+                file=file,
+                line=line,
+                column=column,
             ) from None
         except yaml.YAMLError as problem:
-            raise error(f"this isn't valid YAML: {problem}", file=file, line=1, column=1) from None
+            raise error(tr("this isn't valid YAML: {problem}", problem=problem), file=file, line=1, column=1) from None
         if self.root is None:
-            raise error("the file is empty", file=file, line=1, column=1)
+            raise error(tr("the file is empty"), file=file, line=1, column=1)
         if "&" in text and _repeats_too_much(self.root):
             raise error(
-                "aliases such as `*name` repeat too many values. Use fewer aliases", file=file, line=1, column=1
+                tr("aliases such as `*name` repeat too many values. Use fewer aliases"), file=file, line=1, column=1
             )
 
     def reader(self) -> Reader:
@@ -132,18 +136,31 @@ class Reader:
     def pairs(self, words: Collection[str] = ()) -> dict[str, Reader]:
         """Return a mapping with any keys. `words` are allowed even if YAML reads them as true or false."""
         if not isinstance(self._node, yaml.MappingNode):
-            self.wrong(f"{self._name()} must have keys and values (key: value), not {self._kind()}")
+            self.wrong(
+                tr("{name} must have keys and values (key: value), not {kind}", name=self._name(), kind=self._kind())
+            )
             return {}
         found: dict[str, Reader] = {}
         for key, value in self._node.value:
             name = str(key.value) if isinstance(key, yaml.ScalarNode) else ""
             at = Reader(self._document, key, name)
             if key.tag == "tag:yaml.org,2002:bool" and name not in words:
-                at.wrong(f"YAML reads the key {name!r} as true or false: put it in quotes or choose another word")
+                at.wrong(
+                    tr(
+                        "YAML reads the key {name!r} as true or false: put it in quotes or choose another word",
+                        name=name,
+                    )
+                )
             elif not name:
-                at.wrong("a key must be a word")
+                at.wrong(tr("a key must be a word"))
             elif name in found:
-                at.wrong(f"the key {name!r} is here twice (first in line {found[name].line}): keep one")
+                at.wrong(
+                    tr(
+                        "the key {name!r} is here twice (first in line {line}): keep one",
+                        name=name,
+                        line=found[name].line,
+                    )
+                )
             else:
                 found[name] = Reader(self._document, value, f"{self.path}.{name}".lstrip("."), at)
         return found
@@ -155,13 +172,16 @@ class Reader:
         for name in list(found):
             if name not in known:
                 close = get_close_matches(name, known, 1)
-                hint = f"Did you mean {close[0]!r}?" if close else f"The keys are {', '.join(known)}"
-                (found[name].key or found[name]).wrong(f"unknown key {name!r}. {hint}")
+                (found[name].key or found[name]).wrong(
+                    tr("unknown key {name!r}. Did you mean {close!r}?", name=name, close=close[0])
+                    if close
+                    else tr("unknown key {name!r}. The keys are {known}", name=name, known=", ".join(known))
+                )
                 del found[name]
         if isinstance(self._node, yaml.MappingNode):
             for name in required:
                 if name not in found:
-                    self.wrong(f"{self._name()} needs the key {name!r}")
+                    self.wrong(tr("{name} needs the key {key!r}", name=self._name(), key=name))
         return found
 
     def extended(self, key: str, others: Mapping[str, Reader]) -> Reader:
@@ -172,7 +192,9 @@ class Reader:
         pairs = [pair for pair in self._node.value if pair[0].value != key]
         other = others.get(own[key].text())
         if other is None or not other.is_mapping:
-            own[key].wrong(f"{own[key].text()!r} has no keys and values above this line. Write them first")
+            own[key].wrong(
+                tr("{text!r} has no keys and values above this line. Write them first", text=own[key].text())
+            )
         else:
             pairs += [pair for pair in other._node.value if str(pair[0].value) not in own]
         return Reader(
@@ -182,14 +204,14 @@ class Reader:
     def items(self) -> list[Reader]:
         """Return the values of a list."""
         if not isinstance(self._node, yaml.SequenceNode):
-            self.wrong(f"{self._name()} must be a list, not {self._kind()}")
+            self.wrong(tr("{name} must be a list, not {kind}", name=self._name(), kind=self._kind()))
             return []
         return [Reader(self._document, node, f"{self.path}[{n}]") for n, node in enumerate(self._node.value)]
 
     def text(self) -> str:
         """Return a string. A number is returned as it is written."""
         if not isinstance(self._node, yaml.ScalarNode):
-            self.wrong(f"{self._name()} must be text, not {self._kind()}")
+            self.wrong(tr("{name} must be text, not {kind}", name=self._name(), kind=self._kind()))
             return ""
         return str(self._node.value)
 
@@ -199,11 +221,20 @@ class Reader:
         try:
             value = int(text)
         except ValueError:
-            self.wrong(f"{self._name()} must be a whole number, not {self._shown()}")
+            self.wrong(tr("{name} must be a whole number, not {shown}", name=self._name(), shown=self._shown()))
             return low or 0
         if (low is not None and value < low) or (high is not None and value > high):
-            bounds = f"from {low} to {high}" if low is not None and high is not None else f"at least {low}"
-            self.wrong(f"{self._name()} must be {bounds}, not {value}")
+            self.wrong(
+                tr(
+                    "{name} must be from {low} to {high}, not {value}",
+                    name=self._name(),
+                    low=low,
+                    high=high,
+                    value=value,
+                )
+                if low is not None and high is not None
+                else tr("{name} must be at least {low}, not {value}", name=self._name(), low=low, value=value)
+            )
             return low or 0
         return value
 
@@ -212,14 +243,14 @@ class Reader:
         try:
             return float(self._scalar())
         except ValueError:
-            self.wrong(f"{self._name()} must be a number, not {self._shown()}")
+            self.wrong(tr("{name} must be a number, not {shown}", name=self._name(), shown=self._shown()))
             return 0.0
 
     def boolean(self) -> bool:
         """Return true or false. Other spellings, such as yes, are mistakes."""
         value = _BOOLEANS.get(self._scalar().lower())
         if value is None:
-            self.wrong(f"{self._name()} must be true or false, not {self._shown()}")
+            self.wrong(tr("{name} must be true or false, not {shown}", name=self._name(), shown=self._shown()))
         return bool(value)
 
     def duration(self, low: int = 0) -> int:
@@ -227,19 +258,27 @@ class Reader:
         try:
             time_us = parse_duration(self._scalar())
         except ValueError:
-            self.wrong(f"{self._name()} must be a time such as 250ms, 1.5s or 40us, not {self._shown()}")
+            self.wrong(
+                tr(
+                    "{name} must be a time such as 250ms, 1.5s or 40us, not {shown}",
+                    name=self._name(),
+                    shown=self._shown(),
+                )
+            )
             return low
         if time_us < low:
-            self.wrong(f"{self._name()} must be longer than {self._shown()}")
+            self.wrong(tr("{name} must be longer than {shown}", name=self._name(), shown=self._shown()))
         return max(low, time_us)
 
     def choice(self, choices: Mapping[str, object] | Collection[str]) -> str:
         """Return the value, which must be one of `choices`."""
         text = self._scalar()
         if text not in choices:
-            close = get_close_matches(text, list(choices), 1)
-            hint = f"Did you mean {close[0]!r}?" if close else f"Choose one of {', '.join(choices)}"
-            self.wrong(f"{self._name()} can't be {self._shown()}. {hint}")
+            values = {"name": self._name(), "shown": self._shown()}
+            if close := get_close_matches(text, list(choices), 1):
+                self.wrong(tr("{name} can't be {shown}. Did you mean {close!r}?", close=close[0], **values))
+            else:
+                self.wrong(tr("{name} can't be {shown}. Choose one of {choices}", choices=", ".join(choices), **values))
             return next(iter(choices))
         return text
 
@@ -251,12 +290,12 @@ class Reader:
         return str(self._node.value) if isinstance(self._node, yaml.ScalarNode) else ""
 
     def _name(self) -> str:
-        return repr(self.path) if self.path else "the file"
+        return repr(self.path) if self.path else tr("the file")
 
     def _kind(self) -> str:
         if isinstance(self._node, yaml.MappingNode):
-            return "keys and values"
-        return "a list" if isinstance(self._node, yaml.SequenceNode) else f"{self._node.value!r}"
+            return tr("keys and values")
+        return tr("a list") if isinstance(self._node, yaml.SequenceNode) else f"{self._node.value!r}"
 
     def _shown(self) -> str:
         return repr(self._scalar()) if isinstance(self._node, yaml.ScalarNode) else self._kind()

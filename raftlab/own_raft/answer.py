@@ -12,6 +12,7 @@ from raftlab.core.events import InvariantBroken
 from raftlab.core.invariants.recorded import Claim, Proof, Violation
 from raftlab.importers.registry import without_collector
 from raftlab.importers.source import Source
+from raftlab.language import sentences, shown, tr
 from raftlab.own_raft import timers
 from raftlab.own_raft.reader import trace_of
 from raftlab.own_raft.recording import Recording, read_recording
@@ -24,12 +25,16 @@ if TYPE_CHECKING:
     from raftlab.importers.imported import Imported
 
 _UNCHECKED: Final = {
-    Claim.ENTRIES: "Some entries up to `last` are never listed in `log`. So raftlab can't check logs and majorities.",
-    Claim.EVERY_CHANGE: "The recording doesn't show every change. So raftlab can't check majorities.",
-    Claim.VOTERS: "The recording doesn't show which nodes are voters. So raftlab can't check majorities.",
-    Claim.VOTES: "No `vote` in the recording is the name of a node. So raftlab can't check votes.",
-    Claim.MAJORITIES: "A leader or a commit has no majority in this recording, but lines can be missing. "
-    "raftlab can be sure only if `n` counts all lines from 1.",
+    Claim.ENTRIES: tr(
+        "Some entries up to `last` are never listed in `log`. So raftlab can't check logs and majorities."
+    ),
+    Claim.EVERY_CHANGE: tr("The recording doesn't show every change. So raftlab can't check majorities."),
+    Claim.VOTERS: tr("The recording doesn't show which nodes are voters. So raftlab can't check majorities."),
+    Claim.VOTES: tr("No `vote` in the recording is the name of a node. So raftlab can't check votes."),
+    Claim.MAJORITIES: tr(
+        "A leader or a commit has no majority in this recording, but lines can be missing. raftlab can be "
+        "sure only if `n` counts all lines from 1."
+    ),
 }
 
 
@@ -116,19 +121,26 @@ def _notes(recording: Recording, trace: Imported) -> tuple[str, ...]:
     if recording.violations and notes == [_UNCHECKED[Claim.MAJORITIES]]:
         notes = []
     if len(recording.nodes) == 1:
-        notes = ["The recording has only one node. If your cluster has more, check the files of all nodes together."]
+        notes = [
+            tr("The recording has only one node. If your cluster has more, check the files of all nodes together.")
+        ]
     needs_all = any(it.invariant in ("Election Quorum", "Quorum Commit") for it in recording.violations[:1])
     if needs_all and Claim.NUMBERED in recording.claims:
-        notes.append('This rule needs a line for each change. If lines are missing, add `"every":"timer"` to line 1.')
+        notes.append(
+            tr('This rule needs a line for each change. If lines are missing, add `"every":"timer"` to line 1.')
+        )
     empty = {it.node for it in recording.states if it.term == 0 < it.previous.term and not it.dead}
     if 2 * len(empty) > len(recording.nodes):
         notes.insert(
             0,
-            "Most nodes start again in term 0. If a second test begins there, give each test its own file (`--test`).",
+            tr(
+                "Most nodes start again in term 0. If a second test begins there, give each test its own file "
+                "(`--test`)."
+            ),
         )
     if recording.has_clock and not recording.violations and (unrest := timers.find_unrest(trace.events)):
-        notes += [f"{timers.HEADLINE} {unrest.effect}", f"{timers.LOOK_AT} {timers.ADVICE}"]
-    return tuple(filter(None, (recording.cut_short, *notes)))
+        notes += [sentences(timers.HEADLINE, unrest.effect), sentences(timers.LOOK_AT, timers.ADVICE)]
+    return tuple(filter(None, (shown(recording.cut_short), *notes)))
 
 
 def _finding(violation: Violation, position: int, event: InvariantBroken, recording: Recording) -> Finding:
@@ -140,7 +152,7 @@ def _finding(violation: Violation, position: int, event: InvariantBroken, record
         earlier = [it for it in takewhile(lambda it: it is not state, recording.states) if it.term == state.term]
         for vote in (it.state.vote for it in violation.proofs):
             votes[str(vote)] = tuple(dict.fromkeys(it.node for it in (*earlier, state) if it.vote == vote))
-    return Finding(event.invariant, position, state.line, violation.text, RULES[event.invariant], steps, votes)
+    return Finding(event.invariant, position, state.line, shown(violation.text), RULES[event.invariant], steps, votes)
 
 
 def _step(proof: Proof, event: int, index: int, recording: Recording) -> Step:
@@ -152,9 +164,11 @@ def _step(proof: Proof, event: int, index: int, recording: Recording) -> Step:
     fields = " ".join(_field(line, it) for it in ("node", "term", "role") if it != proof.field)
     marked = _field(line, proof.field) if proof.field in line else ""
     if proof.field == "log" and (entries := [it for it in state.added if it.index >= index]):
-        shown = [f"[{it.index},{it.term},{json.dumps(_cut(it.text, 8), ensure_ascii=False)}]" for it in entries[:2]]
-        marked = f'"log":[{"…" * (len(line["log"]) > len(entries))}{",".join(shown)}{"…" * (len(entries) > 2)}]'
-    return Step(proof.text, state.file, state.line, event, state.node, state.term, state.role.value, fields, marked)
+        first = [f"[{it.index},{it.term},{json.dumps(_cut(it.text, 8), ensure_ascii=False)}]" for it in entries[:2]]
+        marked = f'"log":[{"…" * (len(line["log"]) > len(entries))}{",".join(first)}{"…" * (len(entries) > 2)}]'
+    return Step(
+        shown(proof.text), state.file, state.line, event, state.node, state.term, state.role.value, fields, marked
+    )
 
 
 def _field(line: dict[str, Any], name: str) -> str:

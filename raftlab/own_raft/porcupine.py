@@ -21,6 +21,7 @@ from raftlab.files import JSON_ERRORS
 from raftlab.importers.imported import FileReport, Imported
 from raftlab.importers.printable import printable
 from raftlab.importers.source import Source, open_unpacked
+from raftlab.language import stored, tr
 
 _YEAR_2001_NS: Final = 10**18
 _MOST_BYTES: Final = 256 << 20
@@ -84,7 +85,7 @@ def read_history(source: Source, trace: Imported | None) -> History:
     page, origin = _decode(source)
     rows = sorted(_rows(page), key=lambda it: it[0])
     if not rows:
-        raise TraceError("this page has no requests and no notes. Open the page of a failed test", file=source.name)
+        raise TraceError(tr("this page has no requests and no notes. Open the page of a failed test"), file=source.name)
     requests = [it for key in page.partitions or () for it in key.history]
     pairs = [pair for it in requests for pair in ((it.start, it.original_start), (it.end, it.original_end))]
     real = sorted((order, ns) for order, ns in pairs if ns is not None)
@@ -92,19 +93,26 @@ def read_history(source: Source, trace: Imported | None) -> History:
         rows = [(real[max(0, bisect_right(real, at, key=lambda it: it[0]) - 1)][1], a, b) for at, a, b in rows]
     since_1970 = rows[-1][0] > _YEAR_2001_NS
     if trace is None or trace.unit != "clock" or not (since_1970 or requests):
-        note = "One of the files has no times. So raftlab can't show the states of the nodes beside these lines."
+        note = stored(
+            "One of the files has no times. So raftlab can't show the states of the nodes beside these lines."
+        )
         if trace is None:
-            note = "To see the states of the nodes, also name the recording of the same run."
+            note = stored("To see the states of the nodes, also name the recording of the same run.")
         end = trace.events[-1].at_us if trace else 0
         return History([Moment(end + at, *row[1:]) for at, row in enumerate(rows, 1)], origin, False, note)
     first, last = trace.events[0].at_us, trace.events[-1].at_us
     start, note = 0, ""
     if not since_1970:
-        start, note = first, "The page doesn't say when the test started. Its times can be a few milliseconds late."
+        start, note = (
+            first,
+            stored("The page doesn't say when the test started. Its times can be a few milliseconds late."),
+        )
     elif rows[0][0] // 1000 > last + _SAME_RUN_US or rows[-1][0] // 1000 < first:
-        raise TraceError("this page and the recording have different times. Name files of one run", file=source.name)
+        raise TraceError(
+            tr("this page and the recording have different times. Name files of one run"), file=source.name
+        )
     elif real and page.annotations:
-        note = "The notes of the test have no times. Each note has the time of a request next to it."
+        note = stored("The notes of the test have no times. Each note has the time of a request next to it.")
     moments = [Moment(max(first, start + min(ns, 1 << 63) // 1000), text, is_wrong) for ns, text, is_wrong in rows]
     return History(sorted(moments, key=lambda it: it.at_us), origin, True, note)
 
@@ -138,7 +146,9 @@ def _decode(source: Source) -> tuple[_Page, Origin]:
             before, _, after = file.read(_MOST_BYTES).partition(b"const data = ")
         data = msgspec.json.decode(after.partition(b"\n")[0].rstrip(b"; \r"), type=_Page | list[_Key], strict=False)
     except (*JSON_ERRORS, EOFError):
-        raise TraceError("raftlab can't read the data in this page. Copy the file again", file=source.name) from None
+        raise TraceError(
+            tr("raftlab can't read the data in this page. Copy the file again"), file=source.name
+        ) from None
     return _Page(data) if isinstance(data, list) else data, Origin(source.name, before.count(b"\n") + 1)
 
 
@@ -151,18 +161,21 @@ def _rows(page: _Page) -> list[tuple[int, str, bool]]:
         )
         for it in key.history:
             request, _, answer = map(_short, it.description.partition(" -> "))
-            text = f"Client {it.client_id} gets the answer to `{request}`"
+            values = {"client": it.client_id, "request": request, "answer": answer, "call": _short(it.description)}
+            text = stored("Client {client} gets the answer to `{request}`", **values)
             if it is wrong:
-                text = f"Porcupine can't explain the answer to client {it.client_id}: `{_short(it.description)}`"
+                text = stored("Porcupine can't explain the answer to client {client}: `{call}`", **values)
             elif answer:
-                text = f"Client {it.client_id} gets `{answer}` for `{request}`"
-            rows += [(it.start, f"Client {it.client_id} sends `{request}`", False), (it.end, text, it is wrong)]
+                text = stored("Client {client} gets `{answer}` for `{request}`", **values)
+            sent = stored("Client {client} sends `{request}`", **values)
+            rows += [(it.start, sent, False), (it.end, text, it is wrong)]
     for it in page.annotations or ():
-        tag, text = _short(it.tag.removeprefix("$ ")) or f"Client {it.client_id}", _short(it.description)
+        tag, text = _short(it.tag.removeprefix("$ ")), _short(it.description)
         if text:  # The result of a check is known only at its end.
-            rows.append((max(it.start, it.end) if tag == "Checker" else it.start, f"{tag}: `{text}`", False))
+            note = f"{tag}: `{text}`" if tag else stored("Client {client}: `{text}`", client=it.client_id, text=text)
+            rows.append((max(it.start, it.end) if tag == "Checker" else it.start, note, False))
         if text and tag == "Failure":
-            rows.append((it.end, f"The test ends `{text}`", False))
+            rows.append((it.end, stored("The test ends `{text}`", text=text), False))
     return rows
 
 

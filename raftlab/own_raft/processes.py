@@ -11,6 +11,7 @@ from contextlib import contextmanager, suppress
 from pathlib import Path
 
 from raftlab.core.errors import RaftlabError
+from raftlab.language import tr
 
 
 class Process:
@@ -29,7 +30,9 @@ class Process:
                     start_new_session=True,
                 )
             except FileNotFoundError:
-                raise RaftlabError(f"there is no program `{command[0]}`. Check the command after `--`") from None
+                raise RaftlabError(
+                    tr("there is no program `{command}`. Check the command after `--`", command=command[0])
+                ) from None
 
     def result(self) -> str | None:
         """Return "passed", "failed" or "timeout", or None while the command still has time."""

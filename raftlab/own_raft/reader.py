@@ -10,6 +10,7 @@ from raftlab.core.log import UNKNOWN
 from raftlab.core.model import CANDIDATE, FOLLOWER, LEADER, PRE_CANDIDATE, UP, Config
 from raftlab.core.origin import Origin
 from raftlab.importers.imported import Imported
+from raftlab.language import stored
 from raftlab.own_raft import porcupine
 from raftlab.own_raft.recording import KIND, Recording, read_recording
 
@@ -70,7 +71,7 @@ def trace_of(recording: Recording) -> Imported:
             report.told += 1
             report.events += count
         else:
-            report.skip("from a killed process" if state.dead else "nothing new")
+            report.skip(stored("from a killed process") if state.dead else stored("nothing new"))
     unit = "clock" if recording.has_clock else "step"
     return Imported(
         events, origins, KNOWS, recording.nodes, unit, recording.files, cut_short=recording.cut_short, checked=True

@@ -20,6 +20,7 @@ from raftlab.importers.imported import FileReport
 from raftlab.importers.printable import printable
 from raftlab.importers.source import LINE_BYTES
 from raftlab.importers.stamps import LAST_S
+from raftlab.language import stored, tr
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
@@ -33,16 +34,19 @@ _ROLES: Final = {it.value.replace("_", ""): it for it in Role}
 _STOPPED: Final = ("dead", "down", "shutdown", "stopped", "killed")
 _EXAMPLE: Final = '{"node":"S1","term":1,"role":"leader","vote":"S1","commit":0,"last":1,"log":[[1,1,"x=1"]]}'
 _HINTS: Final = {
-    "node": '`node` must be the name of the node, such as "S1"',
-    "term": "`term` must be the current term: a whole number, 0 or higher",
-    "role": '`role` must be "follower", "candidate" or "leader". If your roles are numbers, record their names',
-    "vote": "`vote` must be the name of a node, or null for nobody",
-    "commit": "`commit` must be the commit index: 0 or higher. If your first entry has index 0, add 1 to each index",
-    "last": "`last` must be the last index of the log: 0 or higher. "
-    "If your first entry has index 0, add 1 to each index",
-    "first": "`first` must be the first index after the snapshot: at most `last` + 1",
-    "log": '`log` must list entries in their order, up to index `last`, such as [[8,3,"x=1"],[9,3,"x=2"]]',
-    "t": "`t` must be a number: the seconds since 1970",
+    "node": tr('`node` must be the name of the node, such as "S1"'),
+    "term": tr("`term` must be the current term: a whole number, 0 or higher"),
+    "role": tr('`role` must be "follower", "candidate" or "leader". If your roles are numbers, record their names'),
+    "vote": tr("`vote` must be the name of a node, or null for nobody"),
+    "commit": tr(
+        "`commit` must be the commit index: 0 or higher. If your first entry has index 0, add 1 to each index"
+    ),
+    "last": tr(
+        "`last` must be the last index of the log: 0 or higher. If your first entry has index 0, add 1 to each index"
+    ),
+    "first": tr("`first` must be the first index after the snapshot: at most `last` + 1"),
+    "log": tr('`log` must list entries in their order, up to index `last`, such as [[8,3,"x=1"],[9,3,"x=2"]]'),
+    "t": tr("`t` must be a number: the seconds since 1970"),
 }
 
 
@@ -91,8 +95,10 @@ def read_recording(sources: Sequence[Source], progress: Progress | None = None) 
     lines = list(merge(*files, key=lambda it: it[0].t or 0))
     names = {str(name): printable(str(name)) for name in {it[0].node for it in lines}}
     if len(names) > MOST_NODES:
-        text = (
-            f"this recording has {len(names)} nodes, but raftlab checks at most {MOST_NODES}. Give each node one name"
+        text = tr(
+            "this recording has {count} nodes, but raftlab checks at most {most_nodes}. Give each node one name",
+            count=len(names),
+            most_nodes=MOST_NODES,
         )
         raise TraceError(text, file=reports[0].file)
     claims = set(Claim)
@@ -113,7 +119,9 @@ def read_recording(sources: Sequence[Source], progress: Progress | None = None) 
         if source.cut_short or any(
             it.startswith(b"{") and not it.rstrip().endswith(b"}") for it in texts[source.name][-1:]
         ):
-            cut_short = f"{source.name} is incomplete. raftlab has read it up to line {file[-1][2]}."
+            cut_short = stored(
+                "{file} is incomplete. raftlab has read it up to line {line}.", file=source.name, line=file[-1][2]
+            )
     violations = check_states(states, claims)
     return Recording(states, tuple(sorted(names.values())), claims, violations, reports, texts, has_clock, cut_short)
 
@@ -132,24 +140,31 @@ def _decode(texts: list[bytes], report: FileReport) -> _Lines:
             if sum(
                 it in text for it in (b'"node"', b'"term"', b'"role"', b'"commit"', b'"last"')
             ) < 2 and not text.startswith((b'{"t"', b'{"node"')):
-                report.skip("other output")
+                report.skip(stored("other output"))
             elif number == len(texts) and not text.rstrip().endswith(b"}"):
-                report.skip("incomplete")
+                report.skip(stored("incomplete"))
             else:
                 raise TraceError(_mistake(error, text), file=file, line=number) from None
     if not lines:
-        raise TraceError(f"this file is not a recording. A line of a recording looks like this: {_EXAMPLE}", file=file)
+        raise TraceError(
+            tr("this file is not a recording. A line of a recording looks like this: {example}", example=_EXAMPLE),
+            file=file,
+        )
     return lines
 
 
 def _mistake(error: Exception, text: bytes) -> str:
     if len(text) >= LINE_BYTES:
-        return "this line is longer than 1 MB. Record only the beginning of each command"
+        return tr("this line is longer than 1 MB. Record only the beginning of each command")
     if missing := re.search(r"missing required field `(\w+)`", str(error)):
-        return f"this line has no `{missing[1]}`. A whole line looks like this: {_EXAMPLE}"
+        return tr(
+            "this line has no `{missing}`. A whole line looks like this: {example}",
+            missing=missing[1],
+            example=_EXAMPLE,
+        )
     if field := re.search(r"`\$\.(\w+)", str(error)):
-        return _HINTS.get(field[1], f"`{field[1]}` has a wrong value ({error})")
-    return (
+        return _HINTS.get(field[1], tr("`{field}` has a wrong value ({error})", field=field[1], error=error))
+    return tr(
         "this line is not one JSON object. Write each line with a single call, so that two nodes can't mix their lines"
     )
 
@@ -159,10 +174,14 @@ def _check_one_cluster(files: list[_Lines], has_clock: bool) -> None:
     for lines in files:
         for line, file, number in lines:
             if seen.setdefault(line.node, file) != file:
-                text = f"{seen[line.node]} also has lines of node {line.node}. Open one recording at a time"
+                text = tr(
+                    "{file} also has lines of node {node}. Open one recording at a time",
+                    file=seen[line.node],
+                    node=line.node,
+                )
                 raise TraceError(text, file=file, line=number)
     if not has_clock:
-        raise TraceError("raftlab can't put the lines of several files in order. Add the time `t` to each line")
+        raise TraceError(tr("raftlab can't put the lines of several files in order. Add the time `t` to each line"))
 
 
 @lru_cache(64)

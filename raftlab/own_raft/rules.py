@@ -6,6 +6,8 @@ from typing import Final
 
 from msgspec import Struct
 
+from raftlab.language import tr
+
 
 class Rule(Struct, frozen=True):
     """A rule: its section in the paper, what it says, what can happen without it, and two sentences of advice."""
@@ -17,157 +19,182 @@ class Rule(Struct, frozen=True):
     advice: str
 
 
-_REQUEST_VOTE: Final = "Look at the code that answers RequestVote."
-_APPEND_ENTRIES: Final = "Look at the code that answers AppendEntries."
-_COUNTING: Final = "Look at the code that counts the votes."
-_LEADER_COMMIT: Final = "Look at the code that raises the leader's commit index."
-_FOLLOWER_COMMIT: Final = "Look at the code that sets a follower's commit index."
-_TWO_LEADERS: Final = "So one term can get two leaders."
-_LOSS: Final = "So the cluster can lose a committed entry."
-_DIFFERENT: Final = "So two nodes can apply different commands."
-_FORGETS: Final = "So after a crash, a node can vote twice or lose a committed entry."
+_REQUEST_VOTE: Final = tr("Look at the code that answers RequestVote.")
+_APPEND_ENTRIES: Final = tr("Look at the code that answers AppendEntries.")
+_COUNTING: Final = tr("Look at the code that counts the votes.")
+_LEADER_COMMIT: Final = tr("Look at the code that raises the leader's commit index.")
+_FOLLOWER_COMMIT: Final = tr("Look at the code that sets a follower's commit index.")
+_TWO_LEADERS: Final = tr("So one term can get two leaders.")
+_LOSS: Final = tr("So the cluster can lose a committed entry.")
+_DIFFERENT: Final = tr("So two nodes can apply different commands.")
+_FORGETS: Final = tr("So after a crash, a node can vote twice or lose a committed entry.")
 
 RULES: Final = {
     "Vote Once": Rule(
         "5.2",
-        "A node votes for only one candidate in a term.",
+        tr("A node votes for only one candidate in a term."),
         _TWO_LEADERS,
         _REQUEST_VOTE,
-        "It must refuse if this node has already voted for another candidate in this term. "
-        "Other code must change the vote only in a new term.",
+        tr(
+            "It must refuse if this node has already voted for another candidate in this term. Other code "
+            "must change the vote only in a new term."
+        ),
     ),
     "Vote Up To Date": Rule(
         "5.4.1",
-        "A node refuses to vote for a candidate whose log is behind its own.",
+        tr("A node refuses to vote for a candidate whose log is behind its own."),
         _LOSS,
         _REQUEST_VOTE,
-        "First compare the terms of the last entries. Only if they are equal, compare the last indices.",
+        tr("First compare the terms of the last entries. Only if they are equal, compare the last indices."),
     ),
     "Monotonic Term": Rule(
         "5.1",
-        "The term of a node never falls.",
+        tr("The term of a node never falls."),
         _TWO_LEADERS,
-        "Look at all code that sets the term.",
-        "Take the term of a message only if it is higher. If the node has restarted here, record a higher `boot`.",
+        tr("Look at all code that sets the term."),
+        tr("Take the term of a message only if it is higher. If the node has restarted here, record a higher `boot`."),
     ),
     "Candidate Term": Rule(
         "5.2",
-        "A node starts each election in a new term.",
+        tr("A node starts each election in a new term."),
         _TWO_LEADERS,
-        "Look at the code that starts an election.",
-        "It must add 1 to the term before it asks for votes.",
+        tr("Look at the code that starts an election."),
+        tr("It must add 1 to the term before it asks for votes."),
     ),
     "Election Quorum": Rule(
         "5.2",
-        "A leader needs votes from a majority, all in its own term.",
+        tr("A leader needs votes from a majority, all in its own term."),
         _TWO_LEADERS,
         _COUNTING,
-        "An answer can arrive late. Count it only if this node is still a candidate in the term of the request. "
-        "Count each voter once.",
+        tr(
+            "An answer can arrive late. Count it only if this node is still a candidate in the term of the "
+            "request. Count each voter once."
+        ),
     ),
     "Election Safety": Rule(
         "5.2",
-        "A term has at most one leader.",
+        tr("A term has at most one leader."),
         _DIFFERENT,
         _COUNTING,
-        "A candidate needs votes from a majority in its current term. "
-        "A leader must step down when it sees a higher term.",
+        tr(
+            "A candidate needs votes from a majority in its current term. A leader must step down when it "
+            "sees a higher term."
+        ),
     ),
     "Leader Append-Only": Rule(
         "5.3",
-        "A leader never deletes or changes its own entries.",
+        tr("A leader never deletes or changes its own entries."),
         _LOSS,
         _APPEND_ENTRIES,
-        "It must refuse a request with a lower term. After a request with a higher term, the leader must step down.",
+        tr(
+            "It must refuse a request with a lower term. After a request with a higher term, the leader must step down."
+        ),
     ),
     "Needless Truncation": Rule(
         "5.3",
-        "A follower deletes entries only if they conflict with the leader's entries.",
+        tr("A follower deletes entries only if they conflict with the leader's entries."),
         _LOSS,
         _APPEND_ENTRIES,
-        "An old, short request can arrive late. Delete entries only from the first index at which the terms differ.",
+        tr(
+            "An old, short request can arrive late. Delete entries only from the first index at which the terms differ."
+        ),
     ),
     "Commit Is Final": Rule(
         "5.3",
-        "A node never deletes an entry that it has committed.",
+        tr("A node never deletes an entry that it has committed."),
         _DIFFERENT,
         _APPEND_ENTRIES,
-        "Commit only entries that match the leader's log. "
-        "Delete entries only from the first index at which the terms differ.",
+        tr(
+            "Commit only entries that match the leader's log. Delete entries only from the first index at "
+            "which the terms differ."
+        ),
     ),
     "Log Matching": Rule(
         "5.3",
-        "If two logs have an entry with the same index and term, they are equal up to there.",
+        tr("If two logs have an entry with the same index and term, they are equal up to there."),
         _DIFFERENT,
         _APPEND_ENTRIES,
-        "It must refuse if the entry at `prevLogIndex` is not from `prevLogTerm`. "
-        "If an entry conflicts with a new one, delete it and all entries after it.",
+        tr(
+            "It must refuse if the entry at `prevLogIndex` is not from `prevLogTerm`. If an entry conflicts "
+            "with a new one, delete it and all entries after it."
+        ),
     ),
     "Leader Completeness": Rule(
         "5.4",
-        "A leader has all entries that were committed in lower terms.",
+        tr("A leader has all entries that were committed in lower terms."),
         _LOSS,
         _REQUEST_VOTE,
-        "It must refuse a candidate whose log is behind. If it does, check whether the entry was committed too early.",
+        tr(
+            "It must refuse a candidate whose log is behind. If it does, check whether the entry was "
+            "committed too early."
+        ),
     ),
     "Own Term": Rule(
         "5.4.2",
-        "A leader commits older entries only together with an entry from its own term.",
+        tr("A leader commits older entries only together with an entry from its own term."),
         _LOSS,
         _LEADER_COMMIT,
-        "A majority is not enough. The entry at the new commit index must also be from the current term.",
+        tr("A majority is not enough. The entry at the new commit index must also be from the current term."),
     ),
     "Quorum Commit": Rule(
         "5.3",
-        "A leader commits an entry only when a majority has stored it.",
+        tr("A leader commits an entry only when a majority has stored it."),
         _LOSS,
         _LEADER_COMMIT,
-        "Set `matchIndex` from the request that the follower has confirmed. "
-        "Ignore answers from older terms, and reset `matchIndex` after each election.",
+        tr(
+            "Set `matchIndex` from the request that the follower has confirmed. Ignore answers from older "
+            "terms, and reset `matchIndex` after each election."
+        ),
     ),
     "State Machine Safety": Rule(
         "5.4.3",
-        "All nodes commit the same entry at each index.",
+        tr("All nodes commit the same entry at each index."),
         _DIFFERENT,
         _FOLLOWER_COMMIT,
-        "A heartbeat must pass the check of `prevLogIndex`, too. "
-        "Then commit at most up to `prevLogIndex` plus the number of entries in the request.",
+        tr(
+            "A heartbeat must pass the check of `prevLogIndex`, too. Then commit at most up to `prevLogIndex` "
+            "plus the number of entries in the request."
+        ),
     ),
     "Commit Within Log": Rule(
         "5.3",
-        "A node commits only entries that it has.",
+        tr("A node commits only entries that it has."),
         _DIFFERENT,
         _FOLLOWER_COMMIT,
-        "Take the lower of two numbers: `leaderCommit`, and the index of the last new entry.",
+        tr("Take the lower of two numbers: `leaderCommit`, and the index of the last new entry."),
     ),
     "Monotonic Commit": Rule(
         "5.3",
-        "The commit index of a running node never falls.",
-        "So the node forgets that some entries are safe.",
-        "Look at all code that sets the commit index.",
-        "Change the commit index only if the new one is higher. An old InstallSnapshot can arrive late, too. "
-        "If the node has restarted here, record a higher `boot`.",
+        tr("The commit index of a running node never falls."),
+        tr("So the node forgets that some entries are safe."),
+        tr("Look at all code that sets the commit index."),
+        tr(
+            "Change the commit index only if the new one is higher. An old InstallSnapshot can arrive late, "
+            "too. If the node has restarted here, record a higher `boot`."
+        ),
     ),
     "Snapshot Term": Rule(
         "7",
-        "A snapshot keeps the index and the term of its last entry.",
-        "So the node can answer RequestVote and AppendEntries wrongly.",
-        "Look at the code that takes or installs a snapshot.",
-        "Read the term of the snapshot's last entry before you shorten the log. Don't use the current term.",
+        tr("A snapshot keeps the index and the term of its last entry."),
+        tr("So the node can answer RequestVote and AppendEntries wrongly."),
+        tr("Look at the code that takes or installs a snapshot."),
+        tr("Read the term of the snapshot's last entry before you shorten the log. Don't use the current term."),
     ),
     "Saved Before Seen": Rule(
         "5",
-        "A node saves its term, its vote and its log before it answers.",
+        tr("A node saves its term, its vote and its log before it answers."),
         _FORGETS,
-        "Look at the code that makes this change.",
-        "It must save the state after the change, before it releases the lock or sends a message.",
+        tr("Look at the code that makes this change."),
+        tr("It must save the state after the change, before it releases the lock or sends a message."),
     ),
     "Persistent State": Rule(
         "5",
-        "A node keeps its term, its vote and its log when it restarts.",
+        tr("A node keeps its term, its vote and its log when it restarts."),
         _FORGETS,
-        "Look at the code that saves and reads the state.",
-        "Save the state after each change of the term, the vote or the log. "
-        "Start the recorder after the node has read its state.",
+        tr("Look at the code that saves and reads the state."),
+        tr(
+            "Save the state after each change of the term, the vote or the log. Start the recorder after the "
+            "node has read its state."
+        ),
     ),
 }

@@ -12,6 +12,7 @@ from pathlib import Path
 from typing import Final
 
 from raftlab.core.errors import RaftlabError
+from raftlab.language import tr
 from raftlab.own_raft.processes import Process, last_lines, without_signals
 
 Tests = dict[str, list[str]]
@@ -29,7 +30,7 @@ def find_tests(command: list[str], names: tuple[str, ...], scratch: Path) -> Tes
     start = [Path(it).name for it in command[:3]]
     if names:
         if not any("{}" in it for it in command):
-            raise RaftlabError("with --test, write {} in the command where the name of the test belongs")
+            raise RaftlabError(tr("with --test, write {} in the command where the name of the test belongs"))
         tests = {name: [it.replace("{}", name) for it in command] for name in names}
     elif start[:2] == ["go", "test"]:
         tests = _go(command, scratch)
@@ -40,7 +41,9 @@ def find_tests(command: list[str], names: tuple[str, ...], scratch: Path) -> Tes
     else:
         tests = {Path(command[-1]).stem if os.path.isfile(command[-1]) else start[0]: command}
     if not tests:
-        raise RaftlabError(f"`{shlex.join(command)}` finds no test. Check the folder and the names of the tests")
+        raise RaftlabError(
+            tr("`{command}` finds no test. Check the folder and the names of the tests", command=shlex.join(command))
+        )
     return tests
 
 
@@ -104,6 +107,9 @@ def _output(command: list[str], scratch: Path) -> str:
             time.sleep(0.02)
     if result != "passed":
         raise RaftlabError(
-            f"the tests don't start. Make your command work without raftlab first:\n{last_lines(output)}"
+            tr(
+                "the tests don't start. Make your command work without raftlab first:\n{output}",
+                output=last_lines(output),
+            )
         )
     return output.read_text(encoding="utf-8", errors="replace")

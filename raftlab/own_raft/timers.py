@@ -8,13 +8,14 @@ from typing import TYPE_CHECKING, Final
 from msgspec import Struct
 
 from raftlab.core import events as e
+from raftlab.language import tr
 
 if TYPE_CHECKING:
     from collections.abc import Iterable
 
-HEADLINE: Final = "Followers start elections although their leader is connected."
-LOOK_AT: Final = "Check that a follower resets its election timer after each AppendEntries from its leader."
-ADVICE: Final = "Also check that the leader sends heartbeats much more often than the election timer runs out."
+HEADLINE: Final = tr("Followers start elections although their leader is connected.")
+LOOK_AT: Final = tr("Check that a follower resets its election timer after each AppendEntries from its leader.")
+ADVICE: Final = tr("Also check that the leader sends heartbeats much more often than the election timer runs out.")
 
 _IN_A_ROW: Final = 3
 """A test that cuts links can cause such an election by chance, but not for so many leaders in a row."""
@@ -53,14 +54,23 @@ def find_unrest(events: Iterable[e.Event]) -> Unrest | None:
             )
             if is_soon and rival.term == leader.term + 1 and asked > max(won, committed):
                 ends[leader.term] = (
-                    (won, f"{leader.node} becomes the leader of term {leader.term}."),
-                    (asked, f"{led_us // 1000:,} ms later, {rival.node} starts an election."),
-                    (position, f"{leader.node} hears of term {rival.term} at once, so it is connected."),
+                    (won, tr("{node} becomes the leader of term {term}.", node=leader.node, term=leader.term)),
+                    (asked, tr("{time:,} ms later, {node} starts an election.", time=led_us // 1000, node=rival.node)),
+                    (
+                        position,
+                        tr(
+                            "{node} hears of term {term} at once, so it is connected.",
+                            node=leader.node,
+                            term=rival.term,
+                        ),
+                    ),
                 )
     longest = max(
         (list(row) for is_disturbed, row in groupby(ends.values(), bool) if is_disturbed), key=len, default=[]
     )
     if len(longest) < max(_IN_A_ROW, min(10, 0.6 * len(ends))):
         return None
-    effect = f"This happens to {len(longest)} leaders in a row. Probably an election timer is not reset."
+    effect = tr(
+        "This happens to {count} leaders in a row. Probably an election timer is not reset.", count=len(longest)
+    )
     return Unrest(effect, longest[0])

@@ -10,6 +10,7 @@ import re
 from typing import TYPE_CHECKING, Final
 
 from raftlab.core import events as e
+from raftlab.language import tr
 from raftlab.trace.why import Reason
 
 if TYPE_CHECKING:
@@ -27,7 +28,7 @@ _STORING: Final = (e.EntryAppended, e.EntriesAppended, e.CommitAdvanced, e.Entry
 def broken(past: Past, event: e.InvariantBroken) -> list[Reason]:
     """For each node that the sentence names, its events that it means."""
     if event.proofs:
-        return [Reason(at, "this is part of the problem", True) for at, _ in event.proofs if at != event.cause]
+        return [Reason(at, tr("this is part of the problem"), True) for at, _ in event.proofs if at != event.cause]
     named = [name for name in past.timeline.header.nodes if re.search(rf"(?<!\w){re.escape(name)}(?!\w)", event.text)]
     terms = [int(number) for number in re.findall(r"\bterm (\d+)", event.text)]
     indices = [int(number) for number in re.findall(r"\bentry (\d+)", event.text)]
@@ -44,7 +45,9 @@ def broken(past: Past, event: e.InvariantBroken) -> list[Reason]:
 def _of_terms(past: Past, name: str, kinds: tuple[type[e.Event], ...], terms: list[int]) -> list[Reason]:
     """A node's events of these kinds in the terms that are named, the latest four."""
     meant = (position for position, it in past.back(*kinds, node=name) if getattr(it, "term", None) in terms)
-    return [Reason(position, "this is part of the problem", True) for position, _ in zip(meant, range(4), strict=False)]
+    return [
+        Reason(position, tr("this is part of the problem"), True) for position, _ in zip(meant, range(4), strict=False)
+    ]
 
 
 def _of_entry(past: Past, name: str, index: int) -> list[Reason]:
@@ -53,7 +56,7 @@ def _of_entry(past: Past, name: str, index: int) -> list[Reason]:
     for kind in _STORING:
         position = past.last(kind, node=name, where=lambda it: _concerns(it, index))
         if position is not None:
-            found.append(Reason(position, f"this is about entry {index} on {name}", True))
+            found.append(Reason(position, tr("this is about entry {index} on {name}", index=index, name=name), True))
     return found
 
 

@@ -21,6 +21,7 @@ from raftlab.core.errors import TraceError
 from raftlab.core.events import KINDS, Event
 from raftlab.core.origin import Origin
 from raftlab.files import JSON_ERRORS
+from raftlab.language import tr
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
@@ -98,17 +99,21 @@ def decode_header(line: bytes, file: str) -> TraceHeader:
         header = _header.decode(line)
     except JSON_ERRORS as error:
         raise TraceError(
-            f"this isn't a raftlab trace: its first line isn't a header ({error})", file=file, line=1
+            tr("this isn't a raftlab trace: its first line isn't a header ({error})", error=error), file=file, line=1
         ) from None
     if header.raftlab_trace != VERSION:
         raise TraceError(
-            f"this trace has format {header.raftlab_trace}, but this raftlab reads format {VERSION}. "
-            "Use the version of raftlab that wrote it",
+            tr(
+                "this trace has format {found}, but this raftlab reads format {version}. Use the version "
+                "of raftlab that wrote it",
+                found=header.raftlab_trace,
+                version=VERSION,
+            ),
             file=file,
             line=1,
         )
     if len(set(header.nodes)) < len(header.nodes):
-        raise TraceError("two nodes have the same name. Use the original trace", file=file, line=1)
+        raise TraceError(tr("two nodes have the same name. Use the original trace"), file=file, line=1)
     return header
 
 

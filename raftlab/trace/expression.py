@@ -14,6 +14,7 @@ from typing import TYPE_CHECKING, Any
 
 from raftlab.core.errors import QueryError
 from raftlab.core.log import UNKNOWN
+from raftlab.language import tr, tr_as
 from raftlab.trace.query import Query
 from raftlab.trace.scope import NodeView, Scope
 
@@ -55,15 +56,15 @@ def _settled(value: Any) -> Any:
 
 
 def value_text(value: Any) -> str:
-    """A value in words: "nobody", "not known", "yes", "n1, n3"."""
+    """A value in words: tr_as("value", "nobody"), "not known", tr_as("value", "yes"), "n1, n3"."""
     if value is UNKNOWN:
-        return "not known"
+        return tr("not known")
     if value is None:
-        return "nobody"
+        return tr_as("value", "nobody")
     if isinstance(value, bool):
-        return "yes" if value else "no"
+        return tr_as("value", "yes") if value else tr_as("value", "no")
     if isinstance(value, float):
         return f"{value:.6f}".rstrip("0").rstrip(".")
     if isinstance(value, Iterable) and not isinstance(value, str):
-        return ", ".join(value_text(part) for part in value) or "none"
+        return ", ".join(value_text(part) for part in value) or tr_as("value", "none")
     return str(value)

@@ -32,6 +32,7 @@ import ast
 from typing import TYPE_CHECKING, Protocol
 
 from raftlab.core.errors import QueryError
+from raftlab.language import tr
 from raftlab.trace.query_keys import required_keys
 from raftlab.trace.scope import CLUSTER_NAMES, EVENT_NAMES, FUNCTIONS, METHODS, NODE_NAMES, Scope
 
@@ -85,10 +86,17 @@ class Query:
             _check(tree, self.text)
             self._code = compile(tree, "<query>", "eval")
         except (RecursionError, MemoryError):
-            raise QueryError("this search has too many parts: make it shorter") from None
+            raise QueryError(tr("this search has too many parts: make it shorter")) from None
         except SyntaxError as error:
             column = error.offset or len(self.text) + 1  # 0 means: something is missing at the end
-            raise QueryError(f"{self.text!r} is not a valid search: {error.msg} at column {column}") from None
+            raise QueryError(
+                tr(
+                    "{text!r} is not a valid search: {problem} at column {column}",
+                    text=self.text,
+                    problem=error.msg,
+                    column=column,
+                )
+            ) from None
         self._names = {found.id for found in ast.walk(tree) if isinstance(found, ast.Name)}
         self.needs_state = bool(self._names - EVENT_NAMES - set(FUNCTIONS) - {"at"})
         bound = {
@@ -158,7 +166,7 @@ class Query:
                     return False
                 raise QueryError(f"{self.text!r}: {error}") from None
             except OverflowError as error:
-                raise QueryError(f"raftlab can't calculate {self.text!r}: {error}") from None
+                raise QueryError(tr("raftlab can't calculate {text!r}: {error}", text=self.text, error=error)) from None
 
         return ask
 
@@ -167,19 +175,33 @@ def _check(tree: ast.AST, text: str) -> None:
     """Allow nothing but what is listed."""
     for found in ast.walk(tree):
         if not isinstance(found, _ALLOWED):
-            raise QueryError(f"{text!r} is not a valid search: you can't use Python's {type(found).__name__} here")
+            raise QueryError(
+                tr(
+                    "{text!r} is not a valid search: you can't use Python's {name} here",
+                    text=text,
+                    name=type(found).__name__,
+                )
+            )
         # A loop that replaces a function could call anything, and a generator's gi_frame leads to all of Python.
         if isinstance(found, ast.GeneratorExp | ast.ListComp) and not _have_new_names(found.generators):
-            raise QueryError(f"{text!r} is not a valid search: write one new name after `for`, as in `for n in nodes`")
+            raise QueryError(
+                tr("{text!r} is not a valid search: write one new name after `for`, as in `for n in nodes`", text=text)
+            )
         if isinstance(found, ast.Attribute) and found.attr.startswith(("_", "gi_", "ag_")):
-            raise QueryError(f"{text!r} is not a valid search: you can't use {found.attr!r} here")
+            raise QueryError(
+                tr("{text!r} is not a valid search: you can't use {name!r} here", text=text, name=found.attr)
+            )
         if isinstance(found, ast.Name) and found.id.startswith("_"):
-            raise QueryError(f"{text!r} is not a valid search: you can't use {found.id!r} here")
+            raise QueryError(
+                tr("{text!r} is not a valid search: you can't use {name!r} here", text=text, name=found.id)
+            )
         if isinstance(found, ast.Compare) and any(
             isinstance(sign, ast.Is | ast.IsNot) and ast.unparse(value) not in ("None", "True", "False")
             for sign, value in zip(found.ops, found.comparators, strict=True)
         ):
-            raise QueryError(f"{text!r} is not a valid search: `is` works only with None, True and False. Use == or !=")
+            raise QueryError(
+                tr("{text!r} is not a valid search: `is` works only with None, True and False. Use == or !=", text=text)
+            )
         if isinstance(found, ast.Call):
             function = found.func
             known = (isinstance(function, ast.Name) and function.id in FUNCTIONS) or (
@@ -187,11 +209,16 @@ def _check(tree: ast.AST, text: str) -> None:
             )
             if not known or found.keywords:
                 raise QueryError(
-                    f"{text!r} is not a valid search: the functions are {', '.join(sorted(FUNCTIONS))}. "
-                    f"The functions of a node are {', '.join(sorted(METHODS))}"
+                    tr(
+                        "{text!r} is not a valid search: the functions are {functions}. "
+                        "The functions of a node are {methods}",
+                        text=text,
+                        functions=", ".join(sorted(FUNCTIONS)),
+                        methods=", ".join(sorted(METHODS)),
+                    )
                 )
     if _work(tree, {}) > _MOST_WORK:
-        raise QueryError(f"{text!r} can take too long. Use fewer loops inside each other")
+        raise QueryError(tr("{text!r} can take too long. Use fewer loops inside each other", text=text))
 
 
 def _have_new_names(loops: list[ast.comprehension]) -> bool:

@@ -12,6 +12,7 @@ from raftlab.core import events as e
 from raftlab.core import messages as m
 from raftlab.core.log import UNKNOWN
 from raftlab.core.model import LEADER
+from raftlab.language import tr
 from raftlab.trace.broken_reasons import broken
 from raftlab.trace.looking_back import Past
 from raftlab.trace.silence_reasons import from_leader, heard_nobody, quorum_lost, stopped_message
@@ -46,7 +47,7 @@ def _reason(position: int | None, words: str, *, ends: bool = True) -> list[Reas
 
 def _leads(past: Past, event: e.TimerFired) -> list[Reason]:
     elected = past.last(e.BecameLeader, node=event.node)
-    return _reason(elected, "only a leader has this timer")
+    return _reason(elected, tr("only a leader has this timer"))
 
 
 def _cause(timeline: Timeline, event: e.Event) -> int | None:
@@ -95,7 +96,7 @@ def _term_begun(past: Past, term: int, name: str, sender: str) -> list[Reason]:
     stood = [at for at, it in past.back(e.BecameCandidate) if it.term == term and it.node == sender]
     if not stood:
         stood = [at for at, it in past.back(e.BecameCandidate) if it.term == term and it.node != name]
-    return _reason(stood[-1] if stood else None, f"this election raised the term to {term}", ends=False)
+    return _reason(stood[-1] if stood else None, tr("this election raised the term to {term}", term=term), ends=False)
 
 
 def _follower(past: Past, event: e.BecameFollower) -> list[Reason]:
@@ -103,8 +104,8 @@ def _follower(past: Past, event: e.BecameFollower) -> list[Reason]:
     found = quorum_lost(past, event) if "quorum" in event.reason else []
     cause = None if event.cause is None else past.timeline.event(event.cause)
     if cause is None:
-        found += _reason(_near(past, event, e.TermAdvanced, e.NodeRestarted), "at the same time", ends=False)
-        return found + _reason(_near(past, event, e.SourceNoted), "the source says this at the same time")
+        found += _reason(_near(past, event, e.TermAdvanced, e.NodeRestarted), tr("at the same time"), ends=False)
+        return found + _reason(_near(past, event, e.SourceNoted), tr("the source says this at the same time"))
     raised = past.last(e.TermAdvanced, node=event.node, since=(event.cause or 0) + 1)
     if isinstance(cause, e.MessageReceived) and raised is not None:
         found += _term_begun(past, event.term, str(event.node), cause.sender)
@@ -116,7 +117,7 @@ def _sent(past: Past, event: e.MessageSent) -> list[Reason]:
     if not isinstance(event.message, m.TimeoutNow):
         return []
     begun = past.last(e.TransferStarted, node=event.node, where=lambda it: it.target == event.to)
-    return _reason(begun, f"so {event.node} asked {event.to} to start an election")
+    return _reason(begun, tr("so {node} asked {to} to start an election", node=event.node, to=event.to))
 
 
 def _received(past: Past, event: e.MessageReceived) -> list[Reason]:
@@ -124,7 +125,7 @@ def _received(past: Past, event: e.MessageReceived) -> list[Reason]:
     if event.cause is not None or not from_leader(event):
         return []
     elected = past.last(e.BecameLeader, node=event.sender)
-    return _reason(elected, f"so {event.sender} sent messages as the leader")
+    return _reason(elected, tr("so {sender} sent messages as the leader", sender=event.sender))
 
 
 def _near(past: Past, event: e.Event, *kinds: type[e.Event]) -> int | None:
@@ -137,7 +138,7 @@ def _leader(past: Past, event: e.BecameLeader) -> list[Reason]:
     stood = past.last(e.BecameCandidate, node=event.node) or 0
     votes = past.back(e.VoteCounted, node=event.node, since=stood)
     return [
-        Reason(position, f"one of the votes for {event.node}")
+        Reason(position, tr("one of the votes for {node}", node=event.node))
         for position, vote in votes
         if vote.granted and not vote.pre and position != event.cause
     ]
@@ -152,7 +153,7 @@ def _counted(past: Past, event: e.VoteCounted) -> list[Reason]:
         node=event.voter,
         where=lambda it: it.candidate == event.node and it.term == event.term and it.pre == event.pre,
     )
-    return _reason(granted, "this was the voter's answer", ends=False)
+    return _reason(granted, tr("this was the voter's answer"), ends=False)
 
 
 def _refused(past: Past, event: e.VoteRefused) -> list[Reason]:
@@ -162,10 +163,10 @@ def _refused(past: Past, event: e.VoteRefused) -> list[Reason]:
         return _heard(past, str(name))
     if event.reason == "voted":
         given = past.last(e.VoteGranted, node=name, where=lambda it: not it.pre and it.term == event.term)
-        return _reason(given, f"so {name} could not vote again in term {event.term}")
+        return _reason(given, tr("so {name} could not vote again in term {term}", name=name, term=event.term))
     if event.reason == "log":
         stored = past.last(e.EntryAppended, e.EntriesAppended, e.SnapshotInstalled, node=name)
-        return _reason(stored, f"so the log of {event.candidate} was behind")
+        return _reason(stored, tr("so the log of {candidate} was behind", candidate=event.candidate))
     if event.reason == "term":
         return _own_term(past, event)
     return []
@@ -175,12 +176,12 @@ def _append_refused(past: Past, event: e.AppendRefused) -> list[Reason]:
     if event.reason == "term":
         return _own_term(past, event)
     changed = past.last(e.EntryAppended, e.EntriesAppended, e.LogTruncated, e.SnapshotInstalled, node=event.node)
-    return _reason(changed, f"this was the last change in the log of {event.node}")
+    return _reason(changed, tr("this was the last change in the log of {node}", node=event.node))
 
 
 def _own_term(past: Past, event: e.Event) -> list[Reason]:
     raised = past.last(e.TermAdvanced, node=event.node)
-    return _reason(raised, f"so {event.node} was already in a higher term")
+    return _reason(raised, tr("so {node} was already in a higher term", node=event.node))
 
 
 def _heard(past: Past, name: str) -> list[Reason]:
@@ -188,8 +189,8 @@ def _heard(past: Past, name: str) -> list[Reason]:
     heard = past.last(e.MessageReceived, node=name, where=from_leader)
     learned = past.last(e.LeaderLearned, node=name, where=lambda it: it.leader is not None)
     if heard is None or (learned is not None and learned > heard):
-        return _reason(learned, f"{name} followed this leader")
-    return _reason(heard, f"this was the last message from a leader to {name}")
+        return _reason(learned, tr("{name} followed this leader", name=name))
+    return _reason(heard, tr("this was the last message from a leader to {name}", name=name))
 
 
 def _commit(past: Past, event: e.CommitAdvanced) -> list[Reason]:
@@ -200,7 +201,7 @@ def _commit(past: Past, event: e.CommitAdvanced) -> list[Reason]:
         return []
     if node.role is not LEADER:
         committed = past.last(e.CommitAdvanced, where=lambda it: it.node == node.leader and it.index >= index)
-        return _reason(committed, f"so entry {index} was already committed", ends=False)
+        return _reason(committed, tr("so entry {index} was already committed", index=index), ends=False)
     return [*_stored(past, name, index), *_answers(past, name, index, event.cause)]
 
 
@@ -213,14 +214,16 @@ def _answers(past: Past, name: str, index: int, cause: int | None) -> list[Reaso
         if belief.peer not in asked:
             asked.add(belief.peer)
             if belief.match_index is not UNKNOWN and belief.match_index >= index:
-                found.append(Reason(position, f"{name} counts the copy on {belief.peer}", True))
+                found.append(
+                    Reason(position, tr("{name} counts the copy on {peer}", name=name, peer=belief.peer), True)
+                )
     return found
 
 
 def _stored(past: Past, name: str, index: int) -> list[Reason]:
     """Where a node stored an entry."""
     stored = past.last(e.EntryAppended, e.EntriesAppended, node=name, where=lambda it: holds(it, index))
-    return _reason(stored, f"later, {name} commits entry {index}", ends=False)
+    return _reason(stored, tr("later, {name} commits entry {index}", name=name, index=index), ends=False)
 
 
 def holds(event: Any, index: int) -> bool:
@@ -233,7 +236,7 @@ def _truncated(past: Past, event: e.LogTruncated) -> list[Reason]:
     stored = past.last(
         e.EntryAppended, e.EntriesAppended, node=event.node, where=lambda it: holds(it, event.from_index)
     )
-    return _reason(stored, f"later, {event.node} deletes entry {event.from_index}")
+    return _reason(stored, tr("later, {node} deletes entry {from_index}", node=event.node, from_index=event.from_index))
 
 
 _MORE: dict[type[e.Event], Callable[[Past, Any], list[Reason]]] = {

@@ -12,6 +12,7 @@ from raftlab.core import events as e
 from raftlab.core.errors import QueryError
 from raftlab.core.log import UNKNOWN, Log
 from raftlab.core.model import CRASHED, LEADER, REMOVED, UP, Cluster, Node
+from raftlab.language import tr
 from raftlab.trace.terms import event_terms, message_type
 
 Describe = Callable[[e.Event], str]
@@ -163,7 +164,9 @@ class NodeView:
             return _COUNTED[name](node)
         attribute = _NODE_FIELDS.get(name)
         if attribute is None:
-            raise QueryError(f"a node has no {name!r}. It has {', '.join(NODE_NAMES)}")
+            raise QueryError(
+                tr("a node has no {name!r}. It has {node_names}", name=name, node_names=", ".join(NODE_NAMES))
+            )
         if attribute.startswith("log."):
             return getattr(node.log, attribute[4:])
         return getattr(node, attribute)

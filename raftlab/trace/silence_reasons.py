@@ -12,6 +12,7 @@ from typing import Final
 
 from raftlab.core import events as e
 from raftlab.core import messages as m
+from raftlab.language import tr
 from raftlab.trace.looking_back import Past
 from raftlab.trace.why import Reason
 
@@ -23,12 +24,12 @@ def heard_nobody(past: Past, name: str | None) -> list[Reason]:
     learned, leader = _leader_of(past, name)
     if learned is not None and leader == name:
         gone = past.last(e.BecameFollower, node=name, since=learned)
-        last = [] if gone is None else [Reason(gone, f"so {name} was no longer the leader", True)]
+        last = [] if gone is None else [Reason(gone, tr("so {name} was no longer the leader", name=name), True)]
         return [*last, *_failed_election(past, name, gone or learned)]
     heard = past.last(e.MessageReceived, node=name, where=from_leader)
     last_heard = [at for at in (heard, learned) if at is not None]
     since = max(last_heard, default=0)
-    last = [Reason(since, f"after this, {name} heard no leader for a while", True)] if last_heard else []
+    last = [Reason(since, tr("after this, {name} heard no leader for a while", name=name), True)] if last_heard else []
     away = [] if leader is None else _kept_away(past, leader, name, learned or 0, since)
     return [*last, *away, *_failed_election(past, name, since)]
 
@@ -50,7 +51,7 @@ def _leader_of(past: Past, name: str | None) -> tuple[int | None, str | None]:
 def _failed_election(past: Past, name: str | None, since: int) -> list[Reason]:
     """Its own last attempt, if nobody has led since then."""
     tried = past.last(e.BecameCandidate, e.BecamePreCandidate, node=name, since=since)
-    return [] if tried is None else [Reason(tried, f"{name} did not get a majority", True)]
+    return [] if tried is None else [Reason(tried, tr("{name} did not get a majority", name=name), True)]
 
 
 def _kept_away(past: Past, leader: str, name: str | None, learned: int, heard: int) -> list[Reason]:
@@ -58,7 +59,7 @@ def _kept_away(past: Past, leader: str, name: str | None, learned: int, heard: i
     found = _down(past, leader, learned, heard)
     gone = past.last(e.BecameFollower, node=leader, since=learned)
     if gone is not None:
-        found.append(Reason(gone, f"so {leader} was no longer the leader", True))
+        found.append(Reason(gone, tr("so {leader} was no longer the leader", leader=leader), True))
     return [*found, *_between(past, leader, name, heard), *_notes(past, name, leader, heard)]
 
 
@@ -68,13 +69,13 @@ def _down(past: Past, name: str, since: int, heard: int) -> list[Reason]:
     back = past.last(e.NodeRestarted, e.NodeResumed, node=name, since=down or 0)
     if down is None or (back is not None and down < heard):
         return []
-    return [Reason(down, f"so {name} sent no messages", True)]
+    return [Reason(down, tr("so {name} sent no messages", name=name), True)]
 
 
 def _notes(past: Past, name: str | None, other: str, since: int) -> list[Reason]:
     """What a source says in its own words of another node."""
     notes = (at for at, note in past.back(e.SourceNoted, node=name, since=since) if _names(note.text, other))
-    return [Reason(at, f"this note names {other}", True) for at in islice(notes, _NOTES)]
+    return [Reason(at, tr("this note names {other}", other=other), True) for at in islice(notes, _NOTES)]
 
 
 def _names(text: str, name: str) -> bool:
@@ -89,9 +90,13 @@ def _between(past: Past, source: str, target: str | None, since: int) -> list[Re
     if cut is None and dropped is not None:
         cut = _cut(Past(past.timeline, dropped), source, target)  # it may be whole again by now
     if cut is not None:
-        found.append(Reason(cut, f"this stopped messages from {source} to {target}", True))
+        found.append(
+            Reason(cut, tr("this stopped messages from {source} to {target}", source=source, target=target), True)
+        )
     if dropped is not None:
-        found.append(Reason(dropped, f"so {target} missed a message from {source}", True))
+        found.append(
+            Reason(dropped, tr("so {target} missed a message from {source}", target=target, source=source), True)
+        )
     return found
 
 
@@ -130,7 +135,11 @@ def _silent_peer(past: Past, name: str, other: str, elected: int) -> list[Reason
 
 
 def _turned(position: int | None, name: str, other: str) -> list[Reason]:
-    return [] if position is None else [Reason(position, f"so {other} no longer followed {name}", True)]
+    return (
+        []
+        if position is None
+        else [Reason(position, tr("so {other} no longer followed {name}", other=other, name=name), True)]
+    )
 
 
 def _leader_in(event: e.LeaderLearned | e.BecameLeader) -> str | None:
@@ -141,8 +150,8 @@ def stopped_message(past: Past, event: e.MessageDropped) -> list[Reason]:
     """What stopped a message: the cut of its link, the crash of its receiver."""
     if event.reason == "cut":
         cut = _cut(past, event.sender, event.node)
-        return [] if cut is None else [Reason(cut, "so the message was lost", True)]
+        return [] if cut is None else [Reason(cut, tr("so the message was lost"), True)]
     if event.reason == "down":
         down = past.last(e.NodeCrashed, e.NodeRemoved, node=event.node)
-        return [] if down is None else [Reason(down, "so the message was lost", True)]
+        return [] if down is None else [Reason(down, tr("so the message was lost"), True)]
     return []

@@ -15,6 +15,7 @@ from msgspec.structs import replace
 
 from raftlab.core.errors import TraceError
 from raftlab.files import JSON_ERRORS
+from raftlab.language import stored, tr
 from raftlab.trace.codec import BLOCK, decode_block, decode_event, decode_header, decode_origin
 from raftlab.trace.trace_file import TraceFile
 
@@ -111,7 +112,9 @@ class FileStore:
         if not line:
             damaged = bool(self._file.damage)
             raise TraceError(
-                "this trace is damaged. Copy it again" if damaged else "the file is empty. Record the trace again",
+                tr("this trace is damaged. Copy it again")
+                if damaged
+                else tr("the file is empty. Record the trace again"),
                 file=str(path),
             )
         header = decode_header(line, str(path))
@@ -191,7 +194,10 @@ class FileStore:
                 rest, place = b"", offset - self._start
             reached = self._start + place
             if reached - offset > _LONGEST_LINE:
-                words = f"a line is longer than {_LONGEST_LINE >> 20} MB, so it isn't an event. Record the trace again"
+                words = tr(
+                    "a line is longer than {longest_line} MB, so it isn't an event. Record the trace again",
+                    longest_line=_LONGEST_LINE >> 20,
+                )
                 raise TraceError(words, file=str(self.path))
             if reached >= self._file.size and not self._file.unpack_more():
                 return -1
@@ -222,17 +228,17 @@ class FileStore:
 
     def _cut_short(self) -> str:
         left = self._file.size - self._end
-        if left > 0 and self._file.read(self._end, self._end + _FEW).strip(b"\n"):
-            whole = (
-                f"{self._length} of {self._whole_length} events are there"
-                if self._whole_length
-                else "its end is missing"
+        ends_in_a_line = left > 0 and self._file.read(self._end, self._end + _FEW).strip(b"\n")
+        if ends_in_a_line and not self._whole_length:
+            return stored("the trace was cut short: its end is missing")
+        if self._file.damage and not ends_in_a_line:
+            return stored("the trace was cut short: {damage}", damage=self._file.damage)
+        if ends_in_a_line or self._length < self._whole_length:
+            return stored(
+                "the trace was cut short: {count} of {total} events are there",
+                count=self._length,
+                total=self._whole_length,
             )
-            return f"the trace was cut short: {whole}"
-        if self._file.damage:
-            return f"the trace was cut short: {self._file.damage}"
-        if self._length < self._whole_length:
-            return f"the trace was cut short: {self._length} of {self._whole_length} events are there"
         return self.header.cut_short
 
     def grow(self) -> bool:
@@ -290,11 +296,13 @@ class FileStore:
                 if text:
                     decode_event(text)
             except JSON_ERRORS as error:
-                raise TraceError(f"this line isn't an event: {error}", file=str(self.path), line=number) from None
+                raise TraceError(
+                    tr("this line isn't an event: {error}", error=error), file=str(self.path), line=number
+                ) from None
         raise self._changed()
 
     def _changed(self) -> TraceError:
-        return TraceError("somebody has changed the file. Open it again", file=str(self.path))
+        return TraceError(tr("somebody has changed the file. Open it again"), file=str(self.path))
 
     def origin(self, position: int) -> Origin | None:
         number, place = divmod(position, BLOCK)

@@ -21,6 +21,7 @@ from typing import TYPE_CHECKING
 
 from raftlab.core.errors import TraceError
 from raftlab.core.model import Cluster
+from raftlab.language import tr
 from raftlab.trace.codec import BLOCK, VERSION, TraceHeader
 from raftlab.trace.postings import Postings
 from raftlab.trace.search import KeyMatcher, QueryMatcher, nearest
@@ -146,11 +147,19 @@ class Timeline:
         times = [self._last_us, *[event.at_us for event in events]]
         if not all(map(le, times, times[1:])):
             place = next(at for at, (one, other) in enumerate(pairwise(times), first) if other < one)
-            raise TraceError(f"event {place} is earlier than the event before it. Use the original trace")
+            raise TraceError(
+                tr("event {place} is earlier than the event before it. Use the original trace", place=place)
+            )
         late = [at for at, event in enumerate(events, first) if event.cause is not None and not 0 <= event.cause < at]
         if late:
             cause = events[late[0] - first].cause
-            raise TraceError(f"event {late[0]} has an impossible cause: event {cause}. Use the original trace")
+            raise TraceError(
+                tr(
+                    "event {position} has an impossible cause: event {cause}. Use the original trace",
+                    position=late[0],
+                    cause=cause,
+                )
+            )
         self._last_us = times[-1]
 
     def refresh(self) -> int:
@@ -189,7 +198,7 @@ class Timeline:
             except Exception as error:
                 self.failure = error
 
-        thread = threading.Thread(target=work, name="load trace", daemon=True)
+        thread = threading.Thread(target=work, name="load trace", daemon=True)  # not for people
         thread.start()
         return thread
 
@@ -217,7 +226,7 @@ class Timeline:
             IndexError: there is none.
         """
         if not 0 <= position < len(self):
-            raise IndexError(f"there is no event {position}; there are {len(self)}")
+            raise IndexError(f"there is no event {position}; there are {len(self)}")  # not for people
         return self.store.block(position // BLOCK)[position % BLOCK]
 
     def events(self, start: int = 0, stop: int | None = None) -> list[Event]:
@@ -247,7 +256,7 @@ class Timeline:
             IndexError: there is no such event.
         """
         if not -1 <= position < len(self):
-            raise IndexError(f"there is no event {position}; there are {len(self)}")
+            raise IndexError(f"there is no event {position}; there are {len(self)}")  # not for people
         number = (position + 1) // BLOCK
         with self._lock:
             near_position, near = self._near

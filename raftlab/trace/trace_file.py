@@ -17,6 +17,7 @@ from typing import IO
 
 from raftlab.core.errors import TraceError
 from raftlab.files import check_unpacked
+from raftlab.language import stored, tr
 
 _PACKED = b"\x1f\x8b"
 _SEAL = 64
@@ -70,9 +71,9 @@ class TraceFile:
             # read1, not read: what stands before a cut comes out before the error does.
             piece = stream.read1(1 << 20)  # type: ignore[attr-defined]
         except EOFError:
-            self.damage = "the packed file is incomplete"
+            self.damage = stored("the packed file is incomplete")
         except (gzip.BadGzipFile, zlib.error):
-            self.damage = "the packed file is damaged"
+            self.damage = stored("the packed file is damaged")
         if not piece:
             self._stream = None
             return False
@@ -84,7 +85,11 @@ class TraceFile:
                     rest = rest[self._plain.write(rest) :]  # a disk that is nearly full takes only a part
             except OSError as error:
                 raise TraceError(
-                    f"there is no room to unpack this file in {tempfile.gettempdir()} ({error.strerror})",
+                    tr(
+                        "there is no room to unpack this file in {folder} ({error})",
+                        folder=tempfile.gettempdir(),
+                        error=error.strerror,
+                    ),
                     file=str(self.path),
                 ) from None
         self._unpacked = self._raw.tell()
@@ -113,18 +118,18 @@ class TraceFile:
             TraceError: it has been replaced or cut, or it is packed.
         """
         if self.packed:
-            raise TraceError("raftlab can't follow a packed trace. Unpack it first", file=str(self.path))
+            raise TraceError(tr("raftlab can't follow a packed trace. Unpack it first"), file=str(self.path))
         ours = os.fstat(self._raw.fileno())
         try:
             there = self.path.stat()
         except OSError:
-            raise TraceError("the file is gone. You still see what raftlab has read", file=str(self.path)) from None
+            raise TraceError(tr("the file is gone. You still see what raftlab has read"), file=str(self.path)) from None
         if not os.path.samestat(ours, there):
             raise TraceError(
-                "another file has replaced this one. Open it again to see the new one", file=str(self.path)
+                tr("another file has replaced this one. Open it again to see the new one"), file=str(self.path)
             )
         if ours.st_size < end or (ours.st_size != self.size and self.seal(end) != seal):
-            raise TraceError("somebody has changed the file. Open it again", file=str(self.path))
+            raise TraceError(tr("somebody has changed the file. Open it again"), file=str(self.path))
         more = ours.st_size > self.size
         self.size = ours.st_size
         return more
@@ -139,11 +144,11 @@ def _open(path: Path) -> IO[bytes]:
     try:
         file = path.open("rb", buffering=0)
     except IsADirectoryError:
-        raise TraceError("this is a folder. Name a trace file", file=str(path)) from None
+        raise TraceError(tr("this is a folder. Name a trace file"), file=str(path)) from None
     except FileNotFoundError:
-        raise TraceError("there is no such file", file=str(path)) from None
+        raise TraceError(tr("there is no such file"), file=str(path)) from None
     except OSError as error:
-        raise TraceError(f"the file can't be read: {error.strerror}", file=str(path)) from None
+        raise TraceError(tr("the file can't be read: {strerror}", strerror=error.strerror), file=str(path)) from None
     if not file.seekable():
-        raise TraceError("this is a pipe or a device, not a file. Save its output in a file", file=str(path))
+        raise TraceError(tr("this is a pipe or a device, not a file. Save its output in a file"), file=str(path))
     return file

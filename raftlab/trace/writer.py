@@ -10,6 +10,7 @@ from typing import IO, TYPE_CHECKING, cast
 
 from raftlab.core.errors import RaftlabError
 from raftlab.files import STANDARD_OUTPUT, whole_file
+from raftlab.language import tr
 from raftlab.trace.codec import BLOCK, TraceHeader, encode_block, encode_header
 
 _BEGINNING = b'{"raftlab_trace"'
@@ -37,7 +38,9 @@ def is_ours(path: str) -> bool:
 def _keep_others(path: Path) -> None:
     """Refuse to write a trace over another kind of file: `-o *.log` names a log first."""
     if path.is_file() and path.stat().st_size and not is_ours(str(path)):
-        raise RaftlabError(f"{path}: this file isn't a trace, so raftlab doesn't replace it. Choose another name")
+        raise RaftlabError(
+            tr("{path}: this file isn't a trace, so raftlab doesn't replace it. Choose another name", path=path)
+        )
 
 
 class TraceWriter:

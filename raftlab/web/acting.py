@@ -9,6 +9,7 @@ from typing import TYPE_CHECKING, Final
 from raftlab.core.commands import AnyCommand, Crash, Propose, Restart, Resume, SetLink, SetTimer
 from raftlab.core.errors import CommandError
 from raftlab.core.model import PAUSED, Cluster
+from raftlab.language import tr
 from raftlab.scene.picture import Row
 from raftlab.scene.scene import Scene
 from raftlab.session.deeds import DEEDS, present
@@ -21,14 +22,18 @@ if TYPE_CHECKING:
     from raftlab.tutor.steps import Step
 
 _BUTTONS: Final = (
-    ("crash", "c", "Crash a node", Menus.crash),
-    ("restart", "r", "Restart a node", Menus.restart),
-    ("partition", "/", "Cut the network", Menus.cut),
-    ("heal", "x", "Repair the network", Menus.heal),
+    ("crash", "c", tr("Crash a node"), Menus.crash),
+    ("restart", "r", tr("Restart a node"), Menus.restart),
+    ("partition", "/", tr("Cut the network"), Menus.cut),
+    ("heal", "x", tr("Repair the network"), Menus.heal),
 )
 """The word of a command, its key in the terminal, its button, and its questions."""
 _KEYS: Final = {"timer": "e", "link": "l", "set": "o"}
-_WAYS: Final = {None: "Method: as usual", "joint": "Method: joint consensus", "single": "Method: one node at a time"}
+_WAYS: Final = {
+    None: tr("Method: as usual"),
+    "joint": tr("Method: joint consensus"),
+    "single": tr("Method: one node at a time"),
+}
 
 
 class Acting:
@@ -87,14 +92,19 @@ class Acting:
     def _node(self, row: Row) -> tuple[str, Callable[[], object]] | None:
         name, question = row.name, self.question
         if isinstance(question, Choice) and any(it.value == name and it.possible for it in question.options):
-            return f"Choose {name}", partial(question.then, name)
+            return tr("Choose {name}", name=name), partial(question.then, name)
         if isinstance(question, Cut | Membership) and name in question.places:
-            return f"Move {name}", partial(question.move, name)
+            return tr("Move {name}", name=name), partial(question.move, name)
         clicks = (
-            ("restart", row.status == "crashed", f"Restart {name}", Restart(name)),
-            ("resume", row.status == "paused", f"Let {name} run again", Resume(name)),
-            ("crash", row.status != "crashed", f"Crash {name}", Crash(name)),
-            ("timer", (row.status, row.role) == ("up", "follower"), f"Start an election on {name}", SetTimer(name, 0)),
+            ("restart", row.status == "crashed", tr("Restart {name}", name=name), Restart(name)),
+            ("resume", row.status == "paused", tr("Let {name} run again", name=name), Resume(name)),
+            ("crash", row.status != "crashed", tr("Crash {name}", name=name), Crash(name)),
+            (
+                "timer",
+                (row.status, row.role) == ("up", "follower"),
+                tr("Start an election on {name}", name=name),
+                SetTimer(name, 0),
+            ),
         )
         for word, fits, label, command in clicks:
             if fits and self.offers(word) and question is None:
@@ -113,7 +123,7 @@ class Acting:
     def view(self, *more: Child) -> Element:
         """Return the buttons, `more` buttons of the page, and the open question."""
         buttons = [button(label, partial(self._begin, it), data_keys=key) for key, label, it in self._buttons()]
-        row = tag("div.row", buttons, more, role="group", aria_label="Change the cluster")
+        row = tag("div.row", buttons, more, role="group", aria_label=tr("Change the cluster"))
         return tag("div.acting", bool(row.children) and row, self._dialog())
 
     def has_own_keys(self) -> bool:
@@ -123,10 +133,10 @@ class Acting:
     def _buttons(self) -> Iterator[tuple[str | None, str, Callable[[Menus], None]]]:
         yield from (it[1:] for it in _BUTTONS if self.offers(it[0]))
         if self.offers("propose"):
-            yield "p", "Write a value", partial(Menus.write, offer=self._step().offer if self._step else ())
+            yield "p", tr("Write a value"), partial(Menus.write, offer=self._step().offer if self._step else ())
         if self.offers("pause") or self.offers("resume"):
             is_paused = any(node.status is PAUSED for node in self.cluster().nodes.values())
-            yield "z", "End a pause" if is_paused else "Pause a node", Menus.pause
+            yield "z", tr("End a pause") if is_paused else tr("Pause a node"), Menus.pause
         deeds = [name for name, deed in DEEDS.items() if self.offers(deed.word)]
         # The text of a lesson names the keys of the terminal. There, all deeds without a key share `m`.
         others = [it for it in deeds if it not in _KEYS or not self.has_own_keys()]
@@ -134,7 +144,7 @@ class Acting:
             if name not in others or len(others) == 1:
                 yield _KEYS.get(name, "m"), _capital(DEEDS[name].label), partial(Menus.deed, name=name)
         if len(others) > 1:
-            yield "m", "More …", lambda menus: menus.more(menus.deed)
+            yield "m", tr("More …"), lambda menus: menus.more(menus.deed)
 
     def _begin(self, ask: Callable[[Menus], None]) -> None:
         self._hold()
@@ -148,11 +158,11 @@ class Acting:
             case Field():
                 title, body = _capital(question.label), _field(question)
             case Writing():
-                title, body = "Write a value", _writing(question, self.cluster())
+                title, body = tr("Write a value"), _writing(question, self.cluster())
             case Cut():
-                title, body = "Which nodes do you want to cut off?", self._cut(question)
+                title, body = tr("Which nodes do you want to cut off?"), self._cut(question)
             case Membership():
-                title, body = "Change the membership", self._members(question)
+                title, body = tr("Change the membership"), self._members(question)
             case _:
                 return None
         return dialog(title, self.close, body, id=f"question-{self._asked}")
@@ -162,7 +172,7 @@ class Acting:
             switch(name, side == 0, partial(draft.move, name), data_keys=str(number), data_focus=number == 1)
             for number, (name, side) in enumerate(draft.places.items(), 1)
         )
-        return tag("div.row", nodes), self._send("Cut", draft)
+        return tag("div.row", nodes), self._send(tr("Cut"), draft)
 
     def _members(self, draft: Membership) -> Child:
         def row(name: str, place: int) -> Element:
@@ -174,19 +184,19 @@ class Acting:
 
         def add() -> None:
             if not draft.add():
-                self.refused("There is no room for another node.")
+                self.refused(tr("There is no room for another node."))
 
-        stay = switch("Stay in joint consensus", draft.stays, draft.change_stay)
+        stay = switch(tr("Stay in joint consensus"), draft.stays, draft.change_stay)
         return (
             tag("div.members", (row(*it) for it in draft.places.items())),
             tag(
                 "div.row",
-                button("Add a node", add, data_keys="a", data_focus=True),
+                button(tr("Add a node"), add, data_keys="a", data_focus=True),
                 button(_WAYS[draft.way], draft.change_way),
                 stay,
             ),
             tag("p.muted", marked(_capital(draft.words())), role="status"),
-            self._send("Send the change", draft),
+            self._send(tr("Send the change"), draft),
         )
 
     def _send(self, label: str, draft: Cut | Membership) -> Element:
@@ -197,7 +207,9 @@ class Acting:
 
 def dialog(title: str, close: Callable[[], object], *body: Child, id: str) -> Element:
     """Return a box above the page. While it is open, only its own keys work."""
-    top = tag("div.top", tag("b", title), tag("button", "×", on_click=close, data_keys="escape", aria_label="Close"))
+    top = tag(
+        "div.top", tag("b", title), tag("button", "×", on_click=close, data_keys="escape", aria_label=tr("Close"))
+    )
     return tag("div.dialog", top, body, role="dialog", aria_label=title, id=id, tabindex=-1)
 
 
@@ -223,20 +235,20 @@ def _field(field: Field) -> Child:
         field.check(text)
         field.then(text)
 
-    return tag("p.muted", _capital(field.hint)), _input(field, field.label, "OK", send)
+    return tag("p.muted", _capital(field.hint)), _input(field, field.label, tr("OK"), send)
 
 
 def _writing(writing: Writing, cluster: Cluster) -> Child:
-    targets = {None: "to the leader"} | {name: f"to {name}" for name in present(cluster)}
+    targets = {None: tr("to the leader")} | {name: tr("to {name}", name=name) for name in present(cluster)}
     nodes = (switch(label, it == writing.node, partial(setattr, writing, "node", it)) for it, label in targets.items())
-    field = _input(writing, "Your command", "Send", lambda text: writing.then(Propose(text, writing.node)))
+    field = _input(writing, tr("Your command"), tr("Send"), lambda text: writing.then(Propose(text, writing.node)))
     return field, tag("div.row", nodes)
 
 
 def _input(question: Field | Writing, label: str, verb: str, then: Callable[[str], None]) -> Element:
     def send(text: str) -> None:
         if not text.strip():
-            raise CommandError("The field is empty. Type something first.")
+            raise CommandError(tr("The field is empty. Type something first."))
         then(text.strip())
 
     field = tag(

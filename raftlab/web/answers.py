@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from functools import partial
 
+from raftlab.language import tr
 from raftlab.session.lesson_controls import LessonControls
 from raftlab.tutor.steps import AskStep
 from raftlab.web.elements import Child, Element, tag
@@ -24,7 +25,11 @@ class Answers:
         reply = self._controls.reply()
         for number, (label, is_chosen, is_right) in enumerate(self._controls.options(), 1):
             look, note = (
-                (".right", "✓ right") if is_right else (".wrong", "✗ wrong") if is_chosen and reply else ("", "")
+                (".right", tr("✓ right"))
+                if is_right
+                else (".wrong", tr("✗ wrong"))
+                if is_chosen and reply
+                else ("", "")
             )
             yield self._option(number, label, note, look, is_chosen=is_chosen)
 
@@ -49,10 +54,10 @@ class Order(Answers):
     def view(self) -> Iterator[Child]:
         left = dict(enumerate(self._labels, 1))
         if order := self._order():
-            yield tag("p.muted", "Your order:")
+            yield tag("p.muted", tr("Your order:"))
             yield [self._option(int(it), left.pop(int(it)), is_chosen=True) for it in order]
         if left:
-            yield tag("p.muted", "Choose the next sentence:" if order else "Choose the first sentence:")
+            yield tag("p.muted", tr("Choose the next sentence:") if order else tr("Choose the first sentence:"))
             yield [self._option(number, label, is_chosen=False) for number, label in left.items()]
 
     def check(self) -> None:
@@ -60,7 +65,7 @@ class Order(Answers):
             self._controls.enter()
         else:
             self._controls.mark(-1)
-            self._controls.said = f"Choose all {len(self._labels)} sentences in their order."
+            self._controls.said = tr("Choose all {count} sentences in their order.", count=len(self._labels))
 
     def _order(self) -> str:
         return self._controls.play.chosen or self._controls.typed
@@ -77,7 +82,7 @@ class Numbers(Answers):
 
     def __init__(self, controls: LessonControls) -> None:
         super().__init__(controls)
-        self._labels = self._labels or ["Your answer:"]
+        self._labels = self._labels or [tr("Your answer:")]
         self._values = (controls.play.chosen or "").split() or [""] * len(self._labels)
         self._focus, self._checks = -1, 0
 

@@ -9,6 +9,7 @@ from functools import partial
 from raftlab.core.screen_text import screen_text
 from raftlab.diagnose.answer import Diagnosis, Finding, Step
 from raftlab.diagnose.playbook import Action
+from raftlab.language import tr
 from raftlab.web.elements import Child, Element, marked, tag
 
 
@@ -28,8 +29,8 @@ class Findings:
         """Return the finding. The step at this event is lit."""
         finding, diagnosis = self.chosen, self.diagnosis
         if finding is None:
-            first, stop, rest = diagnosis.headline.partition(". ")
-            return tag("section.finding", tag("div", headline(first + stop.strip()), tag("p.effect", _words(rest))))
+            first, *rest = re.split(r"(?<=\.) |(?<=。)", diagnosis.headline, maxsplit=1)
+            return tag("section.finding", tag("div", headline(first), tag("p.effect", map(_words, rest))))
         steps = (tag("li", self._step(number, it, position)) for number, it in enumerate(finding.steps, 1))
         others = [
             tag("li", tag("button", _words(it.headline), on_click=partial(self._choose, it)))
@@ -41,7 +42,7 @@ class Findings:
             tag("p.effect", _words(finding.effect)),
             tag("p.remarks", _words(diagnosis.remarks)),
             tag("ol", steps),
-            bool(others) and tag("div.also", tag("b", "Also found"), tag("ul", others)),
+            bool(others) and tag("div.also", tag("b", tr("Also found")), tag("ul", others)),
         )
         return tag("section.finding", tag("div", story), bool(finding.do_first) and _advice(*finding.do_first))
 
@@ -66,7 +67,7 @@ def headline(text: str) -> Element:
 def command(text: str) -> Element:
     """Return a command for a shell, with a button that copies it."""
     words = (it if it.isspace() else tag("span", it) for it in re.split(r"(\s+)", text))  # no line ends at a hyphen
-    return tag("div.command", tag("pre", words), tag("button", "Copy", data_copy=text))
+    return tag("div.command", tag("pre", words), tag("button", tr("Copy"), data_copy=text))
 
 
 def _advice(first: Action, *later: Action) -> Element:
@@ -74,11 +75,13 @@ def _advice(first: Action, *later: Action) -> Element:
         return bool(action.command) and command(action.command), tag("p.muted", _words(action.reason))
 
     def then(action: Action) -> Element:
-        words = tag("b", "Then:"), " ", _words(action.text)
+        words = tag("b", tr("Then:")), " ", _words(action.text)
         has_more = action.command or action.reason
         return tag("details", tag("summary", words), how(action)) if has_more else tag("p", words)
 
-    return tag("aside", tag("p.muted", "Do this first"), tag("h2", _words(first.text)), how(first), map(then, later))
+    return tag(
+        "aside", tag("p.muted", tr("Do this first")), tag("h2", _words(first.text)), how(first), map(then, later)
+    )
 
 
 def _words(text: str) -> Child:

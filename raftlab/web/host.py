@@ -9,6 +9,7 @@ from typing import Any, Final
 import msgspec
 
 from raftlab.core.errors import RaftlabError
+from raftlab.language import tr
 from raftlab.web.elements import Element
 from raftlab.web.page import Address, Browser, Page, Problem
 from raftlab.web.pages import PAGES
@@ -65,7 +66,7 @@ class Host:
 
     def _open(self, address: Address) -> Page:
         if address.page not in PAGES:
-            return Problem("raftlab has no page with this address.")
+            return Problem(tr("raftlab has no page with this address."))
         try:
             page: Page = import_module(f"raftlab.web.pages.{PAGES[address.page]}").open_page(self.browser, address)
         except RaftlabError as error:
@@ -91,7 +92,7 @@ class Host:
         for name, draw in self._actions.items():
             if name.startswith("draw "):
                 frame = draw()
-                parts |= {f"{name} still": frame.still, f"{name} moving": frame.moving}
+                parts |= {f"{name} still": frame.still, f"{name} moving": frame.moving}  # not for people
         changed = {name: part for name, part in parts.items() if self._sent.get(name) != part}
         self._sent |= changed
         if stored := {name: text for name, text in browser.storage.items() if self._stored.get(name) != text}:

@@ -7,6 +7,7 @@ from urllib.parse import parse_qsl, unquote
 
 from msgspec import Struct
 
+from raftlab.language import tr
 from raftlab.scene.colours import DARK, LIGHT, Theme
 from raftlab.web.elements import Element, header, marked, menu, tag
 
@@ -94,5 +95,5 @@ class Problem(Page):
         self._message = message
 
     def view(self) -> Element:
-        words = tag("h1", "This link doesn't work."), tag("p", marked(self._message))
-        return tag("div", header(menu()), tag("main.notice", words, tag("a.button.main", "Home page", href="#/")))
+        words = tag("h1", tr("This link doesn't work.")), tag("p", marked(self._message))
+        return tag("div", header(menu()), tag("main.notice", words, tag("a.button.main", tr("Home page"), href="#/")))

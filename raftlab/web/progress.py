@@ -5,6 +5,7 @@ from __future__ import annotations
 from typing import Final
 
 from raftlab.core.errors import LessonError
+from raftlab.language import tr
 from raftlab.tutor.progress import LessonRecord, Progress, read_records, write_records
 from raftlab.web.elements import Child, tag
 from raftlab.web.page import Browser
@@ -34,10 +35,10 @@ class BrowserProgress(Progress):
             try:
                 return read_records(text, name).get(name, LessonRecord())
             except LessonError:
-                self._browser.storage[f"unreadable {_PREFIX}{name}"] = text
+                self._browser.storage[f"unreadable {_PREFIX}{name}"] = text  # not for people
         return LessonRecord()
 
 
 def storage_warning(browser: Browser) -> Child:
     """Return a line for a browser that forgets everything."""
-    return not browser.can_store and tag("p.muted", "This browser does not keep your progress.")
+    return not browser.can_store and tag("p.muted", tr("This browser does not keep your progress."))

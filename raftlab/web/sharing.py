@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from urllib.parse import urlsplit
 
+from raftlab.language import tr
 from raftlab.session.player import Player
 from raftlab.web.elements import Element, tag
 
@@ -11,7 +12,7 @@ from raftlab.web.elements import Element, tag
 def link_warning(site: str) -> str:
     """Return a warning if other people can't open links to this site."""
     if urlsplit(site).hostname in ("localhost", "127.0.0.1", "0.0.0.0", "::1"):
-        return "The link works only on this computer. To share it, first put the site on a web host."
+        return tr("The link works only on this computer. To share it, first put the site on a web host.")
     return ""
 
 
@@ -25,4 +26,4 @@ def leaving_keys(player: Player, *, is_first: bool = True, is_last: bool = True)
 
 def replay_notice() -> Element:
     """Return the page that the reader sees while the actions of a link are repeated."""
-    return tag("main.notice", tag("p", "raftlab repeats the actions in this link.", role="status"))
+    return tag("main.notice", tag("p", tr("raftlab repeats the actions in this link."), role="status"))

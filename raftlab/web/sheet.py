@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator
 from functools import partial
 
+from raftlab.language import tr
 from raftlab.scene.colours import term_colour, term_line, text_on_term
 from raftlab.scene.sheet import ENTRY_LOOKS, Box, Sheet
 from raftlab.web.elements import Child, Element, tag
@@ -30,7 +31,7 @@ def table(sheet: Sheet, browser: Browser, on_move: Callable[[str], object] | Non
         for number, row in enumerate(sheet.rows)
     )
     name = "div.sheet.lines" if sheet.moves else "div.sheet"
-    return columns > 0 and tag(name, tag("table", tag("tbody", rows)), tabindex=0, role="group", aria_label="Table")
+    return columns > 0 and tag(name, tag("table", tag("tbody", rows)), tabindex=0, role="group", aria_label=tr("Table"))
 
 
 def _cells(row: tuple[Box, ...], columns: int, browser: Browser) -> Iterator[Element]:

@@ -9,6 +9,7 @@ from typing import Final
 
 from msgspec.structs import replace
 
+from raftlab.language import sentences, tr
 from raftlab.scene.drawing import Drawing, Frame, Painting
 from raftlab.scene.picture import UNTOLD, Picture, Row
 from raftlab.scene.places import Places, fitted, narrow, wide
@@ -23,19 +24,19 @@ _WIDE: Final = (30, 190, 1860, 790)
 _WIDE_WITHOUT_LOGS: Final = (30, 210, 1160, 810)
 _NARROW: Final = (0, 10, 820, 960)
 _STATES: Final = {
-    "follower": "{name} is a follower.",
-    "candidate": "{name} is a candidate.",
-    "leader": "{name} is the leader.",
-    "old": "{name} is an old leader.",
-    "learner": "{name} has no vote.",
-    "crashed": "{name} is down.",  # a real node has this status after a clean stop, too
-    "paused": "{name} is paused.",
-    "new": "{name} has not started.",
+    "follower": tr("{name} is a follower."),
+    "candidate": tr("{name} is a candidate."),
+    "leader": tr("{name} is the leader."),
+    "old": tr("{name} is an old leader."),
+    "learner": tr("{name} has no vote."),
+    "crashed": tr("{name} is down."),  # a real node has this status after a clean stop, too
+    "paused": tr("{name} is paused."),
+    "new": tr("{name} has not started."),
 }
 _ENTRIES: Final = {
-    "committed": "Entry {entry} is committed.",
-    "waiting": "Entry {entry} waits.",
-    "lost": "Entry {entry} is deleted.",
+    "committed": tr("Entry {entry} is committed."),
+    "waiting": tr("Entry {entry} waits."),
+    "lost": tr("Entry {entry} is deleted."),
 }
 
 
@@ -102,7 +103,7 @@ class Stage:
         def draw() -> Frame:
             return drawing.nodes(calm(scene()) if browser.is_calm else scene())
 
-        return picture(draw, area, "The cluster", lines, description(shown), buttons)
+        return picture(draw, area, tr("The cluster"), lines, description(shown), buttons)
 
     def _layout(self, shown: Picture, *, is_narrow: bool) -> tuple[Drawing, Area]:
         theme, is_dark = self._browser.theme, self._browser.is_dark
@@ -133,22 +134,28 @@ def _links(painting: Painting, shown: Picture, click: Callable[[str, str, bool],
             if (leader.role, row.role) == ("leader", "follower") and row.status != "crashed":
                 one, other = leader.name, row.name
                 curve = tag("path", d="M{} {}C{} {} {} {} {} {}".format(*painting.way(one, other, back=False)))
-                words = f"Repair the link {one} – {other}" if row.is_cut else f"Cut the link {one} – {other}"
+                words = (
+                    tr("Repair the link {one} – {other}", one=one, other=other)
+                    if row.is_cut
+                    else tr("Cut the link {one} – {other}", one=one, other=other)
+                )
                 action = partial(click, one, other, row.is_cut)
                 yield tag("g.cut" if row.is_cut else "g", tag("title", words), curve, curve, on_click=action)
 
 
 def description(shown: Picture) -> Element:
     """Return all that a picture shows, for a screen reader."""
-    lines = [" ".join(_row_in_words(row, shown)) for row in shown.rows]
+    lines = [sentences(*_row_in_words(row, shown)) for row in shown.rows]
     if shown.cuts:
         for start, stop in pairwise((0, *shown.cuts, len(shown.rows))):
             names = ", ".join(row.name for row in shown.rows[start:stop])
-            lines.append(f"The network is cut. One part has {names}.")
+            lines.append(tr("The network is cut. One part has {names}.", names=names))
     for bar in shown.bars:
-        lines.append(f"{bar.node} counts {len(bar.counted)} of {len(bar.voters)} nodes.")
+        lines.append(
+            tr("{node} counts {count} of {total} nodes.", node=bar.node, count=len(bar.counted), total=len(bar.voters))
+        )
     if client := shown.client:
-        lines.append(f"Client {client.name}, at {client.node}: {client.words}")
+        lines.append(tr("Client {name}, at {node}: {words}", name=client.name, node=client.node, words=client.words))
     return tag("ul.unseen", (tag("li", line) for line in lines))
 
 
@@ -157,14 +164,18 @@ def _row_in_words(row: Row, shown: Picture) -> Iterator[str]:
     state = role if row.status == "up" else "new" if row.never_ran else row.status
     yield _STATES[state].format(name=row.name)
     if row.term is not None and not shown.without_terms:
-        yield f"Its term is {row.term}."
+        yield tr("Its term is {term}.", term=row.term)
     if shown.is_cut(row):
-        yield "One of its links is cut."
+        yield tr("One of its links is cut.")
     if row.snapshot:
-        yield f"A snapshot replaces its log up to entry {row.snapshot}."
+        yield tr("A snapshot replaces its log up to entry {snapshot}.", snapshot=row.snapshot)
     if row.last and row.last != UNTOLD:
-        yield f"Its last entry is {row.last}."
+        yield tr("Its last entry is {last}.", last=row.last)
     for cell in row.log:
         text = cell.command or cell.text
-        entry = f"{cell.index} ({text})" if shown.without_terms else f"{cell.index} ({text}, term {cell.term})"
+        entry = (
+            f"{cell.index} ({text})"
+            if shown.without_terms
+            else tr("{index} ({text}, term {term})", index=cell.index, text=text, term=cell.term)
+        )
         yield _ENTRIES.get(cell.state, _ENTRIES["waiting"]).format(entry=entry)

@@ -5,6 +5,7 @@ from __future__ import annotations
 from random import sample
 
 from raftlab.core.errors import RaftlabError
+from raftlab.language import shown, tr
 from raftlab.session.room.content import content
 from raftlab.session.room.game import Game, suspects
 from raftlab.session.room.panel import Offer, Panel, paragraphs
@@ -30,7 +31,7 @@ class Room:
         elif name in ("", "game"):
             self.trial = None
         else:
-            raise RaftlabError("Break Raft has nothing with this name. Try `game` or `figure-8`.")
+            raise RaftlabError(tr("Break Raft has nothing with this name. Try `game` or `figure-8`."))
         self.name = name
 
     def panel(self) -> Panel:
@@ -58,16 +59,17 @@ class Room:
 
 
 def _entrance() -> Panel:
-    about = "One rule is secretly off. Try experiments on a cluster, and find the rule."
-    options = [Offer("Which rule is off?", "game", "g", about, "10 minutes", "game", "Play the game")]
+    about = tr("One rule is secretly off. Try experiments on a cluster, and find the rule.")
+    options = [Offer(tr("Which rule is off?"), "game", "g", about, "10 minutes", "game", tr("Play the game"))]
     for name, it in content().famous.items():
-        options.append(Offer(it.title, name, note=it.about, look="famous", group="See a famous mistake"))
+        options.append(Offer(it.title, name, note=it.about, look="famous", group=tr("See a famous mistake")))
     for group, names in content().groups.items():
         for name in names:
             rule = content().rules[name]
-            options.append(Offer(rule.title, name, "", rule.sentence, f"protects {rule.protects}", "switch", group))
+            badge = tr("protects {guarantee}", guarantee=shown(rule.protects))
+            options.append(Offer(rule.title, name, "", rule.sentence, badge, "switch", group))
     text = paragraphs(
-        "Why does Raft need each of its rules? Switch one off, and raftlab searches for a run that goes wrong.",
-        "The switches are rules from Figure 2 of the Raft paper.",
+        tr("Why does Raft need each of its rules? Switch one off, and raftlab searches for a run that goes wrong."),
+        tr("The switches are rules from Figure 2 of the Raft paper."),
     )
-    return Panel("entrance", "Break Raft", text, options=options)
+    return Panel("entrance", tr("Break Raft"), text, options=options)

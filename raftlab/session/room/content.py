@@ -8,6 +8,7 @@ import msgspec
 from msgspec import Struct
 
 from raftlab.content import data_path
+from raftlab.language import tr
 
 
 class Switch(Struct, frozen=True):
@@ -50,4 +51,9 @@ class Content(Struct, frozen=True):
 @cache
 def content() -> Content:
     """Return all that the room offers."""
-    return msgspec.yaml.decode(data_path("lessons", "break-raft.yaml").read_bytes(), type=Content)
+    found = msgspec.yaml.decode(data_path("lessons", "break-raft.yaml").read_bytes())
+    for item in (*found["rules"].values(), *found["famous"].values(), *found["experiments"]):
+        item |= {key: tr(item[key]) for key in ("title", "sentence", "why", "about", "question", "hint") if key in item}
+    found["symptoms"] = {name: tr(text) for name, text in found["symptoms"].items()}
+    found["groups"] = {tr(it["title"]): it["rules"] for it in found["groups"]}
+    return msgspec.convert(found, Content)

@@ -9,6 +9,7 @@ from typing import Final
 from raftlab.core.commands import AnyCommand, Crash, Heal, Partition, Propose, Read, Restart, SetTimer
 from raftlab.core.errors import CommandError
 from raftlab.core.model import Cluster
+from raftlab.language import shown, tr
 from raftlab.session.room.content import Recipe, content
 from raftlab.session.room.panel import Offer, Panel, is_last, paragraphs, step_on
 from raftlab.session.room.secret_run import NODES, SecretRun
@@ -16,16 +17,16 @@ from raftlab.session.room.secret_run import NODES, SecretRun
 ALLOWED: Final = ("timer", "propose", "read", "partition", "heal", "crash", "restart")
 """The words of the commands that a player can give."""
 MOVES: Final[dict[str, tuple[str, Callable[[str, str], AnyCommand]]]] = {
-    "elect": ("Start an election on {node}", lambda node, _: SetTimer(node, 0)),
-    "cut": ("Cut off only {node}", lambda node, _: Partition(((node,), tuple(it for it in NODES if it != node)))),
-    "heal": ("Repair all links", lambda _, __: Heal()),
-    "write": ("Send `{text}` to {node}", lambda node, text: Propose(text, node)),
-    "read": ("Ask {node} for `x`", lambda node, _: Read("x", node)),
-    "crash": ("Crash {node}", lambda node, _: Crash(node)),
-    "restart": ("Restart {node}", lambda node, _: Restart(node)),
+    "elect": (tr("Start an election on {node}"), lambda node, _: SetTimer(node, 0)),
+    "cut": (tr("Cut off only {node}"), lambda node, _: Partition(((node,), tuple(it for it in NODES if it != node)))),
+    "heal": (tr("Repair all links"), lambda _, __: Heal()),
+    "write": (tr("Send `{text}` to {node}"), lambda node, text: Propose(text, node)),
+    "read": (tr("Ask {node} for `x`"), lambda node, _: Read("x", node)),
+    "crash": (tr("Crash {node}"), lambda node, _: Crash(node)),
+    "restart": (tr("Restart {node}"), lambda node, _: Restart(node)),
 }
-_OWN: Final = Recipe("Your own experiment", "You decide everything. Can you make something go wrong?")
-_LEAVE: Final = Offer("Leave", "", "L")  # not `escape`: one press too many must not end the game
+_OWN: Final = Recipe(tr("Your own experiment"), tr("You decide everything. Can you make something go wrong?"))
+_LEAVE: Final = Offer(tr("Leave"), "", "L")  # not `escape`: one press too many must not end the game
 
 
 def suspects() -> list[str]:
@@ -77,7 +78,7 @@ class Game:
     def give(self, command: AnyCommand) -> None:
         """Carry out a command. If it raises a CommandError, nothing has changed."""
         if self.run.broken:
-            raise CommandError("This run has already gone wrong. Undo your last action, or try another experiment.")
+            raise CommandError(tr("This run has already gone wrong. Undo your last action, or try another experiment."))
         self.run, self._news = SecretRun(self._secret, [*self.run.commands, command]), ""
         left = self._moves_left()
         if self.run.broken or left == []:
@@ -100,9 +101,9 @@ class Game:
         number, recipe = _recipe_for(self._secret)
         symptom = content().symptoms[content().rules[self._secret].protects]
         hints = (
-            f"**Hint 1 of 3:** Look for this problem. {symptom}",
-            f"**Hint 2 of 3:** Try experiment {number}.",
-            f"**Hint 3 of 3:** Watch the end of experiment {number}. {recipe.hint}",
+            tr("**Hint 1 of 3:** Look for this problem. {symptom}", symptom=symptom),
+            tr("**Hint 2 of 3:** Try experiment {number}.", number=number),
+            tr("**Hint 3 of 3:** Watch the end of experiment {number}. {hint}", number=number, hint=recipe.hint),
         )
         self._news, self._hints = hints[self._hints % len(hints)], self._hints + 1
 
@@ -115,51 +116,59 @@ class Game:
             return
         self._wrong.add(variant)
         if SecretRun(self._secret, [command for _, command in moves_of(recipe)]).broken:
-            self._news = f"**Not yet.** Experiment {number} does go wrong, but a shorter experiment goes wrong, too."
+            self._news = tr(
+                "**Not yet.** Experiment {number} does go wrong, but a shorter experiment goes wrong, too.",
+                number=number,
+            )
         else:
-            self._news = f"**Not yet.** Without this rule, experiment {number} would go wrong. But it goes well."
+            self._news = tr(
+                "**Not yet.** Without this rule, experiment {number} would go wrong. But it goes well.", number=number
+            )
 
     # -- what the player sees -----------------------------------------------------------------------------------------
 
     def _help(self) -> list[Offer]:
-        return [Offer("Name the rule", partial(self._show, self._guessing), "n"), Offer("Hint", self._hint, "h")]
+        return [
+            Offer(tr("Name the rule"), partial(self._show, self._guessing), "n"),
+            Offer(tr("Hint"), self._hint, "h"),
+        ]
 
     def _back(self) -> Offer:
-        return Offer("Experiments", partial(self._show, self._experiments), "escape")
+        return Offer(tr("Experiments"), partial(self._show, self._experiments), "escape")
 
     def _experiments(self) -> Panel:
         options = []
         for number, recipe in enumerate([*content().experiments, _OWN], 1):
             offer = partial(Offer, recipe.title, partial(self._try, recipe), str(number), recipe.question)
             if broken := self._results.get(recipe):
-                options.append(offer(f"broke {broken}", "bad"))
+                options.append(offer(tr("broke {guarantee}", guarantee=shown(broken)), "bad"))
             else:
-                options.append(offer("nothing went wrong", "good") if recipe in self._results else offer())
+                options.append(offer(tr("nothing went wrong"), "good") if recipe in self._results else offer())
         text = paragraphs(
-            "All 3 nodes ignore the same rule of Raft. With all rules, no experiment would go wrong.",
-            "1. Try experiments until one goes wrong.\n2. Look at what the nodes did.\n3. Name the rule.",
+            tr("All 3 nodes ignore the same rule of Raft. With all rules, no experiment would go wrong."),
+            tr("1. Try experiments until one goes wrong.\n2. Look at what the nodes did.\n3. Name the rule."),
         )
-        buttons, heading = [*self._help(), _LEAVE], "Choose an experiment"
-        return Panel("experiments", "Which rule is off?", text, self._news, buttons, None, heading, options)
+        buttons, heading = [*self._help(), _LEAVE], tr("Choose an experiment")
+        return Panel("experiments", tr("Which rule is off?"), text, self._news, buttons, None, heading, options)
 
     def _running(self) -> Panel:
         player, left, news = self.run.player, self._moves_left(), ""
         recipe = _OWN if left is None else self._recipe
         name, hint = self._help()
         if not is_last(player):
-            buttons = [Offer("Next", partial(step_on, player), "enter"), name]
+            buttons = [Offer(tr("Next"), partial(step_on, player), "enter"), name]
         elif self.run.broken:
-            news = "**Something went wrong.** Which node made a mistake? You can go back and look."
+            news = tr("**Something went wrong.** Which node made a mistake? You can go back and look.")
             buttons = [Offer(name.label, name.then, "enter n")]
         elif left:
             buttons = [Offer(left[0][0], partial(self.give, left[0][1]), "enter"), name]
         elif left is None:
             buttons = [name]
         else:
-            news = "**Nothing went wrong.** This run breaks no guarantee of Raft."
-            buttons = [Offer("Try another experiment", self._back().then, "enter"), name]
+            news = tr("**Nothing went wrong.** This run breaks no guarantee of Raft.")
+            buttons = [Offer(tr("Try another experiment"), self._back().then, "enter"), name]
         if self.run.commands:
-            buttons += [Offer("Back", player.back, "left"), Offer("Undo", self._undo, "u")]
+            buttons += [Offer(tr("Back"), player.back, "left"), Offer(tr("Undo"), self._undo, "u")]
         buttons += [hint, self._back()]
         return Panel(
             "running", recipe.title, recipe.question, paragraphs(news, self._news), buttons, player=player, can_act=True
@@ -170,17 +179,30 @@ class Game:
         for number, name in enumerate(suspects(), 1):
             rule = content().rules[name]
             offer = partial(Offer, rule.title, partial(self._guess, name), str(number), rule.sentence)
-            options.append(offer("not this rule", "good") if name in self._wrong else offer())
-        seen = [f"- {content().symptoms.get(name, name)} ({it.title})" for it, name in self._results.items() if name]
-        text = paragraphs("You have found this:", "\n".join(seen)) if seen else "No experiment has gone wrong yet."
-        buttons, heading = [self._help()[1], self._back()], "Which rule do the nodes ignore?"
-        return Panel("guessing", "Name the rule", text, self._news, buttons, None, heading, options)
+            options.append(offer(tr("not this rule"), "good") if name in self._wrong else offer())
+        seen = [
+            f"- {content().symptoms.get(name, shown(name))} ({it.title})" for it, name in self._results.items() if name
+        ]
+        text = (
+            paragraphs(tr("You have found this:"), "\n".join(seen)) if seen else tr("No experiment has gone wrong yet.")
+        )
+        buttons, heading = [self._help()[1], self._back()], tr("Which rule do the nodes ignore?")
+        return Panel("guessing", tr("Name the rule"), text, self._news, buttons, None, heading, options)
 
     def _won(self) -> Panel:
         rule = content().rules[self._secret]
-        news, buttons = f"**Why the rule exists:** {rule.why}", [Offer("Play again", self._begin, "enter"), _LEAVE]
+        news, buttons = (
+            tr("**Why the rule exists:** {why}", why=rule.why),
+            [Offer(tr("Play again"), self._begin, "enter"), _LEAVE],
+        )
         return Panel(
-            "won", "You found it!", "**That is right.**", news, buttons, (rule.sentence, False), player=self.run.player
+            "won",
+            tr("You found it!"),
+            tr("**That is right.**"),
+            news,
+            buttons,
+            (rule.sentence, False),
+            player=self.run.player,
         )
 
 

@@ -12,6 +12,7 @@ from raftlab.core.events import InvariantBroken
 from raftlab.core.scenario import Scenario
 from raftlab.core.settings import LinkModel, Parameters
 from raftlab.explore import GUARANTEES
+from raftlab.language import shown, tr
 from raftlab.scene.scene import Show
 from raftlab.scene.story import Beat
 from raftlab.scene.story.found import step_beats
@@ -38,11 +39,16 @@ class SecretRun:
 
     def __init__(self, variant: str, commands: list[AnyCommand]) -> None:
         if len(commands) > MOST_COMMANDS:
-            raise CommandError(f"An experiment can have at most {MOST_COMMANDS} actions. Start a new one.")
+            raise CommandError(
+                tr(
+                    "An experiment can have at most {most_commands} actions. Start a new one.",
+                    most_commands=MOST_COMMANDS,
+                )
+            )
         self.commands, self.broken = commands, ""
         lane = Lane.begin(replace(_CLUSTER, off=(variant,)))
         timeline, start = lane.timeline, 0
-        beats = [_beat(lane, "The 3 nodes wait for you.", "In this game, no timer runs out by itself.")]
+        beats = [_beat(lane, tr("The 3 nodes wait for you."), tr("In this game, no timer runs out by itself."))]
         for number, command in enumerate(commands, 1):
             start = len(timeline)
             _give(lane, command, number * _TURN_US)
@@ -52,8 +58,9 @@ class SecretRun:
             beats += step_beats(timeline, start, stop) or [_beat(lane, _quiet_words(command))]
             if broken:
                 at, it = broken[0]
-                self.broken, sentence = it.invariant, f"This run breaks {it.invariant}."
-                beats.append(Beat("broken", at, it.at_us, {"node": it.node}, 0, sentence, f"{it.text}."))
+                self.broken, sentence = it.invariant, tr("This run breaks {invariant}.", invariant=shown(it.invariant))
+                reason = tr("{text}.", text=shown(it.text))
+                beats.append(Beat("broken", at, it.at_us, {"node": it.node}, 0, sentence, reason))
                 break
         self.player = Player(lane, Show(timeline, beats=beats))
         self.player.go(sum(it.position < start for it in beats) - 1)
@@ -65,7 +72,9 @@ def _give(lane: Lane, command: AnyCommand, at_us: int) -> None:
         lane.do(command, at_us)
         lane.run_limited(at_us + _TURN_US - 1, _MOST_EVENTS)
     except (AssertionError, ScenarioError):
-        raise CommandError("With this broken rule, a node gets into an impossible state. Try something else.") from None
+        raise CommandError(
+            tr("With this broken rule, a node gets into an impossible state. Try something else.")
+        ) from None
     lane.position = len(lane.timeline) - 1
 
 
@@ -76,5 +85,5 @@ def _beat(lane: Lane, sentence: str, reason: str = "") -> Beat:
 def _quiet_words(command: AnyCommand) -> str:
     """Return the sentence for a command that no node answers."""
     if isinstance(command, Partition):
-        return f"{min(command.groups, key=len)[0]} is cut off from the other two nodes."
-    return "All links work again." if isinstance(command, Heal) else "Nothing changes."
+        return tr("{node} is cut off from the other two nodes.", node=min(command.groups, key=len)[0])
+    return tr("All links work again.") if isinstance(command, Heal) else tr("Nothing changes.")

@@ -7,6 +7,7 @@ from time import monotonic
 from typing import Final
 
 from raftlab.explore import AllRuns, Exploration, Result, default_limits, explore, needs_clocks
+from raftlab.language import sentences, tr
 from raftlab.scene.scene import Show
 from raftlab.session.lane import Lane
 from raftlab.session.player import Player
@@ -17,7 +18,7 @@ SLICE_S: Final = 0.04
 """After so much work, the search lets the display answer keys."""
 MOST_STATES: Final = 1_000_000
 """A phone has little memory."""
-_LEAVE: Final = Offer("All rules", "", "escape")
+_LEAVE: Final = Offer(tr("All rules"), "", "escape")
 
 
 class Trial:
@@ -73,8 +74,10 @@ class Trial:
             Offer(symptom, partial(self._predict, name), str(number))
             for number, (name, symptom) in enumerate(content().symptoms.items(), 1)
         ]
-        text = paragraphs(self._about, "The nodes now ignore this rule. First you predict, and then raftlab searches.")
-        heading = "What will go wrong?"
+        text = paragraphs(
+            self._about, tr("The nodes now ignore this rule. First you predict, and then raftlab searches.")
+        )
+        heading = tr("What will go wrong?")
         return Panel("predict", self._title, text, "", [_LEAVE], self._switch(), heading, options)
 
     def _switch(self) -> tuple[str, bool]:
@@ -83,39 +86,44 @@ class Trial:
     def _searching(self, search: Exploration) -> Panel:
         result, progress = self.result, search.progress()
         if isinstance(search, AllRuns):
-            text = "raftlab tries runs of 1 step, then of 2 steps, and so on. A bar counts new states of the cluster."
+            text = tr(
+                "raftlab tries runs of 1 step, then of 2 steps, and so on. A bar counts new states of the cluster."
+            )
             counts = search.search.levels[1:]
             counts.append(progress.distinct - 1 - sum(counts))
-            bars = [(f"Step {step}", count) for step, count in enumerate(counts, 1) if count]
+            bars = [(tr("Step {number}", number=step), count) for step, count in enumerate(counts, 1) if count]
         else:
-            text, bars = "This rule needs clocks, so raftlab tries random faults.", [("Runs", progress.runs or 0)]
+            text, bars = (
+                tr("This rule needs clocks, so raftlab tries random faults."),
+                [(tr("Runs"), progress.runs or 0)],
+            )
         if result is None:
-            news = "**raftlab is searching.**" if self.is_searching else "**The search is paused.**"
-            buttons = [Offer("Pause" if self.is_searching else "Go on", self._pause, "enter"), _LEAVE]
+            news = tr("**raftlab is searching.**") if self.is_searching else tr("**The search is paused.**")
+            buttons = [Offer(tr("Pause") if self.is_searching else tr("Go on"), self._pause, "enter"), _LEAVE]
         elif result.found:
-            news = "**raftlab has found a run that goes wrong.**"
+            news = tr("**raftlab has found a run that goes wrong.**")
             if result.complete:
-                news = paragraphs(news, "No shorter run goes wrong within the limits of this search.")
-            buttons = [Offer("Watch the run", self._watch, "enter"), _LEAVE]
+                news = paragraphs(news, tr("No shorter run goes wrong within the limits of this search."))
+            buttons = [Offer(tr("Watch the run"), self._watch, "enter"), _LEAVE]
         else:
-            text, news = "", paragraphs(f"**{result.sentences[0]}**", " ".join(result.sentences[1:]))
-            buttons = [Offer("Break another rule", "", "enter"), _LEAVE]
+            text, news = "", paragraphs(f"**{result.sentences[0]}**", sentences(*result.sentences[1:]))
+            buttons = [Offer(tr("Break another rule"), "", "enter"), _LEAVE]
         if self._is_on:
-            buttons.insert(1, Offer("Back", self._switch_off, "left"))
+            buttons.insert(1, Offer(tr("Back"), self._switch_off, "left"))
         stage = "searching" if result is None else "searched"
         return Panel(stage, self._title, text, news, buttons, self._switch(), progress.words(), bars=bars)
 
     def _story(self, player: Player) -> Panel:
         symptoms = content().symptoms
-        text, news = f"Your prediction: {symptoms[self._guess]}", ""
-        main = Offer("Next", partial(step_on, player), "enter")
+        text, news = tr("Your prediction: {symptom}", symptom=symptoms[self._guess]), ""
+        main = Offer(tr("Next"), partial(step_on, player), "enter")
         if is_last(player):
             found = self._broken
-            verdict = "**You were right.**" if found == self._guess else "**This run shows another problem.**"
-            text = f"{verdict} {symptoms.get(found, '')}"
-            news = f"**Why the rule exists:** {self._rule.why}"
-            main = Offer("Search with the rule on", self._switch_on, "enter")
+            verdict = tr("**You were right.**") if found == self._guess else tr("**This run shows another problem.**")
+            text = sentences(verdict, symptoms.get(found, ""))
+            news = tr("**Why the rule exists:** {why}", why=self._rule.why)
+            main = Offer(tr("Search with the rule on"), self._switch_on, "enter")
             if needs_clocks(self._variant):
-                main = Offer("Break another rule", "", "enter")
-        buttons = [main, Offer("Back", player.back, "left"), _LEAVE]
+                main = Offer(tr("Break another rule"), "", "enter")
+        buttons = [main, Offer(tr("Back"), player.back, "left"), _LEAVE]
         return Panel("why" if news else "story", self._title, text, news, buttons, self._switch(), player=player)

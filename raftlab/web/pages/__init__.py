@@ -2,6 +2,8 @@
 
 from typing import Final
 
+from raftlab.language import tr, tr_as
+
 PAGES: Final = {
     "": "home",
     "learn": "learn",
@@ -13,4 +15,10 @@ PAGES: Final = {
 }
 """The first part of an address, and its module. A module is loaded when somebody opens its page."""
 
-MENU: Final = {"learn": "Learn", "watch": "Watch", "break": "Break", "debug": "Debug", "check": "Your own Raft"}
+MENU: Final = {
+    "learn": tr_as("page", "Learn"),
+    "watch": tr_as("page", "Watch"),
+    "break": tr_as("page", "Break"),
+    "debug": tr_as("page", "Debug"),
+    "check": tr("Your own Raft"),
+}

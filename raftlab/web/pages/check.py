@@ -13,6 +13,7 @@ from raftlab.content import RECORDERS, data_path
 from raftlab.core.errors import TraceError
 from raftlab.core.origin import OWN_RAFT
 from raftlab.core.screen_text import screen_text
+from raftlab.language import shown, tr
 from raftlab.own_raft.answer import Answer, Finding, Step, check, join_nodes
 from raftlab.scene.scene import Scene
 from raftlab.session import Lane, open_traces
@@ -38,7 +39,7 @@ def open_page(browser: Browser, address: Address) -> Page:
 class Check(Page):
     """Shows one recording in full, and a list of all."""
 
-    title = "Check your own Raft with raftlab"
+    title = tr("Check your own Raft with raftlab")
 
     def __init__(self, browser: Browser) -> None:
         self.link = "#/check"
@@ -69,9 +70,11 @@ class Check(Page):
             try:
                 answers.append(check(path))
             except TraceError as error:
-                self._errors.append(screen_text(f"{str(error).replace(path, Path(path).name)}."))
+                self._errors.append(screen_text(tr("{text}.", text=str(error).replace(path, Path(path).name))))
             except MemoryError:
-                self._errors.append(f"The browser has too little memory for {_name(path)}. Use `raftlab check`.")
+                self._errors.append(
+                    tr("The browser has too little memory for {path}. Use `raftlab check`.", path=_name(path))
+                )
         self._answers = sorted(join_nodes(answers), key=lambda it: (not it.broken, not it.notes, it.lines))
         if self._answers:
             self._choose(self._answers[0])
@@ -87,7 +90,7 @@ class Check(Page):
         opened = open_traces(answer.files, OWN_RAFT)
         stepper = Stepper(self._browser, Lane(opened.timeline), opened, partial(_place, answer))
         if len(self._answers) > 1:
-            stepper.panels, stepper.front = {"all": ("Recordings", self._list), **stepper.panels}, "all"
+            stepper.panels, stepper.front = {"all": (tr("Recordings"), self._list), **stepper.panels}, "all"
         elif not answer.first:
             stepper.front = "events"
         leaders = opened.timeline.postings("BecameLeader")
@@ -99,48 +102,60 @@ class Check(Page):
         if self._reading or self._chosen is None:
             return tag("div.debug.check", header(menu("check")), tag("main", self._notice(errors), id="notice"))
         answer, stepper = self._chosen
-        size = len(answer.nodes) > 1 and tag("span.muted", f"{len(answer.nodes)} nodes, {answer.lines:,} lines")
-        other = tag("nav", chooser("label", "Open other files", self.take_files))
+        size = len(answer.nodes) > 1 and tag(
+            "span.muted", tr("{count} nodes, {lines:,} lines", count=len(answer.nodes), lines=answer.lines)
+        )
+        other = tag("nav", chooser("label", tr("Open other files"), self.take_files))
         notes = (screen_text(it.replace(answer.file, Path(answer.file).name)) for it in answer.notes)
         remarks = [tag("p.remarks", marked(it)) for it in notes] + errors
         if first := answer.first:
             steps = tag("ol", (_step(answer, stepper, *it) for it in enumerate(first.steps, 1)))
             story: Child = headline(first.text), tag("p.effect", first.rule.effect), remarks, steps
         else:
-            more = "Many bugs appear only in some runs. Run your tests many times, and check each recording."
-            story = headline("raftlab finds no broken rule."), tag("p.effect", more), remarks
+            more = tr("Many bugs appear only in some runs. Run your tests many times, and check each recording.")
+            story = headline(tr("raftlab finds no broken rule.")), tag("p.effect", more), remarks
         finding = tag("section.finding", tag("div", story), _rule(first) if first else None)
         top = header(chips(*map(_name, answer.files)), size, other)
         return tag("div.debug.check", top, tag("main", finding, stepper.view(_zoomed), id="run"))
 
     def _notice(self, errors: list[Element]) -> Element:
         if self._reading:
-            stop = button("Stop", None, data_restart=True, data_keys="escape", data_focus=True)
-            return tag("div.file-notice", tag("h1", f"Checking {_name(self._reading)}", aria_live="polite"), stop)
-        choose = chooser("label.button.main", "Choose recordings", self.take_files)
+            stop = button(tr("Stop"), None, data_restart=True, data_keys="escape", data_focus=True)
+            return tag(
+                "div.file-notice",
+                tag("h1", tr("Checking {file}", file=_name(self._reading)), aria_live="polite"),
+                stop,
+            )
+        choose = chooser("label.button.main", tr("Choose recordings"), self.take_files)
         recorders = (
-            button(it.title(), partial(self._download, file), aria_label=f"Download the recorder for {it.title()}")
+            button(
+                it.title(),
+                partial(self._download, file),
+                aria_label=tr("Download the recorder for {language}", language=it.title()),
+            )
             for it, file in RECORDERS.items()
         )
         steps = (
             (
-                "Download a recorder",
-                "The recorder is one small file. Its first lines say how to add it to your code.",
+                tr("Download a recorder"),
+                tr("The recorder is one small file. Its first lines say how to add it to your code."),
                 tag("div.row", recorders),
             ),
             (
-                "Run one test",
-                "The variable `RAFTLAB` names the recording. Use a new file for each run.",
-                command("RAFTLAB=run1.jsonl go test -run ReElection"),
+                tr("Run one test"),
+                tr("The variable `RAFTLAB` names the recording. Use a new file for each run."),
+                command("RAFTLAB=run1.jsonl go test -run ReElection"),  # not for people
             ),
-            ("Drop the recording here", "You can drop many at once. Your files stay on this computer.", choose),
+            (tr("Drop the recording here"), tr("You can drop many at once. Your files stay on this computer."), choose),
         )
-        promise = "Your tests can pass although your code breaks a rule of Raft. raftlab shows the rule and the moment."
+        promise = tr(
+            "Your tests can pass although your code breaks a rule of Raft. raftlab shows the rule and the moment."
+        )
         return tag(
             "div.check-start",
-            headline("raftlab can't read this recording." if errors else "Find the bug in your own Raft."),
+            headline(tr("raftlab can't read this recording.") if errors else tr("Find the bug in your own Raft.")),
             errors or tag("p.muted", promise),
-            tag("a.button", "Open an example", href=f"#/check/{EXAMPLE}"),
+            tag("a.button", tr("Open an example"), href=f"#/check/{EXAMPLE}"),
             tag("ol", (tag("li.card", tag("h2", it), tag("p.muted", marked(how)), tool) for it, how, tool in steps)),
         )
 
@@ -153,13 +168,15 @@ class Check(Page):
             tag(
                 "button.recording",
                 tag("span", re.sub(r"\.jsonl(\.gz)?$", "", _name(it.file))), " ",
-                tag("b", it.first.invariant) if it.first else tag("span.muted", "no rule broken"),
+                tag("b", shown(it.first.invariant)) if it.first else tag("span.muted", tr('no rule broken')),
                 on_click=partial(self._choose, it),
                 aria_current=self._chosen is not None and it is self._chosen[0] and "true",
             )
             for it in self._answers
         )  # fmt: skip
-        return tag("h2", f"A rule breaks in {broken} of {count} recordings."), tag("div.scrolls", rows)
+        return tag("h2", tr("A rule breaks in {broken} of {count} recordings.", broken=broken, count=count)), tag(
+            "div.scrolls", rows
+        )
 
 
 def _zoomed(stage: Stage, scene: Callable[[], Scene]) -> Element:
@@ -172,7 +189,7 @@ def _name(path: str) -> str:
 
 
 def _place(answer: Answer, file: str, line: int) -> str:
-    return f"{_name(file)}:{line}" if len(answer.files) > 1 else f"line {line}"
+    return f"{_name(file)}:{line}" if len(answer.files) > 1 else tr("line {line}", line=line)
 
 
 def _step(answer: Answer, stepper: Stepper, number: int, step: Step) -> Element:
@@ -188,9 +205,9 @@ def _rule(finding: Finding) -> Element:
     rule = finding.rule
     return tag(
         "aside",
-        tag("p.muted", f"Broken rule: {finding.invariant}"),
+        tag("p.muted", tr("Broken rule: {invariant}", invariant=shown(finding.invariant))),
         tag("h2", rule.sentence),
         tag("b", rule.look_at),
         tag("p.muted", marked(rule.advice)),
-        tag("p.muted", f"Raft paper, section {rule.section}"),
+        tag("p.muted", tr("Raft paper, section {section}", section=rule.section)),
     )

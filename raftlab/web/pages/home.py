@@ -10,6 +10,7 @@ from raftlab.content import data_path
 from raftlab.core.commands import Crash, Propose, Restart
 from raftlab.core.model import UP, Cluster, Scheduled
 from raftlab.core.scenario import Scenario
+from raftlab.language import tr, tr_as
 from raftlab.scene.picture import Row
 from raftlab.scene.scene import AFTER_A_KEY_MS, Show
 from raftlab.session.lane import Lane
@@ -32,7 +33,7 @@ def open_page(browser: Browser, address: Address) -> Page:
 class Home(Page):
     """The cluster gets one command after the other, as long as it can commit them."""
 
-    title = "raftlab: learn Raft by breaking a cluster"
+    title = tr("raftlab: learn Raft by breaking a cluster")
 
     def __init__(self, browser: Browser) -> None:
         script = tuple(Scheduled(at_us, _command(number)) for number, at_us in enumerate(_FIRST_COMMANDS_US, 1))
@@ -50,17 +51,17 @@ class Home(Page):
         # A screen reader tells what follows from a click. It doesn't talk over the rest of the page.
         words.attributes["aria-live"] = "polite" if self._has_clicked and not self._alone else "off"
         all_run = all(row.status == "up" for row in scene.after.rows)
-        hint = "Click a node to crash it." if all_run else "Click a crashed node to restart it."
-        pause = button("Pause" if self._is_playing else "Play", self._play_or_pause)
+        hint = tr("Click a node to crash it.") if all_run else tr("Click a crashed node to restart it.")
+        pause = button(tr("Pause") if self._is_playing else tr("Play"), self._play_or_pause)
         stage = self._stage.view(self._player.scene, node=partial(self._click, self._player.state()))
         hero = tag(
             "div.home-hero",
-            tag("h1", "Learn Raft by breaking a cluster."),
-            tag("p.muted", "Raft lets several computers agree on the same data, even if some of them crash."),
-            tag("a.button.main", "Start the first lesson", href="#/learn/why-logs"),
+            tag("h1", tr("Learn Raft by breaking a cluster.")),
+            tag("p.muted", tr("Raft lets several computers agree on the same data, even if some of them crash.")),
+            tag("a.button.main", tr("Start the first lesson"), href="#/learn/why-logs"),
             tag("section", tag("div.row", tag("b", hint), pause), stage, words, aria_label=hint),
         )
-        foot = tag("footer.muted", tag("a", "Licences", href="licences.txt"))
+        foot = tag("footer.muted", tag("a", tr("Licences"), href="licences.txt"))
         return tag("div.home", header(menu()), tag("main", hero, self._cards), foot)
 
     def is_moving(self) -> bool:
@@ -97,8 +98,8 @@ class Home(Page):
 
     def _click(self, cluster: Cluster, row: Row) -> tuple[str, Callable[[], None]]:
         if cluster.nodes[row.name].status is UP:
-            return f"Crash {row.name}", partial(self._act, Crash(row.name))
-        return f"Restart {row.name}", partial(self._act, Restart(row.name))
+            return tr("Crash {name}", name=row.name), partial(self._act, Crash(row.name))
+        return tr("Restart {name}", name=row.name), partial(self._act, Restart(row.name))
 
     def _act(self, command: Crash | Restart) -> None:
         self._player.act(command)
@@ -115,33 +116,33 @@ def _cards(browser: Browser) -> Element:
     learn = tag(
         "a.card",
         _icon("votes", "", "", ""),
-        tag("h2", "Learn"),
-        tag("p.muted", "Answer a question. Then the cluster shows you what really happens."),
-        tag("b", f"{lessons} lessons"),
+        tag("h2", tr_as("page", "Learn")),
+        tag("p.muted", tr("Answer a question. Then the cluster shows you what really happens.")),
+        tag("b", tr("{lessons} lessons", lessons=lessons)),
         href="#/learn",
     )
     watch = tag(
         "a.card",
         _icon("film", ""),
-        tag("h2", "Watch"),
-        tag("p.muted", "Play a leader crash or a partition, large enough for a lecture hall."),
-        tag("b", f"{scenarios} scenarios"),
+        tag("h2", tr_as("page", "Watch")),
+        tag("p.muted", tr("Play a leader crash or a partition, large enough for a lecture hall.")),
+        tag("b", tr("{scenarios} scenarios", scenarios=scenarios)),
         href="#/watch",
     )
     debug = tag(
         "label.card",
         _icon("files", "n1", "n2", "n3"),
-        tag("h2", "Drop your log files here"),
-        tag("p.muted", "See what went wrong in etcd, Consul, TiKV and others. Your files stay on this computer."),
-        tag("b", "Choose files"),
+        tag("h2", tr("Drop your log files here")),
+        tag("p.muted", tr("See what went wrong in etcd, Consul, TiKV and others. Your files stay on this computer.")),
+        tag("b", tr("Choose files")),
         tag("input.unseen", type="file", multiple=True, on_files=partial(browser.go, "#/debug")),
     )
     check = tag(
         "a.card",
         _icon("twice", "", "", ""),
-        tag("h2", "Your own Raft"),
-        tag("p.muted", "Record a test of your code. See the first rule of Raft that it breaks."),
-        tag("b", "Go, Python, Rust or Java"),
+        tag("h2", tr("Your own Raft")),
+        tag("p.muted", tr("Record a test of your code. See the first rule of Raft that it breaks.")),
+        tag("b", tr("Go, Python, Rust or Java")),
         href="#/check",
     )
     return tag("div.home-cards", learn, watch, check, debug)

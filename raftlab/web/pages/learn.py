@@ -6,6 +6,7 @@ from functools import lru_cache
 from pathlib import Path
 
 from raftlab.core.errors import LessonError
+from raftlab.language import tr
 from raftlab.session.lesson_controls import preview
 from raftlab.tutor.course import Entry, Group, course
 from raftlab.tutor.library import lesson_names
@@ -22,7 +23,7 @@ def open_page(browser: Browser, address: Address) -> Page:
     if not address.name:
         return Course(browser)
     if address.name not in lesson_names():  # a link must not name a folder
-        return Problem("The course has no lesson with this name.")
+        return Problem(tr("The course has no lesson with this name."))
     from raftlab.web.pages.lesson import LessonPage
 
     return LessonPage(browser, address.name)
@@ -31,7 +32,7 @@ def open_page(browser: Browser, address: Address) -> Page:
 class Course(Page):
     """All lessons, below the one that comes next."""
 
-    title = "Learn Raft"
+    title = tr("Learn Raft")
 
     def __init__(self, browser: Browser) -> None:
         self._browser, self._groups, self._stage = browser, course(), Stage(browser)
@@ -46,9 +47,9 @@ class Course(Page):
         groups = (self._group(term, group, progress, current) for term, group in enumerate(self._groups, 1))
         foot = tag(
             "div.row",
-            button("Export my progress", self._export),
-            tag("label.button", "Import progress", self._file_field()),
-            storage_warning(self._browser) or tag("p.muted", "Your progress stays in this browser."),
+            button(tr("Export my progress"), self._export),
+            tag("label.button", tr("Import progress"), self._file_field()),
+            storage_warning(self._browser) or tag("p.muted", tr("Your progress stays in this browser.")),
             tag("p", self._said, role="status"),
         )
         top = tag("div.card", self._next(current, progress))
@@ -56,15 +57,18 @@ class Course(Page):
 
     def _next(self, lesson: Entry | None, progress: Progress) -> Child:
         if lesson is None:
-            done = tag("h1", "You have finished the course.", tabindex=-1, data_focus=True)
-            return tag("div.next", done, tag("a.button.main", "Play any cluster", href="#/watch"))
+            done = tag("h1", tr("You have finished the course."), tabindex=-1, data_focus=True)
+            return tag("div.next", done, tag("a.button.main", tr("Play any cluster"), href="#/watch"))
         record = progress.lesson(lesson.name)
         words = tag(
             "div.next",
-            tag("p.muted", f"Lesson {lesson.number}: {lesson.title}"),
+            tag("p.muted", tr("Lesson {number}: {title}", number=lesson.number, title=lesson.title)),
             tag("h1", marked(lesson.summary), tabindex=-1, data_focus=True),
             tag(
-                "a.button.main", "Go on" if record.steps else "Start", href=f"#/learn/{lesson.name}", data_keys="enter"
+                "a.button.main",
+                tr("Go on") if record.steps else tr("Start"),
+                href=f"#/learn/{lesson.name}",
+                data_keys="enter",
             ),
         )
         try:
@@ -77,27 +81,33 @@ class Course(Page):
         done = sum(progress.lesson(it.name).done for it in group.lessons)
         return tag(
             "section.current" if current in group.lessons else "section",
-            tag("div", tag("h2", group.title), tag("p.muted", f"{done} of {len(group.lessons)} done")),
+            tag(
+                "div",
+                tag("h2", group.title),
+                tag("p.muted", tr("{done} of {count} done", done=done, count=len(group.lessons))),
+            ),
             tag("ol", (_entry(it, progress, is_current=it is current) for it in group.lessons)),
             style=term_style(term, self._browser),
         )
 
     def _file_field(self) -> Element:
-        return tag("input.unseen", type="file", accept=".json", on_files=self._import, aria_label="Import progress")
+        return tag("input.unseen", type="file", accept=".json", on_files=self._import, aria_label=tr("Import progress"))
 
     def _export(self) -> None:
         records = BrowserProgress(self._browser).lessons
         self._browser.downloads["raftlab-progress.json"] = write_records(records).decode()
-        self._said = "You can import this file on another computer."
+        self._said = tr("You can import this file on another computer.")
 
     def _import(self, paths: list[str]) -> None:
         for path in map(Path, paths):
             try:
                 BrowserProgress(self._browser).add(path)
             except (LessonError, OSError):
-                self._said = f"raftlab can't read any progress in {path.name}. Choose a file that you have exported."
+                self._said = tr(
+                    "raftlab can't read any progress in {name}. Choose a file that you have exported.", name=path.name
+                )
                 return
-            self._said = f"Your progress now includes {path.name}."
+            self._said = tr("Your progress now includes {name}.", name=path.name)
 
 
 def _entry(lesson: Entry, progress: Progress, *, is_current: bool) -> Element:

@@ -13,6 +13,7 @@ from itertools import groupby
 from msgspec.structs import replace
 
 from raftlab.boards.board import Key
+from raftlab.language import tr
 from raftlab.scene.scene import Scene
 from raftlab.scene.sheet import Sheet
 from raftlab.session.board_show import BoardShow
@@ -98,7 +99,7 @@ class LessonPage(Page):
             tag("p.label", play.label),
             tag("div.figures" if self._lacks_room else "div.figures.wide", self._figures()),
             tag("div.tables", (table(Sheet(rows=(*rows,)), self._browser) for _, rows in tables)),
-            aria_label="Picture", tabindex=-1, data_focus=self._show.telling and len(play.boards),
+            aria_label=tr("Picture"), tabindex=-1, data_focus=self._show.telling and len(play.boards),
         )  # fmt: skip
         main = tag("main", text, card, task, tag("div.row.steering", self._buttons()))
         return tag("div.lesson", self._header(), main, id=f"lesson-{play.lesson.name}")
@@ -109,14 +110,19 @@ class LessonPage(Page):
         play = self.play
         marks = (
             tag(
-                "button", on_click=partial(self._controls.go, at), aria_label=f"Step {at + 1}",
+                "button", on_click=partial(self._controls.go, at), aria_label=tr("Step {number}", number=at + 1),
                 aria_current=at == play.index and "step", disabled=at > play.reached,
             )
             for at in range(play.steps)
         )  # fmt: skip
-        title = tag("h1", self.title, " ", tag("span.muted", f"step {play.index + 1} of {play.steps}"))
-        hall = tag("a", "Present", href=f"#/present/lesson/{play.lesson.name}?scene={play.index + 1}")
-        links = tag("nav.muted", not self._browser.is_phone and hall, tag("a", "All lessons", href="#/learn"))
+        title = tag(
+            "h1",
+            self.title,
+            " ",
+            tag("span.muted", tr("step {index} of {steps}", index=play.index + 1, steps=play.steps)),
+        )
+        hall = tag("a", tr("Present"), href=f"#/present/lesson/{play.lesson.name}?scene={play.index + 1}")
+        links = tag("nav.muted", not self._browser.is_phone and hall, tag("a", tr("All lessons"), href="#/learn"))
         return header(tag("div.steps", title, tag("div", marks)), links)
 
     def _reply(self) -> Iterator[Child]:
@@ -131,9 +137,11 @@ class LessonPage(Page):
                 prose(where),
             )
         if controls.is_over:
-            yield tag("h3", "The exam is done." if self.play.lesson.exam else "This lesson is done.")
+            yield tag("h3", tr("The exam is done.") if self.play.lesson.exam else tr("This lesson is done."))
             if following := self._following:
-                yield tag("p", f"Next comes lesson {following.number}: {following.title}")
+                yield tag(
+                    "p", tr("Next comes lesson {number}: {title}", number=following.number, title=following.title)
+                )
         yield prose(controls.remark)
 
     def _buttons(self) -> Iterator[Element]:
@@ -141,32 +149,32 @@ class LessonPage(Page):
         if pick := controls.board_keys().get("enter"):
             yield self._board_button(pick)
         elif controls.has_failed:
-            yield button("Try again", controls.reset, main=True, data_keys="t enter", id="again")
+            yield button(tr("Try again"), controls.reset, main=True, data_keys="t enter", id="again")
         elif words := controls.enter_words:
             draft = controls.typed or controls.choice + 1 or None
             yield button(
-                "Next lesson" if controls.is_over and self._following else words, self._enter, main=True, id="enter",
-                data_keys="enter", data_focus=controls.asks and not play.verdict and draft,
+                tr('Next lesson') if controls.is_over and self._following else words, self._enter, main=True,
+                id="enter", data_keys="enter", data_focus=controls.asks and not play.verdict and draft,
             )  # fmt: skip
         is_stuck = play.tries > 0 or not play.hints_left
         others = (
-            ("space", "Pause" if self._show.moving else "Play", controls.space, telling),
-            ("h", "Hint", controls.hint, play.hints_left and not play.passed and not telling),
-            ("s", "Solution", controls.solve, play.step.solution and is_stuck and not play.passed and not telling),
+            ("space", tr("Pause") if self._show.moving else tr("Play"), controls.space, telling),
+            ("h", tr("Hint"), controls.hint, play.hints_left and not play.passed and not telling),
+            ("s", tr("Solution"), controls.solve, play.step.solution and is_stuck and not play.passed and not telling),
             (
                 "t",
-                "Watch again" if play.kind == "watch" else "Try again",
+                tr("Watch again") if play.kind == "watch" else tr("Try again"),
                 controls.reset,
                 controls.can_reset and not controls.has_failed and not (telling and play.kind == "watch"),
             ),
-            ("e", "Save a report for your teacher", self._ask_name, play.lesson.exam and controls.is_over),
-            ("b", "Back", controls.back, play.index),
+            ("e", tr("Save a report for your teacher"), self._ask_name, play.lesson.exam and controls.is_over),
+            ("b", tr("Back"), controls.back, play.index),
         )
         for key, label, action, is_shown in others:
             if is_shown:
                 yield button(label, partial(self._do, action), data_keys=key, id=f"key-{key}")
         if play.step.game:
-            yield tag("a.button", "Play the game", href="#/break/game", data_keys="g")
+            yield tag("a.button", tr("Play the game"), href="#/break/game", data_keys="g")
 
     def _do(self, action: Callable[[], None]) -> None:
         """Do something that can change the cluster. An open question would be about its old state."""
@@ -177,12 +185,12 @@ class LessonPage(Page):
         self._do(self._answers.check if self._controls.asks else self._controls.enter)
 
     def _ask_name(self) -> None:
-        self._acting.ask(Field("Your name for the report", "", "", str, self._save_report))
+        self._acting.ask(Field(tr("Your name for the report"), "", "", str, self._save_report))
 
     def _save_report(self, name: str) -> None:
         exams = [(self.play.lesson, self.play.words)]
         self._browser.downloads["raftlab-report.html"] = report_page(BrowserProgress(self._browser), name, exams)
-        self._controls.said = "Your browser saves the report as `raftlab-report.html`."
+        self._controls.said = tr("Your browser saves the report as `raftlab-report.html`.")
         self._acting.close()
 
     # -- the pictures -------------------------------------------------------------------------------------------------
@@ -227,7 +235,10 @@ class LessonPage(Page):
         yield from (self._board_button(key) for key in self._controls.board_keys().values() if key.key != "enter")
         if self._controls.allowed:
             yield button(
-                "Let time pass", partial(self._do, self._controls.space), data_keys="space", disabled=self._show.telling
+                tr("Let time pass"),
+                partial(self._do, self._controls.space),
+                data_keys="space",
+                disabled=self._show.telling,
             )
 
     def _board_button(self, key: Key) -> Element:

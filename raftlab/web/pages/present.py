@@ -10,6 +10,7 @@ from urllib.parse import urlencode
 from msgspec.structs import asdict, replace
 
 from raftlab.content import data_path
+from raftlab.language import tr, tr_as
 from raftlab.scene.colours import DARK, LIGHT
 from raftlab.scene.drawing import Frame
 from raftlab.scene.hall import Hall, View, scene_corner
@@ -43,7 +44,7 @@ def open_page(browser: Browser, address: Address) -> Page:
 
     if kind == "lesson" and name in lesson_names():  # a link must not name a folder
         return Lecture(browser, address, lesson_parts(name), lambda: f"#/learn/{name}")
-    return Problem("raftlab has no lecture or lesson with this name.")
+    return Problem(tr("raftlab has no lecture or lesson with this name."))
 
 
 class Lecture(Page):
@@ -99,7 +100,7 @@ class Lecture(Page):
         self._click()
 
     def _confirm_copy(self) -> None:
-        self._note = link_warning(self._browser.site) or "You copied a link to this step, with all your actions."
+        self._note = link_warning(self._browser.site) or tr("You copied a link to this step, with all your actions.")
         self._click()
 
     def _save_notes(self) -> None:
@@ -157,14 +158,19 @@ class Lecture(Page):
         return tag("div.unseen", (tag("p", marked(it)) for it in texts), aria_live="polite")
 
     def _bar(self) -> Element:
-        keys = {"← Back": "pageup", "Next →": "pagedown", "Scenes": "escape", "Keys": "?"}
+        keys = {
+            tr("← Back"): "pageup",
+            tr("Next →"): "pagedown",
+            tr("Scenes"): "escape",
+            tr_as("keyboard", "Keys"): "?",
+        }
         link = self.address()
         return tag(
             "nav.row",
             (button(label, partial(self._click, key)) for label, key in keys.items()),
-            button("Dark" if self._hall.theme is LIGHT else "Light", self._change_colours),
-            any(part.notes for part in self._parts) and button("Save the notes", self._save_notes),
-            link and button("Copy the link", self._confirm_copy, data_copy=self._browser.site + link),
-            button("Full screen (F5)", self._click, main=True, data_fullscreen=True, data_keys="f5"),
-            tag("a.button", "Leave", href=self._back()),
+            button(tr("Dark") if self._hall.theme is LIGHT else tr("Light"), self._change_colours),
+            any(part.notes for part in self._parts) and button(tr("Save the notes"), self._save_notes),
+            link and button(tr("Copy the link"), self._confirm_copy, data_copy=self._browser.site + link),
+            button(tr("Full screen (F5)"), self._click, main=True, data_fullscreen=True, data_keys="f5"),
+            tag("a.button", tr("Leave"), href=self._back()),
         )

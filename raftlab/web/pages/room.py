@@ -6,6 +6,7 @@ from functools import partial
 from itertools import groupby
 from typing import Any
 
+from raftlab.language import tr
 from raftlab.scene.colours import term_colour
 from raftlab.session.player import Player
 from raftlab.session.room import Offer, Panel, Room
@@ -33,7 +34,7 @@ class _GameActing(Acting):
 class RoomPage(Page):
     """Words and buttons at the left. Options, bars or a cluster at the right."""
 
-    title = "Break Raft"
+    title = tr("Break Raft")
 
     def __init__(self, browser: Browser, room: Room) -> None:
         self.room, self._stage = room, Stage(browser, fits=True)
@@ -57,7 +58,7 @@ class RoomPage(Page):
         if self.room.name:
             news = tag("div.news", prose(panel.news), role="status", data_reveal=panel.news or None)
             buttons = tag("div.row", (self._button(it, panel) for it in panel.buttons))
-            own = panel.can_act and (tag("h2", "Act on your own"), self._acting.view())
+            own = panel.can_act and (tag("h2", tr("Act on your own")), self._acting.view())
             body = tag("main.trial", words, self._card(panel), tag("div.onward", buttons, news, own))
         else:
             groups = groupby(panel.options, lambda it: it.group)
@@ -73,7 +74,7 @@ class RoomPage(Page):
     def _button(self, offer: Offer, panel: Panel) -> Element:
         if "enter" not in offer.key:
             return self._offer("button", offer, offer.label)
-        keys = f"{offer.key} right" if panel.goes_on else offer.key
+        keys = f"{offer.key} right" if panel.goes_on else offer.key  # not for people
         return self._offer("button.main", offer, marked(offer.label), data_focus=offer.label, data_keys=keys)
 
     def _options(self, *offers: Offer) -> Element:
@@ -99,7 +100,8 @@ class RoomPage(Page):
         marks = (
             tag(
                 "button", on_click=partial(player.go, place), style=f"--term:{term_colour(term)}", tabindex=-1,
-                aria_label=f"Step {place + 1} of {len(scene.terms)}", aria_current=place == scene.beat and "step",
+                aria_label=tr("Step {number} of {count}", number=place + 1, count=len(scene.terms)),
+                aria_current=place == scene.beat and "step",
             )
             for place, term in enumerate(scene.terms)
         )  # fmt: skip
@@ -107,7 +109,7 @@ class RoomPage(Page):
 
 
 def _switch(sentence: str, is_on: bool) -> Element:
-    state = "This rule is on" if is_on else "This rule is off"
+    state = tr("This rule is on") if is_on else tr("This rule is off")
     return tag(
         "div.tile", tag("i"), tag("b", state), " ", tag("span", sentence), data_look="switch", data_off=not is_on
     )

@@ -7,6 +7,7 @@ from functools import partial
 from html import escape
 from urllib.parse import urlencode
 
+from raftlab.language import tr
 from raftlab.scene.colours import term_colour
 from raftlab.scene.scene import Scene
 from raftlab.scene.story.beat import LETTERS
@@ -109,16 +110,18 @@ class ScenarioPage(Page):
 
     def _ask_seed(self) -> None:
         self._hold()
-        hint = f"The seed decides all random times. The scenario was written for seed {self._run.scenario.seed}."
+        hint = tr(
+            "The seed decides all random times. The scenario was written for seed {seed}.", seed=self._run.scenario.seed
+        )
         then = partial(self._change, "seed")
-        self._acting.ask(Field("Start again with another seed", str(self._run.seed + 1), hint, str, then))
+        self._acting.ask(Field(tr("Start again with another seed"), str(self._run.seed + 1), hint, str, then))
 
     def _ask_rule(self) -> None:
         self._hold()
         fitting = [it for it in VARIANTS.values() if it.scenario == self._name]
-        options = [Option(it.id, f"{it.id} (made for this scenario)", it.sentence) for it in fitting]
+        options = [Option(it.id, tr("{id} (made for this scenario)", id=it.id), it.sentence) for it in fitting]
         options += [Option(it.id, it.id, it.sentence) for it in VARIANTS.values() if it not in fitting]
-        self._acting.ask(Choice("Which mistake should the nodes make?", options, then=partial(self._change, "off")))
+        self._acting.ask(Choice(tr("Which mistake should the nodes make?"), options, then=partial(self._change, "off")))
 
     def _share(self, copied: str = "") -> None:
         self._player.finish()
@@ -133,7 +136,7 @@ class ScenarioPage(Page):
             self._stage.is_wide = self._browser.width > 1.2 * self._browser.height
             keys = leaving_keys(self._player)
             return tag("div.scenario.embedded", tag("main", self._card()), id="embedded", data_leave=keys)
-        title = tag("div.title", tag("a.muted", "← All scenarios", href="#/watch"), tag("h1", marked(self.title)))
+        title = tag("div.title", tag("a.muted", tr("← All scenarios"), href="#/watch"), tag("h1", marked(self.title)))
         body = tag("main", title, self._card(), self._tools())
         return tag("div.scenario", header(menu("watch")), body, id=f"scenario-{self._name}")
 
@@ -158,7 +161,11 @@ class ScenarioPage(Page):
                 found.append(tag("button.button", words, on_click=answer, data_look=look, data_keys=str(place + 1)))
             if scene.is_revealed:
                 is_right = self._chosen == question.right
-                verdict = "That is right." if is_right else f"The right answer is {LETTERS[question.right]}."
+                verdict = (
+                    tr("That is right.")
+                    if is_right
+                    else tr("The right answer is {letter}.", letter=LETTERS[question.right])
+                )
         return tag("div.guesses", tag("p.unseen", verdict, role="status"), found)
 
     def _controls(self, scene: Scene) -> Element:
@@ -166,51 +173,58 @@ class ScenarioPage(Page):
         marks = (
             tag(
                 "button", on_click=closing(partial(player.go, place)), style=f"--term:{term_colour(term)}", tabindex=-1,
-                aria_label=f"Step {place + 1} of {len(scene.terms)}", aria_current=place == scene.beat and "step",
+                aria_label=tr("Step {number} of {count}", number=place + 1, count=len(scene.terms)),
+                aria_current=place == scene.beat and "step",
             )
             for place, term in enumerate(scene.terms)
         )  # fmt: skip
         is_asked = scene.question and not scene.is_revealed
-        label = "Show the answer" if is_asked else "Let time pass" if player.at_end else "Next →"
-        whole = tag("a.muted", "Open in raftlab", href=self._browser.site + self._link(), target="_blank")
+        label = tr("Show the answer") if is_asked else tr("Let time pass") if player.at_end else tr("Next →")
+        whole = tag("a.muted", tr("Open in raftlab"), href=self._browser.site + self._link(), target="_blank")
         return tag(
             "div.transport",
-            button("←", closing(self._back), data_keys="left pageup", aria_label="Back"),
+            button("←", closing(self._back), data_keys="left pageup", aria_label=tr("Back")),
             button(
                 label, closing(self._next), main=True, id="next", data_keys="right pagedown enter",
                 data_focus=not self._is_embedded,
             ),
-            button("Stop" if player.playing else "Play", closing(self._play), id="play", data_keys="space s"),
+            button(tr("Stop") if player.playing else tr("Play"), closing(self._play), id="play", data_keys="space s"),
             self._is_embedded and self._undo(),
             tag("div.beat-marks", marks),
             whole if self._is_embedded else tag("code.muted", f"{scene.at_us / 1e6:.3f} s"),
         )  # fmt: skip
 
     def _undo(self) -> Element:
-        return button("Undo", self._closing(self._player.undo), data_keys="u", disabled=not self._player.actions)
+        return button(tr("Undo"), self._closing(self._player.undo), data_keys="u", disabled=not self._player.actions)
 
     def _tools(self) -> Element:
         run = self._run
         if run.off:
-            note = f"The mistake: {VARIANTS[run.off].sentence}"
-            rule = button("Follow all rules", partial(self._change, "off", ""))
+            note = tr("The mistake: {sentence}", sentence=VARIANTS[run.off].sentence)
+            rule = button(tr("Follow all rules"), partial(self._change, "off", ""))
         else:
-            note, rule = "", button("Break a rule", self._ask_rule)
+            note, rule = "", button(tr("Break a rule"), self._ask_rule)
             if run.setup():
-                note = f"With seed {run.seed}, the run can differ from its title."
+                note = tr("With seed {seed}, the run can differ from its title.", seed=run.seed)
             elif any(it.scenario == self._name for it in VARIANTS.values()):
-                note = "Break a rule to see why Raft needs it."
-        again = button("Start again", lambda: self._begin(run.setup()))
-        present = tag("a.button", "Present", href=self._link("present/scenario"), data_fullscreen=True)
-        debug = tag("a.button", "What if?", href=f"#/debug/{self._name}")
+                note = tr("Break a rule to see why Raft needs it.")
+        again = button(tr("Start again"), lambda: self._begin(run.setup()))
+        present = tag("a.button", tr("Present"), href=self._link("present/scenario"), data_fullscreen=True)
+        debug = tag("a.button", tr("What if?"), href=f"#/debug/{self._name}")
         return tag(
             "div.levers",
-            _section("Change what happens", "Click a node or a link in the picture.", self._acting.view(self._undo())),
             _section(
-                "Try another run", note, tag("div.row", rule, button("Change the seed", self._ask_seed), again, debug)
+                tr("Change what happens"), tr("Click a node or a link in the picture."), self._acting.view(self._undo())
             ),
             _section(
-                "Show it to others", "", tag("div.row", button("Share or embed", self._closing(self._share)), present)
+                tr("Try another run"),
+                note,
+                tag("div.row", rule, button(tr("Change the seed"), self._ask_seed), again, debug),
+            ),
+            _section(
+                tr("Show it to others"),
+                "",
+                tag("div.row", button(tr("Share or embed"), self._closing(self._share)), present),
             ),
             self._is_sharing and self._sharing(),
         )
@@ -228,22 +242,27 @@ class ScenarioPage(Page):
         link, warning = self._browser.site + self._link(), link_warning(self._browser.site)
         code, slide = frame("watch", "height:620px"), frame("present/scenario", "aspect-ratio:16/9")
         return dialog(
-            "Share this moment",
+            tr("Share this moment"),
             self._hold,
             warning and tag("p", tag("b", warning)),
             copy(
-                "This link opens this step, with all your actions.",
+                tr("This link opens this step, with all your actions."),
                 link,
-                "Copy the link",
-                "You copied the link.",
+                tr("Copy the link"),
+                tr("You copied the link."),
                 main=True,
             ),
-            copy("This code puts the cluster into your own page.", code, "Copy the code", "You copied the code."),
             copy(
-                "This code has large letters, for your slides.",
+                tr("This code puts the cluster into your own page."),
+                code,
+                tr("Copy the code"),
+                tr("You copied the code."),
+            ),
+            copy(
+                tr("This code has large letters, for your slides."),
                 slide,
-                "Copy for slides",
-                "You copied the code for slides.",
+                tr("Copy for slides"),
+                tr("You copied the code for slides."),
             ),
             tag("p.muted.copied", self._copied, role="status"),
             id="sharing",

@@ -6,6 +6,7 @@ from functools import cache
 from itertools import groupby
 
 from raftlab.core.scenario import TOPICS, Scenario
+from raftlab.language import tr
 from raftlab.scene.colours import term_colour
 from raftlab.session.opening import shipped_scenarios
 from raftlab.web.elements import Element, header, marked, menu, tag
@@ -26,31 +27,33 @@ def open_page(browser: Browser, address: Address) -> Page:
 class Scenarios(Page):
     """All scenarios by topic. Typed words find some of them."""
 
-    title = "Watch Raft"
+    title = tr("Watch Raft")
     _typed = ""
 
     def view(self) -> Element:
         words, every = self._typed.casefold().split(), _scenarios()
         found = [it for it in every if all(word in _words_of(it) for word in words)]
         field = tag(
-            "input", type="search", placeholder="Find a scenario", aria_label="Find a scenario", data_keys="/",
+            "input", type="search", placeholder=tr("Find a scenario"), aria_label=tr("Find a scenario"), data_keys="/",
             on_input=self._type,
         )  # fmt: skip
-        count = f"Found: {len(found)} of {len(every)} scenarios" if words else f"{len(every)} scenarios"
+        count = tr("{count} scenarios", count=len(every))
+        if words:
+            count = tr("Found: {found} of {count} scenarios", found=len(found), count=len(every))
         start = tag(
             "div",
-            tag("h1", "Watch Raft, step by step", tabindex=-1, data_focus=True),
-            tag("p.muted", "Each scenario is a live cluster. You can crash a node at any step."),
+            tag("h1", tr("Watch Raft, step by step"), tabindex=-1, data_focus=True),
+            tag("p.muted", tr("Each scenario is a live cluster. You can crash a node at any step.")),
             tag("div.row", field, tag("span.muted", count, role="status")),
         )
         lecture = tag(
             "div.card",
-            tag("h2", "Do you teach Raft?"),
-            tag("p.muted", "A whole lecture is ready for your projector and clicker."),
+            tag("h2", tr("Do you teach Raft?")),
+            tag("p.muted", tr("A whole lecture is ready for your projector and clicker.")),
             tag(
                 "div.row",
-                tag("a.button.main", "Open the lecture", href="#/present/lecture"),
-                tag("a.button", "Short version", href="#/present/short-lecture"),
+                tag("a.button.main", tr("Open the lecture"), href="#/present/lecture"),
+                tag("a.button", tr("Short version"), href="#/present/short-lecture"),
             ),
         )
         topics = (_topic(topic, list(group)) for topic, group in groupby(found, lambda it: it.topic))
@@ -62,7 +65,7 @@ class Scenarios(Page):
 
 
 def _words_of(scenario: Scenario) -> str:
-    return f"{scenario.name} {scenario.title} {scenario.teaches} {scenario.topic}".casefold()
+    return f"{scenario.name} {scenario.title} {scenario.teaches} {tr(scenario.topic)}".casefold()
 
 
 def _topic(topic: str, scenarios: list[Scenario]) -> Element:
@@ -70,5 +73,5 @@ def _topic(topic: str, scenarios: list[Scenario]) -> Element:
         tag("li", tag("a", tag("b", marked(it.title)), tag("p.muted", marked(it.teaches)), href=f"#/watch/{it.name}"))
         for it in scenarios
     )
-    colour = term_colour(TOPICS.index(topic) + 1)
-    return tag("section", tag("h2", topic.capitalize()), tag("ul", links), style=f"--term:{colour}")
+    name, colour = tr(topic), term_colour(TOPICS.index(topic) + 1)
+    return tag("section", tag("h2", name[:1].upper() + name[1:]), tag("ul", links), style=f"--term:{colour}")

@@ -14,6 +14,7 @@ from raftlab.content import data_path
 from raftlab.core.errors import RaftlabError, SeveralClustersError, TraceError, UnknownFormatError
 from raftlab.core.screen_text import screen_text
 from raftlab.diagnose import diagnose_clusters
+from raftlab.language import tr, tr_as, tr_count
 from raftlab.session.notes import ENDING
 from raftlab.session.opening import Opened, open_scenario, open_traces, scenario_names
 from raftlab.web.elements import Child, Element, button, header, marked, menu, tag
@@ -29,17 +30,17 @@ QUIET_S: Final = 0.5
 """Progress is shown after this time, and then renewed this often."""
 _BYTES_A_MINUTE: Final = 100_000_000
 _MOST_NAMES: Final = 5
-_SYSTEMS: Final = "raftlab reads the log files of etcd, Consul, Nomad, Vault, TiKV, RabbitMQ, Kafka and Dragonboat."
-_OWN_RAFT: Final = (
-    "Or describe your log lines in a YAML file, and drop it here together with your log files. "
-    "The guide `docs/patterns.md` explains how."
+_SYSTEMS: Final = tr("raftlab reads the log files of etcd, Consul, Nomad, Vault, TiKV, RabbitMQ, Kafka and Dragonboat.")
+_OWN_RAFT: Final = tr(
+    "Or describe your log lines in a YAML file, and drop it here together with your log files. The "
+    "guide `docs/patterns.md` explains how."
 )
 
 
 class Debug(Page):
     """The page shows a run, or else a notice."""
 
-    title = "Debug with raftlab"
+    title = tr("Debug with raftlab")
 
     def __init__(self, browser: Browser, name: str) -> None:
         self._browser, self._name = browser, name
@@ -52,8 +53,8 @@ class Debug(Page):
         if self._run is None:
             return tag("div.debug", header(menu("debug")), tag("main", self._notice, id="notice"))
         # Dropped files go to the first of these two.
-        add = self._run.lacks_files and chooser("label", "Add a log file", self._add)
-        actions = tag("nav", add, chooser("label", "Open other files", self.take_files))
+        add = self._run.lacks_files and chooser("label", tr("Add a log file"), self._add)
+        actions = tag("nav", add, chooser("label", tr("Open other files"), self.take_files))
         top = header(chips(*self._names.values()), tag("span.muted", self._run.about), actions)
         return tag("div.debug", top, tag("main", self._run.view(), id="run"))
 
@@ -80,7 +81,7 @@ class Debug(Page):
         from raftlab.session.parts import recorded
 
         if name not in scenario_names():
-            raise RaftlabError("raftlab has no scenario with this name.")
+            raise RaftlabError(tr("raftlab has no scenario with this name."))
         lane = recorded(open_scenario(name))
         self._show(Opened(lane.timeline, [], []), lane.title)
 
@@ -115,15 +116,17 @@ class Debug(Page):
         except TraceError as error:
             self._notice = self._refused(error)
         except OSError:
-            self._notice = self._refused(TraceError("The files must not change while they open. Use copies of them"))
+            self._notice = self._refused(
+                TraceError(tr("The files must not change while they open. Use copies of them"))
+            )
         except MemoryError:
-            self._notice = self._refused(TraceError("The browser has too little memory. Use `raftlab debug`"))
+            self._notice = self._refused(TraceError(tr("The browser has too little memory. Use `raftlab debug`")))
 
     def _show(self, opened: Opened, title: str = "") -> None:
         from raftlab.web.pages.debug.run import Run  # the empty page comes sooner without it
 
         if not len(opened.timeline):
-            raise TraceError("This trace has no events")
+            raise TraceError(tr("This trace has no events"))
         self._run = Run(self._browser, opened, self._place, title)
 
     def _place(self, file: str, line: int) -> str:
@@ -141,19 +144,21 @@ class Debug(Page):
     # -- notices ------------------------------------------------------------------------------------------------------
 
     def _empty(self) -> Element:
-        example = tag("a.button", "Open an example", href=f"#/debug/{EXAMPLE}")
+        example = tag("a.button", tr("Open an example"), href=f"#/debug/{EXAMPLE}")
         return tag(
             "div.file-notice.empty",
             chips("n1.log", "n2.log", "n3.log"),
-            headline("Drop your log files here"),
-            tag("p", "Take one file from each node. raftlab says what went wrong. The files stay on this computer."),
-            tag("div.row", chooser("label.button.main", "Choose files", self.take_files), example),
+            headline(tr("Drop your log files here")),
+            tag(
+                "p", tr("Take one file from each node. raftlab says what went wrong. The files stay on this computer.")
+            ),
+            tag("div.row", chooser("label.button.main", tr("Choose files"), self.take_files), example),
             tag("p", _SYSTEMS),
         )
 
     def _loading(self, done: float) -> Element:
         def bar(name: str, part: float) -> Child:
-            words = "ready" if part >= 1 else f"{part:.0%}" if part >= 0 else "waits"
+            words = tr_as("file", "ready") if part >= 1 else f"{part:.0%}" if part >= 0 else tr_as("file", "waits")
             return chips(name), tag("progress", value=max(0, part), aria_label=name), tag("span.muted", words)
 
         names = list(self._names.values())
@@ -161,10 +166,12 @@ class Debug(Page):
             "div.file-notice",
             tag("div.bars", (bar(name, done - place) for place, name in enumerate(names))),
             tag(
-                "h1", f"Reading {names[int(done)]}" if done < len(names) else "Looking for problems", aria_live="polite"
+                "h1",
+                tr("Reading {file}", file=names[int(done)]) if done < len(names) else tr("Looking for problems"),
+                aria_live="polite",
             ),
-            tag("p", "raftlab reads all lines first. Then it puts the events in order and looks for problems."),
-            button("Stop", None, data_restart=True, data_keys="escape", data_focus=True),
+            tag("p", tr("raftlab reads all lines first. Then it puts the events in order and looks for problems.")),
+            button(tr("Stop"), None, data_restart=True, data_keys="escape", data_focus=True),
             id="loading",
         )
 
@@ -174,36 +181,47 @@ class Debug(Page):
             self._browser.show_now()
             self._read(skip)
 
-        choices = button("Read all", partial(read, 0), main=True), button("Only the last tenth", partial(read, 0.9))
+        choices = (
+            button(tr("Read all"), partial(read, 0), main=True),
+            button(tr("Only the last tenth"), partial(read, 0.9)),
+        )
         return self._about_files(
-            f"This can take about {minutes} minutes here." if minutes > 1 else "This can take about 1 minute here.",
-            tag("p", "There is a lot to read. raftlab is faster in a terminal:"),
+            tr_count(
+                "This can take about {count} minute here.", "This can take about {count} minutes here.", max(1, minutes)
+            ),
+            tag("p", tr("There is a lot to read. raftlab is faster in a terminal:")),
             command(shlex.join(["raftlab", "debug", *self._names.values()])),
-            tag("div.row", choices, chooser("label.button", "Choose other files", self.take_files)),
+            tag("div.row", choices, chooser("label.button", tr("Choose other files"), self.take_files)),
         )
 
     def _refused(self, error: TraceError) -> Element:
         name, rest = self._names.get(error.file or ""), [it for it in self._names if it != error.file]
-        go_on = bool(name and rest) and button(f"Continue without {name}", partial(self.take_files, rest))
-        choices = tag("div.row", chooser("label.button.main", "Choose other files", self.take_files), go_on)
+        go_on = bool(name and rest) and button(tr("Continue without {name}", name=name), partial(self.take_files, rest))
+        choices = tag("div.row", chooser("label.button.main", tr("Choose other files"), self.take_files), go_on)
         if isinstance(error, UnknownFormatError):
-            record = tag("p", tag("a", "Add a recorder to your code, and raftlab checks the rules.", href="#/check"))
-            own = tag("details", tag("summary", "It is my own Raft"), record, tag("p", marked(_OWN_RAFT)))
-            return self._about_files(f"raftlab finds no Raft in {name}.", tag("p", _SYSTEMS), choices, own)
+            record = tag(
+                "p", tag("a", tr("Add a recorder to your code, and raftlab checks the rules."), href="#/check")
+            )
+            own = tag("details", tag("summary", tr("It is my own Raft")), record, tag("p", marked(_OWN_RAFT)))
+            return self._about_files(
+                tr("raftlab finds no Raft in {name}.", name=name), tag("p", _SYSTEMS), choices, own
+            )
         why = str(error) if error.line else error.message[:1].upper() + error.message[1:]
         why = why.replace("Raftlab", "raftlab")
         for path, short in self._names.items():
             why = why.replace(path, short)
-        title = f"raftlab can't read {name}." if name else "raftlab can't read these files."
-        return self._about_files(title, tag("p", marked(f"{screen_text(why).rstrip('.')}.")), choices)
+        title = tr("raftlab can't read {name}.", name=name) if name else tr("raftlab can't read these files.")
+        return self._about_files(title, tag("p", marked(tr("{text}.", text=screen_text(why).rstrip(".。")))), choices)
 
     def _about_files(self, title: str, *more: Child) -> Element:
         return tag("div.file-notice", chips(*self._names.values()), headline(title), more)
 
     def _clusters(self, clusters: dict[str, list[str]], skip: float) -> Element:
         found = diagnose_clusters({name: open_traces(it, skip=skip).timeline for name, it in clusters.items()})
-        each = (button(f"Open cluster {name}", partial(self.take_files, it)) for name, it in clusters.items())
-        choices = tag("div.row", each, chooser("label.button", "Choose other files", self.take_files))
+        each = (
+            button(tr("Open cluster {name}", name=name), partial(self.take_files, it)) for name, it in clusters.items()
+        )
+        choices = tag("div.row", each, chooser("label.button", tr("Choose other files"), self.take_files))
         return tag("div", Findings(found, lambda it: self._place(it.file, it.line), None).view(), choices)
 
 
@@ -229,7 +247,9 @@ def _names(paths: Sequence[str]) -> dict[str, str]:
 def chips(*names: str) -> Element:
     """Return the names of files, as small sheets of paper."""
     more = len(names) - _MOST_NAMES
-    return tag("div.file-names", (tag("b", it) for it in names[:_MOST_NAMES]), more > 0 and f"and {more} more")
+    return tag(
+        "div.file-names", (tag("b", it) for it in names[:_MOST_NAMES]), more > 0 and tr("and {more} more", more=more)
+    )
 
 
 def chooser(look: str, label: str, take: Callable[[Sequence[str]], None]) -> Element:

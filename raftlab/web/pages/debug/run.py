@@ -12,6 +12,7 @@ from msgspec.structs import replace
 from raftlab.core.commands import AnyCommand
 from raftlab.diagnose.answer import Finding, Step, diagnose, history_of
 from raftlab.diagnose.periods import periods
+from raftlab.language import shown, tr
 from raftlab.session import Lane, Opened
 from raftlab.session.clock import short_time
 from raftlab.session.debug_view import words_of
@@ -43,11 +44,12 @@ class Run:
         self._acting = Acting(lambda: self.stepper.lane.state(), self._give)
         self.stepper = Stepper(browser, self._real, opened, place)
         if self._real.can_fork:
-            self.stepper.panels["what-if"] = "What if?", self._what_if
+            self.stepper.panels["what-if"] = tr("What if?"), self._what_if
         timeline = opened.timeline
-        length = f"{span(timeline.end_us - timeline.time_of(0))} recorded" if timeline.header.unit != "step" else ""
+        duration = span(timeline.end_us - timeline.time_of(0))
+        length = tr("{duration} recorded", duration=duration) if timeline.header.unit != "step" else ""
         modified = modified_label(variants_of(timeline, timeline.state(0)))
-        cut_short = timeline.cut_short
+        cut_short = shown(timeline.cut_short)
         for report in opened.files:
             cut_short = cut_short.replace(report.file, PurePath(report.file).name)
         self.about = " · ".join(filter(None, (title, length, modified, cut_short)))
@@ -91,7 +93,7 @@ class Run:
     def _runs(self) -> Child:
         if self._other is None:
             return None
-        runs = ("What happened", self._real), ("What would have happened", self._other)
+        runs = (tr("What happened"), self._real), (tr("What would have happened"), self._other)
         switches = (switch(label, lane is self.stepper.lane, partial(self._turn_to, lane)) for label, lane in runs)
         return tag("div.row.runs", switches, tag("span.muted", marked(self._other.title)), id="runs")
 
@@ -101,15 +103,15 @@ class Run:
         def leave_out(position: int) -> Child:
             event = lane.timeline.event(position)
             when, words = short_time(event.at_us, "us"), words_of(event)
-            label = f"Leave out: {words} ({when})"
-            undo = button("Leave out", lambda: self._compare(without(lane, position)), aria_label=label)
+            label = tr("Leave out: {words} ({when})", words=words, when=when)
+            undo = button(tr("Leave out"), lambda: self._compare(without(lane, position)), aria_label=label)
             return tag("li", tag("time", when), tag("span", words), undo)
 
         commands = sorted(lane.timeline.postings("CommandGiven"), key=lambda it: abs(it - lane.position))
         return tag(
             "div.scrolls",
             tag("div", bool(self._table) and table(self._table), data_centre=self._other and self._other.title),
-            tag("p.muted", "Do something at this event, or leave out a command. raftlab runs the cluster again."),
+            tag("p.muted", tr("Do something at this event, or leave out a command. raftlab runs the cluster again.")),
             self._acting.view(),
             tag("ul.items", map(leave_out, sorted(commands[:_MOST_COMMANDS]))),
         )

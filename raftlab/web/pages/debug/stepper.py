@@ -10,6 +10,7 @@ from typing import Final
 
 from raftlab.core.events import ALARM, TURN
 from raftlab.core.screen_text import screen_text
+from raftlab.language import tr
 from raftlab.scene.colours import term_line
 from raftlab.scene.moment import Moments
 from raftlab.scene.scene import Scene
@@ -29,7 +30,7 @@ from raftlab.web.stage import Stage, caption
 _ROWS: Final = 40
 """The list has three times so many rows, around the chosen event."""
 _LONGEST_LINE: Final = 4000
-_WENT_ON: Final = {1: "The search went on at the first event.", -1: "The search went on at the last event."}
+_WENT_ON: Final = {1: tr("The search went on at the first event."), -1: tr("The search went on at the last event.")}
 _TIME: Final = re.compile(r"\d\d?:\d\d(:[\d.]+)?|[\d.]+m?s")
 
 
@@ -46,10 +47,10 @@ class Stepper:
         self._typed = {"find": "", "break": ""}
         self.front = "why"
         self.panels: dict[str, tuple[str, Callable[[], Child]]] = {
-            "why": ("Why?", self._why),
-            "events": ("All events", self._events),
-            "nodes": ("Nodes", self._nodes),
-            "breaks": ("Breakpoints", self._breakpoints),
+            "why": (tr("Why?"), self._why),
+            "events": (tr("All events"), self._events),
+            "nodes": (tr("Nodes"), self._nodes),
+            "breaks": (tr("Breakpoints"), self._breakpoints),
         }
         self.turn_to(lane)
 
@@ -82,7 +83,7 @@ class Stepper:
         self._search, self._said = None, ""
         self._now = look(self.lane, self._scan, self._bench, level=self._level)
         when = short_time(self._now.now_us, timeline.header.unit)
-        reason = f"{when} · event {position:,} of {len(timeline):,}"
+        reason = tr("{when} · event {position:,} of {count:,}", when=when, position=position, count=len(timeline))
         self._scene = self._moments.scene(position, screen_text(self._now.sentence), reason)
 
     def _step(self, way: int) -> None:
@@ -90,7 +91,7 @@ class Stepper:
         if there is not None and (max(0, there) - here) * way > 0:
             self.seek(there)
         else:
-            self._said = "The list has no later event." if way > 0 else "The list has no earlier event."
+            self._said = tr("The list has no later event.") if way > 0 else tr("The list has no earlier event.")
 
     def place(self, position: int) -> str:
         """Return the file and the line of an event, or ""."""
@@ -114,7 +115,7 @@ class Stepper:
         if not search.over:
             self._search, self._said = search, search.words
         elif search is self._second_search:
-            self._said = "No event matches."
+            self._said = tr("No event matches.")
             if search.found is not None:
                 self.seek(search.found)
                 self._said = _WENT_ON[search.way]
@@ -122,7 +123,7 @@ class Stepper:
             start = -1 if search.way > 0 else len(self.lane.timeline)
             self._search = self._second_search = Hunt(self.lane.timeline, search.what, start, search.way)
         elif search.found is None:
-            self._said = "No later event matches." if search.way > 0 else "No earlier event matches."
+            self._said = tr("No later event matches.") if search.way > 0 else tr("No earlier event matches.")
         else:
             self.seek(search.found)
             self._said = self._bench.breakpoints.hit_words(search.found)
@@ -142,15 +143,17 @@ class Stepper:
     def view(self, draw: Callable[[Stage, Callable[[], Scene]], Element] | None = None) -> Element:
         """Return the picture and the panel. With `draw`, the caller makes the picture."""
         steps = (
-            button("‹", partial(self._step, -1), aria_label="Previous event", data_keys="left", title="←"),
-            button("›", partial(self._step, 1), aria_label="Next event", data_keys="right", title="→"),
+            button("‹", partial(self._step, -1), aria_label=tr("Previous event"), data_keys="left", title="←"),
+            button("›", partial(self._step, 1), aria_label=tr("Next event"), data_keys="right", title="→"),
         )
         picture = (draw or Stage.view)(self._stage, lambda: self._scene)
         tabs = (
             tag("button", title, on_click=partial(self._bring, name), aria_current=name == self.front and "true")
             for name, (title, _) in self.panels.items()
         )
-        stop = self._search is not None and button("Stop", lambda: self._visit(self.lane.position), data_keys="escape")
+        stop = self._search is not None and button(
+            tr("Stop"), lambda: self._visit(self.lane.position), data_keys="escape"
+        )
         panel = (
             tag("div.panel-names", tabs),
             tag("div.row", tag("b", self._said, role="status"), stop),
@@ -158,7 +161,7 @@ class Stepper:
             self._line(),
         )
         moment = tag("div.card", tag("div.moment", caption(self._scene), steps), picture)
-        return tag("section.stepper", moment, tag("div.panels", panel), aria_label="The events")
+        return tag("section.stepper", moment, tag("div.panels", panel), aria_label=tr("The events"))
 
     def _bring(self, name: str) -> None:
         self.front, self._said = name, ""
@@ -192,12 +195,12 @@ class Stepper:
         explained, here = self._explained, self.lane.position
         effects = [self._row(it, self._visit) for it in explained.effects]
         rows = self._list(
-            len(explained.causes) == 1 and tag("p.muted", "No cause of this event is known."),
+            len(explained.causes) == 1 and tag("p.muted", tr("No cause of this event is known.")),
             (self._row(position, self._visit, words) for position, words in explained.causes.items()),
-            bool(effects) and tag("p.muted", "It led to"),
+            bool(effects) and tag("p.muted", tr("It led to")),
             effects,
         )
-        return rows, here != self._asked and tag("div", button("Explain this event", partial(self.seek, here)))
+        return rows, here != self._asked and tag("div", button(tr("Explain this event"), partial(self.seek, here)))
 
     def _events(self) -> Child:
         def choose(level: str) -> None:
@@ -206,19 +209,19 @@ class Stepper:
 
         levels = (tag("option", it, value=level, selected=level == self._level) for level, it in enumerate(FILTERS))
         tools = (
-            self._field("find", "Find a text or a time", partial(self._find, 1)),
-            button("↑", partial(self._find, -1), aria_label="Find the previous match"),
-            button("↓", partial(self._find, 1), aria_label="Find the next match"),
-            tag("select", levels, on_input=choose, aria_label="What the list shows"),
+            self._field("find", tr("Find a text or a time"), partial(self._find, 1)),
+            button("↑", partial(self._find, -1), aria_label=tr("Find the previous match")),
+            button("↓", partial(self._find, 1), aria_label=tr("Find the next match")),
+            tag("select", levels, on_input=choose, aria_label=tr("What the list shows")),
         )
         listed, row = self._now.listed, self._now.row_of(self.lane.position)
         start = max(0, row // _ROWS - 1) * _ROWS
         stop = start + 3 * _ROWS
         return tag("div.tools", tools), self._list(
-            start > 0 and button("Earlier events", partial(self.seek, listed[start - 1])),
+            start > 0 and button(tr("Earlier events"), partial(self.seek, listed[start - 1])),
             # The arrow keys move through the rows, so the tab key skips them.
             (self._row(position, self.seek, tabindex=-1) for position in listed[start:stop]),
-            stop < len(listed) and button("Later events", partial(self.seek, listed[stop])),
+            stop < len(listed) and button(tr("Later events"), partial(self.seek, listed[stop])),
         )
 
     def _field(self, name: str, label: str, enter: Callable[[], object]) -> Element:
@@ -235,7 +238,7 @@ class Stepper:
         now, before = self._now, self.lane.timeline.state(self.lane.position - 1).nodes
         nodes = dict(sorted(now.cluster.nodes.items()))
         if not nodes:
-            return tag("p.muted", "There is no node yet.")
+            return tag("p.muted", tr("There is no node yet."))
         facts = {name: node_facts(it, now.now_us) for name, it in nodes.items()}
         old = {name: node_facts(it, now.now_us) for name, it in before.items()}
 
@@ -246,7 +249,7 @@ class Stepper:
         fields = sorted(dict.fromkeys(field for it in facts.values() for field in it), key=lambda it: it == "id")
         rows = [[field, *(cell(name, field) for name in nodes)] for field in fields]
         if any(logs := [log_words(it) for it in nodes.values()]):
-            rows.append(["log, newest first", *([tag("p", line) for line in log] for log in logs)])
+            rows.append([tr("log, newest first"), *([tag("p", line) for line in log] for log in logs)])
         return tag("div.scrolls", table([["", *nodes], *rows]), tabindex=0)
 
     def _breakpoints(self) -> Child:
@@ -257,8 +260,8 @@ class Stepper:
 
         def item(it: Breakpoint) -> Element:
             box = tag("input", type="checkbox", checked=it.enabled, on_click=switch(it), aria_label=it.words)
-            count = it.condition.problem or f"matches: {it.track.count:,}"
-            delete = button("×", partial(breakpoints.remove, it), aria_label=f"Delete {it.words}")
+            count = it.condition.problem or tr("matches: {count:,}", count=it.track.count)
+            delete = button("×", partial(breakpoints.remove, it), aria_label=tr("Delete {words}", words=it.words))
             return tag("li", tag("label", box, " ", tag("code", it.words)), tag("span.muted", count), delete)
 
         def switch(it: Breakpoint) -> Callable[[], None]:
@@ -266,16 +269,18 @@ class Stepper:
 
         kind, is_off = type(self._now.event).__name__, not breakpoints.enabled
         node = next((it for it in self.nodes if it.isidentifier()), "NODE")
-        hint = (
-            f"Type `kind {kind}` to stop at events like this one. "
-            f"Or type a condition, such as `term > 2` or `{node}.leads`."
+        hint = tr(
+            "Type `kind {kind}` to stop at events like this one. Or type a condition, such as `term > 2` or "
+            "`{node}.leads`.",
+            kind=kind,
+            node=node,
         )
         runs = (
-            button("Run back", partial(self._run, -1), disabled=is_off, data_keys="R"),
-            button("Run to the next breakpoint", partial(self._run, 1), main=True, disabled=is_off, data_keys="r"),
+            button(tr("Run back"), partial(self._run, -1), disabled=is_off, data_keys="R"),
+            button(tr("Run to the next breakpoint"), partial(self._run, 1), main=True, disabled=is_off, data_keys="r"),
         )
         return (
-            tag("div.tools", self._field("break", "Where do you want to stop?", add), button("Add", add)),
+            tag("div.tools", self._field("break", tr("Where do you want to stop?"), add), button(tr("Add"), add)),
             tag("div.scrolls", tag("p.muted", marked(hint)), tag("ul.items", map(item, breakpoints.all))),
             tag("div.row", runs),
         )

@@ -6,8 +6,10 @@ from collections.abc import Callable, Iterator, Sequence
 from functools import partial
 from typing import Final
 
+from raftlab.core.widths import cells
 from raftlab.diagnose.answer import Step
 from raftlab.diagnose.periods import Period
+from raftlab.language import tr
 from raftlab.scene.colours import term_colour, term_line, text_on_term
 from raftlab.session.clock import round_times, scale_time, short_time
 from raftlab.trace import Timeline
@@ -21,9 +23,15 @@ _PIN: Final = 30
 _ZOOM: Final = 3
 _MOST_LANES: Final = 15
 _KINDS: Final = {
-    "leads": "leader", "old": "old leader", "cut": "cut off", "paused": "paused", "stopped": "stopped",
-    "crashed": "crashed", "gap": "no leader", "lost": "lost an election",
-}  # fmt: skip
+    "leads": tr("leader"),
+    "old": tr("old leader"),
+    "cut": tr("cut off"),
+    "paused": tr("paused"),
+    "stopped": tr("stopped"),
+    "crashed": tr("crashed"),
+    "gap": tr("no leader"),
+    "lost": tr("lost an election"),
+}
 """The kinds of periods in the order of drawing, and their words."""
 
 
@@ -36,7 +44,7 @@ class TimeScale:
         self._y = {name: _TOP + _LANE * place + _LANE // 2 for place, name in enumerate(self._lanes)}
         self._bottom = _TOP + _LANE * len(self._lanes)
         self._periods = [it for kind in _KINDS for it in periods if it.kind == kind and it.node in ("", *self._y)]
-        self._words = _KINDS if all(lanes.values()) else _KINDS | {"gap": "no known leader"}
+        self._words = _KINDS if all(lanes.values()) else _KINDS | {"gap": tr("no known leader")}
         self._start_us = self._first_us = timeline.time_of(0)
         self._length_us = self._whole_us = max(1, timeline.end_us - self._first_us)
         self._drawn: tuple[object, list[Period]] = None, []
@@ -84,17 +92,17 @@ class TimeScale:
         drawing = tag(
             "svg", self._names(), self._times(), self._pins(steps, position, go), map(self._period, shown),
             tag("path.now", d=f"M{self._x(now_us)} {_TOP - 4}V{self._bottom + 2}"),
-            viewBox=f"0 0 {self._width} {self._bottom + 22}", on_point=point, role="img", aria_label="Time scale",
+            viewBox=f"0 0 {self._width} {self._bottom + 22}", on_point=point, role="img", aria_label=tr('Time scale'),
         )  # fmt: skip
         kinds = dict.fromkeys(it.kind for it in shown)
         signs = (tag(f"span.is-{it}", self._words[it]) for it in kinds if it != "leads")
-        legend = tag("div.legend", signs, not all(self._lanes.values()) and tag("span.is-missing", "no log file"))
+        legend = tag("div.legend", signs, not all(self._lanes.values()) and tag("span.is-missing", tr("no log file")))
         zooms = (
             button(label, partial(self._zoom, now_us, length_us), data_keys=keys)
             for label, length_us, keys in (
-                ("Zoom in", self._length_us // _ZOOM, "+ ="),
-                ("Zoom out", self._length_us * _ZOOM, "-"),
-                ("Show all", self._whole_us, "0"),
+                (tr("Zoom in"), self._length_us // _ZOOM, "+ ="),
+                (tr("Zoom out"), self._length_us * _ZOOM, "-"),
+                (tr("Show all"), self._whole_us, "0"),
             )
         )
         return tag("section.card.time-scale", drawing, tag("div.row", legend, zooms))
@@ -125,7 +133,7 @@ class TimeScale:
             words = scale_time(time_us, unit, times.step)
             if unit == "clock":
                 words = short_time(time_us, unit)[: 8 if times.step >= 1_000_000 else None]
-            if self._x(time_us) + len(words) * _LETTER / 2 < self._width + 14:
+            if self._x(time_us) + cells(words) * _LETTER / 2 < self._width + 14:
                 yield tag("text.tick", words, x=self._x(time_us), y=self._bottom + 14)
 
     def _period(self, period: Period) -> Element:
@@ -139,8 +147,16 @@ class TimeScale:
             case "gap":
                 shapes = tag("rect", x=x, y=_TOP, width=width, height=self._bottom - _TOP, rx=5)
             case "leads":
-                texts = (f"{period.node} leads term {term}", f"term {term}", str(term)) if term else ("leader",)
-                words = next((it for it in texts if len(it) * _LETTER + 12 < width), "")
+                texts = (
+                    (
+                        tr("{node} leads term {term}", node=period.node, term=term),
+                        tr("term {term}", term=term),
+                        str(term),
+                    )
+                    if term
+                    else (tr("leader"),)
+                )
+                words = next((it for it in texts if cells(it) * _LETTER + 12 < width), "")
                 shapes = bar, tag("text", words, x=x + 8, y=y)
             case "old":
                 shapes = bar
