@@ -60,7 +60,7 @@ class Room:
 
 def _entrance() -> Panel:
     about = tr("One rule is secretly off. Try experiments on a cluster, and find the rule.")
-    options = [Offer(tr("Which rule is off?"), "game", "g", about, "10 minutes", "game", tr("Play the game"))]
+    options = [Offer(tr("Which rule is off?"), "game", "g", about, tr("10 minutes"), "game", tr("Play the game"))]
     for name, it in content().famous.items():
         options.append(Offer(it.title, name, note=it.about, look="famous", group=tr("See a famous mistake")))
     for group, names in content().groups.items():
