@@ -126,13 +126,13 @@ assert os.environ["RAFTLAB_LANG"] == "zh"
 def test_a_chinese_process_says_nothing_in_english_and_writes_the_same_traces(tmp_path):
     names, commands = ("leader-crash", "follower-read"), [["scenarios"]]
     for name in names:
-        CliRunner().invoke(main, ["run", name, "--trace", f"{tmp_path}/{name}.en"])
-        commands += [["run", name, "--trace", trace := f"{tmp_path}/{name}.zh"], ["events", trace]]
+        CliRunner().invoke(main, ["run", name, "-o", f"{tmp_path}/{name}.en"])
+        commands += [["run", name, "-o", trace := f"{tmp_path}/{name}.zh"], ["events", trace]]
     commands += [["diagnose", f"tests/data/outages/{name}"] for name in ("full-35", "killl-34", "tls-35")]
 
     output = python("-c", IN_CHINESE, json.dumps(commands))
 
-    ours = re.sub(r"`.*?`|(raftlab|etcdctl) [ -~]*|\.log\S*:\d+.*", "", output)  # without commands and log lines
+    ours = re.sub(r"`.*?`|(raftlab|\w+ctl) [ -~]*|\.log\S*:\d+.*", "", output)  # without commands and log lines
     assert "领导者" in ours
     assert re.findall(r".*(?<![\w./-])[A-Za-z][a-z]+ [a-z]{2,}\b.*", ours) == []
     for name in names:
