@@ -17,7 +17,7 @@ from raftlab.core.widths import padded
 from raftlab.language import tr, tr_as
 from raftlab.scene.cells import BOLD
 from raftlab.session.menus import Option as Option
-from raftlab.tui.fitting import join, wrap
+from raftlab.tui.fitting import join, key_rows, wrap
 from raftlab.tui.keys import hidden, shown
 from raftlab.tui.modal import Modal
 from raftlab.tui.pane import Line, Pane, Said
@@ -153,7 +153,8 @@ class Chooser(Modal[str]):
             keys = join([found, tr("backspace: delete a letter · esc: delete all")])
         else:
             keys = tr("type to search · a digit, or ↑ ↓ and enter: choose · esc: close")
-        return [(), *((Said(row),) for row in [*note, *[""] * (rows - len(note))]), (Said(keys, "muted"),)]
+        hints = [(Said(row, "muted"),) for row in key_rows(keys, self._width() - 2)]
+        return [(), *((Said(row),) for row in [*note, *[""] * (rows - len(note))]), *hints]
 
     def _room(self) -> int:
         """Return how many columns there are for words within the box."""

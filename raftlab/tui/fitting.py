@@ -49,6 +49,17 @@ def join(parts: Iterable[str], separator: str = " · ") -> str:
     return separator.join(part for part in parts if part)
 
 
+def key_rows(keys: str, width: int) -> list[str]:
+    """Return "a: add · esc: close" in rows. A key stays with its words."""
+    rows: list[str] = []
+    for key in keys.split(" · "):
+        if rows and cell_len(longer := join([rows[-1], key])) <= width:
+            rows[-1] = longer
+        else:
+            rows.append(key)
+    return rows
+
+
 def top_with(row: int, top: int, height: int) -> int:
     """Return the first row to show, so that a row is in the middle half. It is as near to `top` as possible."""
     margin = height // 4
