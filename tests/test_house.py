@@ -114,7 +114,7 @@ def test_help_loads_nothing_heavy_and_no_command() -> None:
         "try: raftlab.cli.main(['--help'])\n"
         "except SystemExit as end: assert end.code == 0, end.code\n"
         "allowed = {'raftlab', 'raftlab.cli', 'raftlab.cli.errors', 'raftlab.core', 'raftlab.core.errors'}\n"
-        "allowed |= {'raftlab.cli.options', 'raftlab.language', 'raftlab.content'}\n"
+        "allowed |= {'raftlab.cli.help', 'raftlab.cli.options', 'raftlab.language', 'raftlab.content'}\n"
         f"heavy = [name for name in {HEAVY!r} if name in sys.modules]\n"
         "ours = [name for name in sys.modules if name.partition('.')[0] == 'raftlab' and name not in allowed]\n"
         "print('loaded:', *heavy, *ours)\n"
@@ -194,7 +194,7 @@ def test_scenarios_and_lessons_have_names_that_are_easy_to_type() -> None:
 # --- pages -----------------------------------------------------------------------------------------------------------
 
 PACKAGES = sorted(path.parent.name for path in PACKAGE.glob("*/__init__.py"))
-PAGES = [ROOT / "README.md", *sorted((ROOT / "docs").rglob("*.md"))]
+PAGES = [*sorted(ROOT.glob("README*.md")), *sorted((ROOT / "docs").rglob("*.md"))]
 
 
 @pytest.mark.parametrize("page", PAGES, ids=relative)

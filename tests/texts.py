@@ -14,6 +14,7 @@ from zlib import crc32
 import yaml
 from babel.messages import Catalog, pofile
 
+from raftlab.cli.help import paragraphs
 from raftlab.language import STORED
 
 ROOT = Path(__file__).resolve().parent.parent
@@ -39,8 +40,22 @@ DATA = {
     "raftlab/diagnose/playbook/*.yaml": r"[\w-]+\.(headline|together|effect|steps\.\w+)|advice\.[\w-]+\.(text|reason)",
     #
     # Real systems
+    "raftlab/lab/etcd_settings.yaml": r"explained\.[\w-]+\.(meaning|versions)",
+    "raftlab/lab/compare/cases.yaml": r"[\w-]+\.(title|known\.reason)",
 }
 """YAML files, and a pattern for the keys that have texts. The code gives each such text to `tr`."""
+CLICK = (
+    "Usage:", "Options", "Commands", "required", "default: {default}", "%(prog)s, version %(version)s",
+    "Show the version and exit.", "Show this message and exit.", "Try '{command} {option}' for help.",
+    "Error: {message}", "Error: invalid input", "Missing command.", "Missing argument", "Missing option",
+    "Got unexpected extra argument ({args})", "Got unexpected extra arguments ({args})", "No such option {name!r}.",
+    "No such command {name!r}.", "Did you mean {possibility}?", "(Did you mean one of: {possibilities}?)",
+    "Option {name!r} does not take a value.", "Option {name!r} requires an argument.", "Choose from:\n\t{choices}",
+    "Invalid value for {param_hint}: {message}", "{value!r} is not {choice}.", "{value!r} is not one of {choices}.",
+    "file", "path", "{name} {filename!r} is a directory.", "{name} {filename!r} is not readable.",
+    "{name} {filename!r} does not exist.",
+)  # fmt: skip
+"""The messages of click that a user of raftlab can get."""
 Key = tuple[str | None, str | tuple[str, str]]
 """The context and the English text."""
 
@@ -60,6 +75,8 @@ def in_code(path: Path) -> Iterator[Key]:
         if name in CALLS and node.args and all(isinstance(it, ast.Constant) for it in node.args[: CALLS[name]]):
             first, last = node.args[0].value, node.args[CALLS[name] - 1].value
             yield {"stored": STORED, "tr_as": first}.get(name), (first, last) if name == "tr_count" else last
+        elif isinstance(node, ast.FunctionDef) and {"command", "group"} & set(map(_called, node.decorator_list)):
+            yield from ((None, it) for it in paragraphs(ast.get_docstring(node)))
 
 
 def in_data(value: object, keys: str, place: str = "") -> Iterator[Key]:
@@ -88,6 +105,7 @@ def all_texts() -> dict[Key, list[str]]:
     for pattern, keys in DATA.items():
         files |= {it: in_data(yaml.load(it.read_bytes(), yaml.CSafeLoader), keys) for it in sorted(ROOT.glob(pattern))}
     files[START_PAGE] = ((None, it) for it in re.findall('<span lang="en">(.*?)</span>', START_PAGE.read_text("utf-8")))
+    files[Path(__file__).resolve()] = ((None, it) for it in CLICK)
     found: dict[Key, list[str]] = {}
     for path, texts in files.items():
         for key in dict.fromkeys(texts):
@@ -126,7 +144,7 @@ def unmarked(path: Path) -> Iterator[ast.expr]:
 
 
 _ENGLISH = re.compile(r"(?<![\w<-])[A-Za-z][a-z]+[,:]? ([a-z]{2}|`?\{\})|\{\}('s|:)? (?!ms\b|\w+=)[a-z]{2}")
-_FOR_PROGRAMS = ("compile", "AssertionError", "cast")
+_FOR_PROGRAMS = ("compile", "AssertionError", "cast", "examples")
 _NAMED_FIRST = ("Box", "Circle", "Path", "tag", "sub", "search", "match", "fullmatch", "findall")
 
 

@@ -14,30 +14,32 @@ import click
 
 from raftlab import __version__
 from raftlab.cli.errors import in_one_message
+from raftlab.cli.help import examples, translate_click, translate_docstrings
 from raftlab.cli.options import language_first, language_option, lessons_option
+from raftlab.language import tr
 
 COMMANDS: Final[dict[str, str]] = {
-    "learn": "Learn Raft on a live cluster, in short lessons.",
-    "lessons": "List the lessons, check them, or create a new one.",
-    "progress": "Export, import or reset your progress in the course.",
-    "show": "Show a cluster in a large window for a classroom.",
-    "debug": "Step through a trace, or through the logs of a real cluster.",
-    "diagnose": "Read the logs of a cluster, and say what went wrong.",
-    "check": "Check your own Raft, and show the first rule that breaks.",
-    "etcd": "Start, watch and measure a real etcd, or check its settings.",
-    "adapter": "Print the recorder for your own Raft in Go, Python, Rust or Java.",
-    "run": "Run a scenario, and check the rules of Raft.",
-    "scenarios": "List the scenarios that come with raftlab.",
-    "import": "Turn the logs of a real cluster into a trace.",
-    "state": "Print the state of the cluster at an event or a time.",
-    "events": "Print each event of a trace as a sentence.",
-    "why": "Print the chain of causes that led to an event.",
-    "export": "Write a trace as a web page, SVG, Mermaid, ShiViz or JSON.",
-    "rules": "Print the rules of Raft, and ways to break them.",
-    "break": "Switch a rule of Raft off, and watch what goes wrong.",
-    "explore": "Search all runs for the shortest one that breaks Raft.",
-    "soak": "Run random clusters with random faults, and check every rule.",
-    "bench": "Measure the speed of raftlab on this machine.",
+    "learn": tr("Learn Raft on a live cluster, in short lessons."),
+    "lessons": tr("List the lessons, check them, or create a new one."),
+    "progress": tr("Export, import or reset your progress in the course."),
+    "show": tr("Show a cluster in a large window for a classroom."),
+    "debug": tr("Step through a trace, or through the logs of a real cluster."),
+    "diagnose": tr("Read the logs of a cluster, and say what went wrong."),
+    "check": tr("Check your own Raft, and show the first rule that breaks."),
+    "etcd": tr("Start, watch and measure a real etcd, or check its settings."),
+    "adapter": tr("Print the recorder for your own Raft in Go, Python, Rust or Java."),
+    "run": tr("Run a scenario, and check the rules of Raft."),
+    "scenarios": tr("List the scenarios that come with raftlab."),
+    "import": tr("Turn the logs of a real cluster into a trace."),
+    "state": tr("Print the state of the cluster at an event or a time."),
+    "events": tr("Print each event of a trace as a sentence."),
+    "why": tr("Print the chain of causes that led to an event."),
+    "export": tr("Write a trace as a web page, SVG, Mermaid, ShiViz or JSON."),
+    "rules": tr("Print the rules of Raft, and ways to break them."),
+    "break": tr("Switch a rule of Raft off, and watch what goes wrong."),
+    "explore": tr("Search all runs for the shortest one that breaks Raft."),
+    "soak": tr("Run random clusters with random faults, and check every rule."),
+    "bench": tr("Measure the speed of raftlab on this machine."),
 }
 """What `--help` says about each command, in its order: faces first, then traces, then checks."""
 
@@ -53,16 +55,18 @@ class LazyGroup(click.Group):
             close = get_close_matches(cmd_name, COMMANDS, 1)
             if ctx.resilient_parsing:  # the shell asks for completions
                 return None
-            hint = f"Did you mean {close[0]!r}?" if close else "`raftlab --help` lists all commands"
-            ctx.fail(f"there is no command {cmd_name!r}. {hint}")
+            if close:
+                ctx.fail(tr("there is no command {name!r}. Did you mean {close!r}?", name=cmd_name, close=close[0]))
+            ctx.fail(tr("there is no command {name!r}. `raftlab --help` lists all commands", name=cmd_name))
         module = f"{cmd_name}_" if cmd_name in ("import", "break") else cmd_name  # these are words of Python
         command = import_module(f"raftlab.cli.{module}").command
         assert isinstance(command, click.Command), f"raftlab.cli.{module}.command is no click command"
+        translate_docstrings(command)
         return command
 
     def format_commands(self, ctx: click.Context, formatter: click.HelpFormatter) -> None:
         """Write the list from the table: click would import every command for its help."""
-        with formatter.section("Commands"):
+        with formatter.section(tr("Commands")):
             formatter.write_dl(list(COMMANDS.items()))
 
     def make_context(self, *args: Any, **more: Any) -> click.Context:
@@ -79,9 +83,18 @@ class LazyGroup(click.Group):
             return super().invoke(ctx)
 
 
+translate_click()
+
+
 @click.group(
     cls=LazyGroup,
     invoke_without_command=True,
+    epilog=examples(
+        "raftlab learn quorum-math",
+        "raftlab show leader-crash",
+        "raftlab diagnose node1.log node2.log node3.log",
+        "raftlab debug node1.log node2.log node3.log",
+    ),
     context_settings={"help_option_names": ["-h", "--help"], "max_content_width": 100},
 )
 @click.version_option(__version__, prog_name="raftlab")
@@ -92,15 +105,11 @@ def main(context: click.Context) -> None:
     """Learn, teach and debug the Raft consensus algorithm.
 
     Without a command, raftlab opens its home screen.
-
-    \b
-    Examples:
-      raftlab learn quorum-math
-      raftlab show leader-crash
-      raftlab diagnose node1.log node2.log node3.log
-      raftlab debug node1.log node2.log node3.log
     """
     if context.invoked_subcommand is None:
         from raftlab.cli.tour import home
 
         home()
+
+
+translate_docstrings(main)

@@ -7,31 +7,35 @@ from pathlib import Path
 
 import click
 
+from raftlab.cli.help import examples
 from raftlab.content import RECORDERS, data_path
+from raftlab.language import tr
 
 
-@click.command()
+@click.command(
+    epilog=examples(
+        "raftlab adapter go > raftlab.go",
+        "raftlab adapter python > raftlab_recorder.py",
+        "raftlab adapter rust > src/raftlab.rs",
+        "raftlab adapter java > Raftlab.java",
+    )
+)
 @click.argument("language", type=click.Choice(list(RECORDERS), case_sensitive=False))
-@click.option("--example", is_flag=True, help="Print a small Raft with a bug, to try `raftlab check` (Python only).")
+@click.option(
+    "--example", is_flag=True, help=tr("Print a small Raft with a bug, to try `raftlab check` (Python only).")
+)
 def command(language: str, example: bool) -> None:
     """Print the recorder that lets `raftlab check` see your own Raft.
 
     Run this in the folder of your code. The first lines of the file say how to use it.
-
-    \b
-    Examples:
-      raftlab adapter go > raftlab.go
-      raftlab adapter python > raftlab_recorder.py
-      raftlab adapter rust > src/raftlab.rs
-      raftlab adapter java > Raftlab.java
     """
     if example and language != "python":
-        raise click.UsageError("the example is in Python. Type `raftlab adapter python --example`")
+        raise click.UsageError(tr("the example is in Python. Type `raftlab adapter python --example`"))
     text = data_path("assets", "recorders", "tiny_raft.py" if example else RECORDERS[language]).read_text(
         encoding="utf-8"
     )
     if language in ("go", "java") and (package := _package_line(language)):
-        text = package + "\n\n" + text.removeprefix("package raft\n\n")
+        text = package + "\n\n" + text.removeprefix("package raft\n\n")  # not for people
     click.echo(text, nl=False)
 
 

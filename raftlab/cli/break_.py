@@ -4,10 +4,12 @@ from __future__ import annotations
 
 import click
 
+from raftlab.cli.help import examples
 from raftlab.core.errors import RaftlabError
+from raftlab.language import tr
 
 
-@click.command(epilog="\b\nExamples:\n  raftlab break\n  raftlab break figure-8\n  raftlab break game")
+@click.command(epilog=examples("raftlab break", "raftlab break figure-8", "raftlab break game"))
 @click.argument("name", default="")
 def command(name: str) -> None:
     """Switch a rule of Raft off, and watch what goes wrong. In the game, you find out which rule is off."""
@@ -15,5 +17,5 @@ def command(name: str) -> None:
     from raftlab.tui.terminal import has_terminal
 
     if not has_terminal():
-        raise RaftlabError("`raftlab break` needs a terminal. `raftlab explore` prints its answer as plain text")
+        raise RaftlabError(tr("`raftlab break` needs a terminal. `raftlab explore` prints its answer as plain text"))
     break_raft(name)

@@ -14,18 +14,20 @@ from raftlab.cli.check_reports import print_groups, write_gradescope, write_page
 from raftlab.cli.check_tests import NOTHING_RECORDED, print_failure, run_command
 from raftlab.cli.check_text import offer_debugger, print_answer
 from raftlab.cli.errors import INTERRUPTED, MISTAKE
-from raftlab.cli.options import format_option
+from raftlab.cli.help import examples
+from raftlab.cli.options import Number, format_option
 from raftlab.cli.output import print_json, say
 from raftlab.core.errors import RaftlabError, TraceError
 from raftlab.files import check_readable, refuse_input
 from raftlab.importers.source import Source
+from raftlab.language import tr
 from raftlab.own_raft import porcupine
 from raftlab.own_raft.answer import check_all
 from raftlab.own_raft.folders import check_class, cores
 from raftlab.own_raft.runs import PORCUPINE, Run, by_test
 
 _PATH = click.Path(path_type=Path)
-_COUNT = click.IntRange(min=1)
+_COUNT = Number(1)
 
 
 class _WithTestCommand(click.Command):
@@ -37,33 +39,43 @@ class _WithTestCommand(click.Command):
         try:
             return super().parse_args(ctx, args[:end])
         except click.NoSuchOption as error:
-            ctx.fail(f"{error.format_message()}\nWrite `--` before the command of your tests.")
+            ctx.fail(error.format_message() + "\n" + tr("Write `--` before the command of your tests."))
 
 
-@click.command(cls=_WithTestCommand)
+@click.command(
+    cls=_WithTestCommand,
+    epilog=examples(
+        "raftlab check -n 20 -- go test -run 3A",
+        "raftlab check TestReElection.jsonl",
+        "raftlab check TestBasic.jsonl porcupine-123.html",
+        "raftlab check class --html pages",
+    ),
+)
 @click.argument("files", nargs=-1, metavar="FILE... | FOLDER | -- COMMAND...")
-@click.option("-n", "--times", type=_COUNT, metavar="N", help="Run each test N times.")
-@click.option("-j", "--jobs", type=_COUNT, metavar="N", help="Run N tests, or check N files, at the same time.")
+@click.option("-n", "--times", type=_COUNT, metavar="N", help=tr("Run each test N times."))
+@click.option("-j", "--jobs", type=_COUNT, metavar="N", help=tr("Run N tests, or check N files, at the same time."))
 @click.option(
     "--test",
     "names",
     multiple=True,
     metavar="NAME",
-    help="Put NAME in place of {} in the command. Repeat this for each test.",
+    help=tr("Put NAME in place of {} in the command. Repeat this for each test."),
 )
 @click.option(
     "--timeout",
-    type=click.IntRange(1, 10**6),
+    type=Number(1, 10**6),
     default=180,
     metavar="SECONDS",
-    help="Stop a test after this time (default: 180).",
+    help=tr("Stop a test after this time (default: 180)."),
 )
-@click.option("-o", "--output", type=_PATH, metavar="FOLDER", help="Keep the runs here, not in raftlab-runs.")
-@click.option("--gradescope", type=_PATH, metavar="FILE", help="Write Gradescope's results: one point for each test.")
+@click.option("-o", "--output", type=_PATH, metavar="FOLDER", help=tr("Keep the runs here, not in raftlab-runs."))
 @click.option(
-    "--strict", is_flag=True, help="In Gradescope's results, a broken rule or a missing recording costs the point."
+    "--gradescope", type=_PATH, metavar="FILE", help=tr("Write Gradescope's results: one point for each test.")
 )
-@click.option("--html", type=_PATH, help="Write a page for each student into this folder, or one page NAME.html.")
+@click.option(
+    "--strict", is_flag=True, help=tr("In Gradescope's results, a broken rule or a missing recording costs the point.")
+)
+@click.option("--html", type=_PATH, help=tr("Write a page for each student into this folder, or one page NAME.html."))
 @format_option
 def command(
     files: tuple[str, ...],
@@ -82,16 +94,9 @@ def command(
 
     First add a recorder to your code: see `raftlab adapter --help`. Exit code 1 means that a rule is broken or a test
     has failed.
-
-    \b
-    Examples:
-      raftlab check -n 20 -- go test -run 3A
-      raftlab check TestReElection.jsonl
-      raftlab check TestBasic.jsonl porcupine-123.html
-      raftlab check class --html pages
     """
     if bool(files) == bool(test_command) or (files and (times or names or output)):
-        raise click.UsageError("Name a recording, or write your command after `--`: raftlab check -n 20 -- go test")
+        raise click.UsageError(tr("Name a recording, or write your command after `--`: raftlab check -n 20 -- go test"))
     for file in files:
         check_readable(file, TraceError)
     for report in (gradescope, html):
@@ -106,7 +111,7 @@ def command(
             students = check_class(files, jobs or cores())
             if gradescope and sum(Path(files[0] if len(files) == 1 else "", it).is_dir() for it in students) > 1:
                 raise click.UsageError(
-                    "--gradescope writes the points of one student. Name only that student's folder."
+                    tr("--gradescope writes the points of one student. Name only that student's folder.")
                 )
             runs = [it for each in students.values() for it in each]
         else:
@@ -152,9 +157,9 @@ def _print(groups: dict[str, list[Run]], pages: list[str]) -> None:
         print_answer(shown.answer)
     files = shown.answer.files if shown.answer else ()
     if only_failed and files:
-        say(f"To see it: {shlex.join(['raftlab', 'debug', *files])}")
+        say(tr("To see it: {command}", command=shlex.join(["raftlab", "debug", *files])))
     if shown.stem and os.path.isfile(page := shown.stem + PORCUPINE):
-        say(f"To see what the test did: {shlex.join(['raftlab', 'check', *files, page])}")
+        say(tr("To see what the test did: {command}", command=shlex.join(["raftlab", "check", *files, page])))
     for page in pages:
         print_history(page, files)
     if shown.answer:

@@ -6,9 +6,10 @@ import shlex
 from collections.abc import Sequence
 from typing import Final
 
-from raftlab.cli.output import say
+from raftlab.cli.output import role_word, say, table
 from raftlab.core.invariants.recorded import State
 from raftlab.importers.source import Source
+from raftlab.language import tr
 from raftlab.own_raft.porcupine import read_history
 from raftlab.own_raft.reader import trace_of
 from raftlab.own_raft.recording import read_recording
@@ -22,21 +23,23 @@ def print_history(page: str, files: Sequence[str]) -> None:
     history = read_history(Source(page), trace_of(recording) if recording else None)
     end = next((at for at, it in enumerate(history.moments, 1) if it.is_wrong), len(history.moments))
     rows = [[it.text] for it in history.moments[:end][-_MOST_ROWS:]]
-    say("", f"From {page}:")
+    say("", tr("From {page}:", page=page))
     if recording and history.is_placed:
-        say("Each node shows its role, its term and its commit index.")
+        say(tr("Each node shows its role, its term and its commit index."))
         for row, moment in zip(rows, history.moments[:end][-_MOST_ROWS:], strict=True):
             states = {
                 it.node: it for it in recording.states if it.at_us <= moment.at_us and (it.previous.line or not it.dead)
             }
             row[:0] = [_cell(states.get(node)) for node in recording.nodes]
         rows.insert(0, [*recording.nodes, ""])
-    widths = [max(map(len, column)) for column in zip(*rows, strict=True)]
-    say("", *("  " + "  ".join(map(str.ljust, row, widths)).rstrip() for row in rows), "")
-    say(*filter(None, [history.note]), f"To see all of it: {shlex.join(['raftlab', 'debug', *files, page])}")
+    say("", *(f"  {line}" for line in table(rows)), "")
+    say(
+        *filter(None, [history.note]),
+        tr("To see all of it: {command}", command=shlex.join(["raftlab", "debug", *files, page])),
+    )
 
 
 def _cell(state: State | None) -> str:
     if state is None:
         return "-"
-    return "crashed" if state.dead else f"{state.role.value} {state.term} {state.commit}"
+    return tr("crashed") if state.dead else f"{role_word(state.role.value)} {state.term} {state.commit}"

@@ -10,8 +10,11 @@ from typing import Any, Final
 
 import click
 
+from raftlab.cli.output import role_word
 from raftlab.core.screen_text import screen_text
+from raftlab.core.widths import cells, padded
 from raftlab.files import whole_file
+from raftlab.language import sentences, shown, tr, tr_as
 from raftlab.own_raft.folders import on_all_cores
 from raftlab.own_raft.runs import Run, by_test
 
@@ -22,26 +25,32 @@ _EVENTS_BEFORE: Final = 60
 def _test_words(runs: list[Run]) -> str:
     failed, total = sum(it.failed for it in runs), len(runs)
     if not failed:
-        return "passed" if runs[0].result else ""
-    return f"failed in {failed} of {total} runs" if total > 1 else "failed"
+        return tr_as("test", "passed") if runs[0].result else ""
+    return (
+        tr("failed in {failed} of {total} runs", failed=failed, total=total) if total > 1 else tr_as("test", "failed")
+    )
 
 
 def _rule_words(runs: list[Run]) -> str:
     if first := min(runs, key=Run.rank).first:
         rule, total = first.invariant, len(runs)
         count = sum(any(it.invariant == rule for it in run.answer.broken) for run in runs if run.answer)
-        return f"{rule} broken in {count} of {total} runs" if total > 1 else f"{rule} broken"
+        return (
+            tr("{rule} broken in {count} of {total} runs", rule=shown(rule), count=count, total=total)
+            if total > 1
+            else tr("{rule} broken", rule=shown(rule))
+        )
     if any(it.error for it in runs):
-        return "can't read the recording"
-    return "no rule broken" if any(it.answer for it in runs) else "no recording"
+        return tr("can't read the recording")
+    return tr("no rule broken") if any(it.answer for it in runs) else tr("no recording")
 
 
 def print_groups(groups: dict[str, list[Run]]) -> None:
     """Print one line for each test or student."""
-    names, results = max(map(len, groups)), max(len(_test_words(it)) for it in groups.values())
+    names, results = max(map(cells, groups)), max(cells(_test_words(it)) for it in groups.values())
     click.echo()
     for name, runs in groups.items():
-        start = screen_text(f"  {name:{names}}   " + _test_words(runs).ljust(results and results + 3))
+        start = screen_text(f"  {padded(name, names)}   " + padded(_test_words(runs), results and results + 3))
         if any(it.first for it in runs):
             click.echo(start + click.style(_rule_words(runs), fg=203, bold=True))
         else:
@@ -55,18 +64,34 @@ def _explanation(run: Run) -> list[tuple[str, str]]:
     if first := run.first:
         rule = first.rule
         proof = [
-            f"{Path(it.file).name}:{it.line}   {it.node}   term {it.term}   {it.role:9}   {it.text}"
+            "   ".join(
+                (
+                    f"{Path(it.file).name}:{it.line}",
+                    it.node,
+                    tr("term {term}", term=it.term),
+                    padded(role_word(it.role), 9),
+                    it.text,
+                )
+            )
             for it in first.steps
         ]
         parts += [
-            ("h1", first.text),
-            ("p", f"The rule {first.invariant} (Raft paper, section {rule.section}): {rule.sentence}"),
+            ("h1", shown(first.text)),
+            (
+                "p",
+                tr(
+                    "The rule {invariant} (Raft paper, section {section}): {sentence}",
+                    invariant=shown(first.invariant),
+                    section=rule.section,
+                    sentence=rule.sentence,
+                ),
+            ),
             ("pre", "\n".join(proof)),
-            ("p", f"{rule.look_at} {rule.advice}"),
+            ("p", sentences(rule.look_at, rule.advice)),
         ]
     parts += [("p", it) for it in (run.answer.notes if run.answer else ())]
     if run.result == "timeout":
-        parts.append(("p", "The test didn't end in time, so raftlab stopped it."))
+        parts.append(("p", tr("The test didn't end in time, so raftlab stopped it.")))
     return [it for it in (*parts, ("pre", run.output if run.failed else "")) if it[1]]
 
 
@@ -108,7 +133,8 @@ def _write_page(task: tuple[Path, str, list[Run]]) -> None:
         (Path(name).name, _test_words(it), _rule_words(it)) for name, it in by_test(sorted(runs, key=Run.rank)).items()
     ]
     table = "".join("<tr><td>" + "<td>".join(map(escape, row)) for row in rows)
-    text += f"<details{'' if run.first else ' open'}><summary>All tests</summary><table>{table}</table></details>"
+    title = tr("All tests")
+    text += f"<details{'' if run.first else ' open'}><summary>{title}</summary><table>{table}</table></details>"
     if run.answer and run.went_wrong:
         timeline = open_traces(run.answer.files).timeline
         stop = run.first.event + 1 if run.first else run.answer.events

@@ -12,14 +12,17 @@ import click
 
 from raftlab.cli.output import say
 from raftlab.core.errors import RaftlabError
+from raftlab.language import tr
 from raftlab.own_raft.folders import cores
 from raftlab.own_raft.runs import OUTPUT, Run, keep, run_tests
 from raftlab.own_raft.suites import can_run_together, find_tests
 
-NOTHING_RECORDED: Final = """the tests recorded nothing, so no rule was checked.
-  1. Save the recorder beside your code. `raftlab adapter --help` shows how.
-  2. Start the recorder when a node starts. The first lines of its file show how.
-  3. If a script or a container starts your nodes, give them the environment variable RAFTLAB."""
+NOTHING_RECORDED: Final = tr(
+    "the tests recorded nothing, so no rule was checked.\n"
+    "  1. Save the recorder beside your code. `raftlab adapter --help` shows how.\n"
+    "  2. Start the recorder when a node starts. The first lines of its file show how.\n"
+    "  3. If a script or a container starts your nodes, give them the environment variable RAFTLAB."
+)
 
 
 def run_command(
@@ -35,14 +38,14 @@ def run_command(
     if folder:
         folder.mkdir(parents=True, exist_ok=True)
         if any(folder.iterdir()):
-            raise RaftlabError(f"{folder} is not empty. Name a new folder with -o")
+            raise RaftlabError(tr("{folder} is not empty. Name a new folder with -o", folder=folder))
     runs: list[Run] = []
     interrupted = False
     with TemporaryDirectory(prefix="raftlab-") as scratch:
         tests = find_tests(command, names, Path(scratch))
         total = len(tests) * times
         if jobs is None and total > 1 and not can_run_together(command):
-            say("raftlab runs one test at a time. If your tests share no ports or files, add `-j 4`.", err=True)
+            say(tr("raftlab runs one test at a time. If your tests share no ports or files, add `-j 4`."), err=True)
             jobs = 1
         try:
             _progress(runs, total)
@@ -67,9 +70,12 @@ def run_command(
 def print_failure(run: Run) -> None:
     """Print what a failed test has said."""
     if run.result == "timeout":
-        say(f"{run.test} didn't end in time. Look for a deadlock, or give it more time with --timeout.", "")
+        say(
+            tr("{test} didn't end in time. Look for a deadlock, or give it more time with --timeout.", test=run.test),
+            "",
+        )
     if run.output:
-        say(f"The last lines of {run.stem}{OUTPUT}:", *(f"  {it}" for it in run.output.splitlines()), "")
+        say(tr("The last lines of {file}:", file=run.stem + OUTPUT), *(f"  {it}" for it in run.output.splitlines()), "")
 
 
 def _next_folder() -> Path:
@@ -81,6 +87,10 @@ def _next_folder() -> Path:
 def _progress(runs: list[Run], total: int) -> None:
     if sys.stderr.isatty():
         wrong = sum(it.went_wrong for it in runs)
-        click.echo(
-            f"\rFinished runs: {len(runs)} of {total}. With a problem: {wrong}. Ctrl+C stops here.", nl=False, err=True
+        text = tr(
+            "Finished runs: {count} of {total}. With a problem: {wrong}. Ctrl+C stops here.",
+            count=len(runs),
+            total=total,
+            wrong=wrong,
         )
+        click.echo(f"\r{text}", nl=False, err=True)

@@ -5,13 +5,15 @@ from __future__ import annotations
 import shlex
 import shutil
 import sys
-import textwrap
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 import click
 
+from raftlab.cli.output import role_word
 from raftlab.core.screen_text import screen_text
+from raftlab.core.widths import cells, padded, wrap
+from raftlab.language import sentences, shown, tr, tr_as
 
 if TYPE_CHECKING:
     from raftlab.own_raft.answer import Answer, Finding
@@ -21,33 +23,44 @@ def print_answer(answer: Answer) -> None:
     """Print the first broken rule with its proof and advice, and the notes."""
     if first := answer.first:
         rule = first.rule
-        _paragraph(first.text, bold=True)
-        _paragraph(f"The rule {first.invariant} (Raft paper, section {rule.section}): {rule.sentence}", dim=True)
+        _paragraph(shown(first.text), bold=True)
+        _paragraph(
+            tr(
+                "The rule {invariant} (Raft paper, section {section}): {sentence}",
+                invariant=shown(first.invariant),
+                section=rule.section,
+                sentence=rule.sentence,
+            ),
+            dim=True,
+        )
         click.echo()
-        rows = [(f"{Path(it.file).name}:{it.line}", it.node, f"term {it.term}", it.role) for it in first.steps]
-        widths = [max(map(len, column)) + 3 for column in zip(*rows, strict=True)]
-        fits = 2 + sum(widths) + max(len(it.text) for it in first.steps) <= shutil.get_terminal_size().columns
+        rows = [
+            (f"{Path(it.file).name}:{it.line}", it.node, tr("term {term}", term=it.term), role_word(it.role))
+            for it in first.steps
+        ]
+        widths = [max(map(cells, column)) + 3 for column in zip(*rows, strict=True)]
+        fits = 2 + sum(widths) + max(cells(it.text) for it in first.steps) <= shutil.get_terminal_size().columns
         for row, step in zip(rows, first.steps, strict=True):
-            place, *others = map(str.ljust, row, widths)
+            place, *others = map(padded, row, widths)
             start = "  " + _styled(place, dim=True) + "".join(map(screen_text, others))
             click.echo((start if fits else start.rstrip() + "\n    ") + _styled(step.text, bold=True))
         click.echo()
         if first.votes and len(answer.nodes) <= 7:
             _print_votes(first, len(answer.nodes))
-        _paragraph(f"{rule.look_at} {rule.advice}")
+        _paragraph(sentences(rule.look_at, rule.advice))
         click.echo()
     for note in answer.notes:
         _paragraph(note)
         click.echo()
     if first:
         command = _styled(shlex.join(["raftlab", "debug", *answer.files]), bold=True)
-        click.echo(f"To see it: {command}")
+        click.echo(tr("To see it: {command}", command=command))
 
 
 def offer_debugger(answer: Answer) -> None:
     """In a terminal, wait for one key. Enter opens the debugger at the first broken rule."""
     if answer.first and sys.stdin.isatty() and sys.stdout.isatty():
-        _paragraph("Press Enter to see it now, or another key to quit.", dim=True)
+        _paragraph(tr("Press Enter to see it now, or another key to quit."), dim=True)
         try:
             key = click.getchar()
         except (EOFError, KeyboardInterrupt):
@@ -62,7 +75,7 @@ def _print_votes(finding: Finding, size: int) -> None:
     """Draw a majority bar for each of the two candidates. The second vote is red, and words say so, too."""
     voter, need, width = finding.steps[-1].node, size // 2 + 1, 8 if size <= 3 else 6
     empty = [_styled(f"{it[0]}{it[1] * (width - 2)}{it[2]}", dim=True) for it in ("┌─┐", "│ │", "└─┘")]
-    click.echo(" " * (need * (width + 1) - 2) + _styled("majority", dim=True))
+    click.echo(" " * (need * (width + 1) - 2) + _styled(tr("majority"), dim=True))
     for is_second, (candidate, voters) in enumerate(finding.votes.items()):
         places = [empty] * size
         for place, name in enumerate(voters):
@@ -70,10 +83,10 @@ def _print_votes(finding: Finding, size: int) -> None:
             middle = _styled(name[-width:].center(width), fg=ink, bg=fill, bold=True)
             places[place] = [_styled("▄" * width, fg=fill), middle, _styled("▀" * width, fg=fill)]
         places.insert(need, [_styled("┃")] * 3)
-        places.append(["", _styled(f"  for {candidate}", bold=True), ""])
+        places.append(["", _styled("  " + tr_as("votes", "for {candidate}", candidate=candidate), bold=True), ""])
         for parts in zip(*places, strict=True):
             click.echo("  " + " ".join(parts).rstrip())
-    click.echo(_styled(f"  The second vote of {voter} must not count.", fg=203, bold=True))
+    click.echo(_styled("  " + tr("The second vote of {voter} must not count.", voter=voter), fg=203, bold=True))
 
 
 def _styled(text: str, **style: Any) -> str:
@@ -81,5 +94,5 @@ def _styled(text: str, **style: Any) -> str:
 
 
 def _paragraph(text: str, **style: Any) -> None:
-    for line in textwrap.wrap(text, min(100, max(40, shutil.get_terminal_size().columns - 1))):
+    for line in wrap(text, min(100, max(40, shutil.get_terminal_size().columns - 1))):
         click.echo(_styled(line, **style))

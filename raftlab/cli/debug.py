@@ -7,15 +7,17 @@ from pathlib import Path
 
 import click
 
+from raftlab.cli.help import examples
 from raftlab.cli.options import kind_option, traces_argument
 from raftlab.cli.output import progress_bar
 from raftlab.core.errors import TraceError
+from raftlab.language import tr
 
 
-@click.command(epilog="\b\nExample:\n  raftlab debug n1.log n2.log n3.log")
+@click.command(epilog=examples("raftlab debug n1.log n2.log n3.log"))
 @traces_argument
 @kind_option
-@click.option("--follow", is_flag=True, help="Also show lines that are added to the files later.")
+@click.option("--follow", is_flag=True, help=tr("Also show lines that are added to the files later."))
 def command(traces: tuple[str, ...], kind: str | None, follow: bool) -> None:
     """Step through a trace of raftlab, or through the logs of a real cluster."""
     # Half of what the first screen waits for is importing: nothing of that is garbage, so nobody need look for any.
@@ -26,10 +28,13 @@ def command(traces: tuple[str, ...], kind: str | None, follow: bool) -> None:
     for trace in traces:
         refuse_scenario(trace)
         if trace != "-" and not Path(trace).exists():
-            raise TraceError("there is no such file", file=trace)
+            raise TraceError(tr("there is no such file"), file=trace)
     if "-" not in traces or not has_drawing():
-        require_terminal("`raftlab debug`", f"`raftlab events {' '.join(traces)}` prints the events as text")
-    with progress_bar("reading") as progress:
+        command_name = "`raftlab debug`"  # not for people
+        require_terminal(
+            command_name, tr("`raftlab events {traces}` prints the events as text", traces=" ".join(traces))
+        )
+    with progress_bar(tr("reading")) as progress:
         opened = open_traces(traces, kind, progress, whole=False)
     following = None
     if follow:

@@ -9,21 +9,27 @@ from typing import TYPE_CHECKING, Any
 import click
 from msgspec.structs import asdict
 
+from raftlab.cli.help import examples
 from raftlab.cli.options import kind_option, traces_argument
 from raftlab.cli.output import json_time, open_to_read, print_json, say
 from raftlab.core.errors import SeveralClustersError, TraceError
+from raftlab.language import tr
 
 if TYPE_CHECKING:
     from raftlab.diagnose import Finding
 
 
-@click.command(epilog="\b\nExample:\n  raftlab diagnose n1.log n2.log n3.log --format markdown > postmortem.md")
+@click.command(epilog=examples("raftlab diagnose n1.log n2.log n3.log --format markdown > postmortem.md"))
 @traces_argument
 @kind_option
 @click.option(
-    "--format", "form", type=click.Choice(["text", "json", "markdown"]), default="text", show_default=True,
-    help="The format of the output.",
-)  # fmt: skip
+    "--format",
+    "form",
+    type=click.Choice(["text", "json", "markdown"]),
+    default="text",
+    show_default=True,
+    help=tr("The format of the output."),
+)
 def command(traces: tuple[str, ...], kind: str | None, form: str) -> None:
     """Read the logs of a cluster, and say what went wrong.
 

@@ -19,6 +19,7 @@ from contextlib import contextmanager
 import click
 
 from raftlab.core.errors import RaftlabError
+from raftlab.language import tr
 
 MISTAKE = 2
 INTERRUPTED = 130
@@ -47,7 +48,7 @@ def in_one_message() -> Iterator[None]:
         raise SystemExit(MISTAKE) from None
     except UnicodeEncodeError as error:  # only a name from the system can have bytes that are no letters
         near = error.object[max(0, error.start - 30) : error.end + 10]
-        _say(f"a name is not in UTF-8: {near}. Rename the file, or type the name again")
+        _say(tr("a name is not in UTF-8: {near}. Rename the file, or type the name again", near=near))
         raise SystemExit(MISTAKE) from None
     except OSError as error:
         _forget_output()
@@ -94,7 +95,7 @@ def _terminated_as_interrupted() -> Iterator[None]:
 def _say(message: str) -> None:
     from raftlab.cli.output import say  # not above: `raftlab --help` must answer at once
 
-    say(*f"raftlab: {message}".split("\n"), err=True)
+    say(*f"raftlab: {message}".split("\n"), err=True)  # not for people
 
 
 def _forget_output() -> None:

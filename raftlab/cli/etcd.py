@@ -2,21 +2,25 @@
 
 from __future__ import annotations
 
-from textwrap import wrap
 from typing import Any
 
 import click
 
 from raftlab.cli import etcd_bench, etcd_compare, etcd_demo
 from raftlab.cli.etcd_live import attach, up
+from raftlab.cli.help import examples
 from raftlab.cli.options import format_option
 from raftlab.cli.output import print_json, say
+from raftlab.core.widths import wrap
 from raftlab.lab.config_check import check
 from raftlab.lab.config_file import ConfigFile, Line, open_config
 from raftlab.lab.etcd_settings import settings
+from raftlab.language import sentences, tr
+
+_LEVELS = {"error": tr("error: {text}"), "warning": tr("warning: {text}"), "note": tr("note: {text}")}
 
 
-@click.group("etcd", epilog="\b\nExample:\n  raftlab etcd config /etc/etcd/etcd.conf")
+@click.group("etcd", epilog=examples("raftlab etcd config /etc/etcd/etcd.conf"))
 def command() -> None:
     """Work with a real etcd."""
 
@@ -28,9 +32,9 @@ command.add_command(etcd_compare.command)
 command.add_command(etcd_demo.command)
 
 
-@command.command("config", epilog="\b\nExample:\n  raftlab etcd config n1.conf n2.conf n3.conf")
+@command.command("config", epilog=examples("raftlab etcd config n1.conf n2.conf n3.conf"))
 @click.argument("files", nargs=-1, required=True, type=click.Path(), metavar="FILE...")
-@click.option("--all", "with_comments", is_flag=True, help="Also explain the settings that have a # before them.")
+@click.option("--all", "with_comments", is_flag=True, help=tr("Also explain the settings that have a # before them."))
 @format_option
 def explain_config(files: tuple[str, ...], with_comments: bool, form: str) -> None:
     """Explain each line of etcd.conf, and find mistakes.
@@ -54,19 +58,20 @@ def explain_config(files: tuple[str, ...], with_comments: bool, form: str) -> No
                     _print_line(config, line)
             say("")
         for it in findings:
-            say(f"{it.file}{f':{it.line}' if it.line else ''}: {it.level}: {it.text}")
+            place = f"{it.file}:{it.line}" if it.line else it.file
+            say(f"{place}: {_LEVELS[it.level].format(text=it.text)}")
         if ok:
-            say("raftlab found no mistake.")
+            say(tr("raftlab found no mistake."))
     click.get_current_context().exit(0 if ok else 1)
 
 
 def _versions(line: Line) -> str:
-    return settings()[line.flag].versions if line.flag else ""
+    return tr(settings()[line.flag].versions) if line.flag else ""
 
 
 def _print_line(config: ConfigFile, line: Line) -> None:
     say(f"{line.number:>4}  {'#' * line.is_comment}{line.name}{': ' if config.is_yaml else '='}{line.value}")
-    say(*(" " * 8 + it for it in wrap(f"{config.explain(line)} {_versions(line)}", 72, break_on_hyphens=False)))
+    say(*(" " * 8 + it for it in wrap(sentences(config.explain(line), _versions(line)), 72, break_on_hyphens=False)))
 
 
 def _as_json(config: ConfigFile, line: Line) -> dict[str, Any]:

@@ -12,10 +12,12 @@ from click.core import ParameterSource
 from msgspec.structs import asdict, replace
 
 from raftlab.cli.etcd_compare import etcd_option
+from raftlab.cli.help import examples
 from raftlab.cli.options import Number, format_option
 from raftlab.cli.output import print_json, progress_bar, say
 from raftlab.lab.bench import text
 from raftlab.lab.bench.rows import ARTICLE, ARTICLE_CPUS, LINEARIZABLE, PUT, SERIALIZABLE, Load, Row
+from raftlab.language import tr
 
 if TYPE_CHECKING:
     from raftlab.lab.bench.generator import LoadGenerator
@@ -32,34 +34,38 @@ _OPTIONS = {
     "article": set(),
 }
 """The options that each kind of benchmark uses."""
-_EXAMPLES = """\b
-Examples:
-  raftlab etcd bench
-  raftlab etcd bench --target-leader --conns 100 --clients 1000 put
-  raftlab etcd bench --endpoints 10.0.0.1:2379 range foo --consistency s
-  raftlab etcd bench plot distance"""
+_EXAMPLES = examples(
+    "raftlab etcd bench",
+    "raftlab etcd bench --target-leader --conns 100 --clients 1000 put",
+    "raftlab etcd bench --endpoints 10.0.0.1:2379 range foo --consistency s",
+    "raftlab etcd bench plot distance",
+)
 
 
 @click.command("bench", epilog=_EXAMPLES)
 @click.argument("what", type=click.Choice(list(_OPTIONS)), default="all")
 @click.argument("name", default="")
-@click.option("--nodes", type=Number(1, 9), default=3, show_default=True, help="The size of the new cluster.")
+@click.option("--nodes", type=Number(1, 9), default=3, show_default=True, help=tr("The size of the new cluster."))
 @etcd_option
-@click.option("--total", type=Number(1), help="End a row after this many requests.")
-@click.option("--seconds", type=Number(1, 86400), help="End a row after this time. Without --total, the default is 2.")
-@click.option("--conns", type=Number(1, 500), default=1, help="The number of connections.")
-@click.option("--clients", type=Number(1, 5000), default=1, help="The number of clients.")
-@click.option("--target-leader", is_flag=True, help="Send all requests to the leader.")
-@click.option("--key-size", type=Number(1, 1000), default=8, show_default=True, help="The bytes of a key.")
-@click.option("--val-size", type=Number(0, 1_000_000), default=256, show_default=True, help="The bytes of a value.")
-@click.option("--sequential-keys", is_flag=True, help="Write numbered keys instead of random ones.")
-@click.option("--consistency", type=click.Choice(["l", "s"]), default="l", help="Linearizable or serializable reads.")
-@click.option("--endpoints", metavar="URL,...", help="Measure this cluster instead of a new one.")
-@click.option("--cacert", type=_FILE, help="The CA certificate of that cluster.")
-@click.option("--cert", type=_FILE, help="Your client certificate.")
-@click.option("--key", type=_FILE, help="The key of your client certificate.")
-@click.option("--cpus", type=Number(1, 1024), default=8, show_default=True, help="The CPUs of each node there.")
-@click.option("--yes", is_flag=True, help="Don't ask before you measure that cluster.")
+@click.option("--total", type=Number(1), help=tr("End a row after this many requests."))
+@click.option(
+    "--seconds", type=Number(1, 86400), help=tr("End a row after this time. Without --total, the default is 2.")
+)
+@click.option("--conns", type=Number(1, 500), default=1, help=tr("The number of connections."))
+@click.option("--clients", type=Number(1, 5000), default=1, help=tr("The number of clients."))
+@click.option("--target-leader", is_flag=True, help=tr("Send all requests to the leader."))
+@click.option("--key-size", type=Number(1, 1000), default=8, show_default=True, help=tr("The bytes of a key."))
+@click.option("--val-size", type=Number(0, 1_000_000), default=256, show_default=True, help=tr("The bytes of a value."))
+@click.option("--sequential-keys", is_flag=True, help=tr("Write numbered keys instead of random ones."))
+@click.option(
+    "--consistency", type=click.Choice(["l", "s"]), default="l", help=tr("Linearizable or serializable reads.")
+)
+@click.option("--endpoints", metavar="URL,...", help=tr("Measure this cluster instead of a new one."))
+@click.option("--cacert", type=_FILE, help=tr("The CA certificate of that cluster."))
+@click.option("--cert", type=_FILE, help=tr("Your client certificate."))
+@click.option("--key", type=_FILE, help=tr("The key of your client certificate."))
+@click.option("--cpus", type=Number(1, 1024), default=8, show_default=True, help=tr("The CPUs of each node there."))
+@click.option("--yes", is_flag=True, help=tr("Don't ask before you measure that cluster."))
 @format_option
 def command(what: str, form: str, **options: Any) -> None:
     """Measure how fast etcd writes and reads.
@@ -78,7 +84,7 @@ def command(what: str, form: str, **options: Any) -> None:
 
     _refuse_unused(what, options)
     if what == "article":
-        title = "The article's results: etcd 3.2.0 on 3 machines, each with 8 CPUs and an SSD."
+        title = tr("The article's results: etcd 3.2.0 on 3 machines, each with 8 CPUs and an SSD.")
         _print_rows(title, with_predictions(ARTICLE, Hardware(3, ARTICLE_CPUS, shared=False)), form)
         return
     import_grpc()
@@ -88,15 +94,25 @@ def command(what: str, form: str, **options: Any) -> None:
         return
     loads, rows = _loads(what, options), list[Row]()
     cluster = _new_cluster(options) if options["endpoints"] is None else _given_cluster(loads, options)
-    with cluster as (generator, hardware), progress_bar("Measuring") as show:
+    with cluster as (generator, hardware), progress_bar(tr("Measuring")) as show:
         version = generator.endpoints[0].call("/version").get("etcdserver")
         for load in loads:
             show(len(rows) / len(loads))
             rows.append(generator.measure(load, seconds))
     if hardware.shared:
-        title = f"etcd {version} on this machine. Nodes: {hardware.nodes}. CPUs for nodes and clients: {hardware.cpus}."
+        title = tr(
+            "etcd {version} on this machine. Nodes: {nodes}. CPUs for nodes and clients: {cpus}.",
+            version=version,
+            nodes=hardware.nodes,
+            cpus=hardware.cpus,
+        )
     else:
-        title = f"etcd {version}. Nodes: {hardware.nodes}. CPUs of each simulated node (--cpus): {hardware.cpus}."
+        title = tr(
+            "etcd {version}. Nodes: {nodes}. CPUs of each simulated node (--cpus): {cpus}.",
+            version=version,
+            nodes=hardware.nodes,
+            cpus=hardware.cpus,
+        )
     _print_rows(title, with_predictions(rows, hardware), form)
 
 
@@ -106,11 +122,13 @@ def _refuse_unused(what: str, options: dict[str, Any]) -> None:
             continue
         flag = repr(value) if name == "name" else f"--{name.replace('_', '-')}"
         if name not in _OPTIONS[what]:
-            raise click.UsageError(f"`bench {what}` doesn't use {flag}. Leave it out, or choose another benchmark")
+            raise click.UsageError(
+                tr("`bench {what}` doesn't use {flag}. Leave it out, or choose another benchmark", what=what, flag=flag)
+            )
         if name in _OWN and options["endpoints"] is not None:
-            raise click.UsageError(f"{flag} doesn't work with --endpoints. Leave one of them out")
+            raise click.UsageError(tr("{flag} doesn't work with --endpoints. Leave one of them out", flag=flag))
         if name in _GIVEN and options["endpoints"] is None:
-            raise click.UsageError(f"{flag} needs --endpoints")
+            raise click.UsageError(tr("{flag} needs --endpoints", flag=flag))
 
 
 def _loads(what: str, options: dict[str, Any]) -> list[Load]:
@@ -147,16 +165,21 @@ def _given_cluster(loads: Sequence[Load], options: dict[str, Any]) -> Iterator[t
     nodes = generator.count_nodes()
     puts = sum(load.total if load.kind == PUT else not load.key for load in loads)
     size_mb = puts * (len(generator.prefix) + loads[0].key_size + loads[0].val_size) / 1e6
-    say(f"The benchmark slows down all other clients of {options['endpoints']}.", err=True)
+    say(tr("The benchmark slows down all other clients of {endpoints}.", endpoints=options["endpoints"]), err=True)
     if puts:
         say(
-            f"It writes up to {puts:,} keys ({size_mb:,.1f} MB). Each key begins with `{generator.prefix}`.",
-            "At the end, raftlab deletes only these keys. They use space until you compact and defragment etcd.",
+            tr(
+                "It writes up to {puts:,} keys ({size_mb:,.1f} MB). Each key begins with `{prefix}`.",
+                puts=puts,
+                size_mb=size_mb,
+                prefix=generator.prefix,
+            ),
+            tr("At the end, raftlab deletes only these keys. They use space until you compact and defragment etcd."),
             err=True,
         )
     else:
-        say("It writes nothing.", err=True)
-    if not (options["yes"] or click.confirm("Start the benchmark?", err=True)):
+        say(tr("It writes nothing."), err=True)
+    if not (options["yes"] or click.confirm(tr("Start the benchmark?"), err=True)):
         raise click.Abort
     try:
         yield generator, Hardware(nodes, options["cpus"], shared=False)
@@ -169,10 +192,12 @@ def _plots(name: str, seconds: float, etcd: Path | None, form: str) -> None:
     from raftlab.lab.bench.runs import PLOTS, measure_plot
 
     if name and name not in PLOTS:
-        raise click.UsageError(f"There is no plot {name!r}. The plots are {', '.join(PLOTS)}")
+        raise click.UsageError(
+            tr("There is no plot {name!r}. The plots are {names}", name=name, names=", ".join(PLOTS))
+        )
     plots: dict[str, list[tuple[int, Row]]] = {it: [] for it in ([name] if name else PLOTS)}
     for plot, points in plots.items():
-        with progress_bar("Measuring") as show:
+        with progress_bar(tr("Measuring")) as show:
             for point in measure_plot(plot, PLOTS[plot], seconds, etcd):
                 points.append(point)
                 show(len(points) / len(PLOTS[plot]))

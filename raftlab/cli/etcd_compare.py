@@ -3,27 +3,39 @@
 from __future__ import annotations
 
 from pathlib import Path
-from textwrap import wrap
 from typing import TYPE_CHECKING
 
 import click
 
+from raftlab.cli.help import examples
 from raftlab.cli.options import format_option
 from raftlab.cli.output import print_json, say
+from raftlab.core.widths import padded, wrap
+from raftlab.language import tr, tr_as
 
 if TYPE_CHECKING:
     from raftlab.lab.compare.cases import Comparison
     from raftlab.lab.compare.side import Outcome
 
 etcd_option = click.option(
-    "--etcd", type=click.Path(exists=True, dir_okay=False, path_type=Path), help="The etcd program to start."
+    "--etcd", type=click.Path(exists=True, dir_okay=False, path_type=Path), help=tr("The etcd program to start.")
 )
-_INTRODUCTION = """A, B, C and D are nodes, and a, b and c are keys. A is the first leader.
-`2:A` means that A leads term 2. etcd begins in term 1, the simulation in term 0.
-`unknown` means that the client doesn't know if etcd has written its key."""
+_INTRODUCTION = tr(
+    "A, B, C and D are nodes, and a, b and c are keys. A is the first leader.\n"
+    "`2:A` means that A leads term 2. etcd begins in term 1, the simulation in term 0.\n"
+    "`unknown` means that the client doesn't know if etcd has written its key."
+)
+
+_LABELS = {
+    "leaders": tr("leaders"),
+    "answers": tr_as("table", "answers"),
+    "keys": tr_as("etcd", "keys"),
+    "voters": tr("voters"),
+    "snapshots": tr("snapshots"),
+}
 
 
-@click.command("compare", epilog="\b\nExample:\n  raftlab etcd compare leader-crash lost-majority")
+@click.command("compare", epilog=examples("raftlab etcd compare leader-crash lost-majority"))
 @click.argument("names", nargs=-1, metavar="[CASE]...")
 @etcd_option
 @format_option
@@ -39,32 +51,39 @@ def command(names: tuple[str, ...], etcd: Path | None, form: str) -> None:
     cases, results = read_cases(), {}
     for name in names:
         if name not in cases:
-            raise click.UsageError(f"There is no case {name!r}. The cases are {', '.join(cases)}")
+            raise click.UsageError(
+                tr("There is no case {name!r}. The cases are {cases}", name=name, cases=", ".join(cases))
+            )
     etcd = etcd or find_etcd()
     if form == "text":
-        say(*_INTRODUCTION.splitlines(), "", _row("", "simulation", "etcd"))
+        say(*_INTRODUCTION.splitlines(), "", _row("", tr("simulation"), "etcd"))
     for name in names or cases:
         results[name] = compare(cases[name], play_on_etcd(cases[name], etcd))
         if form == "text":
-            say(f"{name}: {cases[name].title}", *_lines(results[name]), "")
+            say(f"{name}: {tr(cases[name].title)}", *_lines(results[name]), "")
     different = [name for name, it in results.items() if it.different]
     if form == "json":
         print_json({"ok": not different, "cases": results})
     elif different:
-        say(f"These cases differ: {', '.join(different)}.", "A busy machine can cause extra elections. Try them again.")
+        say(
+            tr("These cases differ: {different}.", different=", ".join(different)),
+            tr("A busy machine can cause extra elections. Try them again."),
+        )
     else:
-        say("raftlab found no difference without a known reason.")
+        say(tr("raftlab found no difference without a known reason."))
     click.get_current_context().exit(1 if different else 0)
 
 
 def _row(label: str, ours: str, theirs: str, mark: str = "") -> str:
-    return f"  {label:<11} {ours:<28} {theirs:<28} {mark}".rstrip()
+    return f"  {padded(label, 11)} {padded(ours, 28)} {padded(theirs, 28)} {mark}".rstrip()
 
 
 def _lines(result: Comparison) -> list[str]:
     ours, theirs = _cells(result.simulation), _cells(result.etcd)
     rows = [
-        _row(it, ours[it], theirs[it], "DIFFERS" * (it in result.different)) for it in ours if ours[it] or theirs[it]
+        _row(_LABELS[it], ours[it], theirs[it], tr("DIFFERS") * (it in result.different))
+        for it in ours
+        if ours[it] or theirs[it]
     ]
     return rows + [f"  {line}" for reason in result.explained for line in wrap(reason, 77)]
 

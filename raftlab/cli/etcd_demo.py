@@ -3,17 +3,19 @@
 from __future__ import annotations
 
 from pathlib import Path
-from textwrap import wrap
 
 import click
 
 from raftlab.cli.etcd_compare import etcd_option
+from raftlab.cli.help import examples
 from raftlab.cli.options import format_option
 from raftlab.cli.output import print_json, say
+from raftlab.core.widths import wrap
+from raftlab.language import tr
 from raftlab.view.markdown import blocks
 
 
-@click.command("demo", epilog="\b\nExample:\n  raftlab etcd demo discovery lock")
+@click.command("demo", epilog=examples("raftlab etcd demo discovery lock"))
 @click.argument("names", nargs=-1, metavar="[NAME]...")
 @etcd_option
 @format_option
@@ -26,11 +28,13 @@ def command(names: tuple[str, ...], etcd: Path | None, form: str) -> None:
 
     for name in names:
         if name not in DEMOS:
-            raise click.UsageError(f"There is no demonstration {name!r}. Choose from {', '.join(DEMOS)}")
+            raise click.UsageError(
+                tr("There is no demonstration {name!r}. Choose from {names}", name=name, names=", ".join(DEMOS))
+            )
     if not names and form == "json":
         print_json({name: demo.title for name, demo in DEMOS.items()})
     elif not names:
-        say(*(f"{name:<15}{demo.title}" for name, demo in DEMOS.items()), "", "Run one: raftlab etcd demo NAME")
+        say(*(f"{name:<15}{demo.title}" for name, demo in DEMOS.items()), "", tr("Run one: raftlab etcd demo NAME"))
     for name in names:
         demo = DEMOS[name]
         with demo.cluster(etcd) as cluster:

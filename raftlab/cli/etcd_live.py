@@ -11,9 +11,11 @@ from typing import TYPE_CHECKING
 
 import click
 
+from raftlab.cli.help import examples
 from raftlab.cli.options import Number, format_option, trace_option
 from raftlab.cli.output import json_time, print_json, say, shown_time
 from raftlab.files import STANDARD_OUTPUT, refuse_input
+from raftlab.language import tr
 
 if TYPE_CHECKING:
     from raftlab.core.events import Event
@@ -22,15 +24,15 @@ if TYPE_CHECKING:
 
 _FILE = click.Path(exists=True, dir_okay=False)
 _seconds_option = click.option(
-    "--seconds", type=Number(0, 1_000_000), help="Print events as text, and stop after so many seconds."
+    "--seconds", type=Number(0, 1_000_000), help=tr("Print events as text, and stop after so many seconds.")
 )
 
 
-@click.command(epilog="\b\nExamples:\n  raftlab etcd up\n  raftlab etcd up --nodes 5 --window -- --pre-vote=false")
+@click.command(epilog=examples("raftlab etcd up", "raftlab etcd up --nodes 5 --window -- --pre-vote=false"))
 @click.argument("flags", nargs=-1, metavar="[-- ETCD_FLAG...]")
-@click.option("--nodes", type=Number(1, 7), default=3, show_default=True, help="How many nodes start.")
-@click.option("--window", is_flag=True, help="Show the cluster in the large window of `raftlab show`.")
-@click.option("--etcd", type=_FILE, help="The etcd program to start.")
+@click.option("--nodes", type=Number(1, 7), default=3, show_default=True, help=tr("How many nodes start."))
+@click.option("--window", is_flag=True, help=tr("Show the cluster in the large window of `raftlab show`."))
+@click.option("--etcd", type=_FILE, help=tr("The etcd program to start."))
 @_seconds_option
 @trace_option()
 @format_option
@@ -51,9 +53,11 @@ def up(
     from raftlab.lab.live import LiveEtcd
 
     if flags and not flags[0].startswith("-"):
-        raise click.UsageError(f"{flags[0]!r} is not a flag of etcd. For the size of the cluster, use --nodes")
+        raise click.UsageError(
+            tr("{flags!r} is not a flag of etcd. For the size of the cluster, use --nodes", flags=flags[0])
+        )
     live = LiveEtcd(nodes, etcd=Path(etcd) if etcd else None, flags=flags)
-    has_screen = not window and _has_screen("raftlab etcd up", seconds, form)
+    has_screen = not window and _has_screen(seconds, form)
     if window:
         from raftlab.window.window import check_display
 
@@ -71,12 +75,12 @@ def up(
         printed += len(events)
         return events
 
-    say(f"raftlab starts {live.cluster.etcd} and waits for a leader.", err=True)
+    say(tr("raftlab starts {etcd} and waits for a leader.", etcd=live.cluster.etcd), err=True)
     with live, _recording(trace, timeline) as save:
         urls = ",".join(node.endpoint.url for node in live.cluster.nodes.values())
-        say(f"In another terminal, try: etcdctl --endpoints={urls} put x 1", err=True)
+        say(tr("In another terminal, try: etcdctl --endpoints={urls} put x 1", urls=urls), err=True)
         if window:
-            say("In the window, press `?` to see the keys.", err=True)
+            say(tr("In the window, press `?` to see the keys."), err=True)
             _show_window(live)
         elif has_screen:
             from raftlab.tui.starting import watch_etcd
@@ -86,12 +90,12 @@ def up(
             _print_events(news, seconds, form)
 
 
-@click.command(epilog="\b\nExample:\n  raftlab etcd attach --endpoints 10.0.0.1:2379,10.0.0.2:2379,10.0.0.3:2379")
+@click.command(epilog=examples("raftlab etcd attach --endpoints 10.0.0.1:2379,10.0.0.2:2379,10.0.0.3:2379"))
 @click.argument("files", nargs=-1, type=click.Path(exists=True), metavar="[LOG | DATA_FOLDER]...")
-@click.option("--endpoints", required=True, metavar="URL,...", help="The client address of each node.")
-@click.option("--cacert", type=_FILE, help="The certificate of the authority that signed the nodes' certificates.")
-@click.option("--cert", type=_FILE, help="Your client certificate.")
-@click.option("--key", type=_FILE, help="The key of your client certificate.")
+@click.option("--endpoints", required=True, metavar="URL,...", help=tr("The client address of each node."))
+@click.option("--cacert", type=_FILE, help=tr("The certificate of the authority that signed the nodes' certificates."))
+@click.option("--cert", type=_FILE, help=tr("Your client certificate."))
+@click.option("--key", type=_FILE, help=tr("The key of your client certificate."))
 @_seconds_option
 @trace_option()
 @format_option
@@ -114,7 +118,7 @@ def attach(
     from raftlab.session.following import Following
     from raftlab.session.opening import open_traces
 
-    has_screen = _has_screen("raftlab etcd attach", seconds, form)
+    has_screen = _has_screen(seconds, form)
     refuse_input(trace, files)
     trace = _writable(trace, "etcd-attach.trace.gz")
     with Attached(read_endpoints(endpoints, cacert, cert, key)) as attached:
@@ -141,18 +145,18 @@ def attach(
 
 
 _WITHOUT = {
-    "etcd-wire": "raftlab can't see the network between the nodes.",
-    "etcd-log": "Without log files, raftlab can miss a short term, and can't see why an election began.",
-    "etcd-wal": "Without data folders, raftlab can't see the entries.",
+    "etcd-wire": tr("raftlab can't see the network between the nodes."),
+    "etcd-log": tr("Without log files, raftlab can miss a short term, and can't see why an election began."),
+    "etcd-wal": tr("Without data folders, raftlab can't see the entries."),
 }
 
 
-def _has_screen(command: str, seconds: int | None, form: str) -> bool:
+def _has_screen(seconds: int | None, form: str) -> bool:
     from raftlab.tui.terminal import has_terminal, require_size
 
     if seconds is not None or form == "json" or not has_terminal():
         return False
-    require_size(command)
+    require_size(click.get_current_context().command_path)
     return True
 
 
@@ -162,7 +166,7 @@ def _show_window(live: LiveEtcd) -> None:
     from raftlab.session.real_player import RealPlayer
     from raftlab.window.window import Window
 
-    Window(Presenter([Part("etcd", "Real etcd", lambda: RealPlayer(live))]), DARK, (1920, 1080)).run()
+    Window(Presenter([Part("etcd", tr("Real etcd"), lambda: RealPlayer(live))]), DARK, (1920, 1080)).run()
 
 
 def _print_events(news: Callable[[], list[Event]], seconds: int | None, form: str) -> None:
@@ -192,7 +196,7 @@ def _writable(trace: str | None, default: str) -> str:
         state_directory().mkdir(parents=True, exist_ok=True)
         trace = str(state_directory() / default)
     elif trace in STANDARD_OUTPUT:
-        raise click.UsageError("This command needs standard output itself. Give -o the name of a file")
+        raise click.UsageError(tr("This command needs standard output itself. Give -o the name of a file"))
     with suppress(click.Abort), TraceWriter(trace, Timeline().header):
         raise click.Abort  # After an error, the writer keeps the old file.
     return trace
@@ -213,4 +217,4 @@ def _recording(trace: str, final_timeline: Callable[[], Timeline]) -> Iterator[C
         yield save
     finally:
         save()
-        say(f"To see this run again: raftlab debug {shlex.quote(trace)}", err=True)
+        say(tr("To see this run again: raftlab debug {trace}", trace=shlex.quote(trace)), err=True)

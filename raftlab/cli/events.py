@@ -9,10 +9,12 @@ from typing import Any
 
 import click
 
+from raftlab.cli.help import examples
 from raftlab.cli.options import Number, format_option, from_option, to_option, traces_argument
 from raftlab.cli.output import json_time, open_to_read, print_json, say, shown_time
 from raftlab.core.errors import RaftlabError
 from raftlab.core.events import Event
+from raftlab.language import sentences, tr, tr_as
 from raftlab.session.time_of_day import known_events, parse_position, parse_time
 from raftlab.trace import Timeline
 from raftlab.trace.search import KeyMatcher, Matcher, TextMatcher, sweep
@@ -27,28 +29,38 @@ class _WithKinds(click.Command):
         groups: dict[str, list[str]] = {}
         for kind in Event.__subclasses__():
             groups.setdefault(kind.__module__.rpartition(".")[2], []).append(kind.__name__)
-        with formatter.section("Kinds"):
+        with formatter.section(tr("Kinds")):
             formatter.write_dl([(group, ", ".join(names)) for group, names in sorted(groups.items())])
         super().format_epilog(ctx, formatter)
 
 
-@click.command(cls=_WithKinds, epilog="\b\nExample:\n  raftlab events crash.trace --kind BecameLeader")
+@click.command(cls=_WithKinds, epilog=examples("raftlab events crash.trace --kind BecameLeader"))
 @traces_argument
 @click.option(
-    "--kind", "kinds", multiple=True, metavar="K", help="Print only events of this kind. You can repeat this option."
+    "--kind",
+    "kinds",
+    multiple=True,
+    metavar="K",
+    help=tr("Print only events of this kind. You can repeat this option."),
 )
 @click.option(
-    "--node", "nodes", multiple=True, metavar="N", help="Print only events of this node. You can repeat this option."
+    "--node",
+    "nodes",
+    multiple=True,
+    metavar="N",
+    help=tr("Print only events of this node. You can repeat this option."),
 )
-@click.option("--term", type=Number(), metavar="T", help="Print only events that belong to this term.")
-@click.option("--grep", metavar="TEXT", help="Print only events whose sentence has this text, in upper or lower case.")
+@click.option("--term", type=Number(), metavar="T", help=tr("Print only events that belong to this term."))
+@click.option(
+    "--grep", metavar="TEXT", help=tr("Print only events whose sentence has this text, in upper or lower case.")
+)
 @from_option
 @to_option
 @click.option(
     "--import-kind",
     "import_kind",
     metavar="KIND",
-    help="The log format, or a YAML file with patterns. In other commands, this is --kind.",
+    help=tr("The log format, or a YAML file with patterns. In other commands, this is --kind."),
 )
 @format_option
 def command(
@@ -77,7 +89,7 @@ def command(
             else:
                 say(line(timeline, position))
     if nothing:
-        say("no event matches" if len(timeline) else "the trace has no events", err=True)
+        say(tr("no event matches") if len(timeline) else tr("the trace has no events"), err=True)
 
 
 def _check_node(node: str, timeline: Timeline) -> None:
@@ -86,9 +98,13 @@ def _check_node(node: str, timeline: Timeline) -> None:
     if node in known or timeline.postings(f"node:{node}"):
         return
     close = get_close_matches(node, known, 1, 0.5)
-    hint = f". Did you mean {close[0]}?" if close and len(known) > 4 else ""
-    there = f"The nodes are {', '.join(known)}" if known else "The trace names no nodes"
-    raise RaftlabError(f"there is no node {node!r} in this trace. {there}{hint}")
+    if not known:
+        text = tr("there is no node {node!r} in this trace. The trace names no nodes")
+    elif close and len(known) > 4:
+        text = tr("there is no node {node!r} in this trace. The nodes are {nodes}. Did you mean {close}?")
+    else:
+        text = tr("there is no node {node!r} in this trace. The nodes are {nodes}")
+    raise RaftlabError(text.format(node=node, nodes=", ".join(known), close="".join(close)))
 
 
 def asked_range(timeline: Timeline, first: str | None, last: str | None) -> range:
@@ -101,7 +117,7 @@ def asked_range(timeline: Timeline, first: str | None, last: str | None) -> rang
     stop = len(timeline) if last is None else parse_position(last, timeline) + 1
     asked = range(max(0, start), min(stop, len(timeline)))
     if not asked:
-        raise RaftlabError(f"there is no event in this range. {known_events(timeline)}")
+        raise RaftlabError(sentences(tr("there is no event in this range."), known_events(timeline)))
     return asked
 
 
@@ -163,6 +179,12 @@ def _kind(name: str) -> str:
         from difflib import get_close_matches
 
         close = [kinds[it] for it in get_close_matches(re.sub(r"[-_ ]", "", name).lower(), kinds, 3)]
-        hint = f"Did you mean {' or '.join(close)}? " if close else ""
-        raise RaftlabError(f"there is no kind of event {name!r}. {hint}`raftlab events --help` lists all kinds")
+        hint = tr("Did you mean {names}?", names=tr_as("list", " or ").join(close)) if close else ""
+        raise RaftlabError(
+            sentences(
+                tr("there is no kind of event {name!r}.", name=name),
+                hint,
+                tr("`raftlab events --help` lists all kinds"),
+            )
+        )
     return found

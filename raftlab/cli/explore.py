@@ -8,44 +8,53 @@ from typing import TYPE_CHECKING
 import click
 
 from raftlab.cli.explore_work import Means, memory_limit, work
+from raftlab.cli.help import examples
 from raftlab.cli.options import Number, dask_option, format_option, off_option, trace_option
 from raftlab.cli.output import beside_trace, print_json, say
+from raftlab.language import sentences, tr
 
 if TYPE_CHECKING:
     from raftlab.explore import AllRuns, Result
 
 
 @click.command(
-    epilog="\b\nExamples:\n  raftlab explore --off commit-old-term-by-counting -o figure-8.trace\n"
-    "  raftlab explore --limit terms=2 --limit step=message\n  raftlab explore --reach 'len(leaders) == 2'"
+    epilog=examples(
+        "raftlab explore --off commit-old-term-by-counting -o figure-8.trace",
+        "raftlab explore --limit terms=2 --limit step=message",
+        "raftlab explore --reach 'len(leaders) == 2'",
+    )
 )
 @off_option
-@click.option("--property", "guarantee", metavar="P", help="Check only this guarantee, such as log-matching.")
-@click.option("--reach", metavar="PREDICATE", help="Find a run in which this condition becomes true.")
+@click.option("--property", "guarantee", metavar="P", help=tr("Check only this guarantee, such as log-matching."))
+@click.option("--reach", metavar="PREDICATE", help=tr("Find a run in which this condition becomes true."))
 @click.option(
     "--limit",
     "settings",
     multiple=True,
     metavar="KEY=VALUE",
-    help="Change a limit, such as nodes=4, terms=3, commands=2, restarts=1 or step=message.",
+    help=tr("Change a limit, such as nodes=4, terms=3, commands=2, restarts=1 or step=message."),
 )
-@click.option("--max-seconds", type=Number(1), help="Stop after this time, with a partial answer.")
+@click.option("--max-seconds", type=Number(1), help=tr("Stop after this time, with a partial answer."))
 @click.option(
     "--max-memory",
     metavar="SIZE",
     callback=memory_limit,
-    help="Stop near this much memory, such as 500M or 4G, with a partial answer. The default is half of all memory.",
+    help=tr(
+        "Stop near this much memory, such as 500M or 4G, with a partial answer. The default is half of all memory."
+    ),
 )
-@click.option("--checkpoint", metavar="FILE", help="Save a stopped search here. If the file exists, continue from it.")
-@click.option("--jobs", type=Number(1, 64), default=1, show_default=True, help="The number of processes.")
+@click.option(
+    "--checkpoint", metavar="FILE", help=tr("Save a stopped search here. If the file exists, continue from it.")
+)
+@click.option("--jobs", type=Number(1, 64), default=1, show_default=True, help=tr("The number of processes."))
 @dask_option
 @click.option(
     "--model",
     type=click.Choice(["engine", "tla", "tla-symmetry"]),
     default="engine",
-    help="Search raftlab's own rules (the default), or the specification by Raft's authors.",
+    help=tr("Search raftlab's own rules (the default), or the specification by Raft's authors."),
 )
-@click.option("--graph", metavar="FILE.svg", help="Draw the states of a small search, with the found run.")
+@click.option("--graph", metavar="FILE.svg", help=tr("Draw the states of a small search, with the found run."))
 @trace_option()
 @format_option
 def command(
@@ -78,9 +87,9 @@ def command(
     question = Question(off, limits, guarantee, reach, model)
     exploration = question.exploration()
     if graph is not None and not graph.endswith(".svg"):
-        raise click.UsageError("--graph writes an SVG picture. Use a name that ends in .svg")
+        raise click.UsageError(tr("--graph writes an SVG picture. Use a name that ends in .svg"))
     if graph is not None and not isinstance(exploration, AllRuns):
-        raise click.UsageError("raftlab can't draw random runs or the specification. Leave out --graph")
+        raise click.UsageError(tr("raftlab can't draw random runs or the specification. Leave out --graph"))
     work(exploration, question, Means(max_seconds, max_memory, checkpoint, jobs, dask))
     result = exploration.result()
     if trace and result.timeline is not None:
@@ -100,7 +109,13 @@ def _draw(runs: AllRuns, path: str) -> None:
     from raftlab.files import whole_file
 
     if runs.search.distinct > MOST_STATES:
-        say(f"raftlab wrote no graph: it draws at most {MOST_STATES} states. Use smaller limits.", err=True)
+        say(
+            tr(
+                "raftlab wrote no graph: it draws at most {most_states} states. Use smaller limits.",
+                most_states=MOST_STATES,
+            ),
+            err=True,
+        )
         return
     with whole_file(path) as file:
         file.write(picture(runs).encode())
@@ -129,10 +144,12 @@ def _print_text(result: Result, trace: str | None) -> None:
     if result.timeline is not None:
         from raftlab.scene.story import tell
 
-        beats = [(beat.sentence.rstrip("."), beat.reason) for beat in tell(result.timeline).beats]
-        say("", *(f"  {sentence}. {reason}".rstrip() for sentence, reason in beats), "")
+        beats = [
+            (tr("{sentence}.", sentence=it.sentence.rstrip(".。")), it.reason) for it in tell(result.timeline).beats
+        ]
+        say("", *(f"  {sentences(*beat)}" for beat in beats), "")
     say(*result.sentences[1:], result.progress.words())
     if trace:
-        say(f"To watch the run: raftlab show {trace}")
+        say(tr("To watch the run: raftlab show {trace}", trace=trace))
     elif result.found:
-        say("To save the run as a trace, add `-o found.trace`.")
+        say(tr("To save the run as a trace, add `-o found.trace`."))

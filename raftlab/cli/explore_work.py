@@ -14,6 +14,7 @@ from typing import TYPE_CHECKING, Final, NamedTuple
 import click
 
 from raftlab.cli.output import say
+from raftlab.language import tr
 
 if TYPE_CHECKING:
     from raftlab.explore import Exploration, Progress
@@ -40,7 +41,7 @@ def memory_limit(context: click.Context, option: click.Parameter, text: str | No
         return os.sysconf("SC_PHYS_PAGES") * os.sysconf("SC_PAGE_SIZE") // 2
     size = re.fullmatch(r"(\d{1,9}(?:\.\d+)?) ?([MG])I?B?", text.upper())
     if size is None:
-        raise click.UsageError(f"--max-memory must be a size such as 500M or 4G, not {text!r}")
+        raise click.UsageError(tr("--max-memory must be a size such as 500M or 4G, not {text!r}", text=text))
     return int(float(size[1]) * (1 << 20 if size[2] == "M" else 1 << 30))
 
 
@@ -55,7 +56,7 @@ def work(exploration: Exploration, question: Question, means: Means) -> None:
     path = None if means.checkpoint is None else os.path.abspath(means.checkpoint)
     if not isinstance(exploration, AllRuns | ReferenceRuns):
         if path or means.dask or means.jobs > 1:
-            say("This variant needs random runs. They don't use --jobs, --dask or --checkpoint.", err=True)
+            say(tr("This variant needs random runs. They don't use --jobs, --dask or --checkpoint."), err=True)
         _advance(exploration, None, means)
         return
     with (
@@ -70,7 +71,13 @@ def work(exploration: Exploration, question: Question, means: Means) -> None:
         _advance(exploration, search, means)
         if path and not search.done:
             checkpoint.save(search, question, path)
-            say(f"raftlab saved the search in {means.checkpoint}. To continue, run the command again.", err=True)
+            say(
+                tr(
+                    "raftlab saved the search in {checkpoint}. To continue, run the command again.",
+                    checkpoint=means.checkpoint,
+                ),
+                err=True,
+            )
 
 
 def _advance(exploration: Exploration, search: SharedSearch | None, means: Means) -> None:
@@ -97,7 +104,12 @@ def _advance(exploration: Exploration, search: SharedSearch | None, means: Means
         if shown != begin:
             click.echo("\r\x1b[K", nl=False, err=True)
     if count < 1:
-        say(f"The search stopped at the memory limit of {means.max_bytes >> 20:,} MB. Raise --max-memory.", err=True)
+        say(
+            tr(
+                "The search stopped at the memory limit of {size:,} MB. Raise --max-memory.", size=means.max_bytes >> 20
+            ),
+            err=True,
+        )
 
 
 def progress_line(progress: Progress, known: int, seconds: float) -> str:
@@ -105,5 +117,9 @@ def progress_line(progress: Progress, known: int, seconds: float) -> str:
     if progress.estimate is None or not known < progress.distinct < progress.estimate:
         return progress.words()
     left_s = seconds * (progress.estimate - progress.distinct) / (progress.distinct - known)
-    left = f"Perhaps {left_s:.0f} s left" if left_s < 100 else f"Perhaps {left_s / 60:,.0f} min left"
+    left = (
+        tr("Perhaps {left_s:.0f} s left", left_s=left_s)
+        if left_s < 100
+        else tr("Perhaps {minutes:,.0f} min left", minutes=left_s / 60)
+    )
     return f"{progress.words()} · {left}"

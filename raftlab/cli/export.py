@@ -11,6 +11,7 @@ from typing import Final
 import click
 
 from raftlab.cli import events, state
+from raftlab.cli.help import examples
 from raftlab.cli.options import from_option, kind_option, named, to_option
 from raftlab.cli.output import say, shown_time, warn_of_source
 from raftlab.core.errors import RaftlabError
@@ -20,21 +21,22 @@ from raftlab.exports.mermaid import mermaid
 from raftlab.exports.shiviz import shiviz
 from raftlab.exports.svg import space_time_svg
 from raftlab.files import refuse_input, whole_file
+from raftlab.language import shown, tr
 from raftlab.session import Opened, open_scenario, open_traces
 from raftlab.session.opening import scenario_names
 from raftlab.view.modified import modified_label, variants_of
 
 FORMS: Final = {
-    ".mmd": "a Mermaid sequence diagram",
-    ".svg": "a space-time picture",
-    ".shiviz": "a log for ShiViz",
-    ".json": "states and events",
-    ".html": "a page with the story, for any browser",
+    ".mmd": tr("a Mermaid sequence diagram"),
+    ".svg": tr("a space-time picture"),
+    ".shiviz": tr("a log for ShiViz"),
+    ".json": tr("states and events"),
+    ".html": tr("a page with the story, for any browser"),
 }
 
 
 @click.command(
-    epilog="\b\nExamples:\n  raftlab export figure-8 -o story.html\n  raftlab export n1.log n2.log n3.log -o story.html"
+    epilog=examples("raftlab export figure-8 -o story.html", "raftlab export n1.log n2.log n3.log -o story.html")
 )
 @click.argument("traces", nargs=-1, callback=named, metavar="TRACE | LOG... | SCENARIO")
 @click.option(
@@ -43,7 +45,7 @@ FORMS: Final = {
     "output",
     required=True,
     metavar="FILE",
-    help="Write to this file, such as story.html.",
+    help=tr("Write to this file, such as story.html."),
 )
 @from_option
 @to_option
@@ -62,16 +64,24 @@ def command(traces: tuple[str, ...], output: str, first: str | None, last: str |
     ending = path.suffix.lower()
     if ending not in FORMS:
         there = ", ".join(f"{it} ({words})" for it, words in FORMS.items())
-        what = f"{ending} is unknown" if ending else "this file has none"
-        raise RaftlabError(
-            f"{output}: raftlab chooses the format by the file's ending, and {what}. The endings are {there}"
-        )
+        if ending:
+            text = tr(
+                "{file}: raftlab chooses the format by the file's ending, and {ending} is unknown. The endings are {endings}"
+            )
+        else:
+            text = tr(
+                "{file}: raftlab chooses the format by the file's ending, and this file has none. The endings are {endings}"
+            )
+        raise RaftlabError(text.format(file=output, ending=ending, endings=there))
     refuse_input(path, (*traces, kind))
     if ending == ".json" and path.is_file():  # `-o *.json` names a log first
         with path.open("rb") as old:
             if not re.match(rb'\Z|\{"source":"[^"]*","unit":', old.read(500)):
                 raise RaftlabError(
-                    f"{path}: this file isn't an export, so raftlab doesn't replace it. Choose another name"
+                    tr(
+                        "{path}: this file isn't an export, so raftlab doesn't replace it. Choose another name",
+                        path=path,
+                    )
                 )
     opened, scenario = _open(traces, kind)
     timeline = opened.timeline
@@ -81,7 +91,7 @@ def command(traces: tuple[str, ...], output: str, first: str | None, last: str |
         whole_scenario = scenario if (first, last) == (None, None) else None
         for piece in _pieces(ending, opened, asked, whole_scenario):
             file.write(piece.encode())
-    say(f"events {asked.start} to {asked.stop - 1} written to {output}")
+    say(tr("events {start} to {stop} written to {output}", start=asked.start, stop=asked.stop - 1, output=output))
 
 
 def _open(names: tuple[str, ...], kind: str | None) -> tuple[Opened, Scenario | None]:
@@ -126,8 +136,8 @@ def _page(opened: Opened, asked: range, scenario: Scenario | None) -> str:
         show = Show(timeline, start=asked.start, stop=asked.stop)
     else:
         show = Show(timeline, scenario.topic, scenario.teaches, scenario.beats)
-    notes = [modified_label(variants_of(timeline)), *(it.text for it in opened.broken_until(asked.stop - 1)[:3])]
-    notes += [f"Note: {timeline.cut_short}."] if timeline.cut_short else []
+    notes = [modified_label(variants_of(timeline)), *(shown(it.text) for it in opened.broken_until(asked.stop - 1)[:3])]
+    notes += [tr("Note: {text}.", text=shown(timeline.cut_short))] if timeline.cut_short else []
     title = (
         (scenario and scenario.title)
         or timeline.header.scenario

@@ -8,6 +8,7 @@ from typing import Any
 from raftlab.core.events import Event
 from raftlab.core.linearizability import History, Outcome, Verdict, check
 from raftlab.core.scenario import Scenario
+from raftlab.language import shown, tr
 from raftlab.sim.campaign import LINEARIZABILITY
 from raftlab.sim.liveness import LIVENESS, LateWrites, costs_life
 from raftlab.view.history_words import histories_line
@@ -47,12 +48,12 @@ class FinalChecks:
         """Return the other results as lines of text."""
         said = [histories_line(self._verdicts, self._history.left_out())]
         if self._writes is not None and self._writes.lives:
-            said.append(f"{LIVENESS}: {self._writes.words()}")
+            said.append(f"{shown(LIVENESS)}: {self._writes.words()}")
         return [*said, *self.doubts()]
 
     def doubts(self) -> list[str]:
         """Return a line for each check that has no result."""
-        return [f"unknown: {it.words}" for it in self._verdicts if it.outcome is Outcome.UNKNOWN]
+        return [tr("unknown: {words}", words=it.words) for it in self._verdicts if it.outcome is Outcome.UNKNOWN]
 
     @cached_property
     def _verdicts(self) -> tuple[Verdict, ...]:

@@ -7,17 +7,19 @@ import sys
 import click
 from msgspec.structs import replace
 
+from raftlab.cli.help import examples
 from raftlab.cli.options import format_option, kind_option, named, trace_option
 from raftlab.cli.output import beside_trace, print_json, progress_bar, say
 from raftlab.cli.summary import Summary, print_summary
 from raftlab.exports.json_ import broken_documents
 from raftlab.files import refuse_input
+from raftlab.language import shown, tr
 from raftlab.session import open_traces
 from raftlab.trace.writer import TraceWriter
 from raftlab.view.clock_words import clock_sentences
 
 
-@click.command(name="import", epilog="\b\nExample:\n  raftlab import n1.log n2.log n3.log -o cluster.trace")
+@click.command(name="import", epilog=examples("raftlab import n1.log n2.log n3.log -o cluster.trace"))
 @click.argument("files", nargs=-1, callback=named, metavar="FILES...")
 @trace_option(required=True)
 @kind_option
@@ -25,11 +27,11 @@ from raftlab.view.clock_words import clock_sentences
 def command(files: tuple[str, ...], trace: str, kind: str | None, form: str) -> None:
     """Turn the logs of one cluster into a trace."""
     refuse_input(trace, (*files, kind))
-    with progress_bar("reading") as progress:
+    with progress_bar(tr("reading")) as progress:
         opened = open_traces(files, kind, progress)
     timeline = opened.timeline
     if timeline.cut_short:
-        say(f"note: {timeline.cut_short}", err=True)
+        say(tr("note: {text}", text=shown(timeline.cut_short)), err=True)
     summary = Summary()
     with TraceWriter(trace, replace(timeline.header, cut_short=timeline.cut_short)) as writer:
         for position, event in enumerate(timeline):

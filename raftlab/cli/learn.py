@@ -4,12 +4,15 @@ from __future__ import annotations
 
 import click
 
+from raftlab.cli.help import examples
 from raftlab.cli.options import lessons_option
 from raftlab.cli.output import say
 from raftlab.core.errors import RaftlabError
+from raftlab.core.widths import cells, padded
+from raftlab.language import tr
 
 
-@click.command(epilog="\b\nExample:\n  raftlab learn quorum-math")
+@click.command(epilog=examples("raftlab learn quorum-math"))
 @click.argument("lesson", required=False)
 @lessons_option
 def command(lesson: str | None) -> None:
@@ -27,8 +30,11 @@ def command(lesson: str | None) -> None:
 
     if not has_terminal():
         raise RaftlabError(
-            f"`raftlab learn {found.name}` needs a terminal. `raftlab lessons` lists the lessons. "
-            "`raftlab` without a command prints a short tour as plain text"
+            tr(
+                "`raftlab learn {name}` needs a terminal. `raftlab lessons` lists the lessons. `raftlab` without "
+                "a command prints a short tour as plain text",
+                name=found.name,
+            )
         )
     from raftlab.tui.starting import learn
 
@@ -43,16 +49,22 @@ def _list() -> None:
 
     progress = Progress.open()
     if progress.notice:
-        say(f"note: {progress.notice}", err=True)
+        say(tr("note: {text}", text=progress.notice), err=True)
     lessons = [lesson for group in course() for lesson in group.lessons]
-    width = max((len(lesson.name) for lesson in lessons), default=0)
+    width = max((cells(lesson.name) for lesson in lessons), default=0)
     for group in course():
         say(group.title)
         for lesson in group.lessons:
             state = lesson.progress(progress.lesson(lesson.name))
-            say(
-                f"  {lesson.number:>2}  {lesson.name:<{width}}  {state:<12} {lesson.problem or lesson.summary}".rstrip()
-            )
+            about = lesson.problem or lesson.summary
+            say(f"  {lesson.number:>2}  {padded(lesson.name, width)}  {padded(state, 12)} {about}".rstrip())
     if lessons:
         following = next((lesson for lesson in lessons if not progress.lesson(lesson.name).done), lessons[0])
-        say("", f"The next lesson: raftlab learn {course_option()}{following.name}")
+        say(
+            "",
+            tr(
+                "The next lesson: raftlab learn {course_option}{name}",
+                course_option=course_option(),
+                name=following.name,
+            ),
+        )

@@ -6,18 +6,21 @@ from time import perf_counter
 
 import click
 
+from raftlab.cli.help import examples
 from raftlab.cli.options import format_option, lessons_option
 from raftlab.cli.output import print_json, say
 from raftlab.core.errors import LessonError
-from raftlab.language import LANGUAGE, LANGUAGES
+from raftlab.core.widths import cells, padded
+from raftlab.language import LANGUAGE, LANGUAGES, tr, tr_as
 
 
 @click.command(
-    epilog="\b\nExamples:\n  raftlab lessons\n  raftlab lessons --check quorum-math\n"
-    "  raftlab lessons --lessons my-course --new one-crash"
+    epilog=examples(
+        "raftlab lessons", "raftlab lessons --check quorum-math", "raftlab lessons --lessons my-course --new one-crash"
+    )
 )
-@click.option("--check", is_flag=True, help="Check that each solution works, and that wrong answers fail.")
-@click.option("--new", metavar="NAME", help="Create a small example lesson that you can edit.")
+@click.option("--check", is_flag=True, help=tr("Check that each solution works, and that wrong answers fail."))
+@click.option("--new", metavar="NAME", help=tr("Create a small example lesson that you can edit."))
 @lessons_option
 @click.argument("names", nargs=-1, metavar="[LESSON...]")
 @format_option
@@ -27,8 +30,14 @@ def command(check: bool, new: str | None, names: tuple[str, ...], form: str) -> 
 
     if new is not None:
         folder = new_lesson(new)
-        say(f"Your lesson is in {folder}. Change lesson.yaml and text.en.md there.")
-        say(f"To see each change at once: raftlab learn {course_option()}{new if course_option() else folder}")
+        say(tr("Your lesson is in {folder}. Change lesson.yaml and text.en.md there.", folder=folder))
+        say(
+            tr(
+                "To see each change at once: raftlab learn {course_option}{name}",
+                course_option=course_option(),
+                name=new if course_option() else folder,
+            )
+        )
         return
     chosen = names or tuple(lesson_names())
     if check:
@@ -42,7 +51,7 @@ def _list(names: tuple[str, ...], form: str) -> None:
 
     progress = Progress.open()
     if progress.notice:
-        say(f"note: {progress.notice}", err=True)
+        say(tr("note: {text}", text=progress.notice), err=True)
     rows, mistakes = [], []
     for name in names:
         try:
@@ -58,9 +67,12 @@ def _list(names: tuple[str, ...], form: str) -> None:
             [{"name": it.name, "title": words.title, "steps": len(it.steps), "done": done} for it, words, done in rows]
         )
     else:
-        width = max((len(it.name) for it, _, _ in rows), default=0)
+        width = max((cells(it.name) for it, _, _ in rows), default=0)
         for it, words, done in rows:
-            say(f"{it.name:<{width}}  {done:>2} of {len(it.steps):>2} steps  {it.minutes} min  {words.summary}")
+            size = tr(
+                "{done:>2} of {count:>2} steps  {minutes} min", done=done, count=len(it.steps), minutes=it.minutes
+            )
+            say(f"{padded(it.name, width)}  {size}  {words.summary}")
     if mistakes:
         raise LessonError("\n".join(mistakes))
 
@@ -74,7 +86,8 @@ def _check(names: tuple[str, ...], form: str) -> None:
         row = {"name": known, "ok": not problems, "problems": problems, "seconds": round(perf_counter() - began, 3)}
         found.append(row)
         if form == "text":
-            say(f"{'ok ' if not problems else 'BAD'}  {known}  ({row['seconds']} s)")
+            verdict = tr_as("check", "BAD") if problems else tr_as("check", "ok")
+            say(f"{padded(verdict, 3)}  {known}  ({row['seconds']} s)")
             for problem in problems:
                 say(f"     {problem}")
     if form == "json":

@@ -18,16 +18,26 @@ class Number(click.IntRange):
 
     def _describe_range(self) -> str:
         if self.min is None:
-            return "a whole number"
-        return f"at least {self.min}" if self.max is None else f"from {self.min} to {self.max}"
+            return tr("a whole number")
+        return (
+            tr("at least {min}", min=self.min)
+            if self.max is None
+            else tr("from {min} to {max}", min=self.min, max=self.max)
+        )
 
     def convert(self, value: Any, param: click.Parameter | None, ctx: click.Context | None) -> int:
         try:
             return super().convert(value, param, ctx)
         except click.BadParameter:
-            name = param.opts[0] if param else "the number"
+            name = param.opts[0] if param else "N"
             shown = value if str(value).isprintable() else repr(value)
-            raise click.UsageError(f"{name} must be {self._describe_range()}, not {shown}", ctx) from None
+            if self.min is None:
+                text = tr("{name} must be a whole number, not {value}")
+            elif self.max is None:
+                text = tr("{name} must be at least {min}, not {value}")
+            else:
+                text = tr("{name} must be from {min} to {max}, not {value}")
+            raise click.UsageError(text.format(name=name, value=shown, min=self.min, max=self.max), ctx) from None
 
 
 format_option = click.option(
@@ -35,17 +45,17 @@ format_option = click.option(
     "form",
     type=click.Choice(["text", "json"]),
     default="text",
-    help="The format of the output.",
+    help=tr("The format of the output."),
     show_default=True,
 )
-dask_option = click.option("--dask", metavar="ADDRESS", help="Use the workers of the Dask cluster at this address.")
+dask_option = click.option("--dask", metavar="ADDRESS", help=tr("Use the workers of the Dask cluster at this address."))
 kind_option = click.option(
     "--kind",
     "--import-kind",
     "kind",
     default=None,
     metavar="KIND",
-    help="The log format, if raftlab detects the wrong one. For other formats, give a YAML file with patterns.",
+    help=tr("The log format, if raftlab detects the wrong one. For other formats, give a YAML file with patterns."),
 )
 
 
@@ -90,25 +100,25 @@ lessons_option = click.option(
     metavar="DIR",
     callback=_use_lessons,
     expose_value=False,
-    help="Use your own folder of lessons.",
+    help=tr("Use your own folder of lessons."),
 )
 
 
 def named(context: click.Context, option: click.Parameter, files: tuple[str, ...]) -> tuple[str, ...]:
     """Return the files that the user named. Without one, say what to name."""
     if not files:
-        raise click.UsageError("Name a trace or log files, such as n1.log n2.log n3.log")
+        raise click.UsageError(tr("Name a trace or log files, such as n1.log n2.log n3.log"))
     return files
 
 
 traces_argument = click.argument("traces", nargs=-1, callback=named, metavar="TRACE | LOG...")
-from_option = click.option("--from", "first", metavar="AT", help="Begin at this event number or time.")
-to_option = click.option("--to", "last", metavar="AT", help="End at this event number or time.")
+from_option = click.option("--from", "first", metavar="AT", help=tr("Begin at this event number or time."))
+to_option = click.option("--to", "last", metavar="AT", help=tr("End at this event number or time."))
 
 
 def trace_option(*, required: bool = False) -> Callable[[Any], Any]:
     """Return the option for the trace that a command writes."""
-    words = "Write the trace to this file. If the name ends in .gz, raftlab compresses the file."
+    words = tr("Write the trace to this file. If the name ends in .gz, raftlab compresses the file.")
     return click.option("-o", "--output", "trace", required=required, metavar="TRACE", help=words)
 
 
@@ -122,6 +132,9 @@ def _known_variants(context: click.Context, option: click.Parameter, off: tuple[
 
 
 off_option = click.option(
-    "--off", multiple=True, metavar="VARIANT", callback=_known_variants,
-    help="Break a rule on purpose. `raftlab rules` lists the variants.",
-)  # fmt: skip
+    "--off",
+    multiple=True,
+    metavar="VARIANT",
+    callback=_known_variants,
+    help=tr("Break a rule on purpose. `raftlab rules` lists the variants."),
+)

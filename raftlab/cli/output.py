@@ -13,7 +13,9 @@ import msgspec
 
 from raftlab.core.screen_text import screen_text
 from raftlab.core.times import format_us
+from raftlab.core.widths import cells, padded
 from raftlab.files import STANDARD_OUTPUT
+from raftlab.language import listed, shown, tr
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator, Sequence
@@ -22,12 +24,29 @@ if TYPE_CHECKING:
     from raftlab.trace import Timeline
 
 _EPOCH = datetime(1970, 1, 1, tzinfo=UTC)
+_ROLES = {
+    "follower": tr("follower"),
+    "pre_candidate": tr("pre-candidate"),
+    "candidate": tr("candidate"),
+    "leader": tr("leader"),
+}
 
 
 def say(*lines: str, err: bool = False) -> None:
     """Print lines of text. Every text of the command line goes through here, so this is where it is cleaned."""
     for line in lines or ("",):
         click.echo(screen_text(line), err=err)
+
+
+def role_word(role: str) -> str:
+    """Return the word for a role, from its name in JSON."""
+    return _ROLES.get(role, role)
+
+
+def table(rows: Sequence[Sequence[str]]) -> list[str]:
+    """Return the lines of a table whose cells begin below each other."""
+    widths = [max(map(cells, column)) for column in zip(*rows, strict=True)]
+    return ["  ".join(map(padded, row, widths)).rstrip() for row in rows]
 
 
 def print_json(document: Any) -> None:
@@ -51,7 +70,7 @@ def shown_time(time_us: int, unit: str) -> str:
     """A time as people read it."""
     if unit == "us":
         return format_us(time_us)
-    return iso(time_us) if unit == "clock" else f"step {time_us}"
+    return iso(time_us) if unit == "clock" else tr("step {step}", step=time_us)
 
 
 def iso(time_us: int) -> str:
@@ -72,7 +91,10 @@ def open_to_read(traces: Sequence[str], kind: str | None, form: str) -> Opened:
     warn_of_source(opened.timeline, form)
     for file in opened.files:
         if file.is_copy:
-            say(f"note: {file.file} isn't read: it has {file.reasons().removeprefix('1 ')}", err=True)
+            say(
+                tr("note: {file} isn't read: it has {reason}", file=file.file, reason=listed(map(shown, file.skipped))),
+                err=True,
+            )
     return opened
 
 
@@ -82,7 +104,7 @@ def warn_of_source(timeline: Timeline, form: str) -> None:
     from raftlab.view.modified import modified_label, variants_of
 
     if timeline.cut_short:
-        say(f"note: {timeline.cut_short}", err=True)
+        say(tr("note: {text}", text=shown(timeline.cut_short)), err=True)
     label = modified_label(variants_of(timeline))
     if label:
         say(label, err=form == "json")
@@ -92,12 +114,12 @@ def warn_of_source(timeline: Timeline, form: str) -> None:
 def progress_bar(what: str) -> Iterator[Callable[[float], None]]:
     """Show progress on standard error if the work takes long. The function takes the part that is done (0 to 1)."""
     begin = time.monotonic()
-    shown = False
+    is_drawn = False
 
     def show(part: float) -> None:
-        nonlocal shown
+        nonlocal is_drawn
         if sys.stderr.isatty() and time.monotonic() - begin > 0.5:
-            shown = True
+            is_drawn = True
             filled = round(part * 30)
             sys.stderr.write(f"\r{what} [{'█' * filled}{'·' * (30 - filled)}] {part:4.0%}")
             sys.stderr.flush()
@@ -105,6 +127,6 @@ def progress_bar(what: str) -> Iterator[Callable[[float], None]]:
     try:
         yield show
     finally:
-        if shown:
+        if is_drawn:
             sys.stderr.write("\r\x1b[K")
             sys.stderr.flush()

@@ -6,34 +6,37 @@ from pathlib import Path
 
 import click
 
+from raftlab.cli.help import examples
 from raftlab.cli.options import lessons_option
 from raftlab.cli.output import say
 from raftlab.core.errors import RaftlabError
 from raftlab.files import STANDARD_OUTPUT
+from raftlab.language import tr
 from raftlab.tutor import Progress, open_lesson
 from raftlab.tutor.course import course
 from raftlab.tutor.report import write_report
 
 
 @click.group(
-    epilog="\b\nExamples:\n  raftlab progress export mine.json\n  raftlab progress import mine.json\n"
-    "  raftlab progress reset quorum-math"
+    epilog=examples(
+        "raftlab progress export mine.json", "raftlab progress import mine.json", "raftlab progress reset quorum-math"
+    )
 )
 def command() -> None:
     """Export, import, report or reset your progress in the course. `raftlab learn` shows your progress."""
 
 
-@command.command(epilog="Example: raftlab progress export mine.json")
+@command.command(epilog=examples("raftlab progress export mine.json"))
 @click.argument("file", type=click.Path(path_type=Path))
 @lessons_option
 def export(file: Path) -> None:
     """Write your progress to FILE. Any progress that is already in FILE stays there."""
     _checked(Progress.open()).export(file)
     if str(file) not in STANDARD_OUTPUT:
-        say(f"Your progress is in {file} now.")
+        say(tr("Your progress is in {file} now.", file=file))
 
 
-@command.command("import", epilog="Example: raftlab progress import mine.json")
+@command.command("import", epilog=examples("raftlab progress import mine.json"))
 @click.argument("file", type=click.Path(path_type=Path))
 @lessons_option
 def import_(file: Path) -> None:
@@ -41,23 +44,25 @@ def import_(file: Path) -> None:
     progress = Progress.open()
     progress.add(file)
     _checked(progress)
-    say(f"Your progress now includes {file}. `raftlab learn` shows it.")
+    say(tr("Your progress now includes {file}. `raftlab learn` shows it.", file=file))
 
 
-@command.command(epilog='Example: raftlab progress report ada.html --name "Ada Okafor"')
+@command.command(epilog=examples('raftlab progress report ada.html --name "Ada Okafor"'))
 @click.argument("file", type=click.Path(path_type=Path), metavar="FILE.html")
-@click.option("--name", default="", help="Your name, for the top of the page.")
+@click.option("--name", default="", help=tr("Your name, for the top of the page."))
 @lessons_option
 def report(file: Path, name: str) -> None:
     """Write a web page with your results, for your teacher."""
     if file.suffix.lower() not in (".html", ".htm"):
-        raise RaftlabError(f"the report is a web page. Choose a name that ends with .html, not {str(file)!r}")
+        raise RaftlabError(
+            tr("the report is a web page. Choose a name that ends with .html, not {file!r}", file=str(file))
+        )
     exams = [open_lesson(lesson.name) for group in course() for lesson in group.lessons if lesson.is_exam]
     write_report(file, _checked(Progress.open()), name, exams)
-    say(f"Your report is in {file} now.")
+    say(tr("Your report is in {file} now.", file=file))
 
 
-@command.command(epilog="Example: raftlab progress reset quorum-math")
+@command.command(epilog=examples("raftlab progress reset quorum-math"))
 @click.argument("lessons", nargs=-1, metavar="[LESSON...]")
 @lessons_option
 def reset(lessons: tuple[str, ...]) -> None:
@@ -68,13 +73,18 @@ def reset(lessons: tuple[str, ...]) -> None:
     progress = _checked(Progress.open())
     names = [open_lesson(name)[0].name for name in lessons] or list(progress.lessons)
     if progress.path is None or progress.lessons.keys().isdisjoint(names):
-        say("There is no progress to reset.")
+        say(tr("There is no progress to reset."))
         return
     copy = progress.path.with_suffix(".before-reset.json")
     progress.export(copy)
     progress.reset(names)
     _checked(progress)
-    say(f"You can begin {', '.join(lessons) or 'the course'} again.", f"To undo this: raftlab progress import '{copy}'")
+    say(
+        tr("You can begin {lessons} again.", lessons=", ".join(lessons))
+        if lessons
+        else tr("You can begin the course again.")
+    )
+    say(tr("To undo this: raftlab progress import '{copy}'", copy=copy))
 
 
 def _checked(progress: Progress) -> Progress:

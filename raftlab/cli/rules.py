@@ -4,12 +4,15 @@ from __future__ import annotations
 
 import click
 
+from raftlab.cli.help import examples
 from raftlab.cli.options import format_option
 from raftlab.cli.output import print_json, say
 from raftlab.core.rulebook import RULES
+from raftlab.core.widths import padded
+from raftlab.language import shown, tr
 
 
-@click.command(epilog="\b\nExample:\n  raftlab rules")
+@click.command(epilog=examples("raftlab rules"))
 @format_option
 def command(form: str) -> None:
     """List the rules of Raft, and ways to break them.
@@ -25,8 +28,13 @@ def command(form: str) -> None:
     width = max(len(rule.id) for rule in RULES)
     indent = " " * (width + 2)
     for rule in RULES:
-        say(f"{rule.id:<{width}}  {mark_section(rule.section):<7} {rule.sentence} [{rule.property}]")
+        say(f"{rule.id:<{width}}  {padded(mark_section(rule.section), 7)} {rule.sentence} [{shown(rule.property)}]")
         for it in rule.variants:
             known = f" ({it.known_from})" if it.known_from else ""
-            say(f"{indent}broken by {it.id}: {it.sentence}{known}")
-            say(f"{indent}  raftlab run {it.scenario} --off {it.id}  breaks {', '.join(it.breaks)}")
+            say(indent + tr("broken by {id}: {sentence}", id=it.id, sentence=it.sentence) + known)
+            names = ", ".join(map(shown, it.breaks))
+            say(
+                indent
+                + "  "
+                + tr("raftlab run {scenario} --off {id}  breaks {names}", scenario=it.scenario, id=it.id, names=names)
+            )

@@ -8,31 +8,33 @@ from contextlib import nullcontext
 import click
 from msgspec.structs import replace
 
+from raftlab.cli.help import examples
 from raftlab.cli.options import Number, format_option, off_option, trace_option
 from raftlab.cli.output import beside_trace, print_json, say
 from raftlab.core.times import format_us, parse_duration
 from raftlab.files import refuse_input
+from raftlab.language import shown, tr
 
 _DEFAULT_END_US = 10_000_000
 
 
-@click.command(epilog="\b\nExample:\n  raftlab run leader-crash -o crash.trace --seed 7")
+@click.command(epilog=examples("raftlab run leader-crash -o crash.trace --seed 7"))
 @click.argument("scenarios", nargs=-1, required=True, metavar="SCENARIO")
 @trace_option()
-@click.option("--seed", type=Number(0), help="Use this seed for random numbers, not the scenario's own.")
-@click.option("--until", metavar="TIME", help="Stop the run at this time, such as 12.5s or 250ms.")
+@click.option("--seed", type=Number(0), help=tr("Use this seed for random numbers, not the scenario's own."))
+@click.option("--until", metavar="TIME", help=tr("Stop the run at this time, such as 12.5s or 250ms."))
 @off_option
 @click.option(
     "--set",
     "settings",
     multiple=True,
     metavar="KEY=VALUE",
-    help="Change a setting, such as nodes=5, latency=40ms or preset=etcd.",
+    help=tr("Change a setting, such as nodes=5, latency=40ms or preset=etcd."),
 )
 @click.option(
     "--dialect",
     type=click.Choice(["etcd"]),
-    help="Run SCENARIO as a test script of etcd's Raft library. Check that raftlab gets the same states.",
+    help=tr("Run SCENARIO as a test script of etcd's Raft library. Check that raftlab gets the same states."),
 )
 @format_option
 def command(
@@ -54,12 +56,12 @@ def command(
 
         if seed is not None or until is not None or off or settings:
             raise click.UsageError(
-                "--seed, --until, --off and --set don't work with --dialect. Change the settings in the script"
+                tr("--seed, --until, --off and --set don't work with --dialect. Change the settings in the script")
             )
         run_scripts(scenarios, trace, form)
         return
     if len(scenarios) > 1:
-        raise click.UsageError(f"raftlab runs one scenario at a time. Name one, not {len(scenarios)}")
+        raise click.UsageError(tr("raftlab runs one scenario at a time. Name one, not {count}", count=len(scenarios)))
 
     from raftlab.cli.final_checks import FinalChecks
     from raftlab.cli.summary import Summary, print_summary
@@ -92,7 +94,14 @@ def command(
             summary.observe(event)
             checks.observe(event)
             if type(event) is CommandGiven and event.refused:
-                say(f"The command at {format_us(event.at_us)} does nothing: {event.refused}.", err=True)
+                say(
+                    tr(
+                        "The command at {time} does nothing: {reason}.",
+                        time=format_us(event.at_us),
+                        reason=shown(event.refused),
+                    ),
+                    err=True,
+                )
 
         simulation = Simulation.begin(what, take, checker=Checker())
         simulation.run(end_us)

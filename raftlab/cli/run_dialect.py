@@ -13,6 +13,7 @@ from raftlab.core.errors import TraceError
 from raftlab.core.origin import Origin
 from raftlab.dialect import AGREES, DIFFERS, Outcome, run_script
 from raftlab.files import read_text_file, refuse_input
+from raftlab.language import tr
 from raftlab.trace.codec import VERSION, TraceHeader
 from raftlab.trace.writer import TraceWriter
 
@@ -25,7 +26,9 @@ def run_scripts(files: Sequence[str], trace: str | None, form: str) -> None:
         OSError: a file can't be read, or the trace can't be written.
     """
     if trace is not None and len(files) > 1:
-        raise click.UsageError(f"a trace contains the run of one script. With -o, name one script, not {len(files)}")
+        raise click.UsageError(
+            tr("a trace contains the run of one script. With -o, name one script, not {count}", count=len(files))
+        )
     refuse_input(trace, files)
     outcomes = [run_script(read_text_file(file, TraceError), file) for file in files]
     if trace is not None:
@@ -42,8 +45,8 @@ def run_scripts(files: Sequence[str], trace: str | None, form: str) -> None:
 
 def _words(outcome: Outcome) -> str:
     if outcome.verdict == AGREES:
-        return f"agrees ({outcome.compared} states compared)"
-    return f"differs: {outcome.text}" if outcome.verdict == DIFFERS else outcome.text
+        return tr("agrees ({compared} states compared)", compared=outcome.compared)
+    return tr("differs: {text}", text=outcome.text) if outcome.verdict == DIFFERS else outcome.text
 
 
 def _write(outcome: Outcome, trace: str) -> None:

@@ -3,15 +3,17 @@
 from __future__ import annotations
 
 from shutil import get_terminal_size
-from textwrap import wrap
 
 import click
 
+from raftlab.cli.help import examples
 from raftlab.cli.options import format_option
 from raftlab.cli.output import print_json, say
+from raftlab.core.widths import wrap
+from raftlab.language import tr
 
 
-@click.command(epilog="\b\nExamples:\n  raftlab scenarios\n  raftlab run figure-7")
+@click.command(epilog=examples("raftlab scenarios", "raftlab run figure-7"))
 @format_option
 def command(form: str) -> None:
     """List the scenarios that come with raftlab, by topic."""
@@ -27,6 +29,6 @@ def command(form: str) -> None:
     room = max(40, get_terminal_size((100, 24)).columns - column - 1)
     for place, it in enumerate(found):
         if place == 0 or it.topic != found[place - 1].topic:
-            say(*(("", it.topic) if place else (it.topic,)))
+            say(*[""] * bool(place), tr(it.topic))
         first, *rest = wrap(it.teaches, room)
         say(f"  {it.name:<{column - 2}}{first}", *(" " * column + line for line in rest))

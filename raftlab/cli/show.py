@@ -9,34 +9,40 @@ from typing import TYPE_CHECKING
 
 import click
 
+from raftlab.cli.help import examples
 from raftlab.cli.options import Number, from_option, kind_option, lessons_option, to_option
 from raftlab.cli.output import progress_bar, say
 from raftlab.content import data_path
 from raftlab.core.errors import RaftlabError, ScenarioError
 from raftlab.files import read_text_file, refuse_input
+from raftlab.language import shown, tr
 from raftlab.scene.colours import THEMES
 
 if TYPE_CHECKING:
     from raftlab.session.presenter import Part
 
 
-@click.command(epilog="\b\nExamples:\n  raftlab show lecture\n  raftlab show figure-8 --export figure-8.mp4")
+@click.command(epilog=examples("raftlab show lecture", "raftlab show figure-8 --export figure-8.mp4"))
 @click.argument("what", required=False, metavar="[PATH | SCENARIO | LESSON | lecture]")
-@click.option("--export", "target", metavar="FILE.{png,gif,mp4}", help="Write a film or a picture to this file.")
-@click.option("--storyboard", "board", metavar="FILE.{png,pdf}", help="Write all pictures to this file, for a handout.")
-@click.option("--size", default="1920x1080", show_default=True, metavar="WxH", help="The size of the picture.")
+@click.option("--export", "target", metavar="FILE.{png,gif,mp4}", help=tr("Write a film or a picture to this file."))
+@click.option(
+    "--storyboard", "board", metavar="FILE.{png,pdf}", help=tr("Write all pictures to this file, for a handout.")
+)
+@click.option("--size", default="1920x1080", show_default=True, metavar="WxH", help=tr("The size of the picture."))
 @click.option(
     "--fps",
     type=Number(1, 60),
     default=30,
     show_default=True,
-    help="How many pictures a film has per second. A GIF has at most 20.",
+    help=tr("How many pictures a film has per second. A GIF has at most 20."),
 )
 @from_option
 @to_option
-@click.option("--theme", type=click.Choice(["dark", "light"]), default="dark", show_default=True, help="The colours.")
-@click.option("--fullscreen", is_flag=True, help="Fill the screen (F5 does the same).")
-@click.option("--short", is_flag=True, help="Show the short version of a lecture, with fewer scenes.")
+@click.option(
+    "--theme", type=click.Choice(["dark", "light"]), default="dark", show_default=True, help=tr("The colours.")
+)
+@click.option("--fullscreen", is_flag=True, help=tr("Fill the screen (F5 does the same)."))
+@click.option("--short", is_flag=True, help=tr("Show the short version of a lecture, with fewer scenes."))
 @kind_option
 @lessons_option
 def command(
@@ -79,7 +85,7 @@ def command(
     from raftlab.window.film import ENDINGS, STORYBOARDS, check_export, export, storyboard
 
     if target and board and os.path.realpath(target) == os.path.realpath(board):
-        raise click.UsageError("--export and --storyboard need two different files")
+        raise click.UsageError(tr("--export and --storyboard need two different files"))
     for path, endings in ((target, ENDINGS), (board, STORYBOARDS)):
         if path is not None:
             check_export(Path(path), endings)
@@ -88,20 +94,20 @@ def command(
         part.begin().whole_show() for part in find_parts(what or "healthy-cluster", kind, first, last, short=short)
     ]
     if (moment := shows[0].moment(0)) and moment[0].cut_short:
-        say(f"note: {moment[0].cut_short}", err=True)
+        say(tr("note: {text}", text=shown(moment[0].cut_short)), err=True)
     if target is not None:
-        with progress_bar("drawing") as progress:
+        with progress_bar(tr("drawing")) as progress:
             export(shows[0], Path(target), THEMES[theme], pixels, fps, progress)
-        say(f"written to {target}")
+        say(tr("written to {file}", file=target))
         if len(shows) > 1:
             say(
-                f"This file has only the first of {len(shows)} scenes.",
-                "For pictures of all scenes, use `--storyboard FILE.pdf`.",
-                "For a film of one scenario, use `raftlab show SCENARIO --export FILE.mp4`.",
+                tr("This file has only the first of {count} scenes.", count=len(shows)),
+                tr("For pictures of all scenes, use `--storyboard FILE.pdf`."),
+                tr("For a film of one scenario, use `raftlab show SCENARIO --export FILE.mp4`."),
             )
     if board is not None:
         storyboard(shows, Path(board), THEMES[theme])
-        say(f"written to {board}")
+        say(tr("written to {file}", file=board))
 
 
 def find_parts(what: str | None, kind: str | None, first: str | None, last: str | None, *, short: bool) -> list[Part]:
@@ -131,11 +137,13 @@ def find_parts(what: str | None, kind: str | None, first: str | None, last: str 
     if what == "lecture":
         return parts.lecture_parts(data_path("lessons", "lecture", "lecture.yaml"), short=short)
     names = ", ".join(["lecture", *scenario_names(), *lesson_names()])
-    raise RaftlabError(f"there is no file, scenario or lesson {what!r}. You can choose from {names}")
+    raise RaftlabError(
+        tr("there is no file, scenario or lesson {what!r}. You can choose from {names}", what=what, names=names)
+    )
 
 
 def _size(text: str) -> tuple[int, int]:
     width, _, height = text.partition("x")
     if not (re.fullmatch(r"\d{3,4}x\d{3,4}", text) and 320 <= int(width) <= 7680 and 180 <= int(height) <= 4320):
-        raise click.UsageError(f"--size must be WIDTHxHEIGHT, from 320x180 to 7680x4320, not {text!r}")
+        raise click.UsageError(tr("--size must be WIDTHxHEIGHT, from 320x180 to 7680x4320, not {text!r}", text=text))
     return int(width), int(height)

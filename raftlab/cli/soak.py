@@ -12,10 +12,12 @@ import click
 from msgspec import Struct
 from msgspec.structs import replace
 
+from raftlab.cli.help import examples
 from raftlab.cli.options import Number, dask_option, format_option, off_option
 from raftlab.cli.output import print_json, progress_bar, say
 from raftlab.core.times import format_us
 from raftlab.files import whole_file
+from raftlab.language import tr, tr_count
 
 _CHUNK = 20
 
@@ -54,15 +56,15 @@ class Run(Struct, frozen=True):
     shrunk: Small | None = None
 
 
-@click.command(epilog="\b\nExample:\n  raftlab soak --runs 10000 --jobs 2 --save found")
-@click.option("--runs", type=Number(1), default=1000, show_default=True, help="The number of runs.")
-@click.option("--jobs", type=Number(1), default=1, show_default=True, help="The number of runs at the same time.")
+@click.command(epilog=examples("raftlab soak --runs 10000 --jobs 2 --save found"))
+@click.option("--runs", type=Number(1), default=1000, show_default=True, help=tr("The number of runs."))
+@click.option("--jobs", type=Number(1), default=1, show_default=True, help=tr("The number of runs at the same time."))
 @dask_option
-@click.option("--seed", type=Number(0), default=0, show_default=True, help="The seed of the first run.")
+@click.option("--seed", type=Number(0), default=0, show_default=True, help=tr("The seed of the first run."))
 @off_option
-@click.option("--shrink/--no-shrink", default=True, show_default=True, help="Look for shorter scenarios that fail.")
+@click.option("--shrink/--no-shrink", default=True, show_default=True, help=tr("Look for shorter scenarios that fail."))
 @click.option(
-    "--save", metavar="FOLDER", help="Save each failing scenario in this folder. `raftlab run` can run it again."
+    "--save", metavar="FOLDER", help=tr("Save each failing scenario in this folder. `raftlab run` can run it again.")
 )
 @format_option
 def command(
@@ -77,7 +79,7 @@ def command(
     begin = time.perf_counter()
     events = simulated_us = done = 0
     failed: list[Run] = []
-    with progress_bar("soaking") as progress:
+    with progress_bar(tr("soaking")) as progress:
         for run in runs_of(seed, runs, jobs, off, shrink, dask):
             done += 1
             events += run.events
@@ -96,7 +98,16 @@ def command(
         print_json({**totals, "failed": found})
     else:
         hours = simulated_us / 3.6e9
-        say(f"{done} runs, {events:,} events, {hours:.1f} simulated hours in {seconds:.0f} s: {len(failed)} failed")
+        say(
+            tr(
+                "{done} runs, {events:,} events, {hours:.1f} simulated hours in {seconds:.0f} s: {count} failed",
+                done=done,
+                events=events,
+                hours=hours,
+                seconds=seconds,
+                count=len(failed),
+            )
+        )
         for run in failed:
             _print(run, save, shrink)
     if failed:
@@ -107,17 +118,28 @@ def command(
 
 
 def _print(run: Run, save: str | None, shrink: bool) -> None:
-    more = f" (and {len(run.problems) - 1} more)" if len(run.problems) > 1 else ""
-    say(f"seed {run.seed}: {run.problems[0]}{more}")
+    more = len(run.problems) - 1
+    text = tr("seed {seed}: {problem} (and {more} more)") if more else tr("seed {seed}: {problem}")
+    say(text.format(seed=run.seed, problem=run.problems[0], more=more))
     small = run.shrunk
     if small is not None:
-        nodes = f"{small.nodes} node{'s' * (small.nodes != 1)}"
-        commands = f"{small.commands} command{'s' * (small.commands != 1)}"
-        say(f"  shrunk to {nodes}, {commands}, {format_us(small.simulated_us)} (tried {small.tried}): {small.problem}")
+        nodes = tr_count("{count} node", "{count} nodes", small.nodes)
+        commands = tr_count("{count} command", "{count} commands", small.commands)
+        say(
+            "  "
+            + tr(
+                "shrunk to {nodes}, {commands}, {time} (tried {tried}): {problem}",
+                nodes=nodes,
+                commands=commands,
+                time=format_us(small.simulated_us),
+                tried=small.tried,
+                problem=small.problem,
+            )
+        )
     elif shrink:
-        say("  not shrunk: the failure did not happen again when raftlab replayed the run")
+        say("  " + tr("not shrunk: the failure did not happen again when raftlab replayed the run"))
     if save is not None:
-        say(f"  raftlab run {_path(save, run)}")
+        say(f"  raftlab run {_path(save, run)}")  # not for people
 
 
 def _path(folder: str, run: Run) -> Path:
@@ -128,7 +150,8 @@ def _commented(run: Run) -> str:
     """A scenario's file: what it shows, and its YAML."""
     problem = run.shrunk.problem if run.shrunk is not None else run.problems[0]
     text = run.shrunk.scenario if run.shrunk is not None else run.scenario
-    return f"# Found by raftlab soak, seed {run.seed}: {problem}\n{text}"
+    comment = tr("Found by raftlab soak, seed {seed}: {problem}", seed=run.seed, problem=problem)
+    return f"# {comment}\n{text}"
 
 
 # -- the runs ----------------------------------------------------------------------------------------------------

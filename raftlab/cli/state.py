@@ -6,22 +6,35 @@ from typing import Any
 
 import click
 
+from raftlab.cli.help import examples
 from raftlab.cli.options import Number, format_option, kind_option, traces_argument
-from raftlab.cli.output import json_time, open_to_read, print_json, say, shown_time
+from raftlab.cli.output import json_time, open_to_read, print_json, role_word, say, shown_time, table
+from raftlab.cli.summary import broken_line
 from raftlab.core.errors import RaftlabError
 from raftlab.core.log import UNKNOWN
 from raftlab.core.model import CRASHED, LEADER, REMOVED, Cluster, Config, Node
 from raftlab.exports.json_ import broken_documents
+from raftlab.language import tr, tr_as
 from raftlab.session import Opened
 from raftlab.session.time_of_day import parse_time
 
 _MOST_OF_A_LINE = 200
 """No time is longer. A file such as /dev/zero has no ends of line at all."""
-
-
-@click.command(
-    epilog="\b\nExample:\n  raftlab state n1.log n2.log n3.log --time 2026-11-23T19:50:36.070Z --format json"
+_STATUS = {"up": tr_as("status", "up"), "crashed": tr("crashed"), "paused": tr("paused"), "removed": tr("removed")}
+_HEADINGS = (
+    tr("node"),
+    tr("status"),
+    tr("role"),
+    tr("term"),
+    tr_as("table", "vote"),
+    tr("leader"),
+    tr("commit"),
+    tr_as("entry", "last"),
+    tr("log"),
 )
+
+
+@click.command(epilog=examples("raftlab state n1.log n2.log n3.log --time 2026-11-23T19:50:36.070Z --format json"))
 @traces_argument
 @click.option(
     "--event",
@@ -29,19 +42,19 @@ _MOST_OF_A_LINE = 200
     multiple=True,
     type=Number(),
     metavar="N",
-    help="Print the state after this event. You can repeat this option.",
+    help=tr("Print the state after this event. You can repeat this option."),
 )
 @click.option(
-    "--time", "times", multiple=True, metavar="T", help="Print the state at this time. You can repeat this option."
+    "--time", "times", multiple=True, metavar="T", help=tr("Print the state at this time. You can repeat this option.")
 )
 @click.option(
     "--times",
     "times_file",
     type=click.File("r", errors="replace"),  # a line that is not UTF-8 is refused as "not a time"
     metavar="FILE",
-    help="Print the state at each time in FILE. Each line has one time.",
+    help=tr("Print the state at each time in FILE. Each line has one time."),
 )
-@click.option("--log", "log", type=Number(0), metavar="N", help="Show only the last N entries of each log.")
+@click.option("--log", "log", type=Number(0), metavar="N", help=tr("Show only the last N entries of each log."))
 @kind_option
 @format_option
 def command(
@@ -77,7 +90,11 @@ def command(
 def _checked(position: int, length: int) -> int:
     if not -1 <= position < length:
         raise RaftlabError(
-            f"there is no event {position}. The events are 0 to {length - 1}. Use -1 for the state before event 0"
+            tr(
+                "there is no event {position}. The events are 0 to {last}. Use -1 for the state before event 0",
+                position=position,
+                last=length - 1,
+            )
         )
     return position
 
@@ -162,24 +179,24 @@ def _config(cluster: Cluster) -> dict[str, Any] | None:
 def _print_text(found: dict[str, Any], opened: Opened) -> None:
     timeline = opened.timeline
     position = found["event"]
-    when = shown_time(timeline.time_of(position), timeline.header.unit) if position >= 0 else "before any event"
-    say(f"event {position} of {len(timeline)} · {when}")
-    rows = [["node", "status", "role", "term", "vote", "leader", "commit", "last", "log"]]
+    when = shown_time(timeline.time_of(position), timeline.header.unit) if position >= 0 else tr("before any event")
+    say(tr("event {position} of {count} · {when}", position=position, count=len(timeline), when=when))
+    rows = [list(_HEADINGS)]
     for name, node in found["nodes"].items():
         last = f"{node['last_index']}:{node.get('last_term', '?')}" if "last_index" in node else ""
         entries = " ".join(f"{index}:{term}{'' if kind == 'normal' else kind[0]}" for index, term, kind, _ in
                            node.get("log", [])[-12:])  # fmt: skip
-        rows.append([name, *(_word(node, field) for field in ("status", "role", "term", "vote", "leader", "commit"))])
-        rows[-1] += [last, _log_start(node) + entries]
-    widths = [max(len(row[column]) for row in rows) for column in range(len(rows[0]))]
-    for row in rows:
-        say("  ".join(cell.ljust(width) for cell, width in zip(row, widths, strict=True)).rstrip())
+        status, role = _STATUS.get(_word(node, "status"), ""), role_word(_word(node, "role"))
+        values = [_word(node, field) for field in ("term", "vote", "leader", "commit")]
+        rows.append([name, status, role, *values, last, _log_start(node) + entries])
+    say(*table(rows))
     if "config" in found:
-        say(f"members: {_members(found['config'])}")
+        say(tr("members: {config}", config=_members(found["config"])))
     if found.get("links_cut"):
-        say("cut: " + ", ".join(f"{source} -> {target}" for source, target in found["links_cut"]))
+        links = ", ".join(f"{source} -> {target}" for source, target in found["links_cut"])
+        say(tr("cut: {links}", links=links))
     for broken in found["broken_invariants"]:
-        say(f"BROKEN at event {broken['event']}: {broken['invariant']}: {broken['text']}")
+        say(broken_line(broken))
 
 
 def _members(config: dict[str, Any]) -> str:
@@ -193,10 +210,14 @@ def _log_start(node: dict[str, Any]) -> str:
     """Return what comes before the entries that are shown: a snapshot, or "…" for more entries."""
     if len(node.get("log", [])) > 12:
         return "… "
-    return f"[snapshot up to {node['snapshot_index']}] " if node.get("snapshot_index") else ""
+    return (
+        tr("[snapshot up to {snapshot_index}] ", snapshot_index=node["snapshot_index"])
+        if node.get("snapshot_index")
+        else ""
+    )
 
 
 def _word(node: dict[str, Any], field: str) -> str:
     if field not in node:
         return ""
-    return "nobody" if node[field] is None else str(node[field])
+    return tr("nobody") if node[field] is None else str(node[field])

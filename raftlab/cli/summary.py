@@ -8,6 +8,7 @@ from typing import Any
 from raftlab.cli.output import say, shown_time
 from raftlab.core.events import BecameCandidate, BecameLeader, CommitAdvanced, Event, InvariantBroken, NodeObserved
 from raftlab.core.log import UNKNOWN
+from raftlab.language import shown, tr, tr_as
 
 
 class Summary:
@@ -58,22 +59,53 @@ class Summary:
         }
 
 
+def broken_line(broken: dict[str, Any]) -> str:
+    """Return one item of `broken_invariants` for people."""
+    return tr(
+        "BROKEN at event {event}: {invariant}: {text}",
+        event=broken["event"],
+        invariant=shown(broken["invariant"]),
+        text=shown(broken["text"]),
+    )
+
+
 def print_summary(document: dict[str, Any], more: Iterable[str] = ()) -> None:
     """The same for people; `more` are further lines, said before what is broken."""
-    where = f", written to {document['trace']}" if document["trace"] else ""
-    say(f"{document['events']} events over {shown_time(document['duration_us'], 'us')}{where}")
-    leaders = "; ".join(f"term {term}: {', '.join(names)}" for term, names in document["leaders"].items())
-    say(f"elections started: {document['elections']}; leaders: {leaders or 'none'}")
+    trace = document["trace"]
+    text = tr("{events} events over {time}, written to {trace}") if trace else tr("{events} events over {time}")
+    say(text.format(events=document["events"], time=shown_time(document["duration_us"], "us"), trace=trace))
+    leaders = "; ".join(
+        tr("term {term}: {names}", term=tr("unknown") if term == "unknown" else term, names=", ".join(names))
+        for term, names in document["leaders"].items()
+    )
+    say(
+        tr(
+            "elections started: {elections}; leaders: {leaders}",
+            elections=document["elections"],
+            leaders=leaders or tr("none"),
+        )
+    )
     if "commits" in document["knows"] or document["commits"]:
-        say(f"highest committed index: {document['commits']}")
+        say(tr("highest committed index: {commits}", commits=document["commits"]))
     for file in document.get("files", []):
-        skipped = "; ".join(f"{count} {reason}" for reason, count in file["skipped"].items())
-        say(f"{file['file']} ({file['kind']}): {file['lines']} lines, {file['events']} events")
+        skipped = "; ".join(
+            tr_as("skipped lines", "{count} {reason}", count=count, reason=shown(reason))
+            for reason, count in file["skipped"].items()
+        )
+        say(
+            tr(
+                "{file} ({kind}): {lines} lines, {events} events",
+                file=file["file"],
+                kind=file["kind"],
+                lines=file["lines"],
+                events=file["events"],
+            )
+        )
         if skipped:
-            say(f"  skipped: {skipped}")
+            say("  " + tr("skipped: {skipped}", skipped=skipped))
     if document["modified"]:
-        say(f"modified Raft: {', '.join(document['modified'])}")
+        say(tr("modified Raft: {modified}", modified=", ".join(document["modified"])))
     for line in more:
         say(line)
     for broken in document["broken_invariants"]:
-        say(f"BROKEN at event {broken['event']}: {broken['invariant']}: {broken['text']}")
+        say(broken_line(broken))

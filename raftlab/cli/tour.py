@@ -11,8 +11,10 @@ from collections.abc import Iterator
 
 from msgspec import Struct
 
-from raftlab.cli.output import say
+from raftlab.cli.output import role_word, say
 from raftlab.core.times import format_us
+from raftlab.core.widths import padded
+from raftlab.language import tr
 from raftlab.session import Lane, open_scenario
 from raftlab.view.describe import describe, section
 
@@ -29,35 +31,55 @@ class Chapter(Struct, frozen=True):
 SCENARIO = "symmetric-partition"
 CHAPTERS = (
     Chapter(
-        "1. Election",
-        "Five nodes start as followers. Each waits for a random time. The node whose time ends first asks the others\n"
-        "for their votes. To become the leader, it needs 3 of 5 votes.",
+        tr("1. Election"),
+        tr(
+            "Five nodes start as followers. Each waits for a random time. The node whose time ends first asks "
+            "the others\n"
+            "for their votes. To become the leader, it needs 3 of 5 votes."
+        ),
         900_000,
         {"TimerFired": 1, "BecameCandidate": 1, "VoteGranted": 3, "BecameLeader": 1, "LeaderLearned": 2},
     ),
     Chapter(
-        "2. Replication",
-        "A client sends a command. The leader stores it as an entry and sends the entry to all nodes. When 3 of 5\n"
-        "nodes have the entry, the leader commits it: now it can't be lost. The next message tells the followers.",
+        tr("2. Replication"),
+        tr(
+            "A client sends a command. The leader stores it as an entry and sends the entry to all nodes. "
+            "When 3 of 5\n"
+            "nodes have the entry, the leader commits it: now it can't be lost. The next message tells the "
+            "followers."
+        ),
         1_700_000,
         {"ClientAsked": 1, "EntryAppended": 3, "CommitAdvanced": 2, "ClientAnswered": 1},
     ),
     Chapter(
-        "3. Partition",
-        "The leader and one follower are cut off. They still store commands, but can't commit them: 2 of 5 nodes are\n"
-        "no majority. The other three nodes elect a new leader and go on.",
+        tr("3. Partition"),
+        tr(
+            "The leader and one follower are cut off. They still store commands, but can't commit them: 2 of "
+            "5 nodes are\n"
+            "no majority. The other three nodes elect a new leader and go on."
+        ),
         5_900_000,
         {"CommandGiven": 3, "EntryAppended": 4, "BecameCandidate": 1, "BecameLeader": 1, "CommitAdvanced": 2},
     ),
     Chapter(
-        "4. Recovery",
-        "The network works again. The old leader hears of the higher term and steps down. The new leader's entries\n"
-        "replace its uncommitted ones. No client got a wrong answer: the old leader never confirmed these.",
+        tr("4. Recovery"),
+        tr(
+            "The network works again. The old leader hears of the higher term and steps down. The new "
+            "leader's entries\n"
+            "replace its uncommitted ones. No client got a wrong answer: the old leader never confirmed these."
+        ),
         10_000_000,
-        {"CommandGiven": 1, "TermAdvanced": 1, "BecameFollower": 1, "LogTruncated": 2, "EntriesAppended": 2,
-         "EntryAppended": 1, "CommitAdvanced": 2},
+        {
+            "CommandGiven": 1,
+            "TermAdvanced": 1,
+            "BecameFollower": 1,
+            "LogTruncated": 2,
+            "EntriesAppended": 2,
+            "EntryAppended": 1,
+            "CommitAdvanced": 2,
+        },
     ),
-)  # fmt: skip
+)
 
 
 def home() -> None:
@@ -74,7 +96,7 @@ def home() -> None:
 def tour() -> Iterator[str]:
     """The tour's lines."""
     lane = Lane.begin(open_scenario(SCENARIO))
-    yield "raftlab: learn, teach and debug Raft. This is a short tour of a live cluster."
+    yield tr("raftlab: learn, teach and debug Raft. This is a short tour of a live cluster.")
     for chapter in CHAPTERS:
         yield ""
         yield chapter.title
@@ -83,10 +105,12 @@ def tour() -> Iterator[str]:
     yield ""
     yield from _logs(lane)
     yield ""
-    yield "In a terminal, `raftlab` opens the home screen, and `raftlab learn why-logs` starts the first lesson."
-    yield "`raftlab show symmetric-partition` shows this run in a window. `raftlab --help` lists all commands."
-    yield "Do you have the logs of a real cluster? `raftlab diagnose LOGS` says what went wrong."
-    yield "`raftlab debug LOGS` steps through them. If your shell doesn't find raftlab, type .venv/bin/raftlab instead."
+    yield tr("In a terminal, `raftlab` opens the home screen, and `raftlab learn why-logs` starts the first lesson.")
+    yield tr("`raftlab show symmetric-partition` shows this run in a window. `raftlab --help` lists all commands.")
+    yield tr("Do you have the logs of a real cluster? `raftlab diagnose LOGS` says what went wrong.")
+    yield tr(
+        "`raftlab debug LOGS` steps through them. If your shell doesn't find raftlab, type .venv/bin/raftlab instead."
+    )
 
 
 def _told(lane: Lane, chapter: Chapter) -> Iterator[str]:
@@ -104,8 +128,9 @@ def _told(lane: Lane, chapter: Chapter) -> Iterator[str]:
 
 def _logs(lane: Lane) -> Iterator[str]:
     """Return the logs of all nodes at the end."""
-    yield "At the end, all five logs are the same. An entry is shown as term:text. Entries before | are committed."
+    yield tr("At the end, all five logs are the same. An entry is shown as term:text. Entries before | are committed.")
     for node in lane.state().nodes.values():
         entries = [f"{entry.term}:{entry.text}" for entry in node.log]
         entries.insert(node.commit_index, "|")
-        yield f"  {node.name}  {node.role.value:<8}  term {node.current_term}  {' '.join(entries)}"
+        term = tr("term {term}", term=node.current_term)
+        yield f"  {node.name}  {padded(role_word(node.role.value), 8)}  {term}  {' '.join(entries)}"

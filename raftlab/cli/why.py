@@ -4,15 +4,17 @@ from __future__ import annotations
 
 import click
 
+from raftlab.cli.help import examples
 from raftlab.cli.options import Number, format_option, kind_option, traces_argument
 from raftlab.cli.output import open_to_read, print_json, say
 from raftlab.core.errors import RaftlabError
+from raftlab.language import sentences, tr
 
 
-@click.command(epilog="\b\nExample:\n  raftlab why n1.log n2.log n3.log --event 129")
+@click.command(epilog=examples("raftlab why n1.log n2.log n3.log --event 129"))
 @traces_argument
 @click.option(
-    "--event", "position", type=Number(), required=True, metavar="N", help="The number of the event to explain."
+    "--event", "position", type=Number(), required=True, metavar="N", help=tr("The number of the event to explain.")
 )
 @kind_option
 @format_option
@@ -28,17 +30,23 @@ def command(traces: tuple[str, ...], position: int, kind: str | None, form: str)
 
     timeline = open_to_read(traces, kind, form).timeline
     if not 0 <= position < len(timeline):
-        raise RaftlabError(f"there is no event {position}. {known_events(timeline)}")
+        raise RaftlabError(sentences(tr("there is no event {position}.", position=position), known_events(timeline)))
     chain = explain(timeline, position)
     if form == "json":
         print_json([document(timeline, reason.position) for reason in chain])
         return
     if len(chain) == MOST:
-        say(f"(You see the {MOST} nearest events. For earlier ones, use --event {chain[0].position}.)")
+        say(
+            tr(
+                "(You see the {most} nearest events. For earlier ones, use --event {position}.)",
+                most=MOST,
+                position=chain[0].position,
+            )
+        )
     for reason in chain:
         event = timeline.event(reason.position)
         rule = " ".join(filter(None, (event.rule, section(event))))
         more = "".join((f"  [{rule}]" if rule else "", f"  ({reason.words})" if reason.words else ""))
         say(line(timeline, reason.position) + more)
     if len(chain) == 1:
-        say("raftlab knows no earlier event that led to this one.")
+        say(tr("raftlab knows no earlier event that led to this one."))

@@ -7,6 +7,7 @@ from typing import Final
 from raftlab.dialect.member import UNBOUNDED, Options
 from raftlab.dialect.script import Block
 from raftlab.dialect.world import World
+from raftlab.language import sentences, tr, tr_count
 
 
 class Unsupported(Exception):
@@ -31,10 +32,10 @@ def options_of(block: Block) -> Options:
     """
     for argument in block.arguments:
         if argument.values is not None and argument.key not in _ADD_OPTIONS:
-            raise Unsupported(f"unsupported: add-nodes with {argument.key}")
+            raise Unsupported(tr("unsupported: add-nodes with {key}", key=argument.key))
     reads = block.value("read-only", "safe")
     if reads not in ("safe", "lease-based", "lease"):
-        raise Unsupported(f"unsupported: add-nodes with read-only={reads}")
+        raise Unsupported(tr("unsupported: add-nodes with read-only={reads}", reads=reads))
     return Options(
         pre_vote=block.flag("prevote"),
         check_quorum=block.flag("checkquorum"),
@@ -58,7 +59,11 @@ def named_nodes(world: World, block: Block, *, exactly: int | None = None, most:
     words = block.words if most is None else block.words[:most]
     exactly = exactly or most
     if exactly is not None and len(words) != exactly:
-        raise block.mistake(f"name {exactly} node{'s' * (exactly > 1)} here, not {len(words)}")
+        raise block.mistake(
+            tr_count(
+                "name {count} node here, not {given}", "name {count} nodes here, not {given}", exactly, given=len(words)
+            )
+        )
     return tuple(known_node(world, block, word) for word in words)
 
 
@@ -69,8 +74,12 @@ def known_node(world: World, block: Block, name: str) -> str:
         TraceError: there is none.
     """
     if name not in world.members:
-        known = f"The nodes are {', '.join(world.members)}" if world.members else "Create it with add-nodes"
-        raise block.mistake(f"there is no node {name!r}. {known}")
+        known = (
+            tr("The nodes are {members}", members=", ".join(world.members))
+            if world.members
+            else tr("Create it with add-nodes")
+        )
+        raise block.mistake(sentences(tr("there is no node {name!r}.", name=name), known))
     return name
 
 
@@ -82,7 +91,7 @@ def names_of(block: Block, key: str) -> tuple[str, ...]:
     """
     names = tuple(name for value in block.values(key) for name in value.split())
     if not all(map(_is_number, names)):
-        raise block.mistake(f"write the nodes as numbers, such as {key}=(1,2)")
+        raise block.mistake(tr("write the nodes as numbers, such as {key}=(1,2)", key=key))
     return names
 
 
@@ -96,19 +105,19 @@ def number_of(block: Block, key: str, default: int) -> int:
     if not value:
         return default
     if not _is_number(value):
-        raise block.mistake(f"{key} must be a number such as {key}=3, not {value}")
+        raise block.mistake(tr("{key} must be a number such as {key}=3, not {value}", key=key, value=value))
     return int(value)
 
 
-def number_at(block: Block, place: int, what: str) -> int:
-    """Return the number at a place (from 0) among the words without a key. An error calls it `what`.
+def number_at(block: Block, place: int, advice: str) -> int:
+    """Return the number at a place (from 0) among the words without a key. An error says `advice`.
 
     Raises:
         TraceError: there is no number.
     """
     word = block.words[place] if len(block.words) > place else ""
     if not _is_number(word):
-        raise block.mistake(f"write {what} here, as a number")
+        raise block.mistake(advice)
     return int(word)
 
 

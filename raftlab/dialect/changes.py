@@ -13,6 +13,7 @@ from typing import Final
 from msgspec import Struct
 
 from raftlab.core.model import Config
+from raftlab.language import tr
 
 TRANSITIONS: Final = ("auto", "implicit", "explicit")
 """A joint configuration only if needed; always, and it ends by itself; always, and a command ends it."""
@@ -35,7 +36,10 @@ def read_changes(text: str) -> tuple[Change, ...]:
     for word in text.split():
         if word[0] not in "vlru" or not word[1:].isdecimal():
             raise ValueError(
-                f"{word!r} isn't a membership change: write v2 (voter), l2 (learner), r2 (remove) or u2 (update)"
+                tr(
+                    "{word!r} isn't a membership change: write v2 (voter), l2 (learner), r2 (remove) or u2 (update)",
+                    word=word,
+                )
             )
         found.append(Change(word[0], str(int(word[1:]))))
     return tuple(found)
@@ -49,14 +53,14 @@ def changed(config: Config, changes: tuple[Change, ...], transition: str) -> Con
     """
     if not changes:
         if not config.outgoing:
-            raise ValueError("there is no joint configuration to leave")
+            raise ValueError(tr("there is no joint configuration to leave"))
         return ordered(Config(config.voters, (), (*config.learners, *config.learners_next)))
     if config.outgoing:
-        raise ValueError("there is already a joint configuration: leave it first")
+        raise ValueError(tr("there is already a joint configuration: leave it first"))
     if transition == "auto" and len(changes) == 1:
         simple = _applied(config, (), changes)
         if len(set(simple.voters) ^ set(config.voters)) > 1:
-            raise ValueError("to change more than one voter, use a joint configuration")
+            raise ValueError(tr("to change more than one voter, use a joint configuration"))
         return simple
     joint = _applied(config, config.voters, changes)
     return Config(joint.voters, joint.outgoing, joint.learners, joint.learners_next, transition != "explicit")
@@ -75,7 +79,7 @@ def _applied(config: Config, outgoing: tuple[str, ...], changes: Iterable[Change
         elif change.what == "l":
             (waiting if known and name in outgoing else learners).add(name)
     if not voters:
-        raise ValueError("this change removes the last voter")
+        raise ValueError(tr("this change removes the last voter"))
     return ordered(Config(tuple(voters), outgoing, tuple(learners), tuple(waiting)))
 
 

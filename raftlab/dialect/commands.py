@@ -17,6 +17,7 @@ from raftlab.dialect.ready import next_ready, process_append, process_apply, pro
 from raftlab.dialect.script import Block
 from raftlab.dialect.world import World
 from raftlab.engine.progress import believe
+from raftlab.language import stored, tr
 
 _MOST_NODES: Final = 50
 _MOST_ROUNDS: Final = 1_000
@@ -26,12 +27,12 @@ _MOST_ROUNDS: Final = 1_000
 
 
 def _add_nodes(world: World, block: Block) -> None:
-    count, index = number_at(block, 0, "how many nodes"), number_of(block, "index", 0)
+    count, index = number_at(block, 0, tr("write how many nodes here, as a number")), number_of(block, "index", 0)
     config = Config(voters=names_of(block, "voters"), learners=names_of(block, "learners"))
     if index <= 1 and (index or config.members() or block.value("content")):
         return  # etcd says: "index must be specified as > 1 due to bootstrap"
     if len(world.members) + count > _MOST_NODES:
-        raise Unsupported(f"unsupported: more than {_MOST_NODES} nodes")
+        raise Unsupported(tr("unsupported: more than {most_nodes} nodes", most_nodes=_MOST_NODES))
     options = options_of(block)
     for _ in range(count):
         world.join(options, config, index)
@@ -42,14 +43,14 @@ def _add_nodes(world: World, block: Block) -> None:
 
 def _campaign(world: World, block: Block) -> None:
     (name,) = named_nodes(world, block, exactly=1)
-    told = world.emit(SourceNoted(0, name, None, None, "it is told to start an election"))
+    told = world.emit(SourceNoted(0, name, None, None, stored("it is told to start an election")))
     elections.begin_election(world.enter(name, told))
 
 
 def _propose(world: World, block: Block) -> None:
     (name,) = named_nodes(world, block, most=1)
     if len(block.words) < 2:
-        raise block.mistake("write a node and a command here, such as: propose 1 x")
+        raise block.mistake(tr("write a node and a command here, such as: propose 1 x"))
     text = block.words[1]
     asked = world.emit(CommandGiven(0, name, None, None, Propose(text, node=name, client="script")))
     membership.propose(world.enter(name, asked), text, "script", asked)
@@ -59,12 +60,13 @@ def _propose_conf_change(world: World, block: Block) -> None:
     (name,) = named_nodes(world, block, exactly=1)
     transition, text = block.value("transition", "auto"), " ".join(" ".join(block.body).split())
     if transition not in TRANSITIONS:
-        raise Unsupported(f"unsupported: transition={transition}")
-    asked = world.emit(SourceNoted(0, name, None, None, f"it is asked for a membership change: {text or 'leave'}"))
+        raise Unsupported(tr("unsupported: transition={transition}", transition=transition))
+    note = stored("it is asked for a membership change: {change}", change=text or "leave")
+    asked = world.emit(SourceNoted(0, name, None, None, note))
     try:
         membership.propose_change(world.enter(name, asked), text, transition)
     except ValueError as error:
-        raise Unsupported(f"unsupported: propose-conf-change {text}: {error}") from None
+        raise Unsupported(tr("unsupported: propose-conf-change {text}: {error}", text=text, error=error)) from None
 
 
 def _transfer_leadership(world: World, block: Block) -> None:
@@ -85,7 +87,9 @@ def _report_unreachable(world: World, block: Block) -> None:
     node = world.cluster.nodes[name]
     known = node.progress.get(peer)
     if node.role is LEADER and known is not None and known.state == "replicate":
-        told = world.emit(SourceNoted(0, name, None, None, f"it is told that {peer} can't be reached"))
+        told = world.emit(
+            SourceNoted(0, name, None, None, stored("it is told that {peer} can't be reached", peer=peer))
+        )
         match = known.match_index
         believe(world.enter(name, told), "back_off", peer, match, match + 1, match, "probe")
 
@@ -103,7 +107,7 @@ def _send_snapshot(world: World, block: Block) -> None:
 
 def _compact(world: World, block: Block) -> None:
     (name,) = named_nodes(world, block, most=1)
-    index, node = number_at(block, 1, "the last index that goes"), world.cluster.nodes[name]
+    index, node = number_at(block, 1, tr("write the last index that goes here, as a number")), world.cluster.nodes[name]
     if node.log.snapshot_index < index <= node.last_applied:
         flow_control.refresh_snapshot(world.enter(name, None), index)
         world.members[name].storage.compact(index)
@@ -121,9 +125,9 @@ def _tick(world: World, block: Block) -> None:
         count = getattr(world.members[name].options, options[block.command])
     else:
         (name,) = named_nodes(world, block, most=1)
-        count = number_at(block, 1, "how many ticks")
+        count = number_at(block, 1, tr("write how many ticks here, as a number"))
     if count > _MOST_ROUNDS:
-        raise Unsupported(f"unsupported: more than {_MOST_ROUNDS} ticks in one command")
+        raise Unsupported(tr("unsupported: more than {most_rounds} ticks in one command", most_rounds=_MOST_ROUNDS))
     for _ in range(count):
         if world.cluster.nodes[name].role is LEADER:
             _leader_ticks(world, name)
@@ -151,7 +155,7 @@ def _leader_ticks(world: World, name: str) -> None:
         if member.options.check_quorum:
             alive = [peer for peer, it in member.peers.items() if it.recently_active]
             if not world.rules.is_quorum(step, [name, *alive]):
-                world.rules.step_down(step, "check_quorum", "no quorum has answered for an election timeout")
+                world.rules.step_down(step, "check_quorum", stored("no quorum has answered for an election timeout"))
             for peer in member.peers.values():
                 peer.recently_active = False
         if node.role is LEADER and node.transfer_to is not None:
@@ -196,7 +200,9 @@ def _stabilize(world: World, block: Block) -> None:
     level = block.value("log-level", before).lower()
     world.facts.level = level if level in facts.LEVELS else before
     if all(_settle(world, names) for _ in range(_MOST_ROUNDS)):
-        raise Unsupported(f"unsupported: the nodes still have work after {_MOST_ROUNDS} rounds")
+        raise Unsupported(
+            tr("unsupported: the nodes still have work after {most_rounds} rounds", most_rounds=_MOST_ROUNDS)
+        )
     world.facts.level = before
 
 

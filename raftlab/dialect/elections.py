@@ -14,6 +14,7 @@ from raftlab.core.model import CANDIDATE, FOLLOWER, LEADER, PRE_CANDIDATE, Confi
 from raftlab.dialect.member import member_of
 from raftlab.engine import Step
 from raftlab.engine.election import voting_peers
+from raftlab.language import stored
 
 
 def is_promotable(step: Step) -> bool:
@@ -130,7 +131,7 @@ def count_votes(step: Step) -> None:
         else:
             step.rules.become_leader(step)
     elif is_lost(node.config, cast):
-        step.rules.step_down(step, "count_vote", "a quorum has refused")
+        step.rules.step_down(step, "count_vote", stored("a quorum has refused"))
 
 
 def is_lost(config: Config, cast: dict[str, bool]) -> bool:

@@ -13,8 +13,15 @@ from msgspec import Struct
 
 from raftlab.core.log import Entry
 from raftlab.core.model import Config, Role
+from raftlab.language import tr
 
 LEVELS: Final = ("debug", "info", "warn", "error", "fatal", "none")
+_ROLES: Final = {
+    Role.FOLLOWER: tr("follower"),
+    Role.PRE_CANDIDATE: tr("pre-candidate"),
+    Role.CANDIDATE: tr("candidate"),
+    Role.LEADER: tr("leader"),
+}
 
 
 class Fact(Struct, frozen=True):
@@ -68,80 +75,127 @@ class Facts:
 
 def became(name: str, role: Role, term: int, line: int = 0) -> Fact:
     """A node is in a new role, or a new term."""
-    return Fact(f"node {name}", f"node {name} became {_role(role)} at term {term}", line)
+    return Fact(name, tr("node {name} became {role} at term {term}", name=name, role=_role(role), term=term), line)
 
 
 def configuration(name: str, config: Config, line: int = 0) -> Fact:
     """A node uses a configuration."""
-    return Fact(f"node {name}", f"node {name} switched to {_config(config)}", line)
+    return Fact(name, tr("node {name} switched to {config}", name=name, config=_config(config)), line)
 
 
 def started(
     name: str, voters: Iterable[str], term: int, commit: int, last_index: int, last_term: int, line: int = 0
 ) -> Fact:
     """A node has been set up."""
-    text = (
-        f"node {name} started with {_names(voters)}, term {term}, commit {commit}, last entry {last_index}:{last_term}"
+    text = tr(
+        "node {name} started with {voters}, term {term}, commit {commit}, last entry {last_index}:{last_term}",
+        name=name,
+        voters=_names(voters),
+        term=term,
+        commit=commit,
+        last_index=last_index,
+        last_term=last_term,
     )
-    return Fact(f"node {name}", text, line)
+    return Fact(name, text, line)
 
 
 def soft(name: str, leader: str | None, role: Role, line: int = 0) -> Fact:
     """A Ready shows role and leader."""
-    return Fact(f"node {name}", f"node {name} is {_role(role)} and follows {_nobody(leader)}", line)
+    return Fact(
+        name,
+        tr("node {name} is {role} and follows {leader}", name=name, role=_role(role), leader=_nobody(leader)),
+        line,
+    )
 
 
 def hard(name: str, term: int, vote: str | None, commit: int, line: int = 0) -> Fact:
     """A Ready shows what must survive a crash."""
-    return Fact(f"node {name}", f"node {name} has term {term}, vote {_nobody(vote)}, commit {commit}", line)
+    return Fact(
+        name,
+        tr(
+            "node {name} has term {term}, vote {vote}, commit {commit}",
+            name=name,
+            term=term,
+            vote=_nobody(vote),
+            commit=commit,
+        ),
+        line,
+    )
 
 
 def stores(name: str, entry: Entry, line: int = 0) -> Fact:
     """A Ready hands out an entry to be written."""
-    return Fact(f"node {name}", f"node {name} stores {_entry(entry)}", line)
+    return Fact(name, tr("node {name} stores {entry}", name=name, entry=_entry(entry)), line)
 
 
 def applies(name: str, entry: Entry, line: int = 0) -> Fact:
     """A Ready hands out a committed entry to be applied."""
-    return Fact(f"node {name}", f"node {name} applies {_entry(entry)}", line)
+    return Fact(name, tr("node {name} applies {entry}", name=name, entry=_entry(entry)), line)
 
 
 def restores(name: str, index: int, term: int, config: Config, line: int = 0) -> Fact:
     """A Ready hands out a snapshot to be written."""
-    return Fact(f"node {name}", f"node {name} takes a snapshot up to {index}:{term} with {_config(config)}", line)
+    return Fact(
+        name,
+        tr(
+            "node {name} takes a snapshot up to {index}:{term} with {config}",
+            name=name,
+            index=index,
+            term=term,
+            config=_config(config),
+        ),
+        line,
+    )
 
 
 def state(name: str, role: Role, voter: bool, term: int, leader: str | None, line: int = 0) -> Fact:
     """A line of raft-state."""
-    kind = "a voter" if voter else "no voter"
-    return Fact("raft-state", f"node {name} is {_role(role)}, {kind}, at term {term}, follows {_nobody(leader)}", line)
+    if voter:
+        text = tr("node {name} is {role}, a voter, at term {term}, follows {leader}")
+    else:
+        text = tr("node {name} is {role}, no voter, at term {term}, follows {leader}")
+    return Fact("raft-state", text.format(name=name, role=_role(role), term=term, leader=_nobody(leader)), line)
 
 
 def logged(entry: Entry, line: int = 0) -> Fact:
     """A line of raft-log."""
-    return Fact("raft-log", f"the log has {_entry(entry)}", line)
+    return Fact("raft-log", tr("the log has {entry}", entry=_entry(entry)), line)
 
 
 def empty_log(first_index: int, last_index: int, line: int = 0) -> Fact:
     """A log without entries."""
-    return Fact("raft-log", f"the log is empty, from {first_index} to {last_index}", line)
+    return Fact(
+        "raft-log",
+        tr("the log is empty, from {first_index} to {last_index}", first_index=first_index, last_index=last_index),
+        line,
+    )
 
 
 def progress(it: Progress) -> Fact:
     """A line of status."""
-    said = [f"node {it.node}: {it.state}, match {it.match_index}, next {it.next_index}"]
-    said += ["learner"] * it.learner + ["paused"] * it.paused
-    said += [f"pending snapshot {it.pending_snapshot}"] * bool(it.pending_snapshot) + ["inactive"] * it.inactive
-    said += [f"{it.inflight} in flight" + " (full)" * it.full] * bool(it.inflight)
+    said = [
+        tr(
+            "node {node}: {state}, match {match_index}, next {next_index}",
+            node=it.node,
+            state=it.state,
+            match_index=it.match_index,
+            next_index=it.next_index,
+        )
+    ]
+    said += [tr("learner")] * it.learner + [tr("paused")] * it.paused
+    said += [tr("pending snapshot {pending_snapshot}", pending_snapshot=it.pending_snapshot)] * bool(
+        it.pending_snapshot
+    ) + [tr("inactive")] * it.inactive
+    said += [tr("{inflight} in flight", inflight=it.inflight) + tr(" (full)") * it.full] * bool(it.inflight)
     return Fact("status", ", ".join(said), it.line)
 
 
 def _role(role: Role) -> str:
-    return role.value.replace("_", "-")
+    return _ROLES[role]
 
 
 def _nobody(name: str | None) -> str:
-    return name or "nobody"
+    return name or tr("nobody")
 
 
 def _names(names: Iterable[str]) -> str:
@@ -149,16 +203,16 @@ def _names(names: Iterable[str]) -> str:
 
 
 def _config(config: Config) -> str:
-    text = f"voters {_names(config.voters)}"
+    text = tr("voters {voters}", voters=_names(config.voters))
     for word, names in (
-        ("outgoing", config.outgoing),
-        ("learners", config.learners),
-        ("learners next", config.learners_next),
+        (tr("outgoing"), config.outgoing),
+        (tr("learners"), config.learners),
+        (tr("learners next"), config.learners_next),
     ):
         text += f" {word} {_names(names)}" if names else ""
-    return text + " auto-leave" * config.auto_leave
+    return text + tr(" auto-leave") * config.auto_leave
 
 
 def _entry(entry: Entry) -> str:
     what = f'"{entry.text}"' if entry.kind == "normal" else entry.kind
-    return f"entry {entry.index}:{entry.term} {what}"
+    return tr("entry {index}:{term} {what}", index=entry.index, term=entry.term, what=what)

@@ -14,6 +14,7 @@ from raftlab.dialect.changes import changed, read_changes
 from raftlab.dialect.member import member_of
 from raftlab.engine import Step
 from raftlab.engine.membership import append_config
+from raftlab.language import stored
 
 
 def use_config(step: Step, entry: Entry) -> None:
@@ -26,7 +27,7 @@ def use_config(step: Step, entry: Entry) -> None:
     _follow_config(step, config)
     if node.name not in (*config.voters, *config.outgoing):
         if member_of(step).options.steps_down_on_removal:
-            step.rules.step_down(step, "leave_cluster", "it is no voter any more")
+            step.rules.step_down(step, "leave_cluster", stored("it is no voter any more"))
         return
     committed = node.commit_index
     step.rules.advance_commit(step)

@@ -18,6 +18,7 @@ from raftlab.dialect.facts import Fact
 from raftlab.dialect.printed import printed_facts
 from raftlab.dialect.script import Block, parse_script
 from raftlab.dialect.world import World
+from raftlab.language import tr
 
 AGREES, DIFFERS, UNSUPPORTED = "agrees", "differs", "unsupported"
 
@@ -50,7 +51,7 @@ def run_script(text: str, file: str, *, only_agreeing: bool = False) -> Outcome:
     """
     blocks = parse_script(text, file)
     if not blocks:
-        raise TraceError("there is no command in this file. A script needs at least one", file=file)
+        raise TraceError(tr("there is no command in this file. A script needs at least one"), file=file)
     world = World(_parameters(blocks))
     found: tuple[str, int | None, str] | None = None
     compared = 0
@@ -71,7 +72,7 @@ def run_script(text: str, file: str, *, only_agreeing: bool = False) -> Outcome:
             break
     if only_agreeing:
         del world.events[agreeing:], world.lines[agreeing:]
-    verdict, line, words = found or (AGREES, None, f"all {compared} states agree")
+    verdict, line, words = found or (AGREES, None, tr("all {compared} states agree", compared=compared))
     return Outcome(file, verdict, line, words, compared, tuple(world.members), tuple(world.events), tuple(world.lines))
 
 
@@ -85,14 +86,16 @@ def _carry_out(world: World, block: Block) -> list[str]:
             handlers.append(command.words[0])
         action = COMMANDS.get(command.command)
         if action is None:
-            if "unknown command" not in block.expected:
+            if "unknown command" not in block.expected:  # not for people
                 raise Unsupported(f"unsupported command: {command.command}")
         else:
             try:
                 action(world, command)
             except (AssertionError, ValueError) as error:
                 # First logs can contradict each other, and a follower can forward an impossible membership change.
-                raise Unsupported(f"unsupported: raftlab can't continue from this state: {error}") from None
+                raise Unsupported(
+                    tr("unsupported: raftlab can't continue from this state: {error}", error=error)
+                ) from None
     return handlers
 
 
@@ -114,9 +117,12 @@ def compare(
                 continue
             line = block.end_line if want is None else want.line
             if first is None or line < first[0]:
-                ours_said = "nothing here" if have is None else have.text
-                etcd_said = "nothing more" if want is None else want.text
-                first = (line, f"we have: {ours_said}; etcd printed: {etcd_said}")
+                ours_said = tr("nothing here") if have is None else have.text
+                etcd_said = tr("nothing more") if want is None else want.text
+                first = (
+                    line,
+                    tr("we have: {ours_said}; etcd printed: {etcd_said}", ours_said=ours_said, etcd_said=etcd_said),
+                )
             break
     return count, None if first is None else (DIFFERS, *first)
 

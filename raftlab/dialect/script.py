@@ -20,6 +20,7 @@ from typing import TYPE_CHECKING, Final
 from msgspec import Struct
 
 from raftlab.core.errors import TraceError
+from raftlab.language import tr
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
@@ -78,7 +79,7 @@ class Block(Struct, frozen=True):
         """
         value = self.value(key, "false").lower()
         if value not in _TRUE and value not in _FALSE:
-            raise self.mistake(f"{key} must be true or false, not {value}")
+            raise self.mistake(tr("{key} must be true or false, not {value}", key=key, value=value))
         return value in _TRUE
 
     @property
@@ -126,7 +127,7 @@ def parse_command(text: str, file: str = "", line: int = 0) -> tuple[str, tuple[
     scanner = _Scanner(text, file, line)
     command = scanner.until(" \t")
     if not command:
-        raise scanner.mistake("write the name of a command here")
+        raise scanner.mistake(tr("write the name of a command here"))
     arguments = []
     while scanner.skip_spaces():
         arguments.append(_argument(scanner))
@@ -150,7 +151,11 @@ def _blocks(lines: list[str], file: str) -> Iterator[Block]:
         separator = next((number for number in range(at, len(lines)) if lines[number] == SEPARATOR), None)
         if separator is None:
             raise TraceError(
-                f"the line {SEPARATOR!r} is missing below the command {command!r}. The command's output comes after it",
+                tr(
+                    "the line {separator!r} is missing below the command {command!r}. The command's output comes after it",
+                    separator=SEPARATOR,
+                    command=command,
+                ),
                 file=file,
                 line=first + 1,
             )
@@ -217,7 +222,7 @@ class _Scanner:
 def _argument(scanner: _Scanner) -> Argument:
     key = scanner.until(" \t=")
     if not key:
-        raise scanner.mistake("write an argument as a word, key=value or key=(value, value)")
+        raise scanner.mistake(tr("write an argument as a word, key=value or key=(value, value)"))
     if not scanner.take("="):
         return Argument(key)
     if not scanner.take("("):
@@ -236,4 +241,4 @@ def _argument(scanner: _Scanner) -> Argument:
         depth += (character == "(") - (character == ")")
         value += character
     scanner.at = opened - 1
-    raise scanner.mistake(f"the list of `{key}` isn't closed: add `)` after its last value")
+    raise scanner.mistake(tr("the list of `{key}` isn't closed: add `)` after its last value", key=key))

@@ -16,6 +16,7 @@ from raftlab.explore.random_runs import SETTINGS, RandomRuns
 from raftlab.explore.replay import replay
 from raftlab.explore.result import Exploration, Progress, Result
 from raftlab.explore.search import Search
+from raftlab.language import shown, tr
 from raftlab.trace.query import Query
 
 if TYPE_CHECKING:
@@ -23,7 +24,7 @@ if TYPE_CHECKING:
 
     from raftlab.trace import Timeline
 
-EXAMPLES: Final = {"two leaders at once": "len(leaders) >= 2"}
+EXAMPLES: Final = {"two leaders at once": "len(leaders) >= 2"}  # not for people
 """Conditions that have a name."""
 
 
@@ -57,7 +58,7 @@ class AllRuns:
         self, off: tuple[str, ...], limits: Limits, guarantee: str | None = None, reach: str | None = None
     ) -> None:
         if guarantee is not None and reach is not None:
-            raise RaftlabError("a search looks for one thing. Use --property or --reach, but not both")
+            raise RaftlabError(tr("a search looks for one thing. Use --property or --reach, but not both"))
         self.off, self.limits = off, limits
         self.guarantee = None if guarantee is None else _guarantee(guarantee)
         self.reach = None if reach is None else _condition(reach, limits)
@@ -84,45 +85,49 @@ class AllRuns:
         path = self.search.path()
         name = self.model.broken(path[-1]) if path else None
         timeline, sentences = self._found(path, name) if name else (None, list(self._not_found()))
-        sentences += [f"The limits are `{self.limits.text()}`.", STEPS[self.limits.step]]
+        sentences += [tr("The limits are `{limits}`.", limits=self.limits.text()), STEPS[self.limits.step]]
         if self.model.n1_begins and self.limits.step == "round":
-            sentences.append("In each run, n1 starts the first election.")
+            sentences.append(tr("In each run, n1 starts the first election."))
         if self.limits.elections == "won":
-            sentences.append("The search tries only elections that the candidate wins in one round.")
+            sentences.append(tr("The search tries only elections that the candidate wins in one round."))
         return Result(bool(path), self.done, name, timeline, self.progress(), asdict(self.limits), tuple(sentences))
 
     def _found(self, path: list[int], name: str) -> tuple[Timeline, list[str]]:
         actions = [action for step in pairwise(path) for action in self.model.actions(*step)]
         timeline, broken = replay(self.model, actions, name)
         steps = len(path) - 1
-        shortest = f"The run has {steps} steps. No run within the limits needs fewer steps."
+        shortest = tr("The run has {steps} steps. No run within the limits needs fewer steps.", steps=steps)
         if steps == 1:
-            shortest = "The run has only one step."
+            shortest = tr("The run has only one step.")
         if self.reach is not None:
             assert self.reach.holds(timeline.state(len(timeline) - 1)), "the simulation doesn't reach the condition"
-            return timeline, [f"A run reaches `{name}`.", shortest]
+            return timeline, [tr("A run reaches `{name}`.", name=name), shortest]
         texts = [it.text for it in broken if it.invariant == name]
         assert texts, f"the checker doesn't confirm that the run breaks {name}"
-        return timeline, [f"A run breaks {name}: {texts[0]}.", shortest]
+        return timeline, [tr("A run breaks {name}: {text}.", name=shown(name), text=shown(texts[0])), shortest]
 
     def _not_found(self) -> Iterator[str]:
         if not self.done:
-            yield "The answer is partial: the search stopped early, and has found nothing so far."
-            yield f"The search has checked all runs up to step {len(self.search.levels) - 1}."
+            yield tr("The answer is partial: the search stopped early, and has found nothing so far.")
+            yield tr("The search has checked all runs up to step {count}.", count=len(self.search.levels) - 1)
         elif self.reach:
-            yield f"No run within the limits reaches `{self.reach.text}` at the end of a step."
+            yield tr("No run within the limits reaches `{text}` at the end of a step.", text=self.reach.text)
         elif self.guarantee:
-            yield f"No run within the limits breaks {self.guarantee}."
+            yield tr("No run within the limits breaks {guarantee}.", guarantee=shown(self.guarantee))
         else:
-            yield "No run within the limits breaks a guarantee."
+            yield tr("No run within the limits breaks a guarantee.")
         if self.model.nodes.stuck:
-            yield "In some runs, the broken rule gave a node an impossible state. The search left out these steps."
+            yield tr("In some runs, the broken rule gave a node an impossible state. The search left out these steps.")
         for variant in () if self.reach else self.off:
             if needs_clocks(variant):
-                yield f"This search has no clocks, so it can't show what `{variant}` breaks."
+                yield tr("This search has no clocks, so it can't show what `{variant}` breaks.", variant=variant)
             else:
                 needed = default_limits((variant,)).text()
-                yield f"But `{variant}` is not safe: it breaks a guarantee with the limits `{needed}`."
+                yield tr(
+                    "But `{variant}` is not safe: it breaks a guarantee with the limits `{needed}`.",
+                    variant=variant,
+                    needed=needed,
+                )
 
 
 def _typed(name: str) -> str:
@@ -133,7 +138,9 @@ def _guarantee(text: str) -> str:
     names = {_typed(name): name for name in GUARANTEES}
     name = names.get(_typed(text))
     if name is None:
-        raise RaftlabError(f"this search can't check {text!r}. Choose one of {', '.join(names)}")
+        raise RaftlabError(
+            tr("this search can't check {text!r}. Choose one of {names}", text=text, names=", ".join(names))
+        )
     return name
 
 
@@ -141,7 +148,12 @@ def _condition(text: str, limits: Limits) -> Query:
     query = Query(EXAMPLES.get(text, text))
     unknown = query.unknown_names(limits.scenario(()).nodes) + query.unknown_fields()
     if unknown:
-        raise RaftlabError(f"raftlab doesn't know {unknown[0]!r} in this cluster. Try a condition like `n1.term > 1`")
+        raise RaftlabError(
+            tr(
+                "raftlab doesn't know {unknown!r} in this cluster. Try a condition like `n1.term > 1`",
+                unknown=unknown[0],
+            )
+        )
     if not query.about_state_alone or "cut" in query.asks_for:
-        raise RaftlabError("a search knows no events, times or links. Ask about the nodes, as in `n1.term > 1`")
+        raise RaftlabError(tr("a search knows no events, times or links. Ask about the nodes, as in `n1.term > 1`"))
     return query

@@ -13,6 +13,7 @@ from msgspec import Struct
 
 from raftlab.core import events
 from raftlab.core.model import LEADER, Entry
+from raftlab.language import tr
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
@@ -20,13 +21,13 @@ if TYPE_CHECKING:
     from raftlab.core.model import Node
 
 GUARANTEES: Final = {
-    "Election Safety": "A term has at most one leader.",
-    "Leader Append-Only": "A leader never deletes an entry of its own log.",
-    "Log Matching": "If two logs have an entry with the same index and term, they are equal up to there.",
-    "Leader Completeness": "A leader has every entry that was committed in an older term.",
-    "State Machine Safety": "All nodes apply the same entry at each index.",
-    "Linearizable Read": "A read never returns older data than a client already knew.",
-    "At Most Once": "A request takes effect only once, even if the client repeats it.",
+    "Election Safety": tr("A term has at most one leader."),
+    "Leader Append-Only": tr("A leader never deletes an entry of its own log."),
+    "Log Matching": tr("If two logs have an entry with the same index and term, they are equal up to there."),
+    "Leader Completeness": tr("A leader has every entry that was committed in an older term."),
+    "State Machine Safety": tr("All nodes apply the same entry at each index."),
+    "Linearizable Read": tr("A read never returns older data than a client already knew."),
+    "At Most Once": tr("A request takes effect only once, even if the client repeats it."),
 }
 """The five guarantees of the paper's Figure 3, and two for clients."""
 

@@ -11,34 +11,35 @@ from raftlab.core.errors import RaftlabError
 from raftlab.core.origin import FOUND_RUN
 from raftlab.core.scenario import Scenario
 from raftlab.core.settings import LinkModel, Parameters
+from raftlab.language import tr
 
 if TYPE_CHECKING:
     from collections.abc import Iterable
 
 MEANINGS: Final = {
-    "step": "what one step is: a `round` or a `message`",
-    "nodes": "voters at the start",
-    "learners": "more nodes, which can become voters",
-    "terms": "the highest term",
-    "elections": "`any` election, or only those that are `won` in one round",
-    "commands": "commands that clients send to a leader",
-    "retries": "how often a client repeats the first command",
-    "reads": "reads that clients send to a leader",
-    "restarts": "crashes, each with a restart at once",
-    "torn": "crashes in which the disk loses its last entry",
-    "snapshots": "snapshots that nodes take",
-    "changes": "membership changes, at the leader with the highest term",
-    "membership": "the kind of membership change: `single` or `joint`",
-    "messages": "messages that can be on their way between two steps",
-    "window": "messages with entries that a leader sends before an answer",
-    "disk": "`fast` saves at once, `slow` needs a step for each fsync",
-    "depth": "steps in a run",
+    "step": tr("what one step is: a `round` or a `message`"),
+    "nodes": tr("voters at the start"),
+    "learners": tr("more nodes, which can become voters"),
+    "terms": tr("the highest term"),
+    "elections": tr("`any` election, or only those that are `won` in one round"),
+    "commands": tr("commands that clients send to a leader"),
+    "retries": tr("how often a client repeats the first command"),
+    "reads": tr("reads that clients send to a leader"),
+    "restarts": tr("crashes, each with a restart at once"),
+    "torn": tr("crashes in which the disk loses its last entry"),
+    "snapshots": tr("snapshots that nodes take"),
+    "changes": tr("membership changes, at the leader with the highest term"),
+    "membership": tr("the kind of membership change: `single` or `joint`"),
+    "messages": tr("messages that can be on their way between two steps"),
+    "window": tr("messages with entries that a leader sends before an answer"),
+    "disk": tr("`fast` saves at once, `slow` needs a step for each fsync"),
+    "depth": tr("steps in a run"),
 }
 """What each limit means."""
 
 STEPS: Final = {
-    "round": "In one step, a node acts, some nodes get its messages, and their answers return in a fixed order.",
-    "message": "In one step, one node acts or gets one message. Messages can be lost, late or repeated.",
+    "round": tr("In one step, a node acts, some nodes get its messages, and their answers return in a fixed order."),
+    "message": tr("In one step, one node acts or gets one message. Messages can be lost, late or repeated."),
 }
 _WORDS: Final = {
     "step": tuple(STEPS),
@@ -77,11 +78,29 @@ class Limits(Struct, frozen=True, kw_only=True):
             name, _, value = setting.partition("=")
             numbers = _RANGES.get(name, range(100))
             if name not in MEANINGS:
-                raise RaftlabError(f"there is no limit {name!r}. The limits are {', '.join(MEANINGS)}")
+                raise RaftlabError(
+                    tr("there is no limit {name!r}. The limits are {names}", name=name, names=", ".join(MEANINGS))
+                )
             if name in _WORDS and value not in _WORDS[name]:
-                raise RaftlabError(f"`{name}` must be `{_WORDS[name][0]}` or `{_WORDS[name][1]}`, not {value!r}")
+                raise RaftlabError(
+                    tr(
+                        "`{name}` must be `{one}` or `{other}`, not {value!r}",
+                        name=name,
+                        one=_WORDS[name][0],
+                        other=_WORDS[name][1],
+                        value=value,
+                    )
+                )
             if name not in _WORDS and value not in map(str, numbers):
-                raise RaftlabError(f"`{name}` must be a number from {numbers[0]} to {numbers[-1]}, not {value!r}")
+                raise RaftlabError(
+                    tr(
+                        "`{name}` must be a number from {min} to {max}, not {value!r}",
+                        name=name,
+                        min=numbers[0],
+                        max=numbers[-1],
+                        value=value,
+                    )
+                )
             values[name] = value if name in _WORDS else int(value)
         if values.get("step", self.step) != self.step:
             values = {"messages": self.messages + 1, "depth": 0, **values}  # a round has its own message on the way
@@ -89,7 +108,9 @@ class Limits(Struct, frozen=True, kw_only=True):
         if limits.step == "message" or limits.disk == "slow":
             limits = replace(limits, elections="any")  # here an election needs several steps
         if limits.step == "message" and not limits.messages:
-            raise RaftlabError("with `step=message` and `messages=0`, no message can arrive. Use `messages=1` or more")
+            raise RaftlabError(
+                tr("with `step=message` and `messages=0`, no message can arrive. Use `messages=1` or more")
+            )
         return limits
 
     def shown(self) -> dict[str, int | str]:

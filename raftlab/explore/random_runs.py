@@ -19,6 +19,7 @@ from raftlab.core.model import LinkModel, Parameters, Scheduled, Workload
 from raftlab.core.scenario import Scenario
 from raftlab.explore.replay import empty_timeline
 from raftlab.explore.result import Progress, Result
+from raftlab.language import shown, stored, tr
 from raftlab.sim import Simulation
 from raftlab.sim.drawing import Dice
 from raftlab.sim.liveness import LIVENESS, LateWrites
@@ -44,7 +45,7 @@ class Setting(Struct, frozen=True):
 
 
 _THREE, _FOUR = ("n1", "n2", "n3"), ("n1", "n2", "n3", "n4")
-_PLAIN: Final = Scenario(
+_PLAIN: Final = Scenario(  # not for people
     "random run", nodes=_THREE, workloads=(Workload(50_000, start_us=3_000_000),), end_us=4_490_000
 )
 _LED: Final = replace(_PLAIN, script=(Scheduled(0, SetTimer("n1", 20_000)),))
@@ -119,14 +120,17 @@ class RandomRuns:
         limits: dict[str, int | str] = {"nodes": len(self.setting.scenario.nodes), "faults": MOST_FAULTS}
         name, found = self.setting.property, self._found
         if found is None:
-            sentences = [f"No random run has broken {name} so far.", "This is no proof: another run can break it."]
+            sentences = [
+                tr("No random run has broken {name} so far.", name=shown(name)),
+                tr("This is no proof: another run can break it."),
+            ]
             return Result(False, False, None, None, self.progress(), limits, tuple(sentences))
         timeline = empty_timeline(found)
         text = self._broken(found, timeline.append)
-        sentences = [f"A run breaks {name}. {text}."]
+        sentences = [tr("A run breaks {name}. {text}.", name=shown(name), text=shown(text))]
         if name == LIVENESS:
-            sentences.append("With the true rules, the cluster confirms at least 90% of these commands.")
-        sentences.append("This rule needs clocks, so raftlab tried random runs. Perhaps a shorter run exists.")
+            sentences.append(tr("With the true rules, the cluster confirms at least 90% of these commands."))
+        sentences.append(tr("This rule needs clocks, so raftlab tried random runs. Perhaps a shorter run exists."))
         return Result(True, False, name, timeline, self.progress(), limits, tuple(sentences))
 
     def _search(self) -> Iterator[bool]:
@@ -182,6 +186,6 @@ class RandomRuns:
                     return broken.text
         if name != LIVENESS or writes.lives:
             return ""
-        text = f"The cluster confirms {writes.done} of the last {writes.asked} commands"
+        text = stored("The cluster confirms {done} of the last {asked} commands", done=writes.done, asked=writes.asked)
         simulation.emit(InvariantBroken(end_us, None, None, None, LIVENESS, text))
         return text

@@ -19,6 +19,7 @@ from raftlab.explore.result import Progress, Result
 from raftlab.explore.search import Search
 from raftlab.explore.specification import Message, Node, Peer, broken_between, steps
 from raftlab.explore.tables import Memo, Numbers
+from raftlab.language import shown, tr
 
 LIMITS: Final = Limits(step="message", nodes=3, terms=2, commands=1, messages=1)
 """The limits of the known counts. Here `commands` is the length of a log, and the nodes start in term 1."""
@@ -136,7 +137,9 @@ class ReferenceRuns:
     def __init__(self, limits: Limits = LIMITS, *, symmetry: bool = False) -> None:
         self._limits = {name: value for name, value in asdict(limits).items() if name in _USED}
         if replace(LIMITS, **self._limits) != limits:
-            raise RaftlabError(f"this model has only these limits: {', '.join(_USED)}. Leave out the others")
+            raise RaftlabError(
+                tr("this model has only these limits: {names}. Leave out the others", names=", ".join(_USED))
+            )
         self.search = Search((SymmetricModel if symmetry else ReferenceModel)(limits), limits.depth)
 
     @property
@@ -157,13 +160,18 @@ class ReferenceRuns:
         """Return the answer so far. It has no trace, because these are not the engine's rules."""
         search = self.search
         name = None if search.found is None else search.model.broken(search.found)
-        answer = "The answer is partial: the search stopped early, and has found nothing so far."
+        answer = tr("The answer is partial: the search stopped early, and has found nothing so far.")
         if name:
-            answer = f"A run of the specification breaks {name}."
+            answer = tr("A run of the specification breaks {name}.", name=shown(name))
         elif self.done:
-            answer = "No state within the limits breaks Election Safety, Log Matching or State Machine Safety."
+            answer = tr("No state within the limits breaks Election Safety, Log Matching or State Machine Safety.")
         limits = " ".join(f"{key}={value}" for key, value in self._limits.items() if value)
         depth = search.depth + 1
-        counts = f"Counted as in TLC: {search.generated:,} generated and {search.distinct:,} distinct, depth {depth}."
-        sentences = answer, f"The limits are `{limits}`.", counts
+        counts = tr(
+            "Counted as in TLC: {generated:,} generated and {distinct:,} distinct, depth {depth}.",
+            generated=search.generated,
+            distinct=search.distinct,
+            depth=depth,
+        )
+        sentences = answer, tr("The limits are `{limits}`.", limits=limits), counts
         return Result(bool(name), self.done, name, None, self.progress(), self._limits, sentences)

@@ -6,6 +6,8 @@ from typing import TYPE_CHECKING, Protocol
 
 from msgspec import Struct
 
+from raftlab.language import tr
+
 if TYPE_CHECKING:
     from raftlab.trace import Timeline
 
@@ -26,10 +28,15 @@ class Progress(Struct, frozen=True):
     def words(self) -> str:
         """Return the progress as one short line."""
         if self.runs is not None:
-            return f"Runs: {self.runs:,}"
+            return tr("Runs: {runs:,}", runs=self.runs)
         if self.estimate is None:
-            return f"States: {self.distinct:,} · Steps: {self.depth}"
-        return f"States: {self.distinct:,} of perhaps {self.estimate:,} · Steps: {self.depth}"
+            return tr("States: {distinct:,} · Steps: {depth}", distinct=self.distinct, depth=self.depth)
+        return tr(
+            "States: {distinct:,} of perhaps {estimate:,} · Steps: {depth}",
+            distinct=self.distinct,
+            estimate=self.estimate,
+            depth=self.depth,
+        )
 
 
 class Result(Struct, frozen=True):

@@ -18,6 +18,7 @@ from raftlab.files import JSON_ERRORS, check_readable, whole_file
 from raftlab.jobs.packets import Packet, Translator
 from raftlab.jobs.question import Question
 from raftlab.jobs.workers import code_version
+from raftlab.language import tr
 
 if TYPE_CHECKING:
     from raftlab.explore import Search
@@ -53,16 +54,16 @@ def load(search: Search, question: Question, path: str) -> None:
     check_readable(path, TraceError)
     with open(path, "rb") as file:
         if file.read(len(_FIRST_LINE)) != _FIRST_LINE:
-            raise TraceError("this file is not a saved search. Choose another name", file=path)
+            raise TraceError(tr("this file is not a saved search. Choose another name"), file=path)
         try:
             header = _read(file, _Header)
             if header.version != code_version():
-                raise TraceError("another version of raftlab saved this search. Choose another name", file=path)
+                raise TraceError(tr("another version of raftlab saved this search. Choose another name"), file=path)
             if header.question != question:
-                raise TraceError("this file has another search. Use the same options, or another name", file=path)
+                raise TraceError(tr("this file has another search. Use the same options, or another name"), file=path)
             _restore(search, header, file)
         except (*JSON_ERRORS, ValueError, IndexError, struct.error):
-            raise TraceError("this saved search is damaged. Delete the file, and start again", file=path) from None
+            raise TraceError(tr("this saved search is damaged. Delete the file, and start again"), file=path) from None
 
 
 def _restore(search: Search, header: _Header, file: IO[bytes]) -> None:
@@ -71,10 +72,10 @@ def _restore(search: Search, header: _Header, file: IO[bytes]) -> None:
         both = translator.unpack(_read(file, Packet))
         for state, parent in zip(both[: len(both) // 2], both[len(both) // 2 :], strict=True):
             if state in parents or parent not in parents:
-                raise ValueError("the states are not a tree")
+                raise ValueError("the states are not a tree")  # not for people
             parents[state] = parent
     if min(header.levels) < 1 or sum(header.levels) > search.distinct or not 0 <= header.place < header.levels[-1]:
-        raise ValueError("the counts don't fit")
+        raise ValueError("the counts don't fit")  # not for people
     newest = islice(parents, sum(header.levels[:-1]), None)
     search.frontier, search.following = list(islice(newest, header.levels[-1])), list(newest)
     search.generated, search.levels, search.place = header.generated, header.levels, header.place
@@ -89,5 +90,5 @@ def _read(file: IO[bytes], kind: type[Record]) -> Record:
     size, checksum = _FRAME.unpack(file.read(_FRAME.size))
     data = file.read(min(size, 1000 * _STATES_IN_A_RECORD))
     if crc32(data) != checksum:
-        raise ValueError("the checksum is wrong")
+        raise ValueError("the checksum is wrong")  # not for people
     return msgpack.decode(data, type=kind)

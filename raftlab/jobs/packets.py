@@ -86,7 +86,7 @@ class Translator:
         for shift, ours in self._ours.items():
             numbers = ours.many(self._words(packet.states, shift) >> shift % 8 & FIELD)
             if (numbers < 0).any():
-                raise ValueError("a number has no example")
+                raise ValueError("a number has no example")  # not for people
             words = self._words(data, shift)
             words |= numbers << shift % 8
         return list(map(int.from_bytes, np.frombuffer(data[:-8], f"V{self._size}").tolist(), _LITTLE))
@@ -113,7 +113,7 @@ class Translator:
     def _learn(self, before: int, step: int, after: int) -> None:
         fields = [ours.one(before >> shift & FIELD) << shift for shift, ours in self._ours.items()]
         if min(fields) < 0 or self._model.broken(parent := sum(fields)):
-            raise ValueError("an example starts in an impossible state")
+            raise ValueError("an example starts in an impossible state")  # not for people
         state = self._model.successors(parent)[step]
         _note(self._ours, after, state)
         if self._is_new(state):  # The other end needs our numbers, too. Later we don't know the parent any more.
@@ -123,5 +123,5 @@ class Translator:
 def _note(tables: dict[int, _Table], key: int, value: int) -> None:
     for shift, table in tables.items():
         if table.one(key >> shift & FIELD) not in (-1, value >> shift & FIELD):
-            raise ValueError("the same step has different results in two processes")
+            raise ValueError("the same step has different results in two processes")  # not for people
         table.put(key >> shift & FIELD, value >> shift & FIELD)

@@ -7,6 +7,7 @@ from msgspec import Struct
 from raftlab.core.errors import RaftlabError
 from raftlab.explore import AllRuns, Exploration, Limits, Search, explore
 from raftlab.explore.reference import LIMITS, ReferenceRuns
+from raftlab.language import tr
 
 
 class Question(Struct, frozen=True):
@@ -23,7 +24,7 @@ class Question(Struct, frozen=True):
         if self.model == "engine":
             return explore(self.off, self.limits, self.guarantee, self.reach)
         if self.off or self.guarantee or self.reach:
-            raise RaftlabError("--off, --property and --reach need the engine's rules. Leave out --model")
+            raise RaftlabError(tr("--off, --property and --reach need the engine's rules. Leave out --model"))
         return ReferenceRuns(self.limits or LIMITS, symmetry=self.model == "tla-symmetry")
 
     def search(self) -> Search:

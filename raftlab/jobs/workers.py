@@ -18,6 +18,7 @@ from threading import Thread
 from typing import TYPE_CHECKING, Any
 
 from raftlab.core.errors import RaftlabError
+from raftlab.language import tr
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator
@@ -38,7 +39,9 @@ def workers(processes: int, dask: str | None = None) -> Iterator[list[Executor]]
             started.extend(_start_process() for _ in range(processes))
             yield started
         except BrokenExecutor:
-            raise RaftlabError("a worker has ended too early. Check that it has enough memory, and try again") from None
+            raise RaftlabError(
+                tr("a worker has ended too early. Check that it has enough memory, and try again")
+            ) from None
         finally:
             for worker in started:
                 worker.shutdown(cancel_futures=True)
@@ -80,25 +83,29 @@ def _end_with_parent() -> None:
 
 def _connect(address: str, stack: ExitStack) -> list[Executor]:
     if not re.fullmatch(r"((tcp|tls)://)?([\w.-]+|\[[\w:]+\]):\d{1,5}", address):
-        raise RaftlabError(f"--dask needs an address such as tcp://127.0.0.1:8786, not {address!r}")
+        raise RaftlabError(tr("--dask needs an address such as tcp://127.0.0.1:8786, not {address!r}", address=address))
     try:
         from distributed import Client
     except ImportError:
-        raise RaftlabError("--dask needs Dask. Install it with `pip install 'raftlab[cluster]'`") from None
+        raise RaftlabError(tr("--dask needs Dask. Install it with `pip install 'raftlab[cluster]'`")) from None
     try:
         client = stack.enter_context(Client(address, timeout=10, set_as_default=False))
     except (OSError, ValueError, TypeError, RuntimeError):
         raise RaftlabError(
-            f"raftlab can't connect to {address!r}. Use the address that `dask scheduler` prints"
+            tr("raftlab can't connect to {address!r}. Use the address that `dask scheduler` prints", address=address)
         ) from None
     try:
         versions = client.run(code_version)
     except ImportError:
         versions = {address: None}
     if not versions:
-        raise RaftlabError(f"the Dask cluster has no workers. Start some with `dask worker {address}`")
+        raise RaftlabError(
+            tr("the Dask cluster has no workers. Start some with `dask worker {address}`", address=address)
+        )
     if set(versions.values()) != {code_version()}:
-        raise RaftlabError("a Dask worker doesn't have this version of raftlab. Install the same version everywhere")
+        raise RaftlabError(
+            tr("a Dask worker doesn't have this version of raftlab. Install the same version everywhere")
+        )
     return [_DaskWorker(client, worker) for worker in versions]
 
 

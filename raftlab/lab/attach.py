@@ -15,6 +15,7 @@ import msgspec
 
 from raftlab.lab.endpoint import Endpoint, EtcdError
 from raftlab.lab.processes import Processes
+from raftlab.language import tr
 
 POLL_S: Final = 0.5
 
@@ -36,7 +37,7 @@ def tls_context(cacert: str | None, cert: str | None, key: str | None) -> ssl.SS
             context.load_cert_chain(cert, key)
     except OSError as error:
         raise EtcdError(
-            f"raftlab can't use these certificates ({error}). Give PEM files, and the key of --cert."
+            tr("raftlab can't use these certificates ({error}). Give PEM files, and the key of --cert.", error=error)
         ) from None
     return context
 
@@ -61,11 +62,11 @@ class Attached:
             polls = list(pool.map(self._first_poll, self._endpoints))
         self.unseen = [poll["error"] for poll in polls if "error" in poll]
         if len(self.unseen) == len(polls):
-            advice = "Check the addresses. With TLS, you can need --cacert, --cert and --key."
+            advice = tr("Check the addresses. With TLS, you can need --cacert, --cert and --key.")
             raise EtcdError("\n".join([*self.unseen, advice]))
         asked = {self._ids.get(it.url) for it in self._endpoints}
         self.unseen += [
-            f"raftlab doesn't see {name}. Add its address to --endpoints."
+            tr("raftlab doesn't see {name}. Add its address to --endpoints.", name=name)
             for identifier, name in self._names.items()
             if identifier not in asked
         ]
@@ -99,7 +100,7 @@ class Attached:
         except EtcdError as error:
             return {"error": str(error)}
         except msgspec.ValidationError:
-            return {"error": f"{endpoint.url}/debug/vars has no `raft.status`."}
+            return {"error": tr("{url}/debug/vars has no `raft.status`.", url=endpoint.url)}
         return {"raft": status}
 
     def _keep_polling(self, endpoint: Endpoint, before: dict[str, Any]) -> None:

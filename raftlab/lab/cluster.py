@@ -22,6 +22,7 @@ from typing import Any, Self, TypeVar
 from raftlab.lab.endpoint import Endpoint, EtcdError
 from raftlab.lab.processes import LOOPBACK, Processes
 from raftlab.lab.proxy import Proxy
+from raftlab.language import tr
 
 T = TypeVar("T")
 
@@ -45,17 +46,17 @@ def _is_script(path: Path) -> bool:
 def find_etcd() -> Path:
     """Return the etcd to use, or raise EtcdError."""
     if os.name != "posix":
-        raise EtcdError("raftlab can't start etcd on Windows. Run raftlab in WSL.")
+        raise EtcdError(tr("raftlab can't start etcd on Windows. Run raftlab in WSL."))
     if found := installed_etcds():
         return found[0]
-    raise EtcdError("etcd is not installed. Install it with `pip install 'raftlab[etcd]'`.")
+    raise EtcdError(tr("etcd is not installed. Install it with `pip install 'raftlab[etcd]'`."))
 
 
 def wait_for(condition: Callable[[], T | None], timeout_s: float = 120, every_s: float = 0.03) -> T:
     """Return the first true result of `condition`. An EtcdError counts as "not yet" until the time is over."""
     deadline = time.monotonic() + timeout_s
     while True:
-        problem = EtcdError(f"etcd was not ready after {timeout_s:g} s.")
+        problem = EtcdError(tr("etcd was not ready after {timeout_s:g} s.", timeout_s=timeout_s))
         try:
             if result := condition():
                 return result
@@ -158,7 +159,9 @@ class EtcdCluster:
             with node.log_file.open("ab") as log:
                 node.process = self.processes.start([self.etcd, *([] if env else flags)], env, stdout=log, stderr=log)
         except OSError as error:
-            raise EtcdError(f"raftlab can't start {self.etcd}: {error.strerror}.") from None
+            raise EtcdError(
+                tr("raftlab can't start {etcd}: {strerror}.", etcd=self.etcd, strerror=error.strerror)
+            ) from None
 
     def kill(self, name: str) -> None:
         """Crash a node with SIGKILL. Its data folder stays."""
@@ -185,7 +188,9 @@ class EtcdCluster:
             if node.process and (node.process.poll() or 0) > 0 and not node.removed:
                 lines = node.log_file.read_text(errors="replace").strip().splitlines() or [""]
                 line = lines[0] if any(line.startswith("Usage") for line in lines) else lines[-1]
-                raise NodeExitedError(f"etcd stopped on {node.name} with this message: {line[:400]}")
+                raise NodeExitedError(
+                    tr("etcd stopped on {node} with this message: {line}", node=node.name, line=line[:400])
+                )
 
     # --- leaders and membership --------------------------------------------------------------------------------------
 
@@ -261,7 +266,7 @@ class EtcdCluster:
     def _ask_leader(self, path: str, body: dict[str, Any]) -> dict[str, Any]:
         if leader := self.leader():
             return leader.endpoint.call(path, body)
-        raise EtcdError("There is no leader now. Wait for the election, then try again.")
+        raise EtcdError(tr("There is no leader now. Wait for the election, then try again."))
 
     def _members(self) -> list[dict[str, Any]]:
         return list(self._ask_leader("/v3/cluster/member/list", {})["members"])
@@ -277,4 +282,4 @@ class EtcdCluster:
         for member in self._members():
             if self.nodes[name].peer_url in member["peerURLs"]:
                 return str(member["ID"])
-        raise EtcdError(f"{name} is not in the cluster.")
+        raise EtcdError(tr("{name} is not in the cluster.", name=name))

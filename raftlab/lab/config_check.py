@@ -14,6 +14,7 @@ from msgspec import Struct
 
 from raftlab.lab.config_file import DISCOVERY
 from raftlab.lab.etcd_settings import settings
+from raftlab.language import sentences, tr
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Sequence
@@ -28,22 +29,22 @@ _SIDES: Final = (
     ("listen-client-urls", "advertise-client-urls", ""),
     ("listen-peer-urls", "initial-advertise-peer-urls", "peer-"),
 )
-_YAML_TEXT: Final = ("str", "one text in quotes")
+_YAML_TEXT: Final = ("str", tr("Write one text in quotes."))
 _YAML_TYPES: Final = {
-    **dict.fromkeys(("count", "number"), ("int", "a whole number, without quotes or a unit")),
-    "time": ("int", "the number of nanoseconds"),
-    "switch": ("bool", "`true` or `false`, without quotes"),
-    "list": ("seq", "a list, such as `[stderr]`"),
+    **dict.fromkeys(("count", "number"), ("int", tr("Write a whole number, without quotes or a unit."))),
+    "time": ("int", tr("Write the number of nanoseconds.")),
+    "switch": ("bool", tr("Write `true` or `false`, without quotes.")),
+    "list": ("seq", tr("Write a list, such as `[stderr]`.")),
 }
 _BYTE: Final = r"(25[0-5]|(2[0-4]|1\d|[1-9])?\d)"
-_TWO_CLUSTERS: Final = "So these nodes don't form one cluster."
+_TWO_CLUSTERS: Final = tr("So these nodes don't form one cluster.")
 _SHARED: Final = {
     "initial-cluster-token": _TWO_CLUSTERS,
     "initial-cluster": _TWO_CLUSTERS,
-    "discovery": "So these nodes perhaps don't find each other.",
-    "heartbeat-interval": "Different timers can cause needless elections.",
-    "election-timeout": "Different timers can cause needless elections.",
-    "quota-backend-bytes": "When one node is full, the whole cluster refuses new values.",
+    "discovery": tr("So these nodes perhaps don't find each other."),
+    "heartbeat-interval": tr("Different timers can cause needless elections."),
+    "election-timeout": tr("Different timers can cause needless elections."),
+    "quota-backend-bytes": tr("When one node is full, the whole cluster refuses new values."),
 }
 
 
@@ -86,16 +87,22 @@ def _lines(config: ConfigFile) -> Iterator[Finding]:
             is_foreign = re.fullmatch(r"(?!ETC)[A-Z_]+|ETCDCTL_\w+|ETCD_UNSUPPORTED_ARCH", line.name)
             yield Finding("note" if is_foreign else "warning", *place, f"`{line.name}`: {config.explain(line)}")
         elif last[line.flag] != line.number:
-            yield Finding("warning", *place, f"Line {last[line.flag]} sets `{line.name}` again. Remove one line.")
-        elif wanted := _other_yaml_type(line):
-            yield Finding("error", *place, f"etcd can't read `{line.name}`. Write {wanted}.")
+            yield Finding(
+                "warning",
+                *place,
+                tr("Line {last} sets `{name}` again. Remove one line.", last=last[line.flag], name=line.name),
+            )
+        elif advice := _other_yaml_type(line):
+            yield Finding("error", *place, sentences(tr("etcd can't read `{name}`.", name=line.name), advice))
         elif config.is_yaml and setting.kind in ("time", "switch"):
             continue  # in YAML, times are nanoseconds, and `yes` is true
         elif line.value and not setting.takes(line.value):
-            advice = "Give the comment its own line" if " #" in line.value else f"Write {setting.wanted}"
-            yield Finding("error", *place, f"etcd can't read `{line.name}`. {advice}.")
+            advice = tr("Give the comment its own line.") if " #" in line.value else setting.advice
+            yield Finding("error", *place, sentences(tr("etcd can't read `{name}`.", name=line.name), advice))
         elif " #" in line.value and not config.is_yaml:
-            yield Finding("warning", *place, "For systemd, this comment is part of the value. Give it its own line.")
+            yield Finding(
+                "warning", *place, tr("For systemd, this comment is part of the value. Give it its own line.")
+            )
 
 
 def _other_yaml_type(line: Line) -> str:
@@ -108,12 +115,19 @@ def _other_yaml_type(line: Line) -> str:
 def _timers(config: ConfigFile) -> Iterator[_Found]:
     heartbeat, election = config.number("heartbeat-interval"), config.number("election-timeout")
     if heartbeat == 0:
-        yield "error", "heartbeat-interval", "<heartbeat-interval> must be more than 0."
+        yield "error", "heartbeat-interval", tr("<heartbeat-interval> must be more than 0.")
     if election < 5 * heartbeat:
         flag = "election-timeout" if config.line("election-timeout") else "heartbeat-interval"
-        yield "error", flag, f"<election-timeout> is {election} ms. It must be at least 5 times <heartbeat-interval>."
+        yield (
+            "error",
+            flag,
+            tr(
+                "<election-timeout> is {election} ms. It must be at least 5 times <heartbeat-interval>.",
+                election=election,
+            ),
+        )
     if election > 50_000:
-        yield "error", "election-timeout", "<election-timeout> can be at most 50000 ms."
+        yield "error", "election-timeout", tr("<election-timeout> can be at most 50000 ms.")
 
 
 def _needs_dns(address: Address) -> bool:
@@ -129,27 +143,39 @@ def _addresses(config: ConfigFile) -> Iterator[_Found]:
         if any(it.scheme == "https" for it in listens) and not has_tls:
             yield "error", listen, f"`https` needs a certificate. Set <{side}cert-file> and <{side}key-file>."
         if any(map(_needs_dns, listens)):
-            yield "error", listen, f"<{listen}> can't use a host name. Write a valid IP address."
+            yield "error", listen, tr("<{listen}> can't use a host name. Write a valid IP address.", listen=listen)
         elif config.value("proxy") != "off":
             continue
         elif not side and config.line(listen) and not config.line(advertise) and not config.is_yaml:
-            yield "error", listen, f"If you set <{listen}>, you must also set <{advertise}>."
+            yield (
+                "error",
+                listen,
+                tr("If you set <{listen}>, you must also set <{advertise}>.", listen=listen, advertise=advertise),
+            )
         elif any(it.is_any for it in advertised):
-            yield "warning", advertise, "Other computers can't use this address. Write the node's own address."
+            yield "warning", advertise, tr("Other computers can't use this address. Write the node's own address.")
         elif not all(_needs_dns(it) or any(own.covers(it) for own in listens) for it in advertised):
-            yield "warning", advertise, f"<{advertise}> has an address that is not in <{listen}>. Compare them."
+            yield (
+                "warning",
+                advertise,
+                tr(
+                    "<{advertise}> has an address that is not in <{listen}>. Compare them.",
+                    advertise=advertise,
+                    listen=listen,
+                ),
+            )
 
 
 def _ports(config: ConfigFile) -> Iterator[_Found]:
     for flag, _, _ in _SIDES:
         listens = [it for it in config.addresses(flag) if it.scheme.startswith("http")]
         if any(float(it.port) > 65535 for it in listens):
-            yield "error", flag, "A port can be at most 65535."
+            yield "error", flag, tr("A port can be at most 65535.")
         if any(one.covers(other) for one, other in permutations(listens, 2)):
-            yield "error", flag, f"With <{flag}>, etcd opens the same port twice. Remove one address."
+            yield "error", flag, tr("With <{flag}>, etcd opens the same port twice. Remove one address.", flag=flag)
     clients, peers = config.addresses("listen-client-urls"), config.addresses("listen-peer-urls")
     if any(one.covers(other) or other.covers(one) for one in clients for other in peers):
-        yield "error", "listen-client-urls", "Clients and nodes can't share a port. Use 2379 and 2380."
+        yield "error", "listen-client-urls", tr("Clients and nodes can't share a port. Use 2379 and 2380.")
 
 
 def _bootstrap(config: ConfigFile) -> Iterator[_Found]:
@@ -157,41 +183,67 @@ def _bootstrap(config: ConfigFile) -> Iterator[_Found]:
     ways = [it for it in (flag, *DISCOVERY) if config.line(it)]
     if len(ways) > 1:
         level: Level = "warning" if ways[1] == "discovery-endpoints" else "error"  # etcd 3.4 ignores this setting
-        yield level, ways[1], f"<{ways[0]}> and <{ways[1]}> don't work together. Remove one of them."
+        yield (
+            level,
+            ways[1],
+            tr("<{one}> and <{other}> don't work together. Remove one of them.", one=ways[0], other=ways[1]),
+        )
     if not nodes or config.value("proxy") != "off":
         return
     own = config.addresses("initial-advertise-peer-urls")
     if name not in nodes:
-        yield "error", flag, f"This node is called `{name}`, but <{flag}> has no node with this name."
+        yield (
+            "error",
+            flag,
+            tr("This node is called `{name}`, but <{flag}> has no node with this name.", name=name, flag=flag),
+        )
     elif nodes[name] != own:
         # Two spellings can mean the same computer.
         unsure = any(_needs_dns(a) or a.covers(b) or _needs_dns(b) for a in own for b in nodes[name])
-        text = f"<{flag}> and <initial-advertise-peer-urls> must have the same address for `{name}`."
+        text = tr(
+            "<{flag}> and <initial-advertise-peer-urls> must have the same address for `{name}`.", flag=flag, name=name
+        )
         yield "warning" if unsure else "error", flag, text
     if sum(map(len, nodes.values())) > len(config.listed()):
-        yield "error", flag, "Two nodes in the list have the same address. Give each node its own."
+        yield "error", flag, tr("Two nodes in the list have the same address. Give each node its own.")
     if len({it.is_local for it in config.listed()}) > 1:
-        yield "warning", flag, "Other computers can't reach a node at localhost. Write the node's own address."
+        yield "warning", flag, tr("Other computers can't reach a node at localhost. Write the node's own address.")
     if len(nodes) == 1 and not _is_new(config):
-        yield "error", "initial-cluster-state", "With `existing`, the list needs other nodes. Add them, or write `new`."
+        yield (
+            "error",
+            "initial-cluster-state",
+            tr("With `existing`, the list needs other nodes. Add them, or write `new`."),
+        )
     if len(nodes) % 2 == 0 and _is_new(config):
-        yield "note", flag, f"{len(nodes)} nodes survive no more crashes than a cluster with one node less."
+        yield (
+            "note",
+            flag,
+            tr("{count} nodes survive no more crashes than a cluster with one node less.", count=len(nodes)),
+        )
 
 
 def _risks(config: ConfigFile) -> Iterator[_Found]:
     if not 0 <= config.number("quota-backend-bytes") <= 8 * 2**30:
-        yield "warning", "quota-backend-bytes", "The database can grow above 8 GB. etcd recommends at most 8589934592."
+        yield (
+            "warning",
+            "quota-backend-bytes",
+            tr("The database can grow above 8 GB. etcd recommends at most 8589934592."),
+        )
     if config.is_on("force-new-cluster"):
-        yield "warning", "force-new-cluster", "At each start, this node removes all other nodes. Use this only once."
+        yield (
+            "warning",
+            "force-new-cluster",
+            tr("At each start, this node removes all other nodes. Use this only once."),
+        )
     if config.value("logger") != "zap" and config.value("log-outputs") not in ("default", "stderr", "stdout"):
-        yield "error", "log-outputs", "In etcd 3.4, this value works only if <logger> is `zap`."
+        yield "error", "log-outputs", tr("In etcd 3.4, this value works only if <logger> is `zap`.")
     if config.line("config-file"):
-        yield "warning", "config-file", "With <config-file>, etcd ignores all other lines. Check that file instead."
+        yield "warning", "config-file", tr("With <config-file>, etcd ignores all other lines. Check that file instead.")
     flag = "listen-client-urls"
     if not any(it.is_local or it.is_any for it in config.addresses(flag)):
-        yield "note", flag, "The node doesn't listen at 127.0.0.1. So `etcdctl` needs `--endpoints`."
+        yield "note", flag, tr("The node doesn't listen at 127.0.0.1. So `etcdctl` needs `--endpoints`.")
     if any(it.scheme == "http" and not it.is_local for it in config.addresses(flag)):
-        yield "note", flag, "With `http`, requests cross the network without encryption."
+        yield "note", flag, tr("With `http`, requests cross the network without encryption.")
 
 
 def _is_new(config: ConfigFile) -> bool:
@@ -202,7 +254,11 @@ def _between(config: ConfigFile, configs: Sequence[ConfigFile]) -> Iterator[_Fou
     for flag in ("name", "initial-advertise-peer-urls"):
         first = next(it for it in configs if it.value(flag) == config.value(flag))
         if first.file != config.file:
-            yield "warning", flag, f"{first.file} has the same <{flag}>. Give each node its own."
+            yield (
+                "warning",
+                flag,
+                tr("{file} has the same <{flag}>. Give each node its own.", file=first.file, flag=flag),
+            )
     for flag, effect in _SHARED.items():
         # A node that joins later has a longer list, and gets the cluster's id from the others.
         group = [it for it in configs if _is_new(it) or not flag.startswith(("initial", "discovery"))]
@@ -212,4 +268,10 @@ def _between(config: ConfigFile, configs: Sequence[ConfigFile]) -> Iterator[_Fou
         usual = max(values, key=values.count)
         if values[group.index(config)] != usual:
             other = group[values.index(usual)].file
-            yield "warning", flag, f"<{flag}> is different in {other}. {effect} Use the same value."
+            yield (
+                "warning",
+                flag,
+                sentences(
+                    tr("<{flag}> is different in {other}.", flag=flag, other=other), effect, tr("Use the same value.")
+                ),
+            )

@@ -12,6 +12,7 @@ from msgspec import Struct
 from raftlab.core.errors import Located
 from raftlab.documents import Document
 from raftlab.lab.etcd_settings import TRUE, URL, settings
+from raftlab.language import sentences, tr
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
@@ -108,12 +109,19 @@ class ConfigFile(Struct, frozen=True):
     def explain(self, line: Line) -> str:
         """Return what a line means."""
         if line.flag:
-            return settings()[line.flag].meaning
+            return tr(settings()[line.flag].meaning)
         if self.is_yaml and (tls := _TLS.fullmatch(line.name)):
-            return f"etcd ignores this line. Write `{tls[2]}` below `{tls[1] or 'client-'}transport-security`."
+            return tr(
+                "etcd ignores this line. Write `{name}` below `{side}transport-security`.",
+                name=tls[2],
+                side=tls[1] or "client-",
+            )
         names = [self.spelled(flag) for flag in settings()]
         close = get_close_matches(line.name if self.is_yaml else line.name.upper(), names, 1, 0.8)
-        return "raftlab knows no etcd setting with this name." + "".join(f" Did you mean `{it}`?" for it in close)
+        return sentences(
+            tr("raftlab knows no etcd setting with this name."),
+            *(tr("Did you mean `{name}`?", name=name) for name in close),
+        )
 
 
 def open_config(file: str) -> ConfigFile:
@@ -122,13 +130,13 @@ def open_config(file: str) -> ConfigFile:
         with Path(file).open("rb") as stream:
             data = stream.read(LARGEST_BYTES + 1)
     except OSError as error:
-        raise Located(f"raftlab can't read this file: {error.strerror}", file=file) from None
+        raise Located(tr("raftlab can't read this file: {strerror}", strerror=error.strerror), file=file) from None
     if len(data) > LARGEST_BYTES:
-        raise Located("this file is too large for a configuration. Name a file such as etcd.conf", file=file)
+        raise Located(tr("this file is too large for a configuration. Name a file such as etcd.conf"), file=file)
     encoding = "utf-16" if data.startswith((b"\xff\xfe", b"\xfe\xff")) else "utf-8-sig"
     config = read_config(data.decode(encoding, "replace"), file)
     if not any(line.flag or "ETCD_" in line.name for line in config.lines):
-        raise Located("this file has no etcd settings. Name a file with lines such as `ETCD_NAME=n1`", file=file)
+        raise Located(tr("this file has no etcd settings. Name a file with lines such as `ETCD_NAME=n1`"), file=file)
     return config
 
 
@@ -159,7 +167,7 @@ def _variable_lines(text: str) -> Iterator[Line]:
 
 def _yaml_lines(text: str, file: str) -> Iterator[Line]:
     if len(re.findall(r"[\[{]|[-?] ", text)) > 400:  # the YAML library crashes on very deep values
-        raise Located("this file has too many lists for a configuration of etcd. Name another file", file=file)
+        raise Located(tr("this file has too many lists for a configuration of etcd. Name another file"), file=file)
     for key, outer in Document(text, file, Located).reader().pairs().items():
         for name, reader in (outer.pairs() if key in _GROUPS else {key: outer}).items():
             flag = _GROUPS[key] + name.replace("allowed-", "cert-allowed-") if key in _GROUPS else name

@@ -11,6 +11,7 @@ from typing import Any
 from urllib.parse import urlsplit
 
 from raftlab.core.errors import CommandError
+from raftlab.language import tr
 
 
 class EtcdError(CommandError):
@@ -45,7 +46,7 @@ class Endpoint:
             finally:
                 connection.close()
         except (OSError, ValueError, http.client.HTTPException) as error:
-            raise EtcdError(f"{self.url} doesn't answer: {error}") from None
+            raise EtcdError(tr("{url} doesn't answer: {error}", url=self.url, error=error)) from None
 
     def call(self, path: str, body: dict[str, Any] | None = None, timeout_s: float = 10) -> dict[str, Any]:
         """Return the JSON answer. With a body, the request is a POST."""
@@ -53,7 +54,14 @@ class Endpoint:
         try:
             answer = dict(json.loads(data))
         except (ValueError, TypeError):
-            raise EtcdError(f"{self.url}{path} doesn't answer like etcd (HTTP status {status}).") from None
+            raise EtcdError(
+                tr(
+                    "{url}{path} doesn't answer like etcd (HTTP status {status}).",
+                    url=self.url,
+                    path=path,
+                    status=status,
+                )
+            ) from None
         if status != 200:
             raise EtcdError(str(answer.get("message", answer)))
         return answer

@@ -10,22 +10,24 @@ from typing import Final
 import yaml
 from msgspec import Struct, convert
 
+from raftlab.language import tr, tr_as
+
 TRUE: Final = ("1", "t", "T", "true", "True", "TRUE")
 URL: Final = r"\s*(https?|unixs?)://(\[[^\]\s,]+\]|[^\s:/,]*):([0-9]+)\s*"
 _NUMBER: Final = r"([1-9](_?[0-9]){0,18}|0[0-7]{0,20}|0x[0-9a-fA-F]{1,16})"
 _TIME: Final = r"(([0-9]*\.)?[0-9]+(ns|us|µs|ms|s|m|h))+"
 _KINDS: Final = {
-    "unchecked": (r"(?s).*", "any value"),
-    "list": (r"(?s).*", "a list"),
-    "age": (f"[-+]?([0-9]+|{_TIME})", "a number, or a time such as `30m` or `24h`"),
-    "token": ("simple(,.+)?|jwt,.+", "`simple`, or `jwt` with its options"),
-    "text": (r"(?s).*", "a text"),
-    "count": (_NUMBER, "a whole number from 0 on, without a unit"),
-    "number": (f"[-+]?{_NUMBER}", "a whole number without a unit"),
-    "switch": ("|".join(TRUE) + "|0|f|F|false|False|FALSE", "`true` or `false`"),
-    "time": (f"0|-?{_TIME}", "a time with a unit, such as `5s`"),
-    "urls": (f"{URL}(,{URL})*", "addresses such as `http://10.0.0.1:2379`"),
-    "nodes": (f"([^=,]*={URL}(,|$))+", "nodes such as `n1=http://10.0.0.1:2380`"),
+    "unchecked": (r"(?s).*", tr("Write any value.")),
+    "list": (r"(?s).*", "Write a list."),
+    "age": (f"[-+]?([0-9]+|{_TIME})", tr("Write a number, or a time such as `30m` or `24h`.")),
+    "token": ("simple(,.+)?|jwt,.+", tr("Write `simple`, or `jwt` with its options.")),
+    "text": (r"(?s).*", "Write a text."),
+    "count": (_NUMBER, tr("Write a whole number from 0 on, without a unit.")),
+    "number": (f"[-+]?{_NUMBER}", tr("Write a whole number without a unit.")),
+    "switch": ("|".join(TRUE) + "|0|f|F|false|False|FALSE", "Write `true` or `false`."),
+    "time": (f"0|-?{_TIME}", tr("Write a time with a unit, such as `5s`.")),
+    "urls": (f"{URL}(,{URL})*", tr("Write addresses such as `http://10.0.0.1:2379`.")),
+    "nodes": (f"([^=,]*={URL}(,|$))+", tr("Write nodes such as `n1=http://10.0.0.1:2380`.")),
 }
 
 
@@ -43,9 +45,10 @@ class Setting(Struct, frozen=True, forbid_unknown_fields=True):
         return value in self.choices if self.choices else bool(re.fullmatch(_KINDS[self.kind][0], value))
 
     @property
-    def wanted(self) -> str:
-        """The values that etcd can read, in words."""
-        return " or ".join(f"`{it}`" for it in self.choices) or _KINDS[self.kind][1]
+    def advice(self) -> str:
+        """A sentence that says which values etcd can read."""
+        choices = tr_as("list", " or ").join(f"`{it}`" for it in self.choices)
+        return tr("Write {choices}.", choices=choices) if choices else _KINDS[self.kind][1]
 
 
 @cache
@@ -53,11 +56,11 @@ def settings() -> dict[str, Setting]:
     """Return all settings by the name of their flag, such as "data-dir"."""
     text = files("raftlab.lab").joinpath("etcd_settings.yaml").read_text("utf-8")
     data = yaml.load(text, getattr(yaml, "CSafeLoader", yaml.SafeLoader))
-    meaning = "raftlab doesn't check this setting. See `etcd --help`."
+    meaning = tr("raftlab doesn't check this setting. See `etcd --help`.")
     return {
         **convert(data["explained"], dict[str, Setting]),
         **dict.fromkeys(data["others"], Setting(meaning, "unchecked")),
         **dict.fromkeys(
-            data["newer"], Setting(meaning, "unchecked", versions="etcd 3.4.23 doesn't have this setting yet.")
+            data["newer"], Setting(meaning, "unchecked", versions=tr("etcd 3.4.23 doesn't have this setting yet."))
         ),
     }

@@ -29,6 +29,7 @@ from raftlab.lab.cluster import EtcdCluster, wait_for
 from raftlab.lab.endpoint import EtcdError, encode
 from raftlab.lab.journal import Journal, now_us
 from raftlab.lab.recorder import Recorder
+from raftlab.language import shown, stored, tr
 from raftlab.sim.commands import check, resolve
 from raftlab.trace import Timeline, TraceHeader
 from raftlab.trace.codec import VERSION
@@ -163,9 +164,9 @@ class LiveEtcd:
             try:
                 work()
             except EtcdError as error:
-                text = f"Your request ended with an error: {error}"
+                text = stored("Your request ended with an error: {error}", error=error)
                 self._record(e.SourceNoted(0, node, None, None, text))
-                self.refusals.append(text)
+                self.refusals.append(shown(text))
 
         thread = Thread(target=run, daemon=True)
         thread.start()
@@ -195,24 +196,26 @@ class LiveEtcd:
         if type(command) not in self._handlers or any(
             getattr(command, it, 0) not in (0, None, UNKNOWN) for it in _SIMULATED
         ):
-            raise CommandError("This works only in a simulation, not on a real etcd.")
+            raise CommandError(tr("This works only in a simulation, not on a real etcd."))
         check(state, command)
         match command:
             case c.Propose(text) if _request(text) is None:
-                raise CommandError("On a real etcd, write a command such as `x=1` or `del x`.")
+                raise CommandError(tr("On a real etcd, write a command such as `x=1` or `del x`."))
             case c.Propose(node=None) | c.Read(node=None) | c.TransferLeadership() | c.ChangeMembers() if (
                 not state.leader()
             ):
-                raise CommandError("There is no leader now. Wait for the election, then try again.")
+                raise CommandError(tr("There is no leader now. Wait for the election, then try again."))
             case c.Restart(name) if self.cluster.nodes[name].running:
-                raise CommandError(f"{name} is starting already.")
+                raise CommandError(tr("{name} is starting already.", name=name))
             case c.ChangeMembers(mode="joint") | c.ChangeMembers(leave="explicit"):
-                raise CommandError("etcd doesn't offer joint consensus. Change one node at a time.")
+                raise CommandError(tr("etcd doesn't offer joint consensus. Change one node at a time."))
             case c.ChangeMembers(voters, learners):
                 if set(learners) & set(configuration(state).voters):
-                    raise CommandError("etcd can't make a voter a learner. Remove the voter, and add a new learner.")
+                    raise CommandError(
+                        tr("etcd can't make a voter a learner. Remove the voter, and add a new learner.")
+                    )
                 if not all(re.fullmatch(r"[\w-]+", name) for name in (*voters, *learners)):
-                    raise CommandError("Give the new node a name of letters and digits, such as n4.")
+                    raise CommandError(tr("Give the new node a name of letters and digits, such as n4."))
 
     def _signal(self, command: c.Crash | c.Restart | c.Pause | c.Resume, state: Cluster) -> None:
         name = command.node

@@ -20,7 +20,13 @@ LOOPBACK = "127.0.0.1"
 
 
 def _after_the_pipe_ends(script: str, *arguments: str) -> subprocess.Popen[bytes]:
-    command = ["/bin/sh", "-c", f"trap '' HUP INT TERM; read line; {script}", "raftlab-cleanup", *arguments]
+    command = [
+        "/bin/sh",
+        "-c",
+        f"trap '' HUP INT TERM; read line; {script}",
+        "raftlab-cleanup",
+        *arguments,
+    ]  # not for people
     return subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.DEVNULL, process_group=0)
 
 

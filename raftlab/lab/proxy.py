@@ -24,6 +24,7 @@ from raftlab.lab.endpoint import EtcdError
 from raftlab.lab.journal import Journal
 from raftlab.lab.processes import LOOPBACK, Processes
 from raftlab.lab.wire import Frames, append_frames, message_frames, read_exactly
+from raftlab.language import tr
 
 Link = tuple[str, str]
 """The names of the sender and the receiver."""
@@ -34,7 +35,7 @@ class Proxy:
 
     def __init__(self, processes: Processes) -> None:
         self._lock = Lock()
-        code = f"import sys; sys.path[:] = {[str(Path(it).resolve()) for it in sys.path]!r}; import {__name__} as proxy"
+        code = f"import sys; sys.path[:] = {[str(Path(it).resolve()) for it in sys.path]!r}; import {__name__} as proxy"  # not for people
         command = [sys.executable, "-c", f"{code}; proxy.Server().serve()"]
         self._process = processes.start(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, bufsize=0)
 
@@ -57,7 +58,7 @@ class Proxy:
             self._process.stdin.write(json.dumps(request).encode() + b"\n")
             if answer := self._process.stdout.readline():
                 return bytes(answer)
-        raise EtcdError("The proxy between the nodes has stopped. Start a new cluster.")
+        raise EtcdError(tr("The proxy between the nodes has stopped. Start a new cluster."))
 
 
 def _in_background(work: Callable[..., None], *arguments: object) -> None:

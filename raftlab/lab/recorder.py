@@ -29,6 +29,7 @@ from raftlab.lab.cluster import EtcdCluster
 from raftlab.lab.journal import Record
 from raftlab.lab.node_files import NodeFiles
 from raftlab.lab.wire import decode
+from raftlab.language import stored
 
 _REQUESTS: Final = {"MsgAppResp": AppendEntries, "MsgHeartbeatResp": Heartbeat, "MsgReadIndexResp": ReadIndex}
 
@@ -156,7 +157,8 @@ class Recorder(Builder):
         shown = (state.current_term, state.role, state.leader, vote if state.voted_for is UNKNOWN else state.voted_for)
         self.polls += 1
         if said != shown:
-            self.problems.append(f"{name} reports {said}, but event {len(self.trace.events) - 1} has {shown}.")
+            event = len(self.trace.events) - 1
+            self.problems.append(f"{name} reports {said}, but event {event} has {shown}.")  # not for people
         if own := (status.progress or {}).get(member.id):
             self._extend_log(member, own.match, status.term)
         # A poll can be faster than the proxy. Then its commit index must wait for the entries.
@@ -187,7 +189,7 @@ class Recorder(Builder):
 
     def unreadable(self, at_us: int, name: str, why: str) -> None:
         """A node has sent bytes that raftlab doesn't understand."""
-        self.problems.append(f"raftlab can't read a message from {name}: {why}")
+        self.problems.append(stored("raftlab can't read a message from {name}: {why}", name=name, why=why))
         self.trace.emit(e.SourceNoted, name, text=self.problems[-1])
 
     # --- lines of the log files --------------------------------------------------------------------------------------

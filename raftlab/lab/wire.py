@@ -13,6 +13,7 @@ from raftlab.core.log import Entry
 from raftlab.importers.etcd.wal.proto import integer, integers, message, messages, octets
 from raftlab.importers.etcd.wal.requests import describe
 from raftlab.importers.etcd.wire.reader import Conf, SnapshotSeen, Wire
+from raftlab.language import stored
 
 _TYPES: Final = {
     2: "MsgProp", 3: "MsgApp", 4: "MsgAppResp", 5: "MsgVote", 6: "MsgVoteResp", 7: "MsgSnap", 8: "MsgHeartbeat",
@@ -22,7 +23,7 @@ _TYPES: Final = {
 _SHORT_TEXTS: Final = {
     r"put (\S+) = (.*)": r"\1=\2",
     r'PUT /0/members/\w+/attributes = {"name":"(.*?)".*': r"\1 up",
-    r"cluster version (\d+\.\d+).*": r"v\1",
+    r"cluster version (\d+\.\d+).*": r"v\1",  # not for people
 }
 _KEEP_ALIVE: Final = b"\x08\x08\x10\x00\x18\x00"  # a MsgHeartbeat from nobody to nobody
 
@@ -73,7 +74,7 @@ def append_frames(stream: BufferedIOBase) -> Frames:
             head = b"".join(_varint(field << 3) + _varint(integer(fields, min(field, 4))) for field in range(1, 6))
             index = integer(fields, 6) + len(fields.get(7, ()))
         else:
-            raise ValueError(f"there is no frame of type {kind[0]}")
+            raise ValueError(stored("there is no frame of type {kind}", kind=kind[0]))
         yield b"\2" + len(data).to_bytes(8) + data, data
 
 
@@ -82,7 +83,7 @@ def decode(data: bytes) -> tuple[Wire, tuple[Entry, ...]]:
     fields = message(data)
     kind = _TYPES.get(integer(fields, 1))
     if kind is None:
-        raise ValueError(f"there is no message of type {integer(fields, 1)}")
+        raise ValueError(stored("there is no message of type {kind}", kind=integer(fields, 1)))
     raw = [(integer(it, 1), integer(it, 2), integer(it, 3), octets(it, 4)) for it in messages(fields, 7)]
     context, snapshot = octets(fields, 12), None
     if kind.startswith("MsgReadIndex") and raw:

@@ -7,8 +7,10 @@ from importlib import import_module
 
 import click
 
+from raftlab.cli.help import examples
 from raftlab.cli.options import format_option
 from raftlab.cli.output import print_json, say
+from raftlab.language import tr
 
 MODULES = {
     "limit": "raftlab.cli.bench.limits",
@@ -26,7 +28,7 @@ MODULES = {
 word."""
 
 
-@click.command(epilog="Example: raftlab bench engine timeline.seek_ms.p99")
+@click.command(epilog=examples("raftlab bench engine timeline.seek_ms.p99"))
 @click.argument("names", nargs=-1, metavar="[NAME...]")
 @format_option
 def command(names: tuple[str, ...], form: str) -> None:
@@ -34,13 +36,19 @@ def command(names: tuple[str, ...], form: str) -> None:
     words = {name.partition(".")[0] for name in names} or set(MODULES)
     unknown = sorted(words - set(MODULES))
     if unknown:
-        raise click.UsageError(f"there is no measurement {unknown[0]!r}. The groups are {', '.join(MODULES)}")
+        raise click.UsageError(
+            tr(
+                "there is no measurement {unknown!r}. The groups are {names}",
+                unknown=unknown[0],
+                names=", ".join(MODULES),
+            )
+        )
     figures = []
     for word, module in MODULES.items():
         if word not in words:
             continue
         if sys.stderr.isatty():
-            say(f"measuring {word} ...", err=True)
+            say(tr("measuring {word} ...", word=word), err=True)
         for name, value, unit, params in import_module(module).measure():
             if names and not any(name == wanted or name.startswith(f"{wanted}.") for wanted in names):
                 continue

@@ -5,6 +5,7 @@ transition an event. PySyncObj: servers in one process over loopback, no events,
 requests may be unanswered. It is measured only where it is installed (the extra `bench`).
 """
 
+# not for people: inputs and parameters of measurements are the same in all languages.
 from __future__ import annotations
 
 import time

@@ -4,6 +4,7 @@ Params give the events by kind, so that a heartbeat's padding can't win. Message
 every 400 ms, as the healthy cluster that ships is; commits in batches have a module of their own.
 """
 
+# not for people: inputs and parameters of measurements are the same in all languages.
 from __future__ import annotations
 
 import gc

@@ -1,5 +1,6 @@
 """The speed of a whole search, with one process and with two. The start of a process doesn't count."""
 
+# not for people: inputs and parameters of measurements are the same in all languages.
 from __future__ import annotations
 
 import gc

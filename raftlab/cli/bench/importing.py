@@ -1,5 +1,6 @@
 """Measure how fast the logs of real systems become events."""
 
+# not for people: inputs and parameters of measurements are the same in all languages.
 from __future__ import annotations
 
 import tempfile

@@ -1,5 +1,6 @@
 """What this machine's Python can do at most: a heap's loop, one record made and kept."""
 
+# not for people: inputs and parameters of measurements are the same in all languages.
 from __future__ import annotations
 
 from heapq import heappop, heappush

@@ -4,6 +4,7 @@ Opening and loading are told in seconds of the clock (somebody waits); what is d
 which other work on the machine disturbs less.
 """
 
+# not for people: inputs and parameters of measurements are the same in all languages.
 from __future__ import annotations
 
 import asyncio

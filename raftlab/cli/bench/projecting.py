@@ -1,5 +1,6 @@
 """The window's figures: what a frame and a film cost, and how soon the first frame is there."""
 
+# not for people: inputs and parameters of measurements are the same in all languages.
 from __future__ import annotations
 
 import os

@@ -13,6 +13,7 @@ from typing import TYPE_CHECKING, Final
 
 from raftlab.cli.bench.figure import Figure
 from raftlab.cli.output import say
+from raftlab.language import tr
 from raftlab.web.build import build
 from raftlab.web.serve import CHROMIUM, serving
 
@@ -20,27 +21,33 @@ if TYPE_CHECKING:
     from playwright.sync_api import Page
 
 _LATER_VISITS: Final = 3
-_MARK: Final = """name => new Promise((done, fail) => {
+_MARK: Final = (  # not for people
+    """name => new Promise((done, fail) => {
   setTimeout(() => fail(new Error(`no mark ${name}`)), 120000);
   new PerformanceObserver(marks => marks.getEntriesByName(name).forEach(it => done(it.startTime)))
     .observe({type: "mark", buffered: true});
 })"""
-_BYTES: Final = """until => performance.getEntries().filter(it => performance.timeOrigin + it.startTime < until)
+)
+_BYTES: Final = (  # not for people
+    """until => performance.getEntries().filter(it => performance.timeOrigin + it.startTime < until)
   .reduce((sum, it) => sum + (it.encodedBodySize ?? 0), 0)"""
+)
 # The page sends a tick only after it has painted the answer to the last one.
-_FRAMES_PER_S: Final = """async () => {
+_FRAMES_PER_S: Final = (  # not for people
+    """async () => {
   let frames = 0;
   const post = Worker.prototype.postMessage, begin = performance.now();
   Worker.prototype.postMessage = function (message) { frames += "tick" in message; post.call(this, message); };
   await new Promise(done => setTimeout(done, 10000));
   return frames * 1000 / (performance.now() - begin);
 }"""
+)
 
 
 def measure() -> Iterator[Figure]:
     """Yield the figures of the home page."""
     if CHROMIUM is None or find_spec("playwright") is None:
-        say("To measure the site, install Chromium, and run `pip install playwright`.", err=True)
+        say(tr("To measure the site, install Chromium, and run `pip install playwright`."), err=True)
         return
     with tempfile.TemporaryDirectory() as folder, serving(Path(folder)) as address:
         build(Path(folder, "site"))
@@ -49,7 +56,7 @@ def measure() -> Iterator[Figure]:
             yield "site.first_motion_ms", page.evaluate(_MARK, "motion"), "ms", {"limit": 500}
             yield "site.bytes", bytes_until_live(page), "bytes", {"limit": 8_500_000}
             later_ms = [_visit(page, f"{address}site/") for _ in range(_LATER_VISITS)]
-            yield "site.live_ms.warm", median(later_ms), "ms", {"limit": 1000, "median of": _LATER_VISITS}
+            yield "site.live_ms.warm", median(later_ms), "ms", {"limit": 1000, "median_of": _LATER_VISITS}
         with _one_core() as cores, _browser() as page:
             _visit(page, f"{address}site/")
             yield "site.frames_per_s", page.evaluate(_FRAMES_PER_S), "frames/s", {"nodes": 5, "cores": cores}

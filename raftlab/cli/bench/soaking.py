@@ -1,5 +1,6 @@
 """How much faster two processes soak than one."""
 
+# not for people: inputs and parameters of measurements are the same in all languages.
 from __future__ import annotations
 
 import time

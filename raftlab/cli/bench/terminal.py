@@ -61,7 +61,7 @@ def first_screen_s(path: str) -> float:
         drawn = b""
         while _FIRST_EVENT not in _ESCAPES.sub(b"", drawn):
             if not select.select([terminal], [], [], _PATIENCE_S)[0]:
-                raise RuntimeError("the debugger shows nothing")
+                raise RuntimeError("the debugger shows nothing")  # not for people
             drawn += os.read(terminal, 1 << 16)
         return time.monotonic() - begin
 
@@ -81,7 +81,7 @@ def _terminal(screen: str) -> Iterator[tuple[subprocess.Popen[bytes], int]]:
         stdout=theirs,
         stderr=theirs,
         start_new_session=True,
-        env={**os.environ, "TERM": "xterm-256color", "COLORTERM": "truecolor"},
+        env={**os.environ, "TERM": "xterm-256color", "COLORTERM": "truecolor", "RAFTLAB_LANG": "en"},
     )
     os.close(theirs)
     try:

@@ -1,5 +1,6 @@
 """A trace of a million events, and one of ten: opening, seeking, the next of its kind, searching, paging."""
 
+# not for people: inputs and parameters of measurements are the same in all languages.
 from __future__ import annotations
 
 import subprocess

@@ -18,6 +18,7 @@ from msgspec.structs import replace
 
 from raftlab.lab.bench.rows import PUT, SERIALIZABLE, Load, Row, Speed
 from raftlab.lab.endpoint import Endpoint, EtcdError, encode
+from raftlab.language import tr
 
 TIMEOUT_S = 60
 # Without the first option, all channels to one node share one connection.
@@ -45,7 +46,7 @@ class LoadGenerator:
         """Send requests until `load.total` are sent or the time is over. The row has the real total."""
         leaders = [it for it in self.endpoints if (it.status(10) or {}).get("raftState") == "StateLeader"]
         if load.target_leader and not leaders:
-            raise EtcdError("None of these endpoints is the leader. Name all nodes in --endpoints.")
+            raise EtcdError(tr("None of these endpoints is the leader. Name all nodes in --endpoints."))
         # The leader comes first, so a single client always measures the same way through the cluster.
         targets = leaders[:1] if load.target_leader else sorted(self.endpoints, key=lambda it: it not in leaders)
         if load.kind != PUT and not load.key:
@@ -63,7 +64,7 @@ class LoadGenerator:
         """Return the size of the cluster. All endpoints must be in it: `delete_keys` cleans only one cluster."""
         lists = [it.call("/v3/cluster/member/list", {}) for it in self.endpoints]
         if len({it.get("header", {}).get("cluster_id") for it in lists}) != 1 or not lists[0].get("members"):
-            raise EtcdError("These endpoints are not the nodes of one etcd cluster. Check --endpoints.")
+            raise EtcdError(tr("These endpoints are not the nodes of one etcd cluster. Check --endpoints."))
         return len(lists[0]["members"])
 
     def delete_keys(self) -> None:
@@ -77,7 +78,7 @@ class LoadGenerator:
             except EtcdError:
                 continue
             return
-        raise EtcdError(f"raftlab can't delete its keys. Run `etcdctl del --prefix {self.prefix}`.")
+        raise EtcdError(tr("raftlab can't delete its keys. Run `etcdctl del --prefix {prefix}`.", prefix=self.prefix))
 
     async def _run(self, load: Load, targets: Sequence[Endpoint], seconds: float) -> Row:
         grpc = import_grpc()
@@ -103,7 +104,9 @@ class LoadGenerator:
             await asyncio.gather(*(client(calls[number % load.conns]) for number in range(load.clients)))
             took_s, cpu_s = time.perf_counter() - start, time.process_time() - start_cpu
         except grpc.RpcError as error:
-            raise EtcdError(f"The benchmark stopped because a request failed: {error.details()}") from None
+            raise EtcdError(
+                tr("The benchmark stopped because a request failed: {details}", details=error.details())
+            ) from None
         finally:
             for channel in channels:
                 await channel.close()
@@ -139,7 +142,7 @@ def import_grpc() -> Any:
     try:
         import grpc
     except ImportError:
-        raise EtcdError("The benchmark needs gRPC. Install it with `pip install grpcio`.") from None
+        raise EtcdError(tr("The benchmark needs gRPC. Install it with `pip install grpcio`.")) from None
     return grpc
 
 

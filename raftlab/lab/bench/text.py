@@ -5,44 +5,60 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from typing import Final
 
-from raftlab.lab.bench.rows import PUT, Row
+from raftlab.core.widths import cells
+from raftlab.lab.bench.rows import LINEARIZABLE, PUT, SERIALIZABLE, Row
+from raftlab.language import tr, tr_as
 
 _PLOTS: Final = {
-    "nodes": ("Cluster size: 10 clients write. All nodes share this machine.", "nodes"),
-    "clients": ("Clients: all write to the leader of 3 nodes.", "clients"),
-    "distance": ("Distance: 10 clients write. Each message between the 3 nodes has this delay.", "ms"),
-    "batch": ("Batches: 10 clients write to 3 nodes. Each request contains this many puts.", "puts"),
+    "nodes": (tr("Cluster size: 10 clients write. All nodes share this machine."), tr("nodes")),
+    "clients": (tr("Clients: all write to the leader of 3 nodes."), tr("clients")),
+    "distance": (tr("Distance: 10 clients write. Each message between the 3 nodes has this delay."), "ms"),
+    "batch": (tr("Batches: 10 clients write to 3 nodes. Each request contains this many puts."), tr("puts")),
 }
+_READS: Final = {LINEARIZABLE: tr_as("read", "linearizable"), SERIALIZABLE: tr_as("read", "serializable")}
 _BAR: Final = 12
 
 
 def columns(table: Sequence[Sequence[str]]) -> list[str]:
     """Return the lines of a table whose cells end below each other."""
-    widths = [max(map(len, column)) for column in zip(*table, strict=True)]
-    return ["  ".join(map(str.rjust, row, widths)).rstrip() for row in table]
+    widths = [max(map(cells, column)) for column in zip(*table, strict=True)]
+    return [
+        "  ".join(" " * (width - cells(it)) + it for it, width in zip(row, widths, strict=True)).rstrip()
+        for row in table
+    ]
 
 
 def tables(rows: Sequence[Row]) -> Iterator[str]:
     """Yield the tables for puts and reads, with the article's columns. Each prediction is below its row."""
-    sizes = ("key", "value", "conns", "clients")
+    sizes = (tr_as("etcd", "key"), tr("value"), tr("conns"), tr("clients"))
     for writes, head in (
-        (True, ("keys", *sizes, "target", "writes/s", "latency", "RSS", "")),
-        (False, ("requests", *sizes, "consistency", "reads/s", "latency", "", "")),
+        (True, (tr_as("how many", "keys"), *sizes, tr("target"), tr("writes/s"), tr("latency"), "RSS", "")),
+        (False, (tr("requests"), *sizes, tr("consistency"), tr("reads/s"), tr("latency"), "", "")),
     ):
-        if body := [cells for row in rows if (row.load.kind == PUT) == writes for cells in _cells(row)]:
+        if body := [line for row in rows if (row.load.kind == PUT) == writes for line in _cells(row)]:
             yield from (*columns([head, *body]), "")
-    yield "Sizes are in bytes. The latency is a mean. RSS is the memory of a node."
-    yield "The simulation gets its times only from the rows with 1 client."
+    yield tr("Sizes are in bytes. The latency is a mean. RSS is the memory of a node.")
+    yield tr("The simulation gets its times only from the rows with 1 client.")
     limited = [row for row in rows if row.limited_by_generator]
     if limited:
-        yield "* The load generator limited this row. etcd itself can be faster."
+        yield tr("* The load generator limited this row. etcd itself can be faster.")
     for row in limited:
         rate, latency = row.measured.per_second, row.measured.latency_ms
         if (row.generator_cpu or 0) > 0.8:
-            yield f"  At {rate:,.0f}/s, the load generator used {row.generator_cpu:.0%} of one CPU."
+            yield "  " + tr(
+                "At {rate:,.0f}/s, the load generator used {generator_cpu:.0%} of one CPU.",
+                rate=rate,
+                generator_cpu=row.generator_cpu,
+            )
         else:
             waiting, clients = row.waiting, row.load.clients
-            yield f"  Little's law: {rate:,.0f}/s × {latency:.1f} ms = {waiting:,.0f} of {clients:,} clients waited."
+            yield "  " + tr(
+                "Little's law: {rate:,.0f}/s × {latency:.1f} ms = {waiting:,.0f} of {clients:,} clients waited.",
+                rate=rate,
+                latency=latency,
+                waiting=waiting,
+                clients=clients,
+            )
 
 
 def _cells(row: Row) -> Iterator[list[str]]:
@@ -51,7 +67,7 @@ def _cells(row: Row) -> Iterator[list[str]]:
     yield [
         f"{load.total:,}",
         *map(str, (key_size, value_size, load.conns, load.clients)),
-        load.kind if load.kind != PUT else "leader" if load.target_leader or load.conns == 1 else "all nodes",
+        _READS.get(load.kind) or (tr("leader") if load.target_leader or load.conns == 1 else tr("all nodes")),
         f"{measured.per_second:,.0f}",
         f"{measured.latency_ms:.1f} ms",
         f"{row.rss_mb:.0f} MB" if row.rss_mb and load.kind == PUT else "",
@@ -59,7 +75,7 @@ def _cells(row: Row) -> Iterator[list[str]]:
     ]
     if predicted:
         error = f"({predicted.per_second / measured.per_second - 1:+z.0%})"
-        yield [*[""] * 5, "simulation", f"{predicted.per_second:,.0f}", f"{predicted.latency_ms:.1f} ms", error, ""]
+        yield [*[""] * 5, tr("simulation"), f"{predicted.per_second:,.0f}", f"{predicted.latency_ms:.1f} ms", error, ""]
 
 
 def plot(name: str, points: Sequence[tuple[int, Row]]) -> list[str]:
@@ -67,7 +83,7 @@ def plot(name: str, points: Sequence[tuple[int, Row]]) -> list[str]:
     title, unit = _PLOTS[name]
     rates = [row.measured.per_second * row.load.batch for _, row in points]
     slowest_ms = max(row.measured.latency_ms for _, row in points)
-    table = [[unit, "puts/s", "", "latency", "", "puts/fsync"]]
+    table = [[unit, tr("puts/s"), "", tr("latency"), "", tr("puts/fsync")]]
     for (value, row), rate in zip(points, rates, strict=True):
         latency = row.measured.latency_ms
         bars = [f"{rate:,.0f}", _bar(rate / max(rates)), f"{latency:.1f} ms", _bar(latency / slowest_ms)]

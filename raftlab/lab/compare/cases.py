@@ -12,8 +12,18 @@ from raftlab.lab.cluster import EtcdCluster
 from raftlab.lab.compare.real import RealSide
 from raftlab.lab.compare.side import SNAPSHOT_COUNT, Outcome
 from raftlab.lab.compare.simulated import SimulatedSide
+from raftlab.language import tr
 
 SEEDS: Final = 20
+
+
+class Known(Struct, frozen=True, forbid_unknown_fields=True):
+    """Why the two sides give different answers for a key."""
+
+    key: str
+    simulation: str
+    etcd: str
+    reason: str
 
 
 class Case(Struct, frozen=True, forbid_unknown_fields=True):
@@ -22,7 +32,7 @@ class Case(Struct, frozen=True, forbid_unknown_fields=True):
     title: str
     steps: list[str]
     pre_vote: bool = True
-    known: list[tuple[str, str, str, str]] = []
+    known: list[Known] = []
 
 
 class Comparison(Struct, frozen=True):
@@ -54,11 +64,11 @@ def compare(case: Case, real: Outcome) -> Comparison:
             break
     explained, answers = [], dict(simulated.answers)
     if same_leaders and [term + 1 for term in simulated.leaders] != list(real.leaders):
-        explained.append("The two sides had different numbers of terms without a leader. Chance decides this.")
-    for key, ours, theirs, reason in case.known:
-        if (answers[key], real.answers[key]) == (ours, theirs):
-            answers[key] = theirs
-            explained.append(reason)
+        explained.append(tr("The two sides had different numbers of terms without a leader. Chance decides this."))
+    for it in case.known:
+        if (answers[it.key], real.answers[it.key]) == (it.simulation, it.etcd):
+            answers[it.key] = it.etcd
+            explained.append(tr(it.reason))
     same = {"leaders": same_leaders, "answers": answers == real.answers}
     same |= {name: getattr(simulated, name) == getattr(real, name) for name in ("keys", "voters", "snapshots")}
     return Comparison(simulated, real, explained, [name for name in same if not same[name]])

@@ -17,10 +17,10 @@ lost-majority:
   title: Both followers crash
   steps: [write A a, settle, crash B, crash C, attempt A b, await_step_down A, attempt A c, restart B, elect A, restart C]
   known:
-    - - c
-      - refused
-      - unknown
-      - Without a leader, the simulation refuses `c` at once. etcd waits for a leader until the client gives up.
+    - key: c
+      simulation: refused
+      etcd: unknown
+      reason: Without a leader, the simulation refuses `c` at once. etcd waits for a leader until the client gives up.
 leader-cut-off:
   title: The leader is cut off, with PreVote
   steps: [write A a, settle, cut A, attempt A b, elect B C, write B c, await_step_down A, heal]

@@ -33,7 +33,7 @@ class RealSide(Side):
             self._cluster.nodes[node].endpoint.put(key, "1", timeout_s)
         except EtcdError as error:
             # These are the words of Python and etcd for a request that can still commit.
-            return "unknown" if "timed out" in str(error) else "refused"
+            return "unknown" if "timed out" in str(error) else "refused"  # not for people
         return "ok"
 
     def running(self) -> list[str]:

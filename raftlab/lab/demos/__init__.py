@@ -12,6 +12,7 @@ from typing import Final, NamedTuple
 
 from raftlab.lab.cluster import EtcdCluster
 from raftlab.lab.demos import faults, speed, starting, uses
+from raftlab.language import tr
 
 
 class Demo(NamedTuple):
@@ -29,17 +30,17 @@ class Demo(NamedTuple):
 
 
 DEMOS: Final = {
-    "one-node": Demo("Start one node with etcd.conf", starting.one_node, 0),
-    "static": Demo("Start three nodes from a list", starting.static, 0),
-    "discovery": Demo("Start three nodes with discovery", starting.discovery, 0),
-    "configuration": Demo("Configuration: a watch misses nothing", uses.configuration),
-    "services": Demo("Service discovery: a service crashes", uses.services),
-    "election": Demo("Leader election: two kinds of leaders crash", uses.election),
-    "scheduling": Demo("Scheduling: two schedulers want one pod", uses.scheduling),
-    "queue": Demo("Queue: a worker crashes during its job", uses.queue),
-    "lock": Demo("Lock: the owner pauses for too long", uses.lock),
-    "majority": Demo("One node crashes, and then a second one", faults.majority),
-    "outage": Demo("A node returns, without PreVote", faults.outage, proxy=True, flags=("--pre-vote=false",)),
-    "pre-vote": Demo("A node returns, with PreVote", faults.outage, proxy=True, flags=("--pre-vote=true",)),
-    "cost": Demo("Measure clients, batches and distance", speed.cost, proxy=True),
+    "one-node": Demo(tr("Start one node with etcd.conf"), starting.one_node, 0),
+    "static": Demo(tr("Start three nodes from a list"), starting.static, 0),
+    "discovery": Demo(tr("Start three nodes with discovery"), starting.discovery, 0),
+    "configuration": Demo(tr("Configuration: a watch misses nothing"), uses.configuration),
+    "services": Demo(tr("Service discovery: a service crashes"), uses.services),
+    "election": Demo(tr("Leader election: two kinds of leaders crash"), uses.election),
+    "scheduling": Demo(tr("Scheduling: two schedulers want one pod"), uses.scheduling),
+    "queue": Demo(tr("Queue: a worker crashes during its job"), uses.queue),
+    "lock": Demo(tr("Lock: the owner pauses for too long"), uses.lock),
+    "majority": Demo(tr("One node crashes, and then a second one"), faults.majority),
+    "outage": Demo(tr("A node returns, without PreVote"), faults.outage, proxy=True, flags=("--pre-vote=false",)),
+    "pre-vote": Demo(tr("A node returns, with PreVote"), faults.outage, proxy=True, flags=("--pre-vote=true",)),
+    "cost": Demo(tr("Measure clients, batches and distance"), speed.cost, proxy=True),
 }

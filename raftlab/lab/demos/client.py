@@ -13,6 +13,7 @@ from urllib.parse import urlsplit
 
 from raftlab.lab.cluster import EtcdCluster, wait_for
 from raftlab.lab.endpoint import Endpoint, EtcdError, encode
+from raftlab.language import tr
 
 LEASE_S: Final = 3
 
@@ -31,7 +32,7 @@ def _version(found: dict[str, str]) -> Version:
 def expect(is_true: object) -> None:
     """Stop a demonstration whose next sentence would be false."""
     if not is_true:
-        raise EtcdError("etcd gave an unexpected answer. This can happen on a very busy machine. Try again.")
+        raise EtcdError(tr("etcd gave an unexpected answer. This can happen on a very busy machine. Try again."))
 
 
 class Client:
@@ -99,11 +100,13 @@ def watch(endpoint: Endpoint, key: str, first_revision: int) -> Iterator[Version
         it.request("POST", "/v3/watch", json.dumps(request))
         for line in it.getresponse():
             yield from (_version(event["kv"]) for event in json.loads(line).get("result", {}).get("events", ()))
-    raise EtcdError(f"The watch on {endpoint.url} has ended.")
+    raise EtcdError(tr("The watch on {url} has ended.", url=endpoint.url))
 
 
 def crash_leader(cluster: EtcdCluster) -> str:
     """Crash the leader, wait for the next one, and return the words for this."""
     old = cluster.wait_for_leader().name
     cluster.kill(old)
-    return f"etcd's leader {old} crashes. The other nodes elect {cluster.wait_for_leader().name}."
+    return tr(
+        "etcd's leader {old} crashes. The other nodes elect {leader}.", old=old, leader=cluster.wait_for_leader().name
+    )

@@ -8,16 +8,17 @@ from contextlib import suppress
 from raftlab.lab.cluster import EtcdCluster, EtcdNode, wait_for
 from raftlab.lab.demos.client import Client, crash_leader, expect
 from raftlab.lab.endpoint import EtcdError
+from raftlab.language import tr
 
 
 def majority(cluster: EtcdCluster) -> Generator[str]:
     client = Client(cluster)
     client.put("shop", "3")
     _wait_for_value(cluster, "3")
-    yield "Three etcd nodes now run on your machine. A client writes `shop=3`, and all three nodes get it."
+    yield tr("Three etcd nodes now run on your machine. A client writes `shop=3`, and all three nodes get it.")
     yield crash_leader(cluster)
     client.put("shop", "5")
-    yield "The client writes `shop=5`. That works: 2 of 3 nodes are a majority. What happens after a second crash?"
+    yield tr("The client writes `shop=5`. That works: 2 of 3 nodes are a majority. What happens after a second crash?")
     leader, follower = _leader_and_follower(cluster)
     cluster.kill(follower.name)
     is_written = False
@@ -26,8 +27,11 @@ def majority(cluster: EtcdCluster) -> Generator[str]:
         is_written = True
     expect(not is_written)
     yield (
-        f"{follower.name} crashes. The client sends `shop=4`, and gives up after 2 s. "
-        "**Without a majority, changes stop.**"
+        tr(
+            "{follower} crashes. The client sends `shop=4`, and gives up after 2 s. **Without a majority, "
+            "changes stop.**",
+            follower=follower.name,
+        )
     )
     for node in cluster.nodes.values():
         if not node.running:
@@ -35,19 +39,28 @@ def majority(cluster: EtcdCluster) -> Generator[str]:
     cluster.wait_until_ready()
     client.put("shop", "6")
     _wait_for_value(cluster, "6")
-    yield "Both nodes restart. The client writes `shop=6`, and all three nodes have the same value again."
+    yield tr("Both nodes restart. The client writes `shop=6`, and all three nodes have the same value again.")
 
 
 def outage(cluster: EtcdCluster) -> Generator[str]:
     client = Client(cluster)
     leader, follower = _leader_and_follower(cluster)
-    yield f"{leader.name} leads term {_term(leader)}. Next, raftlab cuts {follower.name} off. What happens to its term?"
+    yield tr(
+        "{leader} leads term {term}. Next, raftlab cuts {follower} off. What happens to its term?",
+        leader=leader.name,
+        term=_term(leader),
+        follower=follower.name,
+    )
     cluster.cut_off(follower.name)
     client.put("shop", "3")
     wait_for(lambda: "Candidate" in wait_for(follower.endpoint.status)["raftState"])
     yield (
-        f"{follower.name} hears no leader, and tries to get votes. It is now in term {_term(follower)}. "
-        "Next, the network works again. Does the leader step down?"
+        tr(
+            "{follower} hears no leader, and tries to get votes. It is now in term {term}. Next, the network "
+            "works again. Does the leader step down?",
+            follower=follower.name,
+            term=_term(follower),
+        )
     )
     leader = cluster.wait_for_leader()
     term = _term(leader)
@@ -57,11 +70,20 @@ def outage(cluster: EtcdCluster) -> Generator[str]:
     new = cluster.wait_for_leader()
     expect(is_ahead == (_term(new) > term))
     if not is_ahead:
-        yield f"No. {leader.name} still leads term {term}. **With PreVote, {follower.name} didn't raise its term.**"
+        yield tr(
+            "No. {leader} still leads term {term}. **With PreVote, {follower} didn't raise its term.**",
+            leader=leader.name,
+            term=term,
+            follower=follower.name,
+        )
     else:
         yield (
-            f"Yes. **{leader.name} saw a higher term and stepped down.** "
-            f"After an election, {new.name} leads term {_term(new)}."
+            tr(
+                "Yes. **{leader} saw a higher term and stepped down.** After an election, {new} leads term {term}.",
+                leader=leader.name,
+                new=new.name,
+                term=_term(new),
+            )
         )
 
 

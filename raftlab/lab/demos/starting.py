@@ -11,35 +11,43 @@ from raftlab.lab.cluster import EtcdCluster, EtcdNode, wait_for
 from raftlab.lab.config_file import open_config
 from raftlab.lab.demos.client import Client, expect
 from raftlab.lab.endpoint import EtcdError
+from raftlab.language import tr
 
 
 def one_node(cluster: EtcdCluster) -> Generator[str]:
     node = cluster.prepare("n1")
     conf = _write_conf(node, ETCD_INITIAL_CLUSTER=f"n1={node.peer_url}")
-    yield f"This is the `etcd.conf` of n1. raftlab has chosen free ports instead of 2379 and 2380.\n{conf}"
+    yield tr(
+        "This is the `etcd.conf` of n1. raftlab has chosen free ports instead of 2379 and 2380.\n{conf}", conf=conf
+    )
     _start(cluster, node)
     Client(cluster).put("x", "1")
-    yield "n1 starts and elects itself. A client writes `x=1`. Next, n1 crashes and restarts. Is `x` still there?"
+    yield tr("n1 starts and elects itself. A client writes `x=1`. Next, n1 crashes and restarts. Is `x` still there?")
     cluster.kill(node.name)
     _start(cluster, node)
     expect(Client(cluster).values("x") == ["1"])
-    yield "Yes, the client reads `x=1`. **n1 found its log in the folder `n1.etcd`.**"
+    yield tr("Yes, the client reads `x=1`. **n1 found its log in the folder `n1.etcd`.**")
 
 
 def static(cluster: EtcdCluster) -> Generator[str]:
     n1, n2, n3 = nodes = [cluster.prepare(name) for name in ("n1", "n2", "n3")]
     listed = ",".join(f"{node.name}={node.peer_url}" for node in nodes)
     confs = [_write_conf(node, ETCD_INITIAL_CLUSTER=listed, ETCD_INITIAL_CLUSTER_STATE="new") for node in nodes]
-    yield f"This is the `etcd.conf` of n1. All three nodes have the same list in `ETCD_INITIAL_CLUSTER`.\n{confs[0]}"
+    yield tr(
+        "This is the `etcd.conf` of n1. All three nodes have the same list in `ETCD_INITIAL_CLUSTER`.\n{conf}",
+        conf=confs[0],
+    )
     _start(cluster, n1)
     wait_for(lambda: b"is starting a new election" in n1.log_file.read_bytes())
-    yield "n1 starts, and tries to get votes. But 1 of 3 nodes is no majority. Is a second node enough?"
+    yield tr("n1 starts, and tries to get votes. But 1 of 3 nodes is no majority. Is a second node enough?")
     _start(cluster, n2)
     Client(cluster).put("x", "1")
-    yield f"Yes. n2 starts, and {cluster.wait_for_leader().name} becomes the leader. A client writes `x=1`."
+    yield tr(
+        "Yes. n2 starts, and {leader} becomes the leader. A client writes `x=1`.", leader=cluster.wait_for_leader().name
+    )
     _start(cluster, n3)
     wait_for(lambda: n3.endpoint.get("x"))
-    yield "n3 starts, and gets `x=1` from the leader. **With a list, a majority of the nodes is enough to begin.**"
+    yield tr("n3 starts, and gets `x=1` from the leader. **With a list, a majority of the nodes is enough to begin.**")
 
 
 def discovery(cluster: EtcdCluster) -> Generator[str]:
@@ -51,23 +59,34 @@ def discovery(cluster: EtcdCluster) -> Generator[str]:
     url = old.endpoint.url + path
     _set_size(f"{url}/_config/size")
     yield (
-        "An etcd named `old` already runs. raftlab tells it the size of the new cluster, as this command does:\n"
-        f"```\ncurl -X PUT -d value=3 \\\n  {url}/_config/size\n```"
+        tr(
+            "An etcd named `old` already runs. raftlab tells it the size of the new cluster, as this command "
+            "does:\n"
+            "```\n"
+            "curl -X PUT -d value=3 \\\n"
+            "  {url}/_config/size\n"
+            "```",
+            url=url,
+        )
     )
     nodes = [cluster.prepare(name) for name in ("n1", "n2", "n3")]
     confs = [_write_conf(node, ETCD_DISCOVERY=url) for node in nodes]
-    yield f"This is the `etcd.conf` of n1. It has no list of nodes. Are two nodes enough to begin?\n{confs[0]}"
+    yield tr(
+        "This is the `etcd.conf` of n1. It has no list of nodes. Are two nodes enough to begin?\n{conf}", conf=confs[0]
+    )
     for node in nodes[:2]:
         _start(cluster, node)
     wait_for(lambda: len(old.endpoint.call(path)["node"].get("nodes", ())) == 2)
-    yield "No. n1 and n2 start, and write their addresses into `old`. Both wait for the third address."
+    yield tr("No. n1 and n2 start, and write their addresses into `old`. Both wait for the third address.")
     _start(cluster, nodes[2])
     cluster.wait_until_ready()
     leader = cluster.wait_for_leader([node.name for node in nodes])
-    yield f"n3 starts. Now the list is complete, and {leader.name} becomes the leader. Next, `old` crashes."
+    yield tr(
+        "n3 starts. Now the list is complete, and {leader} becomes the leader. Next, `old` crashes.", leader=leader.name
+    )
     cluster.kill(old.name)
     Client(cluster).put("x", "1")
-    yield "A client writes `x=1`, and that works. **A cluster needs discovery only for its first start.**"
+    yield tr("A client writes `x=1`, and that works. **A cluster needs discovery only for its first start.**")
 
 
 def _write_conf(node: EtcdNode, **more: str) -> str:
@@ -100,7 +119,7 @@ def _set_size(url: str) -> None:
             connection.request("PUT", parts.path, "value=3", {"Content-Type": "application/x-www-form-urlencoded"})
             status = connection.getresponse().status
     except (OSError, HTTPException) as error:
-        raise EtcdError(f"{url} doesn't answer: {error}") from None
+        raise EtcdError(tr("{url} doesn't answer: {error}", url=url, error=error)) from None
     if status == 404:
-        raise EtcdError("This etcd doesn't have the old v2 interface for discovery. Use etcd 3.4 or 3.5.")
+        raise EtcdError(tr("This etcd doesn't have the old v2 interface for discovery. Use etcd 3.4 or 3.5."))
     expect(status == 201)

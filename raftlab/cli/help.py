@@ -1,0 +1,66 @@
+"""The help pages and click's own messages, in the reader's language."""
+
+from __future__ import annotations
+
+from inspect import cleandoc
+from textwrap import indent
+
+import click
+
+from raftlab.language import LANGUAGE, tr, tr_count
+
+
+def examples(*lines: str) -> str:
+    """Return the end of a help page."""
+    return "\n  ".join(("\b\n" + tr_count("Example:", "Examples:", len(lines)), *lines))
+
+
+def paragraphs(docstring: str) -> list[str]:
+    """Return the messages in a command's docstring. Only a table, which begins with a backspace, keeps its lines."""
+    return [it[2:] if it.startswith("\b") else it.replace("\n", " ") for it in cleandoc(docstring).split("\n\n")]
+
+
+def translate_docstrings(command: click.Command) -> None:
+    """Translate the help of a command and of its subcommands."""
+    if LANGUAGE == "en":
+        return
+    texts = [tr(it) for it in paragraphs(command.help or "")]
+    command.help = "\n\n".join(f"\b\n{it}" if "\n" in it else it for it in texts)
+    command.short_help = texts[0]
+    for inner in getattr(command, "commands", {}).values():
+        translate_docstrings(inner)
+
+
+def translate_click() -> None:
+    """Give click our catalog, and let it measure in cells.
+
+    This replaces names inside click, because click uses only the system's catalogs and counts characters.
+    tests/texts.py lists the messages that a user can get.
+    """
+    if LANGUAGE == "en":
+        return
+    from raftlab.core.widths import cells
+
+    for module in (
+        click.core,
+        click.decorators,
+        click.exceptions,
+        click.formatting,
+        click.parser,
+        click.termui,
+        click.types,
+    ):
+        vars(module).update(_=tr, ngettext=lambda one, many, count: tr(one if count == 1 else many))
+    vars(click.formatting).update(term_len=cells, wrap_text=_wrap_text)
+
+
+def _wrap_text(text: str, width: int, initial_indent: str = "", subsequent_indent: str = "", **_: object) -> str:
+    from raftlab.core.widths import cells, wrap
+
+    def fill(paragraph: str) -> str:
+        if paragraph.startswith("\b"):
+            return indent(paragraph[2:], initial_indent)
+        lines = wrap(paragraph, max(10, width - cells(initial_indent)), break_on_hyphens=False)
+        return initial_indent + f"\n{subsequent_indent}".join(lines)
+
+    return "\n\n".join(map(fill, text.split("\n\n")))
