@@ -66,11 +66,13 @@ def command(traces: tuple[str, ...], output: str, first: str | None, last: str |
         there = ", ".join(f"{it} ({words})" for it, words in FORMS.items())
         if ending:
             text = tr(
-                "{file}: raftlab chooses the format by the file's ending, and {ending} is unknown. The endings are {endings}"
+                "{file}: raftlab chooses the format by the file's ending, and {ending} is unknown. "
+                "The endings are {endings}"
             )
         else:
             text = tr(
-                "{file}: raftlab chooses the format by the file's ending, and this file has none. The endings are {endings}"
+                "{file}: raftlab chooses the format by the file's ending, and this file has none. "
+                "The endings are {endings}"
             )
         raise RaftlabError(text.format(file=output, ending=ending, endings=there))
     refuse_input(path, (*traces, kind))

@@ -87,7 +87,7 @@ def _carry_out(world: World, block: Block) -> list[str]:
         action = COMMANDS.get(command.command)
         if action is None:
             if "unknown command" not in block.expected:  # not for people
-                raise Unsupported(f"unsupported command: {command.command}")
+                raise Unsupported(tr("unsupported command: {command}", command=command.command))
         else:
             try:
                 action(world, command)

@@ -152,7 +152,8 @@ def _blocks(lines: list[str], file: str) -> Iterator[Block]:
         if separator is None:
             raise TraceError(
                 tr(
-                    "the line {separator!r} is missing below the command {command!r}. The command's output comes after it",
+                    "the line {separator!r} is missing below the command {command!r}. "
+                    "The command's output comes after it",
                     separator=SEPARATOR,
                     command=command,
                 ),

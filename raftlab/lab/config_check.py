@@ -141,7 +141,8 @@ def _addresses(config: ConfigFile) -> Iterator[_Found]:
         listens, advertised = config.addresses(listen), config.addresses(advertise)
         has_tls = config.is_on(f"{side}auto-tls") or all(config.line(side + it) for it in ("cert-file", "key-file"))
         if any(it.scheme == "https" for it in listens) and not has_tls:
-            yield "error", listen, f"`https` needs a certificate. Set <{side}cert-file> and <{side}key-file>."
+            text = tr("`https` needs a certificate. Set <{side}cert-file> and <{side}key-file>.", side=side)
+            yield "error", listen, text
         if any(map(_needs_dns, listens)):
             yield "error", listen, tr("<{listen}> can't use a host name. Write a valid IP address.", listen=listen)
         elif config.value("proxy") != "off":

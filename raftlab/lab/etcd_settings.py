@@ -18,13 +18,13 @@ _NUMBER: Final = r"([1-9](_?[0-9]){0,18}|0[0-7]{0,20}|0x[0-9a-fA-F]{1,16})"
 _TIME: Final = r"(([0-9]*\.)?[0-9]+(ns|us|µs|ms|s|m|h))+"
 _KINDS: Final = {
     "unchecked": (r"(?s).*", tr("Write any value.")),
-    "list": (r"(?s).*", "Write a list."),
+    "list": (r"(?s).*", tr("Write a list.")),
     "age": (f"[-+]?([0-9]+|{_TIME})", tr("Write a number, or a time such as `30m` or `24h`.")),
     "token": ("simple(,.+)?|jwt,.+", tr("Write `simple`, or `jwt` with its options.")),
-    "text": (r"(?s).*", "Write a text."),
+    "text": (r"(?s).*", tr("Write a text.")),
     "count": (_NUMBER, tr("Write a whole number from 0 on, without a unit.")),
     "number": (f"[-+]?{_NUMBER}", tr("Write a whole number without a unit.")),
-    "switch": ("|".join(TRUE) + "|0|f|F|false|False|FALSE", "Write `true` or `false`."),
+    "switch": ("|".join(TRUE) + "|0|f|F|false|False|FALSE", tr("Write `true` or `false`.")),
     "time": (f"0|-?{_TIME}", tr("Write a time with a unit, such as `5s`.")),
     "urls": (f"{URL}(,{URL})*", tr("Write addresses such as `http://10.0.0.1:2379`.")),
     "nodes": (f"([^=,]*={URL}(,|$))+", tr("Write nodes such as `n1=http://10.0.0.1:2380`.")),

@@ -23,10 +23,10 @@ def _after_the_pipe_ends(script: str, *arguments: str) -> subprocess.Popen[bytes
     command = [
         "/bin/sh",
         "-c",
-        f"trap '' HUP INT TERM; read line; {script}",
+        f"trap '' HUP INT TERM; read line; {script}",  # not for people
         "raftlab-cleanup",
         *arguments,
-    ]  # not for people
+    ]
     return subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.DEVNULL, process_group=0)
 
 

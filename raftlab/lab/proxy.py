@@ -35,7 +35,9 @@ class Proxy:
 
     def __init__(self, processes: Processes) -> None:
         self._lock = Lock()
-        code = f"import sys; sys.path[:] = {[str(Path(it).resolve()) for it in sys.path]!r}; import {__name__} as proxy"  # not for people
+        code = (  # not for people
+            f"import sys; sys.path[:] = {[str(Path(it).resolve()) for it in sys.path]!r}; import {__name__} as proxy"
+        )
         command = [sys.executable, "-c", f"{code}; proxy.Server().serve()"]
         self._process = processes.start(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, bufsize=0)
 
