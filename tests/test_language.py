@@ -170,3 +170,12 @@ def test_a_terminal_never_gets_half_a_character():
     assert changes(old, new)[-1].right == 4
     new.text(1, 0, "ab", "ink")
     assert [cell[0] for cell in new.rows[0]] == [" ", "a", "b", " "]
+
+
+def test_help_and_clicks_own_errors_are_chinese_and_fit_the_terminal():
+    commands = [["diagnose", "-h"], ["etcd", "-h"], ["etcd", "config", "-h"], ["run"], ["run", "--sed"]]
+
+    output = python("-c", IN_CHINESE, json.dumps(commands))
+
+    assert re.findall(r"\b(?!Raft)[A-Z][a-z]+", output) == []
+    assert max(map(widths.cells, output.splitlines())) <= 100

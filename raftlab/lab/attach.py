@@ -30,7 +30,7 @@ def read_endpoints(text: str, cacert: str | None, cert: str | None, key: str | N
 def tls_context(cacert: str | None, cert: str | None, key: str | None) -> ssl.SSLContext:
     """Return the settings for TLS, or raise EtcdError."""
     if key and not cert:
-        raise EtcdError("--key needs a certificate. Add `--cert FILE`.")
+        raise EtcdError(tr("--key needs a certificate. Add `--cert FILE`."))
     try:
         context = ssl.create_default_context(cafile=cacert)
         if cert:

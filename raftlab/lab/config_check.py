@@ -148,11 +148,8 @@ def _addresses(config: ConfigFile) -> Iterator[_Found]:
         elif config.value("proxy") != "off":
             continue
         elif not side and config.line(listen) and not config.line(advertise) and not config.is_yaml:
-            yield (
-                "error",
-                listen,
-                tr("If you set <{listen}>, you must also set <{advertise}>.", listen=listen, advertise=advertise),
-            )
+            text = tr("If you set <{listen}>, you must also set <{advertise}>.", listen=listen, advertise=advertise)
+            yield "error", listen, text
         elif any(it.is_any for it in advertised):
             yield "warning", advertise, tr("Other computers can't use this address. Write the node's own address.")
         elif not all(_needs_dns(it) or any(own.covers(it) for own in listens) for it in advertised):
@@ -184,20 +181,14 @@ def _bootstrap(config: ConfigFile) -> Iterator[_Found]:
     ways = [it for it in (flag, *DISCOVERY) if config.line(it)]
     if len(ways) > 1:
         level: Level = "warning" if ways[1] == "discovery-endpoints" else "error"  # etcd 3.4 ignores this setting
-        yield (
-            level,
-            ways[1],
-            tr("<{one}> and <{other}> don't work together. Remove one of them.", one=ways[0], other=ways[1]),
-        )
+        text = tr("<{one}> and <{other}> don't work together. Remove one of them.", one=ways[0], other=ways[1])
+        yield level, ways[1], text
     if not nodes or config.value("proxy") != "off":
         return
     own = config.addresses("initial-advertise-peer-urls")
     if name not in nodes:
-        yield (
-            "error",
-            flag,
-            tr("This node is called `{name}`, but <{flag}> has no node with this name.", name=name, flag=flag),
-        )
+        text = tr("This node is called `{name}`, but <{flag}> has no node with this name.", name=name, flag=flag)
+        yield "error", flag, text
     elif nodes[name] != own:
         # Two spellings can mean the same computer.
         unsure = any(_needs_dns(a) or a.covers(b) or _needs_dns(b) for a in own for b in nodes[name])
@@ -210,32 +201,20 @@ def _bootstrap(config: ConfigFile) -> Iterator[_Found]:
     if len({it.is_local for it in config.listed()}) > 1:
         yield "warning", flag, tr("Other computers can't reach a node at localhost. Write the node's own address.")
     if len(nodes) == 1 and not _is_new(config):
-        yield (
-            "error",
-            "initial-cluster-state",
-            tr("With `existing`, the list needs other nodes. Add them, or write `new`."),
-        )
+        text = tr("With `existing`, the list needs other nodes. Add them, or write `new`.")
+        yield "error", "initial-cluster-state", text
     if len(nodes) % 2 == 0 and _is_new(config):
-        yield (
-            "note",
-            flag,
-            tr("{count} nodes survive no more crashes than a cluster with one node less.", count=len(nodes)),
-        )
+        text = tr("{count} nodes survive no more crashes than a cluster with one node less.", count=len(nodes))
+        yield "note", flag, text
 
 
 def _risks(config: ConfigFile) -> Iterator[_Found]:
     if not 0 <= config.number("quota-backend-bytes") <= 8 * 2**30:
-        yield (
-            "warning",
-            "quota-backend-bytes",
-            tr("The database can grow above 8 GB. etcd recommends at most 8589934592."),
-        )
+        text = tr("The database can grow above 8 GB. etcd recommends at most 8589934592.")
+        yield "warning", "quota-backend-bytes", text
     if config.is_on("force-new-cluster"):
-        yield (
-            "warning",
-            "force-new-cluster",
-            tr("At each start, this node removes all other nodes. Use this only once."),
-        )
+        text = tr("At each start, this node removes all other nodes. Use this only once.")
+        yield "warning", "force-new-cluster", text
     if config.value("logger") != "zap" and config.value("log-outputs") not in ("default", "stderr", "stdout"):
         yield "error", "log-outputs", tr("In etcd 3.4, this value works only if <logger> is `zap`.")
     if config.line("config-file"):
@@ -255,11 +234,8 @@ def _between(config: ConfigFile, configs: Sequence[ConfigFile]) -> Iterator[_Fou
     for flag in ("name", "initial-advertise-peer-urls"):
         first = next(it for it in configs if it.value(flag) == config.value(flag))
         if first.file != config.file:
-            yield (
-                "warning",
-                flag,
-                tr("{file} has the same <{flag}>. Give each node its own.", file=first.file, flag=flag),
-            )
+            text = tr("{file} has the same <{flag}>. Give each node its own.", file=first.file, flag=flag)
+            yield "warning", flag, text
     for flag, effect in _SHARED.items():
         # A node that joins later has a longer list, and gets the cluster's id from the others.
         group = [it for it in configs if _is_new(it) or not flag.startswith(("initial", "discovery"))]
