@@ -9,7 +9,7 @@ from typing import Final
 from raftlab.cli.output import role_word, say, table
 from raftlab.core.invariants.recorded import State
 from raftlab.importers.source import Source
-from raftlab.language import tr
+from raftlab.language import shown, tr
 from raftlab.own_raft.porcupine import read_history
 from raftlab.own_raft.reader import trace_of
 from raftlab.own_raft.recording import read_recording
@@ -22,7 +22,7 @@ def print_history(page: str, files: Sequence[str]) -> None:
     recording = read_recording([Source(it) for it in files]) if files else None
     history = read_history(Source(page), trace_of(recording) if recording else None)
     end = next((at for at, it in enumerate(history.moments, 1) if it.is_wrong), len(history.moments))
-    rows = [[it.text] for it in history.moments[:end][-_MOST_ROWS:]]
+    rows = [[shown(it.text)] for it in history.moments[:end][-_MOST_ROWS:]]
     say("", tr("From {page}:", page=page))
     if recording and history.is_placed:
         say(tr("Each node shows its role, its term and its commit index."))
@@ -34,7 +34,7 @@ def print_history(page: str, files: Sequence[str]) -> None:
         rows.insert(0, [*recording.nodes, ""])
     say("", *(f"  {line}" for line in table(rows)), "")
     say(
-        *filter(None, [history.note]),
+        *filter(None, [shown(history.note)]),
         tr("To see all of it: {command}", command=shlex.join(["raftlab", "debug", *files, page])),
     )
 
