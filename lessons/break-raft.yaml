@@ -79,6 +79,8 @@ rules:
     sentence: A new leader commits an entry of its term before it adds or removes a voter.
     protects: Leader Completeness
     why: An old leader can have started another change. Then the two lists of voters can have majorities without a common node. After a commit in the new term, that other change can't win.
+    on_limits: [commands=1, depth=6]
+    on_note: This search adds one command, so one leader can commit and then change the voters. A run has at most 6 steps.
   read-at-once:
     title: Ask before a read
     sentence: A leader answers a read only if a majority still follows it.
@@ -117,30 +119,36 @@ experiments:
   - title: A node that missed an entry
     question: Can n3 become the leader without `x=1`?
     moves: [elect n1, cut n3, write n1, cut n1, elect n3]
+    answer: n2 refuses to vote for n3, because n3's log is behind.
     finds: vote-without-comparing
     hint: Look at the logs of n2 and n3. Should n2 vote for n3?
   - title: A restart between two elections
     question: Can n3 win term 1 after n2 has restarted?
     moves: [cut n3, elect n1, crash n2, restart n2, cut n1, elect n3]
+    answer: n2 still knows its vote for n1, so n3 loses.
     finds: forget-vote-at-restart
     hint: n2 votes twice. Does n2 also do this without a restart?
   - title: Two candidates
     question: Can n1 and n3 both win term 1?
     moves: [cut n3, elect n1, cut n1, elect n3]
+    answer: n2 has already voted in term 1, so only n1 wins.
     finds: vote-twice
     hint: No node restarts. Which candidates get a vote from n2?
   - title: A leader that is cut off
     question: What does the old leader n1 tell a client?
     moves: [elect n1, write n1, cut n1, elect n2, write n2, read n1]
+    answer: n1 reaches no majority, so it doesn't answer.
     finds: read-at-once
     hint: n1 reaches no other node. Should n1 answer the client?
   - title: A second election
     question: What does the leader n1 do when it hears from a new leader?
     moves: [elect n1, cut n1, elect n2, heal all, write n2]
+    answer: n1 sees the higher term, and becomes a follower.
     finds: lead-on-in-higher-term
     hint: n1 has won only term 1. What is its role in term 2?
   - title: An entry from an old leader
     question: What happens to an entry that only n1 has?
     moves: [elect n1, cut n1, write n1, elect n2, write n2, crash n2, restart n2, elect n3, heal all, write n3]
+    answer: n1 replaces `x=1`. This entry was never committed.
     finds: append-without-comparing
     hint: Compare entry 1 on n1 and on n3. Should n1 store entry 2 after it?

@@ -18,7 +18,7 @@ LIMITS: Final = {
     "vote-without-comparing": Limits(terms=2, commands=1),
     "vote-by-length": Limits(terms=3, commands=2),
     "vote-by-commit-index": Limits(terms=2, commands=1),
-    "append-without-comparing": Limits(terms=3, commands=2, elections="won"),
+    "append-without-comparing": Limits(terms=3, commands=3, elections="won"),
     "append-compacted-again": Limits(terms=1, commands=2, snapshots=1, messages=1),
     "truncate-without-conflict": Limits(terms=2, commands=2, messages=1),
     "commit-past-message": Limits(terms=2, commands=2),
@@ -38,8 +38,11 @@ LIMITS: Final = {
     "read-before-own-commit": Limits(terms=2, commands=1, reads=1),
 }
 
-AIMS: Final[dict[tuple[str, ...], str]] = {("acknowledge-before-fsync",): "Leader Completeness"}
-"""The only guarantee to check. Otherwise this search finds the same run as the one for `vote-before-fsync`."""
+AIMS: Final[dict[tuple[str, ...], str]] = {
+    ("acknowledge-before-fsync",): "Leader Completeness",
+    ("append-without-comparing",): "Log Matching",
+}
+"""The only guarantee to check in the variant's own limits. Its run shows best why the rule exists."""
 
 
 def needs_clocks(variant: str) -> bool:

@@ -8,9 +8,10 @@ from typing import TYPE_CHECKING, Final
 from msgspec.structs import asdict
 
 from raftlab.core.errors import RaftlabError
+from raftlab.core.model import LEADER
 from raftlab.explore.cluster import ClusterModel
 from raftlab.explore.defaults import AIMS, default_limits, needs_clocks
-from raftlab.explore.guarantees import GUARANTEES
+from raftlab.explore.guarantees import GUARANTEES, Used
 from raftlab.explore.limits import STEPS, Limits
 from raftlab.explore.random_runs import SETTINGS, RandomRuns
 from raftlab.explore.replay import replay
@@ -46,7 +47,7 @@ def explore(
         setting = SETTINGS[off[0]]
         if guarantee is None or _typed(guarantee) == _typed(setting.property):
             return RandomRuns(off, setting)
-    if guarantee is None and reach is None:
+    if guarantee is None and reach is None and limits is None:
         guarantee = AIMS.get(off)
     return AllRuns(off, limits or default_limits(off), guarantee, reach)
 
@@ -85,7 +86,11 @@ class AllRuns:
         path = self.search.path()
         name = self.model.broken(path[-1]) if path else None
         timeline, sentences = self._found(path, name) if name else (None, list(self._not_found()))
+        if self.guarantee:
+            sentences.append(tr("This search checks only {guarantee}.", guarantee=shown(self.guarantee)))
         sentences += [tr("The limits are `{limits}`.", limits=self.limits.text()), STEPS[self.limits.step]]
+        if not self.limits.messages:
+            sentences.append(tr("In these runs, no message arrives late or twice."))
         if self.model.n1_begins and self.limits.step == "round":
             sentences.append(tr("In each run, n1 starts the first election."))
         if self.limits.elections == "won":
@@ -116,11 +121,16 @@ class AllRuns:
             yield tr("No run within the limits breaks {guarantee}.", guarantee=shown(self.guarantee))
         else:
             yield tr("No run within the limits breaks a guarantee.")
+        if self.done:
+            yield from self._never_happened()
+            yield tr("This proves nothing about larger limits.")
         if self.model.nodes.stuck:
             yield tr("In some runs, the broken rule gave a node an impossible state. The search left out these steps.")
         for variant in () if self.reach else self.off:
             if needs_clocks(variant):
                 yield tr("This search has no clocks, so it can't show what `{variant}` breaks.", variant=variant)
+            elif self.done and self.limits == default_limits((variant,)) and self.guarantee:
+                yield tr("But `{variant}` is not safe: it breaks another guarantee.", variant=variant)
             else:
                 needed = default_limits((variant,)).text()
                 yield tr(
@@ -128,6 +138,24 @@ class AllRuns:
                     variant=variant,
                     needed=needed,
                 )
+
+    def _never_happened(self) -> Iterator[str]:
+        """Warn if the answer is clean because too little can happen."""
+        nodes, limits = self.model.nodes.nodes, self.limits
+        if not any(node.role is LEADER for node in nodes):
+            yield tr("In these runs, no node becomes the leader.")
+            return
+        if not any(node.commit_index for node in nodes):
+            yield tr("In these runs, no entry is committed.")
+        if self.guarantee == "Linearizable Read" and not limits.reads:
+            yield tr("In these runs, no client reads. Add `--limit reads=1`.")
+        if self.guarantee == "At Most Once" and not limits.retries:
+            yield tr("In these runs, no client repeats a command. Add `--limit retries=1`.")
+        used = {fact.limit for past in self.model.pasts.key for fact in past if type(fact) is Used}
+        for name in ("commands", "retries", "reads", "restarts", "torn", "snapshots", "changes"):
+            if getattr(limits, name) and name not in used:
+                limit = f"{name}={getattr(limits, name)}"
+                yield tr("No run uses `{limit}`, because the other limits are too small.", limit=limit)
 
 
 def _typed(name: str) -> str:

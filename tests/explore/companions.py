@@ -51,7 +51,8 @@ def smaller_limits_are_clean(variant: str) -> None:
     limits = default_limits((variant,))
     for name in COUNTED:
         if getattr(limits, name):
-            result = finished(explore((variant,), limits.changed([f"{name}={getattr(limits, name) - 1}"])))
+            smaller = limits.changed([f"{name}={getattr(limits, name) - 1}"])
+            result = finished(explore((variant,), smaller, AIMS.get((variant,))))
             assert not result.found, (variant, name)
 
 

@@ -84,6 +84,31 @@ def test_the_story_of_a_found_run_tells_what_decides(variant: str, guarantee: st
     assert any(sentence in beat.sentence + beat.reason for beat in tell(result.timeline).beats)
 
 
+@pytest.mark.parametrize(
+    ("guarantee", "empty", "more", "warning"),
+    [
+        (None, "terms=0", "terms=1", "no node becomes the leader"),
+        ("log-matching", "commands=0", "commands=1", "no entry is committed"),
+        (None, "changes=1", "commands=1", "No run uses `changes=1`"),
+        (None, "snapshots=1", "commands=1", "No run uses `snapshots=1`"),
+        ("linearizable-read", "commands=1", "reads=1", "no client reads"),
+        ("at-most-once", "commands=1", "retries=1", "no client repeats"),
+        (None, "messages=0", "messages=1", "no message arrives late"),
+    ],
+)
+def test_a_clean_answer_says_what_never_happened(guarantee: str | None, empty: str, more: str, warning: str) -> None:
+    def answer(*settings: str) -> str:
+        return " ".join(finished(explore((), Limits(nodes=2, terms=1).changed(settings), guarantee)).sentences)
+
+    assert warning in answer(empty)
+    assert warning not in answer(empty, more)
+
+
+def test_a_search_never_leaves_out_a_guarantee_in_secret() -> None:
+    assert "checks only Log Matching" in " ".join(breaks("append-without-comparing").sentences)
+    assert finished(explore(("acknowledge-before-fsync",), LIMITS["vote-before-fsync"])).found
+
+
 def test_a_random_run_keeps_only_the_faults_that_it_needs() -> None:
     result = breaks("same-timeout")
 

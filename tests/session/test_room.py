@@ -6,11 +6,14 @@ import pytest
 
 from raftlab.core.commands import Propose
 from raftlab.core.errors import CommandError
+from raftlab.explore import default_limits, explore
 from raftlab.session.experiment import VARIANTS
 from raftlab.session.room import Room, trial
 from raftlab.session.room.content import content
-from raftlab.session.room.game import Game, suspects
+from raftlab.session.room.game import Game, moves_of, suspects
+from raftlab.session.room.secret_run import SecretRun
 from raftlab.tui.home import HomeScreen
+from tests.explore.companions import finished
 from tests.tui.screens import SMALL, showing, words_on
 from tests.web.reader import Reader
 
@@ -72,11 +75,13 @@ def test_the_experiments_show_the_secret_but_never_name_it(secret: str) -> None:
         while not room.panel().news:
             press(room, "enter")
             seen = f"{room.game.run.player.scene()} {room.panel().text} {room.panel().news}"
-            assert not any(it in seen for it in (secret, VARIANTS[secret].sentence, "broken rule"))
+            assert not any(it in seen for it in (secret, VARIANTS[secret].sentence, "broken rule", "(revision"))
         if recipe is own:
             assert room.game.run.broken == content().rules[secret].protects
-        elif room.game.run.broken:  # the answer to this wrong guess speaks of a shorter experiment
-            assert len(own.moves) < len(recipe.moves)
+        elif room.game.run.broken:  # the answer to this wrong guess says that it can't explain `own`
+            assert not SecretRun(recipe.finds, [command for _, command in moves_of(own)]).broken
+        else:
+            assert recipe.answer in room.panel().news
         press(room, "escape")
     right = suspects().index(secret) + 1
     press(room, "n", str(right % 6 + 1))
@@ -85,6 +90,13 @@ def test_the_experiments_show_the_secret_but_never_name_it(secret: str) -> None:
     assert content().rules[secret].why in room.panel().news
     with pytest.raises(CommandError):
         room.game.give(Propose("x=9", "n1"))
+
+
+def test_the_voters_change_in_the_search_with_the_rule_of_2015() -> None:
+    variant = "change-before-own-commit"
+    limits = default_limits((variant,)).changed(content().rules[variant].on_limits)
+    assert finished(explore((), limits, reach="n1.last_index == 2")).found  # one command and one change
+    assert limits.commands == 1
 
 
 def test_an_own_action_leaves_the_experiment_and_undo_returns_to_it() -> None:

@@ -70,7 +70,7 @@ ELECTIONS: tuple[Rule, ...] = (
             Variant(
                 "stand-without-raising-term",
                 tr(
-                    "A candidate starts an election without raising its term. Perhaps other nodes have already voted "
+                    "A candidate starts an election without raising its term. Perhaps it has already voted "
                     "in this term."
                 ),
                 "second-election",

@@ -43,9 +43,15 @@ def found_beats(timeline: Timeline, stop: int) -> list[Beat]:
     beats += _mistake(steps, beats)
     for broken in [broken for step in steps for broken in step.all(e.InvariantBroken)][-1:]:
         sentence, facts = tr("This run breaks {invariant}.", invariant=shown(broken.invariant)), {"node": broken.node}
-        reason = tr("{sentence}.", sentence=shown(broken.text))
-        beats.append(Beat("broken", stop - 1, timeline.time_of(stop - 1), facts, 99, sentence, reason))
+        beats.append(Beat("broken", stop - 1, timeline.time_of(stop - 1), facts, 99, sentence, broken_reason(broken)))
     return sorted(beats, key=lambda beat: beat.position)
+
+
+def broken_reason(broken: e.InvariantBroken) -> str:
+    """Say how a guarantee breaks. The checker speaks of revisions, but the picture shows none."""
+    if broken.invariant == "Linearizable Read":
+        return tr("The answer is old. A client knew newer data before this read began.")
+    return tr("{sentence}.", sentence=shown(broken.text))
 
 
 def step_beats(timeline: Timeline, start: int, stop: int) -> list[Beat]:

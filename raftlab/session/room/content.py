@@ -12,12 +12,17 @@ from raftlab.language import tr
 
 
 class Switch(Struct, frozen=True):
-    """A rule that can be off. Without it, the search finds a run that breaks the guarantee in `protects`."""
+    """A rule that can be off. Without it, the search finds a run that breaks the guarantee in `protects`.
+
+    `on_limits` changes the limits if too little can happen with the rule on. `on_note` tells the reader why.
+    """
 
     title: str
     sentence: str
     protects: str
     why: str
+    on_limits: tuple[str, ...] = ()
+    on_note: str = ""
 
 
 class Famous(Struct, frozen=True):
@@ -29,13 +34,14 @@ class Famous(Struct, frozen=True):
 
 
 class Recipe(Struct, frozen=True):
-    """An experiment of the game. Its moves break a guarantee with the variant in `finds`."""
+    """An experiment. Its moves break a guarantee with the variant in `finds`. `answer` tells a good run."""
 
     title: str
     question: str
     moves: tuple[str, ...] = ()
     finds: str = ""
     hint: str = ""
+    answer: str = ""
 
 
 class Content(Struct, frozen=True):
@@ -52,8 +58,9 @@ class Content(Struct, frozen=True):
 def content() -> Content:
     """Return all that the room offers."""
     found = msgspec.yaml.decode(data_path("lessons", "break-raft.yaml").read_bytes())
+    texts = ("title", "sentence", "why", "on_note", "about", "question", "hint", "answer")
     for item in (*found["rules"].values(), *found["famous"].values(), *found["experiments"]):
-        item |= {key: tr(item[key]) for key in ("title", "sentence", "why", "about", "question", "hint") if key in item}
+        item |= {key: tr(item[key]) for key in texts if key in item}
     found["symptoms"] = {name: tr(text) for name, text in found["symptoms"].items()}
     found["groups"] = {tr(it["title"]): it["rules"] for it in found["groups"]}
     return msgspec.convert(found, Content)

@@ -105,6 +105,8 @@ class Game:
             tr("**Hint 2 of 3:** Try experiment {number}.", number=number),
             tr("**Hint 3 of 3:** Watch the end of experiment {number}. {hint}", number=number, hint=recipe.hint),
         )
+        if self._results.get(recipe):  # the player already knows what the first hints say
+            self._hints = len(hints) - 1
         self._news, self._hints = hints[self._hints % len(hints)], self._hints + 1
 
     def _guess(self, variant: str) -> None:
@@ -117,7 +119,8 @@ class Game:
         self._wrong.add(variant)
         if SecretRun(self._secret, [command for _, command in moves_of(recipe)]).broken:
             self._news = tr(
-                "**Not yet.** Experiment {number} does go wrong, but a shorter experiment goes wrong, too.",
+                "**Not yet.** This rule could explain experiment {number}. But it can't explain experiment {other}.",
+                other=_recipe_for(self._secret)[0],
                 number=number,
             )
         else:
@@ -165,7 +168,7 @@ class Game:
         elif left is None:
             buttons = [name]
         else:
-            news = tr("**Nothing went wrong.** This run breaks no guarantee of Raft.")
+            news = tr("**Nothing went wrong.** {answer}", answer=recipe.answer)
             buttons = [Offer(tr("Try another experiment"), self._back().then, "enter"), name]
         if self.run.commands:
             buttons += [Offer(tr("Back"), player.back, "left"), Offer(tr("Undo"), self._undo, "u")]

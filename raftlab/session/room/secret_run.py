@@ -15,7 +15,7 @@ from raftlab.explore import GUARANTEES
 from raftlab.language import shown, tr
 from raftlab.scene.scene import Show
 from raftlab.scene.story import Beat
-from raftlab.scene.story.found import step_beats
+from raftlab.scene.story.found import broken_reason, step_beats
 from raftlab.session.lane import Lane
 from raftlab.session.player import Player
 
@@ -48,7 +48,8 @@ class SecretRun:
         self.commands, self.broken = commands, ""
         lane = Lane.begin(replace(_CLUSTER, off=(variant,)))
         timeline, start = lane.timeline, 0
-        beats = [_beat(lane, tr("The 3 nodes wait for you."), tr("In this game, no timer runs out by itself."))]
+        about = tr("Each node is in term 0. Elections raise the term. No timer runs out by itself.")
+        beats = [_beat(lane, tr("The 3 nodes wait for you."), about)]
         for number, command in enumerate(commands, 1):
             start = len(timeline)
             _give(lane, command, number * _TURN_US)
@@ -59,8 +60,7 @@ class SecretRun:
             if broken:
                 at, it = broken[0]
                 self.broken, sentence = it.invariant, tr("This run breaks {invariant}.", invariant=shown(it.invariant))
-                reason = tr("{text}.", text=shown(it.text))
-                beats.append(Beat("broken", at, it.at_us, {"node": it.node}, 0, sentence, reason))
+                beats.append(Beat("broken", at, it.at_us, {"node": it.node}, 0, sentence, broken_reason(it)))
                 break
         self.player = Player(lane, Show(timeline, beats=beats))
         self.player.go(sum(it.position < start for it in beats) - 1)

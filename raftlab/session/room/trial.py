@@ -9,6 +9,7 @@ from typing import Final
 from raftlab.explore import AllRuns, Exploration, Result, default_limits, explore, needs_clocks
 from raftlab.language import sentences, tr
 from raftlab.scene.scene import Show
+from raftlab.session.experiment import VARIANTS
 from raftlab.session.lane import Lane
 from raftlab.session.player import Player
 from raftlab.session.room.content import content
@@ -57,7 +58,7 @@ class Trial:
         self._player.start()
 
     def _switch_on(self) -> None:
-        self._search = explore((), default_limits((self._variant,)))
+        self._search = explore((), default_limits((self._variant,)).changed(self._rule.on_limits))
         self.result = None
         self.is_searching = self._is_on = True
 
@@ -103,10 +104,11 @@ class Trial:
         elif result.found:
             news = tr("**raftlab has found a run that goes wrong.**")
             if result.complete:
-                news = paragraphs(news, tr("No shorter run goes wrong within the limits of this search."))
+                news = paragraphs(news, tr("Within the limits of this search, no shorter run has the same problem."))
             buttons = [Offer(tr("Watch the run"), self._watch, "enter"), _LEAVE]
         else:
-            text, news = "", paragraphs(f"**{result.sentences[0]}**", sentences(*result.sentences[1:]))
+            text = self._rule.on_note if self._is_on else ""
+            news = paragraphs(f"**{result.sentences[0]}**", sentences(*result.sentences[1:]))
             buttons = [Offer(tr("Break another rule"), "", "enter"), _LEAVE]
         if self._is_on:
             buttons.insert(1, Offer(tr("Back"), self._switch_off, "left"))
@@ -120,6 +122,8 @@ class Trial:
         if is_last(player):
             found = self._broken
             verdict = tr("**You were right.**") if found == self._guess else tr("**This run shows another problem.**")
+            if found != self._guess and self._guess in VARIANTS[self._variant].breaks:
+                verdict = tr("**Your prediction can happen, too.** This run shows another problem.")
             text = sentences(verdict, symptoms.get(found, ""))
             news = tr("**Why the rule exists:** {why}", why=self._rule.why)
             main = Offer(tr("Search with the rule on"), self._switch_on, "enter")
