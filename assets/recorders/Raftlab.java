@@ -11,6 +11,9 @@
 //         s.commandAt = i -> log.get(i - 1).command;
 //     });
 //
+//    With a snapshot, also set s.first (the first index after it) and s.before (the term of its last entry).
+//    s.last and i also count the entries in the snapshot. If a node still runs after its crash, set s.down.
+//
 // 2. Add these lines, where the node has its lock:
 //
 //     raftlab.record();   before the node sends a message, and at the end of each handler

@@ -14,6 +14,9 @@ package raft
 //		}
 //	}
 //
+// With a snapshot, First is the first index after it, and Before is the term of its last entry.
+// Last and i also count the entries in the snapshot.
+//
 // 2. Change three lines:
 //
 //	mu RaftlabMutex            in your struct, in place of sync.Mutex

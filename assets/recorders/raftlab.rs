@@ -12,6 +12,9 @@
 //!         }, |i| (self.log[i as usize - 1].term, &self.log[i as usize - 1].command));
 //!     }
 //!
+//!    With a snapshot, `first` is the first index after it, and `before` is the term of its last entry.
+//!    `last` and `i` also count the entries in the snapshot. If a node still runs after its crash, set `down`.
+//!
 //! 2. Add these lines:
 //!
 //!     recorder: raftlab::Recorder           in your struct; use `Default::default()` at each start

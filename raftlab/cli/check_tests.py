@@ -14,6 +14,7 @@ from raftlab.cli.output import say
 from raftlab.core.errors import RaftlabError
 from raftlab.language import tr
 from raftlab.own_raft.folders import cores
+from raftlab.own_raft.results import write_results
 from raftlab.own_raft.runs import OUTPUT, Run, keep, run_tests
 from raftlab.own_raft.suites import can_run_together, find_tests
 
@@ -63,6 +64,8 @@ def run_command(
             if sys.stderr.isatty():
                 click.echo("\r\x1b[K", nl=False, err=True)
             keep(runs, folder or _next_folder())
+    if folder and not interrupted:
+        write_results(runs, folder)
     order = list(tests)
     return sorted(runs, key=lambda it: order.index(it.test)), interrupted
 

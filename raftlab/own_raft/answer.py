@@ -127,7 +127,15 @@ def _notes(recording: Recording, trace: Imported) -> tuple[str, ...]:
     needs_all = any(it.invariant in ("Election Quorum", "Quorum Commit") for it in recording.violations[:1])
     if needs_all and Claim.NUMBERED in recording.claims:
         notes.append(
-            tr('This rule needs a line for each change. If lines are missing, add `"every":"timer"` to line 1.')
+            tr("This rule needs a line for each change. Make sure that each node records before it sends a message.")
+        )
+    shrinks = any(it.state.deleted and it.state.log.last_index < it.state.commit for it in recording.violations[:1])
+    if shrinks and not any(it.log.snapshot_index for it in recording.states):
+        notes.append(
+            tr(
+                "If the node takes a snapshot here, record `first`: the first index after the snapshot. "
+                "`last` must also count the entries in the snapshot."
+            )
         )
     empty = {it.node for it in recording.states if it.term == 0 < it.previous.term and not it.dead}
     if 2 * len(empty) > len(recording.nodes):

@@ -11,6 +11,7 @@ from typing import Final, TypeVar
 
 from raftlab.core.errors import RaftlabError
 from raftlab.language import tr
+from raftlab.own_raft.results import RESULTS, with_results
 from raftlab.own_raft.runs import Run
 
 _ENDINGS: Final = (".jsonl", ".jsonl.gz", ".jsonl.zst", ".ndjson")
@@ -37,17 +38,20 @@ def on_all_cores(function: Callable[[A], B], tasks: Sequence[A], jobs: int) -> l
 def check_class(paths: Sequence[str], jobs: int) -> dict[str, list[Run]]:
     """Return the runs of each student. A student is a folder or a recording: in the only path, or one of several."""
     places = {it: Path(it) for it in paths}
-    if len(paths) == 1:
+    if len(paths) == 1 and not Path(paths[0], RESULTS).exists():
         inside = sorted(it for it in Path(paths[0]).glob("[!.]*") if it.is_dir() or it.name.endswith(_ENDINGS))
         places = {it.name: it for it in inside}
     files = {name: _recordings(place) for name, place in places.items()}
-    if not any(files.values()):
+    if not any(files.values()) and not any(any(it.rglob(RESULTS)) for it in places.values()):
         raise RaftlabError(tr("{path} has no recordings. Name a folder with files that end in .jsonl", path=paths[0]))
     runs = {it.test: it for it in on_all_cores(_read, [it for each in files.values() for it in each], jobs)}
     if not any(map(Path.is_dir, places.values())) and (cluster := _one_cluster(paths[0], list(runs.values()))):
         return {paths[0]: cluster}
     students = {name: [runs[it] for it in each] for name, each in files.items()}
-    return {name: _one_cluster(name, each) or each or [Run(name)] for name, each in students.items()}
+    return {
+        name: _one_cluster(name, each) or with_results(places[name], each) or [Run(name)]
+        for name, each in students.items()
+    }
 
 
 def _recordings(place: Path) -> list[str]:

@@ -181,3 +181,43 @@ def test_a_request_from_porcupine_is_shown_beside_the_states_at_its_time(times) 
     assert json.loads(raftlab("diagnose a.jsonl p.html --format json").stdout)["healthy"] is False
     record("a.jsonl", "S1", "S2")
     assert "a.jsonl:4" in raftlab("diagnose a.jsonl p.html").stdout
+
+
+def test_a_class_shows_whose_tests_passed_also_after_its_folder_has_moved() -> None:
+    record("good", "S1")
+    record("ada", "S1")
+    record("bob", "S1", "S2")
+    for name in ("ada", "bob", "eve"):
+        raftlab(f"check -n 2 -o old/{name} -- sh -c", f'cp {name} "$RAFTLAB" && cp good {name}')
+    Path("old").rename("class")
+
+    words = " ".join(raftlab("check class -j 1").stdout.split())
+
+    assert "ada passed no rule broken bob passed Vote Once broken in 1 of 2 runs eve failed no recording bob:" in words
+    assert raftlab("check class/ada").exit_code == 0
+    Path("class/ada/raftlab-results.json").write_text("[1")
+    assert raftlab("check class/ada").exit_code == 2
+
+
+@pytest.mark.parametrize(
+    ("states", "words"),
+    [
+        (
+            [
+                ("a", 1, "candidate", 0, 0),
+                ("b", 1, "follower", 0, 0),
+                ("a", 2, "candidate", 0, 0),
+                ("a", 2, "leader", 0, 0),
+            ],
+            "b votes for a, but in the older term 1.",
+        ),
+        ([("a", 1, "leader", 1, 1), ("a", 1, "leader", 1, 0)], "takes a snapshot here"),
+    ],
+)
+def test_the_answer_names_a_late_vote_and_a_snapshot_that_is_not_recorded(states, words) -> None:
+    with open("a.jsonl", "w") as file:
+        for n, state in enumerate(states, 1):
+            line = dict(zip(("node", "term", "role", "commit", "last"), state, strict=True))
+            print(json.dumps(line | {"n": n, "vote": "a", "log": [[1, 1, "x"]] * line["last"]}), file=file)
+
+    assert words in raftlab("check a.jsonl").stdout

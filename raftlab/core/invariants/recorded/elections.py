@@ -145,6 +145,18 @@ class Elections:
         later = self._found.next_states(leader)
         return others | {it.node for it in later if it.term < term or (it.term == term and it.vote is None)}
 
+    def _old_vote(self, leader: State) -> Proof | None:
+        """Return a vote for this leader from the term before, if nobody won that term. Its answer can arrive late."""
+        node, term = leader.node, leader.term - 1
+        voters = self._found.nodes_until(leader, self.voters[leader.term, node]) | {node}
+        for other in sorted(self._nodes - voters):
+            if term not in self.leaders and (state := self.votes.get((term, other))) and state.vote == node:
+                text = stored(
+                    "{node} votes for {vote}, but in the older term {term}.", node=other, vote=node, term=term
+                )
+                return Proof(state, "vote", text)
+        return None
+
     def _leads(self, state: State) -> None:
         node, term, old = state.node, state.term, state.previous
         votes = len(self._found.nodes_until(state, self.voters[term, node]) | {node})
@@ -158,7 +170,8 @@ class Elections:
                     votes=votes,
                     size=self.size,
                 ),
-                Proof(old, "term", stored("{node} is in term {term}.", node=node, term=old.term)),
+                self._old_vote(state)
+                or Proof(old, "term", stored("{node} is in term {term}.", node=node, term=old.term)),
                 Proof(
                     state,
                     "role",

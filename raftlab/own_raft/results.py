@@ -1,0 +1,41 @@
+"""The list of all runs in a student's folder. The recordings alone don't show which tests have passed."""
+
+from __future__ import annotations
+
+import json
+from pathlib import Path
+from typing import Final
+
+import msgspec
+from msgspec.structs import replace
+
+from raftlab.files import whole_file
+from raftlab.language import tr
+from raftlab.own_raft.runs import RECORDING, Run
+
+RESULTS: Final = "raftlab-results.json"
+
+
+def write_results(runs: list[Run], folder: Path) -> None:
+    """Write the list. It has the answer of a run only if the recording is not kept."""
+    listed = [
+        replace(it, answer=None, stem=Path(it.stem).name) if it.went_wrong else replace(it, stem="") for it in runs
+    ]
+    with whole_file(folder / RESULTS) as file:
+        file.write(json.dumps(msgspec.to_builtins(listed), ensure_ascii=False).encode(errors="replace"))
+
+
+def with_results(place: Path, recorded: list[Run]) -> list[Run]:
+    """Return the runs of all lists in a folder, and then the checked recordings that are in no list."""
+    others, runs = {it.test: it for it in recorded}, list[Run]()
+    for path in sorted(place.rglob(RESULTS)):
+        try:
+            listed = msgspec.json.decode(path.read_bytes(), type=list[Run])
+        except (OSError, ValueError, msgspec.DecodeError):
+            listed = [Run(str(path), error=tr("raftlab can't read {path}. Run the tests again.", path=str(path)))]
+        for run in listed:
+            run.stem = run.stem and str(path.parent / run.stem)
+            if kept := others.pop(run.stem + RECORDING, None):
+                run.answer, run.error = kept.answer, kept.error
+        runs += listed
+    return [*runs, *others.values()]
