@@ -30,7 +30,13 @@ if TYPE_CHECKING:
 MOST_STEPS: Final = 4
 _LONGEST_VALUE: Final = 160
 _NO_TROUBLE: Final = tr("raftlab found no trouble in these files. They can't show every pause or failed request.")
-_ABOUT_REMOVALS: Final = ("forced-new-cluster", "removed-still-running", "majority-removed", "needed-voter-removed")
+_ABOUT_REMOVALS: Final = (
+    "forced-new-cluster",
+    "old-id",
+    "removed-still-running",
+    "majority-removed",
+    "needed-voter-removed",
+)
 _VALUE: Final = re.compile(r"\{(\??)([a-z_.]+)\}")
 _NO_PERIODS: Final = {
     tr_as("no period", "From {time} to {time}"): tr_as("no period", "At {time}"),

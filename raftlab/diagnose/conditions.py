@@ -140,6 +140,34 @@ def is_the_writer(case: Case) -> bool:
     return all(it.node == case.node for it in case.signs)
 
 
+def was_added_again(case: Case) -> bool:
+    """The others expect a new id at the address of the removed node."""
+    history = case.history
+    asked = history.first("wrong-id", case.node, case.start_us - OLD_NEWS, case.end_us + SECOND)
+    if not asked or (asked.peer != case.node and asked.peer in history.files):
+        return False
+    case.mark("asked", asked)
+    case.mark("empty", history.last("wiped", case.node, case.start_us - OLD_NEWS, case.end_us))
+    start = history.first("started", case.node, case.end_us)  # the old process can still hear the leader for a moment
+    case.mark("back", back := start and history.first("follows", case.node, start.at_us))
+    case.nodes = sorted({case.node, asked.peer})
+    case.start_us = min(case.start_us, case.marks.get("empty", asked).at_us)
+    case.end_us = back.at_us if back else history.end_us
+    return True
+
+
+def address_was_updated(case: Case) -> bool:
+    """The failed address is new, and the node's flags don't name it. A node that starts repeats old updates."""
+    history, at_us = case.history, case.marks["first"].at_us
+    flags = history.last("flags", case.node, end_us=at_us)
+    for update in history.all("address-updated", "", at_us - 600 * SECOND, at_us):
+        is_repeated = history.last("restarted", update.node, update.at_us - OLD_NEWS, update.at_us)
+        if update.peer == case.node and update.values["address"] in case.values["error"] and not is_repeated:
+            case.values["new_url"] = url = update.values["url"]
+            return case.mark("update", update) and not (flags and flags.values["url"] == url)
+    return False
+
+
 def starts_after_removal(case: Case) -> bool:
     """The node learns right after a start that it was removed."""
     start = case.history.last("started", case.node, case.last.at_us - 3 * SECOND, case.last.at_us)
@@ -322,6 +350,8 @@ def too_few_run(case: Case) -> bool:
     # A leader that stops still votes for the next one. That election finds a majority.
     searches = history.all("search", "", case.start_us, needed.end_us)
     case.mark("alone", next((it for it in searches if "back" not in it.marks or it.end_us >= needed.end_us), None))
+    config = history.last("voters", case.node, end_us=case.start_us)
+    case.values["learners"] = config and config.values.get("learners")
     case.values["signalled"] = sorted({it.node for it in downs + later if it.values["how"] == "signal"})
     case.values["ended"] = sorted({it.node for it in downs + later if it.values["how"] != "signal"})
     case.mark("removed", history.last("removed", "", case.start_us - 600 * SECOND, case.start_us))

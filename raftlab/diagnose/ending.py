@@ -38,7 +38,7 @@ def state_at_the_end(history: History) -> dict[str, Any]:
     searching = [it.node for it in searches if it and "back" not in it.marks and it.values["tries"] > 2]
     if leader and any(history.first(it, leader.node, leader.at_us + 1) for it in _NO_LONGER_LEADS):
         leader = None
-    if history.first("wrong-id"):  # two processes can write lines with the same id
+    if any(it.node in nodes for it in history.all("wrong-id")):  # two processes can write lines with the same id
         down, leader = [], None
     too_few = bool(voters) and 2 * len(voters.difference(down, searching)) <= len(voters)
     name = leader.node if leader and (leader.node in history.files or not searching) else ""

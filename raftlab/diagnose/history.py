@@ -286,7 +286,7 @@ def _renamed(timeline: Timeline, signs: list[Sign]) -> list[Sign]:
             before
             and last.get(before, 0) < sign.position
             and sign.name == "started"
-            and re.fullmatch("[0-9a-f]{8,}", name)
+            and re.fullmatch(r"[0-9a-f]{8,}|.+#\d+", name)
         ):
             name = names[before]
             ends += [] if before in removed else [replace(sign, name="ended", node=name)]
@@ -295,7 +295,7 @@ def _renamed(timeline: Timeline, signs: list[Sign]) -> list[Sign]:
         sign.node = names.get(sign.node, sign.node)
         if sign.peer:
             sign.values["peer"] = names.get(sign.peer, sign.peer)
-        for key in sign.values.keys() & {"voters", "asked"}:
+        for key in sign.values.keys() & {"voters", "learners", "asked"}:
             sign.values[key] = [names.get(name, name) for name in sign.values[key]]
     return sorted(ends + signs, key=attrgetter("position"))
 

@@ -77,7 +77,10 @@ _MEANINGS: Final[dict[str, Callable[[Any], Meaning]]] = {
     "VoteRefused": lambda it: (f"refused-{it.reason}", {"peer": it.candidate, "term": it.term}),
     "VoteGranted": lambda it: ("" if it.pre else "voted", {"peer": it.candidate, "term": it.term}),
     "TransferStarted": lambda it: ("handover" if it.target else "", {"peer": it.target}),
-    "ConfigChanged": lambda it: ("voters" if it.config.voters else "note", {"voters": it.config.voters}),
+    "ConfigChanged": lambda it: (
+        "voters" if it.config.voters else "note",
+        {"voters": it.config.voters, "learners": it.config.learners},
+    ),
     "ClusterCreated": lambda it: ("voters", {"voters": [name for name in it.nodes if name not in it.learners]}),
     "NodeCrashed": lambda it: ("" if it.never_ran else "ended", {}),
     "NodeRestarted": lambda it: ("restarted", {}),

@@ -12,7 +12,7 @@ from msgspec.structs import replace
 from raftlab.core import events as e
 from raftlab.core import messages as m
 from raftlab.core.log import UNKNOWN
-from raftlab.core.model import CANDIDATE, LEADER, PRE_CANDIDATE, UP
+from raftlab.core.model import CANDIDATE, CRASHED, FOLLOWER, LEADER, PRE_CANDIDATE, UP
 from raftlab.core.origin import OWN_RAFT
 from raftlab.language import tr
 from raftlab.scene.acts import NO, Flight
@@ -66,12 +66,20 @@ class Moments:
         order = side_by_side(names, [sides(timeline.state(position)) for position in ends])
         self._stage = Stage(timeline, self._known, order)
 
-    def scene(self, position: int, sentence: str, reason: str = "") -> Scene:
-        """Return what there was after an event, with the votes and the confirmations that are being counted."""
+    def scene(self, position: int, sentence: str, reason: str = "", down: Sequence[str] = ()) -> Scene:
+        """Return what there was after an event, with the votes and the confirmations that are being counted.
+
+        The nodes in `down` have crashed, although no event says so.
+        """
         if position < 0:
             picture = Picture(tuple(Row(name, term=None) for name in self._stage.order))
             return Scene(sentence, reason, picture, picture, 1.0, (), (), 0, 0)
         cluster = self.timeline.state(position)
+        if crashed := {
+            name: replace(it, status=CRASHED, role=FOLLOWER) for name, it in cluster.nodes.items() if name in down
+        }:
+            cluster = cluster.copy()
+            cluster.nodes = cluster.nodes | crashed
         event = self.timeline.event(position)
         self._known.look(cluster)
         broken = self._proven_by(position, event)

@@ -114,9 +114,12 @@ def _cut(past: Past, source: str, target: str | None) -> int | None:
 
 
 def quorum_lost(past: Past, event: e.Event) -> list[Reason]:
-    """Why a leader hears of no majority: for each of the others, what stands between them."""
+    """Why a leader hears of no majority: for each other voter, what stands between them."""
     name = str(event.node)
-    others = [other for other in past.timeline.state(past.position - 1).nodes if other != name]
+    nodes = past.timeline.state(past.position - 1).nodes
+    config = next((it.config for _, it in past.back(e.ConfigChanged, node=name)), None)
+    voters = (*config.voters, *config.outgoing) if config else ()
+    others = [other for other in nodes if other != name and other in (voters or nodes)]
     elected = past.last(e.BecameLeader, node=name) or 0
     return [reason for other in others for reason in _silent_peer(past, name, other, elected)]
 

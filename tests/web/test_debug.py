@@ -16,6 +16,7 @@ from raftlab.web.pages.debug import files
 from tests.web.reader import Reader
 
 LOGS = sorted(data_path("lessons", "22-a-real-outage", "outage").glob("*.gz"))
+OUTAGES = Path(__file__).parents[1] / "data" / "outages"
 HEADLINE = "n1 came back and made the leader step down."
 
 
@@ -135,6 +136,32 @@ def test_you_can_continue_without_a_wrong_file(tmp_path, content):
     reader.use("Continue without dpkg.log")
 
     assert texts(reader, "h1") == [HEADLINE]
+
+
+def test_one_click_leaves_out_all_stray_files(tmp_path):
+    for name in "abc":
+        (tmp_path / name).write_text(name)
+    reader = dropped(*tmp_path.iterdir(), *LOGS)
+
+    reader.use("Continue with only the files that raftlab knows")
+
+    assert texts(reader, "h1") == [HEADLINE]
+
+
+def test_a_leader_is_down_when_its_log_file_ends_suddenly():
+    reader = dropped(*(OUTAGES / "killl-34").iterdir())
+
+    assert f"{texts(reader, 'h1')[0].split()[1]} is down. Its term" in reader.view.text
+
+
+def test_a_replaced_node_keeps_its_name_and_is_no_cause_of_a_lost_majority():
+    reader = dropped(*(OUTAGES / "unpromoted-35").iterdir())
+    assert "n1 finds no majority." in texts(reader, "small")
+
+    reader.use("n1 finds no majority. n1.log.gz:126")
+
+    assert "n3#2 has no vote" in reader.view.text
+    assert [it for it in texts(reader, "small") if "sent no" in it] == ["so n2 sent no messages"]
 
 
 def test_the_end_of_a_large_file_keeps_its_line_numbers(tmp_path, monkeypatch):

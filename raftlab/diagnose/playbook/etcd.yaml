@@ -6,6 +6,7 @@ signs:
   poll: ['^[\w ]*answers?( a)? polls?']
   connected: ['^peer became active \(peer-id: {peer}']
   flags: ['^starting an etcd server \(data-dir: {directory}, initial-advertise-peer-urls: {url}\)']
+  address-updated: ['^updated member \(updated-remote-peer-id: {peer}…(?P<url>https?://(?P<address>[\w.-]+:\d+))']
   signal: ['^received signal']
   lost-leader: ['^lost leader {peer}']
   short-timeout: ['^election = {setting}']
@@ -287,10 +288,20 @@ advice:  # a list inside a list is a group of actions that several kinds share
     - text: "If it doesn't, start {node} with `http` again. Or give all nodes certificates, and then change the address."
       command: "etcdctl member update {id} --peer-urls={url}"
   plain-http: [{text: "Start {node} with `--peer-cert-file`, `--peer-key-file` and `https` addresses."}]
+  old-id:
+    - text: "{?not_back}Stop {node}, and move its data directory away. Then start it with `--initial-cluster-state=existing`."
+      reason: Each failed start leaves the old ID in this directory. You don't need `etcdctl member add` again.
+    - text: "Check that {node} has the status `started`."
+      command: etcdctl member list -w table
+  updated-address:
+    - text: "Check that {new_url} is the address of {node} for other nodes, and not for clients. Correct it if necessary."
+      command: "etcdctl member update {id} --peer-urls={url}"
+      reason: This command needs a majority. Don't delete any data.
   removed-still-running:
     - text: "If the removal was on purpose, turn off the service on {node}."
     - text: "To get {node} back, add it again. Start it with an empty directory and `--initial-cluster-state=existing`."
       command: "etcdctl member add {name} --peer-urls={url}"
+      reason: If `etcdctl member list` already shows this address, skip this command.
   majority-removed:
     - text: "Keep the data of {nodes}, although etcd tells you to remove it."
     - text: Look for `--force-new-cluster` on the other nodes, and add their log files.

@@ -48,6 +48,7 @@ advice:
     - text: "{?not_back}Repair what stopped {failed}."
     - text: Start each node that is still down, if its data is good.
       reason: With a majority, the cluster works again by itself. Restore a backup only if the disks are lost for ever.
+    - text: "If {learners} should vote, promote <learners:it|them> when the cluster has a leader again."
   leaders-killed:
     - text: "Find out on the machines of {nodes} what ended the processes."
       command: journalctl -k | grep -i -E 'oom|killed process'

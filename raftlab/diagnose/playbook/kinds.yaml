@@ -26,10 +26,22 @@ swapped:
     other: "The process at {other.peer}'s address has the ID of {other.owner}."
     panic: "The process with {panic}'s ID stops."
     stop: "{?stop.seen}{stop} stops."
+old-id:
+  sign: removed-still-running
+  when: [starts_after_removal, was_added_again]
+  headline: "{node} was removed and added again, but it started with its old ID."
+  effect:
+    - "{?empty}{node} started without data, but with `--initial-cluster-state=new`. So it calculated its old ID again."
+    - "The data directory of {node} still contains the old ID. The cluster refuses this ID."
+  steps:
+    asked: "{node} refuses a connection for its new ID."
+    empty: "{node} starts without data, but with its old ID."
+    refused: "The cluster refuses {node}, and {node} stops itself."
+    stop: "{?stop.seen}{node} stops."
 wrong-id:
   about: peer
   when: [has_another_id]
-  unless: [swapped]
+  unless: [swapped, old-id]
   headline: "The process at {node}'s address has the ID of {owner}."
   effect: "This begins at {first.time}. The process uses {owner}'s data or a copy of it, or the address is wrong."
   steps:
@@ -253,6 +265,7 @@ expects-tls:
     stop: *stops
 removed-still-running:
   when: [starts_after_removal]
+  unless: [old-id]
   headline: "{node} was removed from the cluster, but somebody started it again."
   effect: "{node} stops itself at {end}. It can never join with its old data."
   steps:
@@ -264,7 +277,7 @@ majority-removed:
   sign: removed-still-running
   about: cluster
   when: [nobody_saw_a_removal]
-  unless: [removed-still-running]
+  unless: [old-id, removed-still-running]
   headline: "{nodes} stopped: another node told them that they were removed."
   effect: "This begins at {time}. The stopped nodes were a majority, so the other node was probably started with `--force-new-cluster`."
   steps: {first: "{first} hears that it was removed, and stops.", last: "{last} hears the same, and stops."}
@@ -434,6 +447,7 @@ majority-lost:
   when: [too_few_run]
   unless: [majority-lost, all-ended, empty-majority, wrong-id]
   headline:
+    - "{nodes} <nodes:was|were> down, so the cluster lost its majority. The <learners:learner|learners> {learners} had no vote."
     - "{removed} was removed and {nodes} <nodes:was|were> down, so the cluster of {size} nodes lost its majority."
     - "{nodes} <nodes:was|were> down, so the cluster of {size} nodes lost its majority."
   effect: ["From {time} on, nobody could write for at least {length}.{?back}", "From {time} on, nobody can write."]
@@ -700,6 +714,15 @@ mute-leader:
   headline: "Leader {node} could not reach {others}, and {new_leader} replaced it."
   effect: "{new_leader} leads from {new_leader.time} on."
   steps: {first: "{node} gets no answer from {peer}.", <<: *takeover}
+updated-address:
+  sign: unreachable
+  about: peer
+  when: [should_answer, address_was_updated]
+  unless: [node]
+  headline: "Somebody changed the address of {node} to {new_url}. {others} could not reach it there."
+  steps:
+    update: "The cluster stores the new address of {node}."
+    first: *no-connection
 unreachable:
   about: peer
   when: [should_answer]

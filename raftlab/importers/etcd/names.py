@@ -1,5 +1,7 @@
 """The names of the nodes, from all files. A node's key is its name, or its id if no file has the name."""
 
+from itertools import count
+
 from raftlab.core.model import Config
 
 
@@ -43,12 +45,17 @@ class Names:
                 self._name_at_url.setdefault(url, name)
 
     def key(self, identifier: str) -> str:
-        """Return the node's key. If two ids have the same name, the first one that uses it itself gets it."""
+        """Return the node's key. If two ids have the same name, the first one that uses it itself gets it.
+
+        The second one that uses it is "n3#2", as after a replacement.
+        """
         key = self._keys.get(identifier)
         if key is None:
             name = self._said.get(identifier) or self._name_by_url(identifier)
             is_anothers = identifier not in self._said and name in self._said.values()
             key = identifier if name is None or is_anothers or name in self._taken else name
+            if key != name and identifier in self._said and self._name_by_url(identifier) in (None, name):
+                key = next(it for number in count(2) if (it := f"{name}#{number}") not in self._taken)
             self._taken.add(key)
             self._keys[identifier] = key
         return key

@@ -19,6 +19,8 @@ if TYPE_CHECKING:
 
 REPEATS: Final = stored("raft line that repeats earlier lines")
 NO_STATE: Final = stored("raft line that says nothing about the state")
+_EARLY_ERRORS: Final = ("error verifying flags", "error listing data dir", "flag provided")  # not for people
+"""A new process ends with these errors before it logs its start."""
 
 
 def process_started(builder: Builder, member: Member, fact: Fact) -> str | None:
@@ -187,6 +189,8 @@ def note(builder: Builder, member: Member, fact: Fact) -> None:
     text = builder.readable(fact.args[0])
     member.got_signal |= member.up and text.startswith("received signal")  # not for people
     if fact.form == "fatal":
+        if member.got_signal and text.startswith(_EARLY_ERRORS):
+            builder.crash(member)
         member.emit(e.SourceNoted, text=f"fatal: {text}")  # not for people
         builder.crash(member)
     elif member.booting:  # the node counts as running only when Raft starts

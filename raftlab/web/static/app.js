@@ -199,8 +199,8 @@ addEventListener("drop", async (event) => {
 
 async function filesOf(item) {
   const [file, entry] = [item.getAsFile(), item.webkitGetAsEntry()];
-  const files = entry?.isDirectory ? await filesIn(entry).catch(() => []) : [];
-  return files.length ? files : [file]; // Python refuses a folder without files
+  const files = entry?.isDirectory ? await filesIn(entry).catch(() => [file]) : [file];
+  return files.length ? files : [{ name: entry.name, isEmptyFolder: true }]; // Python says what is wrong
 }
 
 // As in the terminal, hidden and empty files don't count.

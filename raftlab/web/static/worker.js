@@ -97,7 +97,8 @@ let mounted = 0;
 function mount(file) {
   const { FS } = self.python, folder = `/files/${++mounted}`;
   FS.mkdirTree(folder);
-  FS.mount(FS.filesystems.WORKERFS, { files: [file] }, folder);
+  if (file.isEmptyFolder) FS.mkdir(`${folder}/${file.name}`);
+  else FS.mount(FS.filesystems.WORKERFS, { files: [file] }, folder);
   return `${folder}/${file.name}`;
 }
 

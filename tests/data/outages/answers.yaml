@@ -201,3 +201,13 @@ restoreone-35:
 - c started from a restored snapshot.
 dblock-35:
 - c waits for its database file. Perhaps another process has locked it.
+readd-35:
+- n3 was removed and added again, but it started with its old ID.
+statenew-34:
+- n3 was removed and added again, but it started with its old ID.
+unpromoted-35:
+- n2 was down, so the cluster lost its majority. The learner n3 had no vote.
+- n3 was stopped with a signal.
+update-35:
+- Somebody changed the address of n3 to http://127.0.0.1:28273. n1 and n2 could not reach it there.
+- n3 was stopped with a signal.

@@ -26,6 +26,7 @@ ZAP_NOTES: Final[dict[str, tuple[str, ...]]] = {
     "starting defragment": (),
     "finished defragment": (),
     "db file is flocked by another process, or taking too long": ("path",),
+    "updated member": ("updated-remote-peer-id", "updated-remote-peer-urls"),
     "forcing restart member": (),
 }  # fmt: skip
 """Messages that become notes, with the fields to show. etcd 3.4 swaps `clock-drift` and `rtt`."""
@@ -134,6 +135,11 @@ TEXTS: Final = (
     ),
     Text("note", r"starting to defragment the storage backend.*", "starting defragment"),
     Text("note", r"finished defragmenting the storage backend", "finished defragment"),
+    Text(
+        "note",
+        rf"updated member {_ID} (.*) in cluster .*",
+        "updated member (updated-remote-peer-id: {0}, updated-remote-peer-urls: {1})",
+    ),
     Text("note", r"forcing restart of member .*", "forcing restart member"),
     Text("note", r"the data-dir used by this member must be.*", "data-dir used by this member must be removed"),
     Text("fatal", r"(error verifying flags, .*)"),

@@ -197,6 +197,8 @@ class Debug(Page):
     def _refused(self, error: TraceError) -> Element:
         name, rest = self._names.get(error.file or ""), [it for it in self._names if it != error.file]
         go_on = bool(name and rest) and button(tr("Continue without {name}", name=name), partial(self.take_files, rest))
+        if go_on and not _is_log(error.file or "") and 0 < len(logs := list(filter(_is_log, rest))) < len(rest):
+            go_on = button(tr("Continue with only the files that raftlab knows"), partial(self.take_files, logs))
         choices = tag("div.row", chooser("label.button.main", tr("Choose other files"), self.take_files), go_on)
         if isinstance(error, UnknownFormatError):
             record = tag(
@@ -223,6 +225,15 @@ class Debug(Page):
         )
         choices = tag("div.row", each, chooser("label.button", tr("Choose other files"), self.take_files))
         return tag("div", Findings(found, lambda it: self._place(it.file, it.line), None).view(), choices)
+
+
+def _is_log(path: str) -> bool:
+    from raftlab.importers.registry import detect  # the empty page comes sooner without it
+
+    try:
+        return detect(path) is not None
+    except TraceError:
+        return False
 
 
 def _is_recording(path: str) -> bool:

@@ -67,6 +67,12 @@ class Run:
             lanes = dict.fromkeys(self.stepper.nodes, True)
             found = replace(found, findings=tuple(map(_simulated, found.findings)))
         self._findings = Findings(found, self._proof, self._go)
+        self.stepper.finding = lambda: self._findings.chosen
+        self.stepper.sudden_ends = [
+            (it.node, range(it.position, it.marks["back"].position if "back" in it.marks else len(timeline)))
+            for it in history.all("down")
+            if it.values["witness"]
+        ]
         self._scale = TimeScale(self._browser, timeline, lanes, periods(history, found.findings, timeline.end_us))
 
     def _proof(self, step: Step) -> str:

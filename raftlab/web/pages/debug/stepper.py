@@ -10,6 +10,7 @@ from typing import Final
 
 from raftlab.core.events import ALARM, TURN
 from raftlab.core.screen_text import screen_text
+from raftlab.diagnose.answer import Finding
 from raftlab.language import tr
 from raftlab.scene.colours import term_line
 from raftlab.scene.moment import Moments
@@ -45,6 +46,8 @@ class Stepper:
         self._second_search: Hunt | None = None  # it starts at the other end
         self._level = 0
         self._typed = {"find": "", "break": ""}
+        self.sudden_ends: list[tuple[str, range]] = []  # at these events, only the diagnosis knows that a node is down
+        self.finding: Callable[[], Finding | None] = lambda: None
         self.front = "why"
         self.panels: dict[str, tuple[str, Callable[[], Child]]] = {
             "why": (tr("Why?"), self._why),
@@ -84,7 +87,8 @@ class Stepper:
         self._now = look(self.lane, self._scan, self._bench, level=self._level)
         when = short_time(self._now.now_us, timeline.header.unit)
         reason = tr("{when} · event {position:,} of {count:,}", when=when, position=position, count=len(timeline))
-        self._scene = self._moments.scene(position, screen_text(self._now.sentence), reason)
+        down = [node for node, positions in self.sudden_ends if position in positions]
+        self._scene = self._moments.scene(position, screen_text(self._now.sentence), reason, down)
 
     def _step(self, way: int) -> None:
         here, there = self.lane.position, self._now.step(way)
@@ -183,7 +187,8 @@ class Stepper:
         return tag(
             ".".join(["button.event", *(name for name, is_so in looks.items() if is_so)]),
             tag("time", row_time(event.at_us, timeline.header.unit)), " ",
-            tag("span", screen_text(words_of(event)), " ", tag("small", note)), " ", tag("cite", self.place(position)),
+            tag("span", screen_text(words_of(event)), " ", tag("small", marked(screen_text(note)))), " ",
+            tag("cite", self.place(position)),
             on_click=partial(go, position), aria_current=is_here and "true", data_centre=is_here and str(position),
             **attributes,
         )  # fmt: skip
@@ -194,9 +199,13 @@ class Stepper:
     def _why(self) -> Child:
         explained, here = self._explained, self.lane.position
         effects = [self._row(it, self._visit) for it in explained.effects]
+        causes, finding = explained.causes, self.finding()
+        remark = len(causes) == 1 and tr("No cause of this event is known.")
+        if remark and finding and self._asked in (steps := {it.event: it.text for it in finding.steps}):
+            causes, remark = steps, tr("This event is a step of the diagnosis:")
         rows = self._list(
-            len(explained.causes) == 1 and tag("p.muted", tr("No cause of this event is known.")),
-            (self._row(position, self._visit, words) for position, words in explained.causes.items()),
+            remark and tag("p.muted", remark),
+            (self._row(position, self._visit, words) for position, words in causes.items()),
             bool(effects) and tag("p.muted", tr("It led to")),
             effects,
         )
