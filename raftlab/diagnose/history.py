@@ -286,7 +286,7 @@ def _renamed(timeline: Timeline, signs: list[Sign]) -> list[Sign]:
             before
             and last.get(before, 0) < sign.position
             and sign.name == "started"
-            and re.fullmatch(r"[0-9a-f]{8,}|.+#\d+", name)
+            and re.fullmatch(r"[0-9a-f]{8,}|.+\+", name)
         ):
             name = names[before]
             ends += [] if before in removed else [replace(sign, name="ended", node=name)]

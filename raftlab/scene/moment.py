@@ -12,7 +12,7 @@ from msgspec.structs import replace
 from raftlab.core import events as e
 from raftlab.core import messages as m
 from raftlab.core.log import UNKNOWN
-from raftlab.core.model import CANDIDATE, CRASHED, FOLLOWER, LEADER, PRE_CANDIDATE, UP
+from raftlab.core.model import CANDIDATE, LEADER, PRE_CANDIDATE, UP
 from raftlab.core.origin import OWN_RAFT
 from raftlab.language import tr
 from raftlab.scene.acts import NO, Flight
@@ -75,11 +75,10 @@ class Moments:
             picture = Picture(tuple(Row(name, term=None) for name in self._stage.order))
             return Scene(sentence, reason, picture, picture, 1.0, (), (), 0, 0)
         cluster = self.timeline.state(position)
-        if crashed := {
-            name: replace(it, status=CRASHED, role=FOLLOWER) for name, it in cluster.nodes.items() if name in down
-        }:
+        if crashed := cluster.nodes.keys() & down:
             cluster = cluster.copy()
-            cluster.nodes = cluster.nodes | crashed
+            for name in crashed:
+                e.NodeCrashed(cluster.now_us, name, None, None).evolve(cluster)
         event = self.timeline.event(position)
         self._known.look(cluster)
         broken = self._proven_by(position, event)

@@ -160,7 +160,7 @@ def test_a_replaced_node_keeps_its_name_and_is_no_cause_of_a_lost_majority():
 
     reader.use("n1 finds no majority. n1.log.gz:126")
 
-    assert "n3#2 has no vote" in reader.view.text
+    assert "n3+ has no vote" in reader.view.text
     assert [it for it in texts(reader, "small") if "sent no" in it] == ["so n2 sent no messages"]
 
 

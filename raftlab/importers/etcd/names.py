@@ -47,15 +47,17 @@ class Names:
     def key(self, identifier: str) -> str:
         """Return the node's key. If two ids have the same name, the first one that uses it itself gets it.
 
-        The second one that uses it is "n3#2", as after a replacement.
+        Its replacement at the same address is "n3+".
         """
         key = self._keys.get(identifier)
         if key is None:
             name = self._said.get(identifier) or self._name_by_url(identifier)
             is_anothers = identifier not in self._said and name in self._said.values()
             key = identifier if name is None or is_anothers or name in self._taken else name
-            if key != name and identifier in self._said and self._name_by_url(identifier) in (None, name):
-                key = next(it for number in count(2) if (it := f"{name}#{number}") not in self._taken)
+            if key != name and identifier in self._said and self._name_by_url(identifier) == name:
+                key = next(
+                    it for number in count(1) if (it := self._said[identifier] + "+" * number) not in self._taken
+                )
             self._taken.add(key)
             self._keys[identifier] = key
         return key
