@@ -295,16 +295,18 @@ def until_resumed(case: Case) -> bool:
     """Always true. A pause or a cut in the simulator lasts until it ends, or to the end of the run."""
     history = case.history
     if case.node:
-        back = history.first("resumed", case.node, case.end_us)
+        back = history.end_of_pause(case.first)
     else:
         ends = {(it.values["source"], it.peer): it for it in reversed(history.all("healed", "", case.end_us + 1))}
         links = {(it.values["source"], it.peer) for it in case.signs}
         back = max((ends[link] for link in links), key=lambda it: it.position) if links <= ends.keys() else None
         case.values |= _sides_or_links(links)
-    case.mark("back", back)
+    case.mark("crash" if back and back.name == "ended" else "back", back)
     case.end_us = back.at_us if back else history.end_us
     leader = history.last("new-leader", end_us=case.start_us)
     case.mark_new_leader(case.node or (leader.node if leader else ""))
+    if crash := case.marks.get("crash"):  # a later election belongs to the crash
+        case.marks = {name: it for name, it in case.marks.items() if it.position <= crash.position}
     return True
 
 

@@ -98,6 +98,11 @@ class History:
         place = bisect_right(signs, end_us, key=_TIME)
         return signs[place - 1] if place and signs[place - 1].at_us >= start_us else None
 
+    def end_of_pause(self, pause: Sign) -> Sign | None:
+        """Return where a paused node goes on or crashes."""
+        ends = (it for name in ("resumed", "ended") for it in self.all(name, pause.node, pause.at_us))
+        return min((it for it in ends if it.position > pause.position), key=lambda it: it.position, default=None)
+
     def period(self, name: str, node: str, at_us: int, after_us: int = 0) -> Sign | None:
         """Return the node's period that lasts at this time, or that ended at most `after_us` before it."""
         found = self.last(name, node, end_us=at_us)

@@ -82,8 +82,8 @@ def _stops(history: History, end_us: int) -> Iterator[Period]:
         kind = "stopped" if down.values["how"] in ("signal", "unknown") else "crashed"
         yield Period(kind, down.node, down.at_us, down.end_us if "back" in down.marks else end_us)
     for pause in history.all("pause"):
-        ends = (history.first(name, pause.node, pause.at_us) for name in ("resumed", "ended"))
-        yield Period("paused", pause.node, pause.at_us, min((it.at_us for it in ends if it), default=end_us))
+        end = history.end_of_pause(pause)
+        yield Period("paused", pause.node, pause.at_us, end.at_us if end else end_us)
     if history.shutdown:
         last = {it.node: it.at_us for it in history.signs if it.name in ("signal", "ended")}
         yield from (Period("stopped", node, at_us, end_us) for node, at_us in last.items() if at_us >= history.end_us)

@@ -15,6 +15,7 @@ from raftlab.trace import Timeline
 from tests.diagnose.test_outages import diagnosed
 from tests.diagnose.test_short_outages import answer, write_logs
 from tests.expected import check_expected, check_table
+from tests.importers.test_short_clusters import write_files
 from tests.importers.test_whole_traces import short
 
 EVENTS = {
@@ -89,3 +90,32 @@ def test_incomplete_files_are_never_called_healthy(tmp_path: Path) -> None:
 )
 def test_a_value_is_made_to_fit_its_sentence(value: str, text: str) -> None:
     assert fill(("{missing}", "{value}"), {"value": value}) == text
+
+
+def test_the_time_zone_of_a_later_step_is_named(tmp_path: Path) -> None:
+    line = '{"level":"warn","ts":"2024-05-01T%s","msg":"slow fdatasync","took":"%ds","local-member-id":"a"}\n'
+    (tmp_path / "a.log").write_text(line % ("10:00:00Z", 2) + line % ("12:00:05+02:00", 3))
+
+    assert "+02:00" in as_text(diagnosed(tmp_path))
+
+
+REFUSED = "@20000 a W health check for peer b could not connect: dial tcp 10.0.0.%d:1: connection refused"
+
+
+@pytest.mark.parametrize(
+    ("steps", "kind", "is_found"),
+    [
+        (REFUSED % 3, "other-address", True),
+        (REFUSED % 2, "other-address", False),
+        ("@7000 a candidate 3", "rare-heartbeats", True),
+        ("@6000 b C boom; @7000 a candidate 3", "rare-heartbeats", False),
+    ],
+)
+def test_a_flag_is_blamed_only_if_it_explains_the_trouble(
+    steps: str, kind: str, is_found: bool, tmp_path: Path
+) -> None:
+    flags = "name=b data-dir=d initial-advertise-peer-urls=http://10.0.0.2:1 heartbeat-interval=5s"
+    start = f"b zap info starting an etcd server {flags}; b starts 1 1 1 1; @5000 b leads 2; a learns b 2"
+    write_files(f"b follower 1; {start}; {steps}", tmp_path)
+
+    assert (kind in [it.kind for it in diagnosed(tmp_path).findings]) == is_found

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import gc
 from ast import literal_eval
+from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from tempfile import mkdtemp
 
@@ -15,6 +16,7 @@ from raftlab.importers import read
 from raftlab.importers.clocks import Delay, find_offsets
 from raftlab.importers.etcd.wal import proto
 from raftlab.importers.etcd.wal.records import changed
+from raftlab.importers.regexes import patience
 from raftlab.importers.source import HEAD_BYTES, gather_sources
 from tests.expected import check_table
 from tests.importers.lines import zap34
@@ -95,3 +97,17 @@ def test_only_a_joint_change_makes_the_voters_unknown() -> None:
     changes = {2: {2: 11}}, {1: 1, 2: {2: 11}}, {2: [{2: 11}, {2: 12}]}, {}
 
     assert [changed(Config(("a",)), 2, encoded(it)) for it in changes] == [Config(("a", "b")), None, None, None]
+
+
+def test_a_search_can_run_in_another_thread() -> None:
+    search = patience(lambda: 0, "a.log")(lambda: "found")
+
+    with ThreadPoolExecutor() as pool:
+        assert pool.submit(search).result() == "found"
+
+
+def test_a_zip_file_must_be_unpacked(tmp_path: Path) -> None:
+    (tmp_path / "a.zip").write_bytes(b"PK\x03\x04\x00")
+
+    with pytest.raises(TraceError, match="Unpack it"):
+        read([tmp_path / "a.zip"])

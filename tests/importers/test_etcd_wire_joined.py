@@ -142,7 +142,7 @@ def test_a_member_with_a_log_tells_its_role_itself(tmp_path: Path) -> None:
 
     imported = read([log, wire])
 
-    assert [event.term for event in of(imported, TermAdvanced, "n2")] == [2]  # type: ignore[attr-defined]
+    assert of(imported, TermAdvanced, "n2") == []
     assert [event.node for event in of(imported, BecameLeader)] == ["n1"]
 
 

@@ -2,6 +2,7 @@
 
 import json
 import random
+import re
 
 import pytest
 from click.testing import CliRunner
@@ -47,14 +48,15 @@ def test_a_saved_trace_marks_the_voter_in_both_bars(path):
     assert [(it.node, it.counted, it.twice) for it in bars] == [("a", ("a",), "a"), ("b", ("b", "a"), "a")]
 
 
-@pytest.mark.parametrize(("late_ms", "is_found"), [(1, True), (500, False)])
-def test_elections_against_a_connected_leader_point_to_the_timer(path, late_ms, is_found):
+@pytest.mark.parametrize(("late_ms", "has_clock", "is_found"), [(1, True, True), (500, True, False), (1, False, False)])
+def test_elections_against_a_connected_leader_point_to_the_timer(path, late_ms, has_clock, is_found):
     elections = (
         f"{new} term={term} role=candidate vote={new} ms=300; {old} term={term} role=follower vote={new} ms={late_ms};"
         f"{new} role=leader"
         for term, (new, old) in enumerate(["ab", "ba"] * 3, 1)
     )
-    path.write_text(recording(";".join(elections)))
+    text = recording(";".join(elections) if has_clock else ";".join(it + "; c" * 100 for it in elections))
+    path.write_text(text if has_clock else re.sub(r'"t": [\d.]+, ', "", text))
 
     for result in (run("check", path), run("diagnose", path)):
         assert (result.exit_code, "timer is not reset" in " ".join(result.stdout.split())) == (0, is_found)

@@ -494,8 +494,8 @@ pause:
   each: sign
   when: [until_resumed]
   headline: ["{node} was paused, so {new_leader} replaced it as the leader.", "{node} was paused."]
-  effect: &lasts ["This lasted from {time} to {back.time}.", "This lasts from {time} to the end."]
-  steps: {first: "{node} is paused.", back: "{node} goes on.", <<: *takeover}
+  effect: ["This lasted from {time} to {crash.time}.", "This lasted from {time} to {back.time}.", "This lasts from {time} to the end."]
+  steps: {first: "{node} is paused.", back: "{node} goes on.", crash: "{node} crashes.", <<: *takeover}
 paused:
   sign: heartbeat-late
   each: sign
@@ -534,7 +534,7 @@ crashed:
   when: [done_by_raftlab]
   unless: [majority-lost]
   headline: ["Leader {node} crashed, and {new_leader} replaced it.", "{node} crashed."]
-  effect: *lasts
+  effect: &lasts ["This lasted from {time} to {back.time}.", "This lasts from {time} to the end."]
   steps: {first: "{node} crashes.", new_leader: *leads, back: *restarts}
 killed:
   sign: down

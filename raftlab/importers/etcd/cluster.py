@@ -75,7 +75,10 @@ class Member(KnownNode):
 
     def hear_term(self, term: int, *, just_now: bool = False) -> None:
         """Hear a term. etcd prints each new term at once. A lower term is from a file that is behind another one."""
-        self.advance(term, self.cause)
+        if self.term is None:  # the file can begin in the middle of this term
+            super().hear_term(term)
+        else:
+            self.advance(term, self.cause)
 
     def emit(self, kind: type[e.Event], cause: int | None = None, **fields: Any) -> int:
         """Add an event of this node, and return its position."""

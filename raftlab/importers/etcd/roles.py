@@ -67,6 +67,9 @@ def became_follower(builder: Builder, member: Member, fact: Fact) -> None:
     starts = member.booting and member.previous is not None and member.previous.form in ("new_raft", "config")
     if member.term is not None and term > member.term and starts:
         builder.lose_tail(member)  # a first start: the initial members have become the log's first entries
+    heard = member.trigger_fact
+    if heard is not None and heard.form == "higher_term" and heard.args[3] == fact.args[0]:
+        member.advance(term, member.cause)  # surely a new term, even if it is the first one in the file
     member.follow(term, leader, reason)
     builder.follows(member, leader)
 
@@ -127,6 +130,8 @@ def leader_learned(builder: Builder, member: Member, fact: Fact) -> str | None:
         return REPEATS
     elected = builder.leaders.get(fact.args[1])
     cause = None if elected is None or isinstance(elected, str) else elected.position
+    if member.term is None:
+        member.hear_term(term)
     member.advance(term, cause)
     member.emit(e.LeaderLearned, cause, leader=leader, term=term)
     builder.follows(member, leader)
