@@ -59,6 +59,7 @@ class Row(Struct, frozen=True):
     Roles: "follower", "candidate", "leader", "old" (a leader that hasn't seen the higher term yet). All but followers
     step forward. Statuses: "up", "paused", "crashed". `snapshot` is the last entry that a snapshot replaces. `last` is
     "16 (term 4)" where a log shows only its end. `is_cut`: the leader or candidate can't reach this node.
+    `words` describe a node that doesn't run Raft, for a screen reader.
     """
 
     name: str
@@ -72,6 +73,7 @@ class Row(Struct, frozen=True):
     last: str = ""
     is_cut: bool = False
     never_ran: bool = False
+    words: str = ""
 
 
 class Bar(Struct, frozen=True):
@@ -217,18 +219,12 @@ class Stage:
         return tuple(range(max(1, last - self.width + 1), last + 1))
 
     def cuts(self, cluster: Cluster) -> tuple[int, ...]:
-        """Return the rows above which the network is cut. A crashed node belongs to its neighbour's side."""
-        parts = sides(cluster)
-        found, before = [], None
-        present = [name for name in self.order if name in members(cluster)]
-        for place, name in enumerate(present):
-            if not runs(cluster, name):
-                continue
-            side = next(number for number, part in enumerate(parts) if name in part)
-            if before is not None and side != before:
-                found.append(place)
-            before = side
-        return tuple(found)
+        """Return the rows above which the network is cut. A crashed node gets no line of its own."""
+        side_of = {name: number for number, side in enumerate(sides(cluster)) for name in side}
+        present = [name for name in self.order if name in side_of]
+        side = [side_of[name] for name in present]
+        running = pairwise(place for place, name in enumerate(present) if runs(cluster, name))
+        return tuple(side.index(side[below], above) for above, below in running if side[above] != side[below])
 
 
 def _last_index(cluster: Cluster) -> int:

@@ -145,7 +145,7 @@ def _links(painting: Painting, shown: Picture, click: Callable[[str, str, bool],
 
 def description(shown: Picture) -> Element:
     """Return all that a picture shows, for a screen reader."""
-    lines = [sentences(*_row_in_words(row, shown)) for row in shown.rows]
+    lines = [row.words or sentences(*_row_in_words(row, shown)) for row in shown.rows]
     if shown.cuts:
         for start, stop in pairwise((0, *shown.cuts, len(shown.rows))):
             names = ", ".join(row.name for row in shown.rows[start:stop])

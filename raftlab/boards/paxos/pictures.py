@@ -45,7 +45,16 @@ def _row(paxos: Paxos, node: Node) -> Row:
     forward = [it.name for it in proposers if it.round or (it.is_up and len(proposers) == 1)]
     is_cut = any(paxos.is_cut(it, node.name) for it in forward)
     role, status = "candidate" if node.name in forward else "follower", "up" if node.is_up else "crashed"
-    return Row(node.name, role, status, node.promised, log, is_cut=is_cut)
+    return Row(node.name, role, status, node.promised, log, is_cut=is_cut, words=_in_words(node))
+
+
+def _in_words(node: Node) -> str:
+    words = [tr("{name} runs.", name=node.name) if node.is_up else tr("{name} is down.", name=node.name)]
+    if node.promised:
+        words.append(tr("It has promised ballot {ballot}.", ballot=node.promised))
+    for ballot, value in node.history[-1:]:
+        words.append(tr("It has accepted {value} in ballot {ballot}.", value=value, ballot=ballot))
+    return sentences(*words)
 
 
 def notes(paxos: Paxos) -> Rows:
