@@ -182,6 +182,11 @@ class LessonControls:
         self.play.go(index)
         self._begin_step()
 
+    def skip_to_end(self) -> None:
+        """Go to the last step of a lesson that the learner has finished before."""
+        self.play.skip_to_end()
+        self._begin_step()
+
     def reset(self) -> None:
         """Begin the step again."""
         self.play.reset()

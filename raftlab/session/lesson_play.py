@@ -247,6 +247,16 @@ class LessonPlay:
         if not self._silent:
             self.progress.move_to(self.lesson.name, self.step.id)
 
+    @property
+    def is_repeated(self) -> bool:
+        """Whether the learner has finished this lesson before, and plays it again."""
+        return not self.done and self.progress.lesson(self.lesson.name).done
+
+    def skip_to_end(self) -> None:
+        """Go to the last step. The steps before it are solved without credit."""
+        self.go(self.reached)
+        self._resume(self.lesson.steps[-1].id)
+
     def reset(self) -> None:
         """The step again, from its start. Tries and hints stay counted."""
         self._current.restart(self.session)

@@ -115,3 +115,34 @@ def test_the_index_of_the_site_replaces_all_lessons(tmp_path, monkeypatch):
     (tmp_path / course.INDEX).write_bytes(msgspec.json.encode(groups))
     monkeypatch.setattr(course, "course_folder", lambda: tmp_path)
     assert course._our_course.__wrapped__() == groups
+
+
+def test_a_learner_who_comes_back_can_go_to_the_last_step():
+    learner = Learner("odd-node-sizing")
+    assert "Go to the last step" not in learner.view.text
+    learner.finish_lesson()
+    learner.use("Next lesson")
+    learner.send({"open": "#/learn/odd-node-sizing"})
+    learner.use("Go to the last step")
+    assert "This lesson is done." in learner.view.text
+
+
+def test_a_second_try_at_a_solved_task_has_hints_and_a_way_on():
+    learner = at("quorum-math", "stop-it")
+    learner.solve()
+    learner.see_all()
+    learner.press("t")
+    assert {"h", "n"} <= set(learner.buttons())
+
+
+def test_a_crashed_node_stays_on_its_side_of_the_cut():
+    learner = at("quorum-math", "stop-it")
+    learner.press("/", "1", "2", "enter", "c", "3")
+    learner.see_all()
+    assert "One part has n3, n4, n5." in learner.view.text
+
+
+def test_a_screen_reader_hears_of_ballots_in_paxos():
+    learner = at("raft-and-paxos", Learner("raft-and-paxos").play.lesson.steps[1].id)
+    assert "It has accepted milk in ballot 2." in learner.view.text
+    assert "Its term" not in learner.view.text

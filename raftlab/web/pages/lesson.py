@@ -90,6 +90,7 @@ class LessonPage(Page):
             bool(play.step.answer) and goal,
             tag("div.answers", self._answers.view(), role="group", aria_labelledby="goal"),
             reply,
+            play.index == 0 and play.is_repeated and tag("p.muted", tr("You have finished this lesson before.")),
             storage_warning(self._browser),
         )
         self._has_moved |= self._show.telling
@@ -157,10 +158,13 @@ class LessonPage(Page):
                 id="enter", data_keys="enter", data_focus=controls.asks and not play.verdict and draft,
             )  # fmt: skip
         is_stuck = play.tries > 0 or not play.hints_left
+        is_second_try = play.passed and play.kind == "act" and play.verdict is None
+        needs_help = (is_second_try or not play.passed) and not telling
         others = (
             ("space", tr("Pause") if self._show.moving else tr("Play"), controls.space, telling),
-            ("h", tr("Hint"), controls.hint, play.hints_left and not play.passed and not telling),
-            ("s", tr("Solution"), controls.solve, play.step.solution and is_stuck and not play.passed and not telling),
+            ("h", tr("Hint"), controls.hint, play.hints_left and needs_help),
+            ("s", tr("Solution"), controls.solve, play.step.solution and is_stuck and needs_help),
+            ("n", tr("next step"), controls.next, is_second_try and not telling),
             (
                 "t",
                 tr("Watch again") if play.kind == "watch" else tr("Try again"),
@@ -173,6 +177,8 @@ class LessonPage(Page):
         for key, label, action, is_shown in others:
             if is_shown:
                 yield button(label, partial(self._do, action), data_keys=key, id=f"key-{key}")
+        if play.index == 0 and play.is_repeated and not telling:
+            yield button(tr("Go to the last step"), controls.skip_to_end, id="last")
         if play.step.game:
             yield tag("a.button", tr("Play the game"), href="#/break/game", data_keys="g")
 

@@ -7,6 +7,7 @@ const $ = (selector) => document.querySelector(selector), all = (selector) => [.
 const dark = matchMedia("(prefers-color-scheme: dark)"), calm = matchMedia("(prefers-reduced-motion: reduce)");
 const PREFIX = "raftlab ";
 const now = { keys: [] };
+const early = []; // keys that wait for the answer to the key before
 let worker, waiting, frame, lastTick;
 let recording, held; // until Python has caught up with the recording, its answers are held back
 
@@ -23,10 +24,16 @@ function start() {
     else if (held) takeOver(JSON.parse(data.answer), data.isExtra);
     else show(JSON.parse(data.answer));
     if (data.reason) showFailure(data.reason);
-    document.body.dataset.state = held || waiting.some((it) => !("tick" in it)) ? "busy" : now.moving ? "moving" : "still";
+    showState();
+    if (early.length) setTimeout(pressEarlyKeys); // the focus moves first
   };
   [waiting, held] = [[], {}];
   open();
+}
+
+function showState() {
+  const isBusy = held || early.length || waiting.some((it) => !("tick" in it));
+  document.body.dataset.state = isBusy ? "busy" : now.moving ? "moving" : "still";
 }
 
 async function playRecording() {
@@ -65,6 +72,7 @@ function send(message) {
 }
 
 function open() {
+  early.length = 0;
   $("#failure").hidden = true;
   send({ open: location.hash, browser: browser() });
   if (held) playRecording();
@@ -218,8 +226,30 @@ function drop(files) {
   else if (held) setTimeout(drop, 100, files); // the page isn't there yet
 }
 
+// "c" opens a menu, and "1" chooses in it. So a key must wait until the page shows the result of the key before.
+const isAnswerDue = () => waiting.some((it) => it.action || it.key);
+
+function isEarly({ key, target, isTrusted, repeat }) {
+  if (!isTrusted || repeat || held || !$(".acting") || target.matches("[data-restart]")) return false;
+  return /^(.|Enter|Escape|Backspace)$/.test(key) && (early.length > 0 || (isAnswerDue() && !target.matches("input")));
+}
+
+function pressEarlyKeys() {
+  while (early.length && !isAnswerDue()) {
+    const key = early.shift();
+    if (!document.activeElement.dispatchEvent(new KeyboardEvent("keydown", { key, bubbles: true, cancelable: true }))) continue;
+    // The browser types and clicks only for real keys.
+    const node = document.activeElement;
+    if (node.matches("button, a, summary") && (key === "Enter" || key === " ")) node.click();
+    else if (node.matches("input") && key === "Backspace") document.execCommand("delete");
+    else if (node.matches("input") && key.length === 1) document.execCommand("insertText", false, key);
+  }
+  showState();
+}
+
 addEventListener("keydown", (event) => {
   if (event.ctrlKey || event.metaKey || event.altKey || event.isComposing) return;
+  if (isEarly(event)) return early.push(event.key), event.preventDefault();
   const { target } = event;
   const key = event.key === " " ? "space" : event.key.length > 1 ? event.key.toLowerCase().replace("arrow", "") : event.key;
   const isShortcut = key === "escape" || (target.inputMode === "numeric" && /^[a-z]$/.test(key));
