@@ -50,6 +50,10 @@ def test_a_translation_has_the_values_of_its_source(catalog):
         assert one & many <= values(translation) <= one | many, source
 
 
+def test_no_count_of_nodes_or_votes_looks_like_a_fraction(catalog):
+    assert [text for text in catalog.values() if re.search(r"[\d}]/(\d+|\{\w+\}) [个张票]", text)] == []
+
+
 def test_each_lesson_has_a_translation_with_all_sections():
     assert [
         name for name in lesson_folders() if not re.search(widths.CHINESE, open_lesson(name, "zh")[1].summary)

@@ -27,6 +27,17 @@ _SHARES: Final = {
     "follow": tr_as("share", "{count} of {total} follow {node}"),
     "old-term": tr_as("share", "{count} of {total} nodes, but term {term}"),
 }
+_PHRASES: Final = {
+    "nodes": tr_as("in a sentence", "{count} of {total} nodes"),
+    "voters": tr_as("in a sentence", "{count} of {total} voters"),
+    "old": tr_as("in a sentence", "{count} of {total} old voters"),
+    "new": tr_as("in a sentence", "{count} of {total} new voters"),
+}
+
+
+def share_in_words(count: int, total: int, kind: str) -> str:
+    """Return a count such as "2 of 5 nodes" for a sentence. In Chinese, it is longer than a label."""
+    return _PHRASES[kind].format(count=count, total=total)
 
 
 def share_of(count: int, total: int, kind: str = "", **values: object) -> str:

@@ -277,7 +277,11 @@ class Presenter:
             return (("z", tr("run again")), ("c", tr("crash")))
         cluster = self.player.state()
         alone = all(cluster.is_cut(name, other) for other in cluster.nodes if other != name)
-        return (("c", tr("crash")), ("z", tr("pause")), ("x", tr("repair")) if alone else ("/", tr("cut off")))
+        return (
+            ("c", tr("crash")),
+            ("z", tr("pause")),
+            ("x", tr("repair")) if alone else ("/", tr_as("action", "cut off")),
+        )
 
     def _act_on(self, name: str, key: str) -> None:
         """A node is chosen: a key says what happens to it."""

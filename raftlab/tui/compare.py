@@ -58,7 +58,7 @@ class CompareScreen(Screen[None]):
         hidden("end", "end(1)", tr("go to the last event")),
         hidden("up", "row(-1)", tr("one row up in the list")),
         hidden("down", "row(1)", tr("one row down in the list")),
-        shown("q,escape", "app.go_back", tr_as("key", "back"), tr("go back to the debugger"), display="q"),
+        shown("q,escape", "app.go_back", tr("back"), tr("go back to the debugger"), display="q"),
     ]
     HORIZONTAL_BREAKPOINTS = [(0, "-narrow"), (132, "-wide")]
 

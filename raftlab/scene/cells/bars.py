@@ -117,6 +117,8 @@ def _label(labels: list[str]) -> str:
         return labels[-1]
     if len(set(labels)) == 1:
         return tr("{labels} each", labels=labels[0])
-    rests = {re.sub(r"^\d+", "", label) for label in labels}
-    rest = rests.pop()
-    return labels[-1] if rests else listed(label.removesuffix(rest) for label in labels) + rest
+    parts = [re.split(r"(\d+/\d+|^\d+)", label, maxsplit=1) for label in labels]
+    if any(part[::2] != parts[0][::2] for part in parts):
+        return labels[-1]
+    before, _, after = parts[0]
+    return before + listed(part[1] for part in parts) + after

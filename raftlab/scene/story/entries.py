@@ -10,7 +10,7 @@ from raftlab.core.log import UNKNOWN
 from raftlab.core.model import LEADER
 from raftlab.core.origin import OWN_RAFT
 from raftlab.language import sentences, tr, tr_count
-from raftlab.scene.reach import config_of, enough, reached, runs, share_of, weakest
+from raftlab.scene.reach import config_of, enough, reached, runs, share_in_words, weakest
 from raftlab.scene.story.words import entry_name, listed, subject
 from raftlab.view.quorum import count_words, is_quorum, need_words, voters_of
 
@@ -290,7 +290,7 @@ def _wait_words(leader: str, entries: list[Entry], near: list[str], config: Conf
     if others := [name for name in near if name != leader]:
         text = tr("{leader} sends {what}, but only {nodes} can answer.", leader=leader, what=what, nodes=listed(others))
     count, n, group = weakest(config, near)
-    share = share_of(count, n, group or ("voters" if config.learners else "nodes"))
+    share = share_in_words(count, n, group or ("voters" if config.learners else "nodes"))
     if len(entries) == 1:
         because = tr_count(
             "{share} is not a majority, so {leader} can't commit it.",

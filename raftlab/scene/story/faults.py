@@ -11,7 +11,7 @@ from raftlab.core.model import LEADER
 from raftlab.core.times import format_span
 from raftlab.core.widths import cells
 from raftlab.language import sentences, tr, tr_count
-from raftlab.scene.reach import config_of, members, reached, runs, share_of, sides, weakest
+from raftlab.scene.reach import config_of, members, reached, runs, share_in_words, sides, weakest
 from raftlab.scene.story.words import listed
 from raftlab.view.quorum import configuration, count_words, is_quorum, majority, voters_of
 
@@ -404,7 +404,7 @@ def _who_is_left(cluster: Cluster, config: Config, more: bool) -> str:
             )
             return sentences(known, tr("{count} nodes are a majority.", count=count_words(own, who)))
     left, n, group = weakest(config, live)
-    share = share_of(left, n, group or ("voters" if config.learners else "nodes"))
+    share = share_in_words(left, n, group or ("voters" if config.learners else "nodes"))
     running = tr_count("{share} still runs.", "{share} still run.", left, share=share)
     if more:
         running = tr_count("{share} runs now.", "{share} run now.", left, share=share)

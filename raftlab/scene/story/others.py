@@ -9,7 +9,7 @@ from raftlab.core import messages as m
 from raftlab.core.log import UNKNOWN
 from raftlab.core.model import LEADER, Config
 from raftlab.language import sentences, shown, tr, tr_count
-from raftlab.scene.reach import config_of, groups, runs, share_of
+from raftlab.scene.reach import config_of, groups, runs, share_in_words
 from raftlab.scene.story.words import CHANGE_REFUSED, entry_name, listed, subject
 from raftlab.view.quorum import is_quorum, majority, voters_of
 
@@ -209,9 +209,9 @@ def _half_confirmed(config: Config, counted: list[str]) -> str:
     for title, group in groups(config):
         have = len(set(counted) & set(group))
         if have >= majority(len(group)):
-            ready = share_of(have, len(group), title)
+            ready = share_in_words(have, len(group), title or "voters")
         else:
-            short = share_of(have, len(group), title)
+            short = share_in_words(have, len(group), title or "voters")
     return ready and short and tr("{ready} and {short} have confirmed it. That isn't enough.", ready=ready, short=short)
 
 
