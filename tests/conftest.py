@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import gc
 import os
 from pathlib import Path
 
@@ -20,6 +21,10 @@ os.environ["TEXTUAL_ANIMATIONS"] = "none"
 os.environ["SDL_VIDEODRIVER"] = "dummy"
 os.environ["SDL_AUDIODRIVER"] = "dummy"
 os.environ["PYGAME_HIDE_SUPPORT_PROMPT"] = "1"
+
+
+# The tests keep many recorded runs. With its normal settings, the garbage collector looks at them again and again.
+gc.set_threshold(100_000, 10, 50)
 
 
 @pytest.fixture(autouse=True)

@@ -15,6 +15,8 @@ from pathlib import Path
 
 import pytest
 
+from tests.texts import tree_of
+
 ROOT = Path(__file__).resolve().parent.parent
 PACKAGE = ROOT / "raftlab"
 SOURCES = sorted(PACKAGE.rglob("*.py"))
@@ -45,7 +47,7 @@ def below(module: str, package: str) -> bool:
 
 def imports(path: Path) -> Iterator[tuple[int, str]]:
     """Every absolute import in a file, those inside functions too: line and module."""
-    for node in ast.walk(ast.parse(path.read_text(encoding="utf-8"))):
+    for node in ast.walk(tree_of(path)):
         if isinstance(node, ast.Import):
             yield from ((node.lineno, alias.name) for alias in node.names)
         elif isinstance(node, ast.ImportFrom) and node.module and not node.level:
@@ -88,7 +90,7 @@ def test_core_engine_and_sim_call_nothing_that_differs_from_run_to_run() -> None
     banned = [
         f"{relative(path)}:{node.lineno} calls {node.func.id}()"
         for path in pure_sources()
-        for node in ast.walk(ast.parse(path.read_text(encoding="utf-8")))
+        for node in ast.walk(tree_of(path))
         if isinstance(node, ast.Call) and isinstance(node.func, ast.Name) and node.func.id in IMPURE_CALLS
     ]
 
@@ -136,7 +138,7 @@ def test_every_folder_of_code_is_a_package() -> None:
 def test_every_package_and_public_module_says_what_it_is() -> None:
     public = [path for path in SOURCES if path.stem.startswith("__") or not path.stem.startswith("_")]
 
-    silent = [relative(path) for path in public if not ast.get_docstring(ast.parse(path.read_text(encoding="utf-8")))]
+    silent = [relative(path) for path in public if not ast.get_docstring(tree_of(path))]
 
     assert silent == []
 
@@ -146,7 +148,7 @@ def test_no_star_imports() -> None:
         f"{relative(path)}:{node.lineno}"
         for path in SOURCES
         if path != PACKAGE / "core" / "events" / "__init__.py"  # it gives all events, without a list to keep
-        for node in ast.walk(ast.parse(path.read_text(encoding="utf-8")))
+        for node in ast.walk(tree_of(path))
         if isinstance(node, ast.ImportFrom) and any(alias.name == "*" for alias in node.names)
     ]
 

@@ -61,7 +61,7 @@ Key = tuple[str | None, str | tuple[str, str]]
 
 
 @cache
-def _tree(path: Path) -> ast.Module:
+def tree_of(path: Path) -> ast.Module:
     return ast.parse(path.read_text("utf-8"))
 
 
@@ -70,7 +70,7 @@ def _called(node: ast.AST) -> str:
 
 
 def in_code(path: Path) -> Iterator[Key]:
-    for node in ast.walk(_tree(path)):
+    for node in ast.walk(tree_of(path)):
         name = _called(node)
         if name in CALLS and node.args and all(isinstance(it, ast.Constant) for it in node.args[: CALLS[name]]):
             first, last = node.args[0].value, node.args[CALLS[name] - 1].value
@@ -119,7 +119,7 @@ def unmarked(path: Path) -> Iterator[ast.expr]:
     The comment `# not for people` excuses what begins on its line. On a line of its own, it excuses the whole file.
     """
     lines = path.read_text("utf-8").split("\n")
-    waiting = [] if any(line.startswith("# not for people") for line in lines) else [_tree(path)]
+    waiting = [] if any(line.startswith("# not for people") for line in lines) else [tree_of(path)]
     while waiting:
         node = waiting.pop()
         is_docstring = isinstance(node, ast.Expr) and isinstance(node.value, ast.Constant)

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+import sys
 from pathlib import Path
 
 import click
@@ -36,7 +37,7 @@ def command(language: str, example: bool) -> None:
     )
     if language in ("go", "java") and (package := _package_line(language)):
         text = package + "\n\n" + text.removeprefix("package raft\n\n")  # not for people
-    click.echo(text, nl=False)
+    sys.stdout.write(text)  # a file for a compiler, so its tabs must stay
 
 
 def _package_line(ending: str) -> str | None:

@@ -8,9 +8,7 @@ from html import escape
 from pathlib import Path
 from typing import Any, Final
 
-import click
-
-from raftlab.cli.output import role_word
+from raftlab.cli.output import role_word, say, say_styled, styled
 from raftlab.core.screen_text import screen_text
 from raftlab.core.widths import cells, padded
 from raftlab.files import whole_file
@@ -48,14 +46,14 @@ def _rule_words(runs: list[Run]) -> str:
 def print_groups(groups: dict[str, list[Run]]) -> None:
     """Print one line for each test or student."""
     names, results = max(map(cells, groups)), max(cells(_test_words(it)) for it in groups.values())
-    click.echo()
+    say()
     for name, runs in groups.items():
         start = screen_text(f"  {padded(name, names)}   " + padded(_test_words(runs), results and results + 3))
         if any(it.first for it in runs):
-            click.echo(start + click.style(_rule_words(runs), fg=203, bold=True))
+            say_styled(start + styled(_rule_words(runs), fg=203, bold=True))
         else:
-            click.secho(start + _rule_words(runs), dim=not any(it.went_wrong for it in runs))
-    click.echo()
+            say_styled(styled(start + _rule_words(runs), dim=not any(it.went_wrong for it in runs)))
+    say()
 
 
 def _explanation(run: Run) -> list[tuple[str, str]]:

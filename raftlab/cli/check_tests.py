@@ -8,9 +8,7 @@ from pathlib import Path
 from tempfile import TemporaryDirectory
 from typing import Final
 
-import click
-
-from raftlab.cli.output import say
+from raftlab.cli.output import say, say_progress
 from raftlab.core.errors import RaftlabError
 from raftlab.language import tr
 from raftlab.own_raft.folders import cores
@@ -62,7 +60,7 @@ def run_command(
             interrupted = True
         finally:
             if sys.stderr.isatty():
-                click.echo("\r\x1b[K", nl=False, err=True)
+                say_progress()
             keep(runs, folder or _next_folder())
     if folder and not interrupted:
         write_results(runs, folder)
@@ -96,4 +94,4 @@ def _progress(runs: list[Run], total: int) -> None:
             total=total,
             wrong=wrong,
         )
-        click.echo(f"\r{text}", nl=False, err=True)
+        say_progress(text)

@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING, Any
 
 import click
 
-from raftlab.cli.output import role_word
+from raftlab.cli.output import role_word, say, say_styled, styled
 from raftlab.core.screen_text import screen_text
 from raftlab.core.widths import cells, padded, wrap
 from raftlab.language import sentences, shown, tr, tr_as
@@ -33,7 +33,7 @@ def print_answer(answer: Answer) -> None:
             ),
             dim=True,
         )
-        click.echo()
+        say()
         rows = [
             (f"{Path(it.file).name}:{it.line}", it.node, tr("term {term}", term=it.term), role_word(it.role))
             for it in first.steps
@@ -42,19 +42,19 @@ def print_answer(answer: Answer) -> None:
         fits = 2 + sum(widths) + max(cells(it.text) for it in first.steps) <= shutil.get_terminal_size().columns
         for row, step in zip(rows, first.steps, strict=True):
             place, *others = map(padded, row, widths)
-            start = "  " + _styled(place, dim=True) + "".join(map(screen_text, others))
-            click.echo((start if fits else start.rstrip() + "\n    ") + _styled(step.text, bold=True))
-        click.echo()
+            start = "  " + styled(place, dim=True) + "".join(map(screen_text, others))
+            say_styled((start if fits else start.rstrip() + "\n    ") + styled(step.text, bold=True))
+        say()
         if first.votes and len(answer.nodes) <= 7:
             _print_votes(first, len(answer.nodes))
         _paragraph(sentences(rule.look_at, rule.advice))
-        click.echo()
+        say()
     for note in answer.notes:
         _paragraph(note)
-        click.echo()
+        say()
     if first:
-        command = _styled(shlex.join(["raftlab", "debug", *answer.files]), bold=True)
-        click.echo(tr("To see it: {command}", command=command))
+        command = styled(shlex.join(["raftlab", "debug", *answer.files]), bold=True)
+        say_styled(tr("To see it: {command}", command=command))
 
 
 def offer_debugger(answer: Answer) -> None:
@@ -74,25 +74,21 @@ def offer_debugger(answer: Answer) -> None:
 def _print_votes(finding: Finding, size: int) -> None:
     """Draw a majority bar for each of the two candidates. The second vote is red, and words say so, too."""
     voter, need, width = finding.steps[-1].node, size // 2 + 1, 8 if size <= 3 else 6
-    empty = [_styled(f"{it[0]}{it[1] * (width - 2)}{it[2]}", dim=True) for it in ("┌─┐", "│ │", "└─┘")]
-    click.echo(" " * (need * (width + 1) - 2) + _styled(tr("majority"), dim=True))
+    empty = [styled(f"{it[0]}{it[1] * (width - 2)}{it[2]}", dim=True) for it in ("┌─┐", "│ │", "└─┘")]
+    say_styled(" " * (need * (width + 1) - 2) + styled(tr("majority"), dim=True))
     for is_second, (candidate, voters) in enumerate(finding.votes.items()):
         places = [empty] * size
         for place, name in enumerate(voters):
             fill, ink = (203, 16) if is_second and name == voter else (25, 231)
-            middle = _styled(name[-width:].center(width), fg=ink, bg=fill, bold=True)
-            places[place] = [_styled("▄" * width, fg=fill), middle, _styled("▀" * width, fg=fill)]
-        places.insert(need, [_styled("┃")] * 3)
-        places.append(["", _styled("  " + tr_as("votes", "for {candidate}", candidate=candidate), bold=True), ""])
+            middle = styled(name[-width:].center(width), fg=ink, bg=fill, bold=True)
+            places[place] = [styled("▄" * width, fg=fill), middle, styled("▀" * width, fg=fill)]
+        places.insert(need, [styled("┃")] * 3)
+        places.append(["", styled("  " + tr_as("votes", "for {candidate}", candidate=candidate), bold=True), ""])
         for parts in zip(*places, strict=True):
-            click.echo("  " + " ".join(parts).rstrip())
-    click.echo(_styled("  " + tr("The second vote of {voter} must not count.", voter=voter), fg=203, bold=True))
-
-
-def _styled(text: str, **style: Any) -> str:
-    return click.style(screen_text(text), **style)
+            say_styled("  " + " ".join(parts).rstrip())
+    say_styled(styled("  " + tr("The second vote of {voter} must not count.", voter=voter), fg=203, bold=True))
 
 
 def _paragraph(text: str, **style: Any) -> None:
     for line in wrap(text, min(100, max(40, shutil.get_terminal_size().columns - 1))):
-        click.echo(_styled(line, **style))
+        say_styled(styled(line, **style))

@@ -13,7 +13,7 @@ from typing import TYPE_CHECKING, Final, NamedTuple
 
 import click
 
-from raftlab.cli.output import say
+from raftlab.cli.output import say, say_progress
 from raftlab.language import tr
 
 if TYPE_CHECKING:
@@ -97,12 +97,12 @@ def _advance(exploration: Exploration, search: SharedSearch | None, means: Means
             exploration.advance(count)
             if sys.stderr.isatty() and time.monotonic() - shown > 0.2:
                 shown = time.monotonic()
-                click.echo(f"\r{progress_line(exploration.progress(), known, shown - begin)}\x1b[K", nl=False, err=True)
+                say_progress(progress_line(exploration.progress(), known, shown - begin))
     finally:
         gc.set_threshold(*thresholds)
         signal.signal(signal.SIGINT, handler)
         if shown != begin:
-            click.echo("\r\x1b[K", nl=False, err=True)
+            say_progress()
     if count < 1:
         say(
             tr(

@@ -75,7 +75,9 @@ def _use_language(context: click.Context, option: click.Parameter, name: str | N
     if name is not None and name.lower().replace("_", "-").partition("-")[0] not in LANGUAGES:
         context.fail(tr("--lang must be one of {names}, not {name!r}", names=", ".join(LANGUAGES), name=name))
     if name and LANGUAGE != WANTED:
-        click.echo(tr("note: this terminal can't print that language. Set the terminal to UTF-8."), err=True)
+        from raftlab.cli.output import say
+
+        say(tr("note: this terminal can't print that language. Set the terminal to UTF-8."), err=True)
     os.environ["RAFTLAB_LANG"] = LANGUAGE  # for child processes
 
 

@@ -38,6 +38,21 @@ def say(*lines: str, err: bool = False) -> None:
         click.echo(screen_text(line), err=err)
 
 
+def styled(text: str, **style: Any) -> str:
+    """Return a clean text with a colour or another style of `click.style`."""
+    return click.style(screen_text(text), **style)
+
+
+def say_styled(line: str) -> None:
+    """Print a line whose parts come from `styled` or `screen_text`."""
+    click.echo(line)
+
+
+def say_progress(text: str = "") -> None:
+    """Replace the last line of the terminal. Without a text, remove it."""
+    click.echo(f"\r{screen_text(text)}\x1b[K", nl=False, err=True)
+
+
 def role_word(role: str) -> str:
     """Return the word for a role, from its name in JSON."""
     return _ROLES.get(role, role)

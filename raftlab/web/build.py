@@ -1,5 +1,7 @@
 """Builds the site: `python -m raftlab.web.build site`. Parts from others are pinned, checked, and kept in a cache."""
 
+# not for people: only developers build the site
+
 from __future__ import annotations
 
 import gettext

@@ -9,6 +9,8 @@ The script tries out who needs a module, so nobody has to keep a list:
     rest    The rest of Python's library.
 """
 
+# not for people: only developers build the site
+
 from __future__ import annotations
 
 import gc
