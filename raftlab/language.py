@@ -115,7 +115,8 @@ def compiled(language: str) -> bytes:
 
     kept = user_cache_path("raftlab") / f"{language}-{crc32(source.read_bytes()):08x}.mo"
     with suppress(OSError):
-        return kept.read_bytes()
+        if catalog := kept.read_bytes():  # after a power cut, the file can be empty
+            return catalog
     from babel.messages import mofile, pofile
 
     mofile.write_mo(result := io.BytesIO(), pofile.read_po(io.BytesIO(source.read_bytes())))

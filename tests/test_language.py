@@ -15,7 +15,7 @@ from fontTools.ttLib import TTFont
 from raftlab.cli import main
 from raftlab.cli.options import language_first
 from raftlab.core import widths
-from raftlab.language import choose
+from raftlab.language import choose, compiled
 from raftlab.scene import measure
 from raftlab.scene.cells import Canvas
 from raftlab.scene.cells.palette import palette
@@ -183,3 +183,11 @@ def test_help_and_clicks_own_errors_are_chinese_and_fit_the_terminal():
 
     assert re.findall(r"\b(?!Raft)[A-Z][a-z]+", output) == []
     assert max(map(widths.cells, output.splitlines())) <= 100
+
+
+def test_an_empty_file_in_the_cache_is_compiled_again(tmp_path, monkeypatch):
+    monkeypatch.setattr("platformdirs.user_cache_path", lambda _: tmp_path)
+    catalog = compiled("zh")
+    next(tmp_path.glob("*.mo")).write_bytes(b"")
+
+    assert len(compiled("zh")) == len(catalog)

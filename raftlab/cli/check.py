@@ -20,10 +20,11 @@ from raftlab.cli.output import print_json, say
 from raftlab.core.errors import RaftlabError, TraceError
 from raftlab.files import check_readable, refuse_input
 from raftlab.importers.source import Source
+from raftlab.jobs import cores
 from raftlab.language import tr
 from raftlab.own_raft import porcupine
 from raftlab.own_raft.answer import check_all
-from raftlab.own_raft.folders import check_class, cores
+from raftlab.own_raft.folders import check_class
 from raftlab.own_raft.runs import PORCUPINE, Run, by_test
 
 _PATH = click.Path(path_type=Path)

@@ -10,8 +10,8 @@ from typing import Final
 
 from raftlab.cli.output import say, say_progress
 from raftlab.core.errors import RaftlabError
+from raftlab.jobs import cores
 from raftlab.language import tr
-from raftlab.own_raft.folders import cores
 from raftlab.own_raft.results import write_results
 from raftlab.own_raft.runs import OUTPUT, Run, keep, run_tests
 from raftlab.own_raft.suites import can_run_together, find_tests

@@ -143,12 +143,13 @@ def _loads(what: str, options: dict[str, Any]) -> list[Load]:
 
 @contextmanager
 def _new_cluster(options: dict[str, Any]) -> Iterator[tuple[LoadGenerator, Hardware]]:
+    from raftlab.jobs import cores
     from raftlab.lab.bench.prediction import Hardware
-    from raftlab.lab.bench.runs import generator_for, own_cpus
+    from raftlab.lab.bench.runs import generator_for
     from raftlab.lab.cluster import EtcdCluster
 
     with EtcdCluster(options["nodes"], etcd=options["etcd"]) as cluster:
-        yield generator_for(cluster), Hardware(options["nodes"], own_cpus(), shared=True)
+        yield generator_for(cluster), Hardware(options["nodes"], cores(), shared=True)
 
 
 @contextmanager

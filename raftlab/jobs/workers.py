@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import os
 import re
-import resource
 import signal
 import sys
 from concurrent.futures import BrokenExecutor, CancelledError, Executor, Future, ProcessPoolExecutor, ThreadPoolExecutor
@@ -49,6 +48,8 @@ def workers(processes: int, dask: str | None = None) -> Iterator[list[Executor]]
 
 def memory_bytes() -> int:
     """Return the memory that this process uses. On macOS, it is the highest value so far."""
+    import resource  # Windows has no such module, and `raftlab soak` works without it.
+
     try:
         return int(Path("/proc/self/statm").read_bytes().split()[1]) * resource.getpagesize()
     except OSError:
@@ -87,7 +88,7 @@ def _connect(address: str, stack: ExitStack) -> list[Executor]:
     try:
         from distributed import Client
     except ImportError:
-        raise RaftlabError(tr("--dask needs Dask. Install it with `pip install 'raftlab[cluster]'`")) from None
+        raise RaftlabError(tr("--dask needs Dask. Install it with `pip install distributed`")) from None
     try:
         client = stack.enter_context(Client(address, timeout=10, set_as_default=False))
     except (OSError, ValueError, TypeError, RuntimeError):

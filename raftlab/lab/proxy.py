@@ -45,12 +45,8 @@ class Proxy:
         """Return a new port that leads to a node's peer port."""
         return int(self._ask("listen", name, port))
 
-    def set_link(self, source: str, target: str, *, cut: bool = False, delay_us: int = 0) -> None:
-        """Cut, delay or repair one direction."""
-        self.set_links([(source, target, cut, delay_us)])
-
     def set_links(self, links: list[tuple[str, str, bool, int]]) -> None:
-        """Change several directions at once. Each one is (source, target, cut, delay_us)."""
+        """Cut, delay or repair several directions at once. Each one is (source, target, cut, delay_us)."""
         self._ask("set_links", links)
 
     def _ask(self, *request: object) -> bytes:

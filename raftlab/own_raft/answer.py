@@ -111,9 +111,12 @@ def check_all(paths: Sequence[Path | str]) -> list[Answer]:
 
 def join_nodes(answers: list[Answer]) -> list[Answer]:
     """Return one answer for the whole cluster, if these are the answers for its single nodes."""
-    if len(answers) > 1 and len({it.nodes for it in answers if len(it.nodes) == 1}) == len(answers):
-        return [check(*(it.file for it in answers))]
-    return answers
+    return [check(*(it.file for it in answers))] if is_one_cluster(answers) else answers
+
+
+def is_one_cluster(answers: Sequence[Answer | None]) -> bool:
+    """Return whether there are several answers, and each has one node of its own."""
+    return len({it.nodes for it in answers if it and len(it.nodes) == 1}) == len(answers) > 1
 
 
 def _notes(recording: Recording, trace: Imported) -> tuple[str, ...]:

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import os
 import signal
 from collections.abc import Callable, Sequence
 from concurrent.futures import ProcessPoolExecutor
@@ -11,17 +10,13 @@ from typing import Final, TypeVar
 
 from raftlab.core.errors import RaftlabError
 from raftlab.language import tr
+from raftlab.own_raft.answer import is_one_cluster
 from raftlab.own_raft.results import RESULTS, with_results
 from raftlab.own_raft.runs import Run
 
 _ENDINGS: Final = (".jsonl", ".jsonl.gz", ".jsonl.zst", ".ndjson")
 A = TypeVar("A")
 B = TypeVar("B")
-
-
-def cores() -> int:
-    """Return how many cores this process can use."""
-    return len(os.sched_getaffinity(0)) if hasattr(os, "sched_getaffinity") else os.cpu_count() or 1
 
 
 def on_all_cores(function: Callable[[A], B], tasks: Sequence[A], jobs: int) -> list[B]:
@@ -66,5 +61,4 @@ def _read(file: str) -> Run:
 
 def _one_cluster(name: str, runs: list[Run]) -> list[Run]:
     """Check the files together if each has one node of its own. Otherwise return no run."""
-    nodes = {it.answer.nodes for it in runs if it.answer and len(it.answer.nodes) == 1}
-    return [Run(name).read(*(it.test for it in runs))] if len(nodes) == len(runs) > 1 else []
+    return [Run(name).read(*(it.test for it in runs))] if is_one_cluster([it.answer for it in runs]) else []

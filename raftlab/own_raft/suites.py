@@ -19,6 +19,9 @@ Tests = dict[str, list[str]]
 """The command for each test, by the name of the test."""
 
 _BUILD_TIMEOUT_S: Final = 600
+_PYTEST_OPTIONS_WITH_A_VALUE: Final = (
+    "-c", "-k", "-m", "-p", "--ignore", "--deselect", "--rootdir", "--basetemp", "--junitxml", "--log-file", "--cov",
+)  # fmt: skip
 _PORTS_OR_FILES: Final = re.compile(
     rb'(?i:socket|localhost|sqlite|\bport\b)|127\.0\.0\.1|"net["/]|\b(net|fs)::|\bopen\(|write_(text|bytes)'
     rb"|os\.Create\(|OpenFile|WriteFile|\.Open\("
@@ -92,9 +95,10 @@ def _pytest(command: list[str], first_argument: int, scratch: Path) -> Tests:
     options = [
         word
         for before, word in pairwise(command[first_argument - 1 :])
-        if before in ("-c", "-k", "-m", "-p", "--ignore", "--deselect") or not os.path.exists(word.partition("::")[0])
+        if before in _PYTEST_OPTIONS_WITH_A_VALUE or not os.path.exists(word.partition("::")[0])
     ]
-    return {name: [*command[:first_argument], *options, name] for name in re.findall(r"(?m)^\S.*\.py::.+$", listed)}
+    # The name comes first. Otherwise an unknown option could take it as its value, and all tests would run.
+    return {name: [*command[:first_argument], name, *options] for name in re.findall(r"(?m)^\S.*\.py::.+$", listed)}
 
 
 def _output(command: list[str], scratch: Path) -> str:

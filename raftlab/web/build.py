@@ -49,25 +49,27 @@ _AT_THE_TOP: Final = ("index.html", "licences.txt", "logo-16.svg", "logo-wide.sv
 
 
 def build(out: Path) -> None:
-    """Write the site into a folder. An older site there is replaced.
+    """Write the site into a folder. An older site there is replaced, and other files beside it stay.
 
     Raises:
-        RaftlabError: the folder has other files, or a part can't be loaded.
+        RaftlabError: the folder has files but no site, or a part can't be loaded.
     """
-    if out.is_file() or (any(out.glob("*")) and not any(out.glob("*/pyodide.*js"))):
+    old_versions = [it.parent for it in out.glob("[0-9a-f]" * 12 + "/pyodide.js")]
+    if out.is_file() or (any(out.glob("*")) and not old_versions):
         raise RaftlabError(f"{out} has other files. Name an empty folder.")
     with tempfile.TemporaryDirectory() as folder:
-        parts = Path(folder) / "parts"
+        parts, library = Path(folder, "parts"), Path(folder, "library")
         _write_static(parts)
         _write_languages(parts)
-        _write_python(parts, Path(folder) / "library")
-        _write_licences(parts, Path(folder) / "library")
+        _write_python(parts, library)
+        _write_licences(parts, library)
         # The folder's name changes with its content, so a browser never mixes two versions.
         version = hashlib.sha256(b"".join(_files(parts).values())).hexdigest()[:12]
-        shutil.rmtree(out, ignore_errors=True)
+        for old in old_versions:
+            shutil.rmtree(old)
         shutil.copytree(parts, out / version, copy_function=shutil.copyfile)
     for name in _AT_THE_TOP:
-        (out / version / name).rename(out / name)
+        (out / version / name).replace(out / name)
     page = (out / "index.html").read_text("utf-8")
     (out / "index.html").write_text(page.replace("VERSION", version).replace("RECORDED", " ".join(RECORDED)), "utf-8")
 

@@ -66,7 +66,7 @@ def _ffmpeg() -> str:
             import imageio_ffmpeg
         except ImportError:
             raise RaftlabError(
-                tr("a film needs ffmpeg. Install it, or run: pip install 'raftlab[video]'. A .gif works without it")
+                tr("a film needs ffmpeg. Install it, or run: pip install imageio-ffmpeg. A .gif works without it")
             ) from None
         found = str(imageio_ffmpeg.get_ffmpeg_exe())
     return found

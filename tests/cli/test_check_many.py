@@ -110,11 +110,11 @@ def test_each_test_of_go_runs_alone() -> None:
 def test_each_test_of_pytest_runs_alone_and_ports_forbid_parallel_runs(tmp_path, monkeypatch) -> None:
     monkeypatch.setenv("PYTEST_DISABLE_PLUGIN_AUTOLOAD", "1")
     Path("test_a.py").write_text("def test_x(): pass\ndef test_y(): pass")
-    start = [sys.executable, "-m", "pytest", "-v"]
+    start, options = [sys.executable, "-m", "pytest"], ["--rootdir", ".", "-v"]
 
-    tests = find_tests([*start, "test_a.py"], (), tmp_path)
+    tests = find_tests([*start, *options, "test_a.py"], (), tmp_path)
 
-    assert list(tests.values()) == [[*start, "test_a.py::test_x"], [*start, "test_a.py::test_y"]]
+    assert list(tests.values()) == [[*start, f"test_a.py::test_{it}", *options] for it in "xy"]
     assert can_run_together(start)
     Path("node.py").write_text("import socket")
     assert not can_run_together(start)

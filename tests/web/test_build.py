@@ -21,3 +21,15 @@ def test_a_part_with_the_wrong_checksum_is_refused(tmp_path, monkeypatch):
 
     with pytest.raises(RaftlabError, match="wrong checksum"):
         build.build(tmp_path / "site")
+
+
+def test_a_new_build_deletes_only_the_older_site(tmp_path, monkeypatch):
+    for slow in ("_write_languages", "_write_python", "_write_licences"):
+        monkeypatch.setattr(build, slow, lambda *_: None)
+    for folder in ("0123456789ab", "my-app"):
+        (tmp_path / folder).mkdir()
+        (tmp_path / folder / "pyodide.js").touch()
+
+    build.build(tmp_path)
+
+    assert [it.parent.name for it in tmp_path.glob("*/pyodide.js")] == ["my-app"]

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import os
 from collections.abc import Iterator, Sequence
 from itertools import permutations
 from pathlib import Path
@@ -22,11 +21,6 @@ PLOTS: Final = {
 }
 """The values that each plot tries. A distance is the one-way delay in milliseconds."""
 _PLOTTED: Final = Load(PUT, 1_000_000, conns=10, clients=10, target_leader=True)
-
-
-def own_cpus() -> int:
-    """Return how many CPUs this process can use."""
-    return len(os.sched_getaffinity(0)) if hasattr(os, "sched_getaffinity") else os.cpu_count() or 1
 
 
 def generator_for(cluster: EtcdCluster) -> LoadGenerator:

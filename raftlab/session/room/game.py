@@ -130,13 +130,13 @@ class Game:
 
     # -- what the player sees -----------------------------------------------------------------------------------------
 
-    def _help(self) -> list[Offer]:
-        return [
-            Offer(tr("Name the rule"), partial(self._show, self._guessing), "n"),
-            Offer(tr("Hint"), self._hint, "h"),
-        ]
+    def _guess_button(self) -> Offer:
+        return Offer(tr("Name the rule"), partial(self._show, self._guessing), "n")
 
-    def _back(self) -> Offer:
+    def _hint_button(self) -> Offer:
+        return Offer(tr("Hint"), self._hint, "h")
+
+    def _back_button(self) -> Offer:
         return Offer(tr("Experiments"), partial(self._show, self._experiments), "escape")
 
     def _experiments(self) -> Panel:
@@ -151,28 +151,30 @@ class Game:
             tr("All 3 nodes ignore the same rule of Raft. With all rules, no experiment would go wrong."),
             tr("1. Try experiments until one goes wrong.\n2. Look at what the nodes did.\n3. Name the rule."),
         )
-        buttons, heading = [*self._help(), _LEAVE], tr("Choose an experiment")
-        return Panel("experiments", tr("Which rule is off?"), text, self._news, buttons, None, heading, options)
+        buttons, heading = [self._guess_button(), self._hint_button(), _LEAVE], tr("Choose an experiment")
+        return Panel(
+            "experiments", tr("Which rule is off?"), text, self._news, buttons, heading=heading, options=options
+        )
 
     def _running(self) -> Panel:
         player, left, news = self.run.player, self._moves_left(), ""
         recipe = _OWN if left is None else self._recipe
-        name, hint = self._help()
+        guess = self._guess_button()
         if not is_last(player):
-            buttons = [Offer(tr("Next"), partial(step_on, player), "enter"), name]
+            buttons = [Offer(tr("Next"), partial(step_on, player), "enter"), guess]
         elif self.run.broken:
             news = tr("**Something went wrong.** Which node made a mistake? You can go back and look.")
-            buttons = [Offer(name.label, name.then, "enter n")]
+            buttons = [Offer(guess.label, guess.then, "enter n")]
         elif left:
-            buttons = [Offer(left[0][0], partial(self.give, left[0][1]), "enter"), name]
+            buttons = [Offer(left[0][0], partial(self.give, left[0][1]), "enter"), guess]
         elif left is None:
-            buttons = [name]
+            buttons = [guess]
         else:
             news = tr("**Nothing went wrong.** {answer}", answer=recipe.answer)
-            buttons = [Offer(tr("Try another experiment"), self._back().then, "enter"), name]
+            buttons = [Offer(tr("Try another experiment"), self._back_button().then, "enter"), guess]
         if self.run.commands:
             buttons += [Offer(tr("Back"), player.back, "left"), Offer(tr("Undo"), self._undo, "u")]
-        buttons += [hint, self._back()]
+        buttons += [self._hint_button(), self._back_button()]
         return Panel(
             "running", recipe.title, recipe.question, paragraphs(news, self._news), buttons, player=player, can_act=True
         )
@@ -189,22 +191,18 @@ class Game:
         text = (
             paragraphs(tr("You have found this:"), "\n".join(seen)) if seen else tr("No experiment has gone wrong yet.")
         )
-        buttons, heading = [self._help()[1], self._back()], tr("Which rule do the nodes ignore?")
-        return Panel("guessing", tr("Name the rule"), text, self._news, buttons, None, heading, options)
+        buttons, heading = [self._hint_button(), self._back_button()], tr("Which rule do the nodes ignore?")
+        return Panel("guessing", tr("Name the rule"), text, self._news, buttons, heading=heading, options=options)
 
     def _won(self) -> Panel:
         rule = content().rules[self._secret]
-        news, buttons = (
-            tr("**Why the rule exists:** {why}", why=rule.why),
-            [Offer(tr("Play again"), self._begin, "enter"), _LEAVE],
-        )
         return Panel(
             "won",
-            tr("You found it!"),
-            tr("**That is right.**"),
-            news,
-            buttons,
-            (rule.sentence, False),
+            title=tr("You found it!"),
+            text=tr("**That is right.**"),
+            news=tr("**Why the rule exists:** {why}", why=rule.why),
+            buttons=[Offer(tr("Play again"), self._begin, "enter"), _LEAVE],
+            switch=(rule.sentence, False),
             player=self.run.player,
         )
 

@@ -79,7 +79,9 @@ class Trial:
             self._about, tr("The nodes now ignore this rule. First you predict, and then raftlab searches.")
         )
         heading = tr("What will go wrong?")
-        return Panel("predict", self._title, text, "", [_LEAVE], self._switch(), heading, options)
+        return Panel(
+            "predict", self._title, text, buttons=[_LEAVE], switch=self._switch(), heading=heading, options=options
+        )
 
     def _switch(self) -> tuple[str, bool]:
         return self._rule.sentence, self._is_on
@@ -113,7 +115,7 @@ class Trial:
         if self._is_on:
             buttons.insert(1, Offer(tr("Back"), self._switch_off, "left"))
         stage = "searching" if result is None else "searched"
-        return Panel(stage, self._title, text, news, buttons, self._switch(), progress.words(), bars=bars)
+        return Panel(stage, self._title, text, news, buttons, self._switch(), heading=progress.words(), bars=bars)
 
     def _story(self, player: Player) -> Panel:
         symptoms = content().symptoms

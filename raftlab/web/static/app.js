@@ -223,7 +223,6 @@ async function filesIn(entry) {
 function drop(files) {
   const taker = $("[on-files]");
   if (files.length) send(taker ? { action: taker.given["on-files"], files } : { dropped: true, files });
-  else if (held) setTimeout(drop, 100, files); // the page isn't there yet
 }
 
 // "c" opens a menu, and "1" chooses in it. So a key must wait until the page shows the result of the key before.
