@@ -196,7 +196,7 @@ def test_scenarios_and_lessons_have_names_that_are_easy_to_type() -> None:
 # --- pages -----------------------------------------------------------------------------------------------------------
 
 PACKAGES = sorted(path.parent.name for path in PACKAGE.glob("*/__init__.py"))
-PAGES = [*sorted(ROOT.glob("README*.md")), *sorted((ROOT / "docs").rglob("*.md"))]
+PAGES = [ROOT / "CONTRIBUTING.md", *sorted(ROOT.glob("README*.md")), *sorted((ROOT / "docs").rglob("*.md"))]
 
 
 @pytest.mark.parametrize("page", PAGES, ids=relative)
