@@ -290,7 +290,7 @@ class Cluster:
 
     def spin_up(self, node: Node) -> None:
         """Give a node a disk that has everything the node has: the node starts, or its disk starts to need time."""
-        if node.disk is None and self.disk_model(node) is not None:
+        if node.disk is None and (node.stalled_us or self.disk_model(node) is not None):
             node.disk = Disk(node.current_term, node.voted_for, node.log.last_index)
 
     def fold(self, events: Iterable[Event]) -> None:

@@ -310,3 +310,15 @@ def test_a_run_stops_at_the_end_of_a_step() -> None:
     simulation.take_next()
     assert events[begun + 50 :][0].at_us <= events[-1].at_us
     assert sum(event.starts_step for event in events[begun + 49 :]) <= 2
+
+
+def test_a_disk_that_needs_no_time_can_stall_too() -> None:
+    played = play("""
+nodes: 1
+until: 3s
+script:
+  - {at: 1s, stall: {node: n1, for: 500ms}}
+  - {at: 1200ms, propose: "x=1"}
+""")
+
+    assert [it.at_us for it in played.all(e.CommitAdvanced, 1)] == [1_500_000]

@@ -15,6 +15,7 @@ class Disks:
     def __init__(self, nodes: Mirrors) -> None:
         self._nodes = nodes
         self._costs: dict[str, int] = {}
+        self._stalled: set[str] = set()
 
     def created(self, event: ClusterCreated) -> None:
         """Start with disks that have everything that the nodes have."""
@@ -37,6 +38,8 @@ class Disks:
         mirror = self._nodes[event.node]
         if event.model is not None:
             mirror.disk_model = event.model
+        if event.stalled_us:
+            self._stalled.add(mirror.name)
         self._turn(mirror)
 
     def spin_up(self, mirror: Mirror) -> None:
@@ -66,7 +69,7 @@ class Disks:
             mirror.saved = (mirror.term, mirror.votes.get(mirror.term))
 
     def _takes_time(self, mirror: Mirror) -> bool:
-        return mirror.disk_model is not None or any(self._costs.values())
+        return mirror.disk_model is not None or mirror.name in self._stalled or any(self._costs.values())
 
 
 _COSTS = ("disk_write_us", "disk_fsync_us", "disk_fsync_jitter_us")
