@@ -508,3 +508,21 @@ def test_nodes_with_an_older_list_of_voters_can_still_be_a_majority() -> None:
 )
 def test_a_story_names_the_step_that_ends_a_change_or_a_read(name: str, sentence: str) -> None:
     assert sentence in [beat.sentence for beat in show(name).beats]
+
+
+def test_a_leader_that_removes_itself_is_not_called_the_only_voter() -> None:
+    text = """
+nodes: 2
+script:
+  - {at: 0s, timer: {node: n1, after: 10ms}}
+  - {at: 200ms, propose: x=1}
+  - {at: 500ms, partition: [[n1], [n2]]}
+  - {at: 510ms, members: {voters: [n2], mode: single}}
+  - {at: 600ms, crash: n1}
+  - {at: 700ms, restart: n1}
+  - {at: 800ms, heal: }
+"""
+    lane = Lane.begin(read_scenario(text, "leaving", "leaving.yaml"))
+    lane.move_to(3_000_000)
+
+    assert {beat.facts["node"] for beat in Show(lane.timeline, "").beats if "only voter" in beat.reason} == {"n2"}

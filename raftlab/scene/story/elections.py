@@ -241,7 +241,7 @@ class Elections:
     def _note(self, kind: str, position: int, election: Election, **facts: Any) -> Beat:
         shared = {
             "node": election.node, "term": election.term,
-            "needs": need_words(election.config), "is_alone": len(voters_of(election.config)) == 1,
+            "needs": need_words(election.config), "is_alone": set(voters_of(election.config)) == {election.node},
         }  # fmt: skip
         return self.walk.note(kind, position, **{**shared, **facts})
 

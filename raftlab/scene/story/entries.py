@@ -137,7 +137,7 @@ class Entries:
         facts: dict[str, Any] = {
             "start": stored_at, "node": leader.name, "what": entry_name(entry), "index": entry.index, "voters": have,
             "needs": need_words(config), "copies": count_words(config, have), "is_enough": is_quorum(config, have),
-            "is_alone": len(voters) == 1,
+            "is_alone": set(voters) == {leader.name},
         }  # fmt: skip
         is_own = entry.term == leader.current_term
         if not walk.has("entry.commit"):
