@@ -223,7 +223,7 @@ def change_file(path: Path, change: Callable[[bytes | None], bytes]) -> None:
         OSError: the file can't be written. It is unchanged.
     """
     path.parent.mkdir(parents=True, exist_ok=True)
-    with _locked(path.resolve().parent):
+    with locked(path.resolve().parent):
         document = change(path.read_bytes() if path.is_file() else None)
         with whole_file(path) as file:
             file.write(document)
@@ -238,7 +238,7 @@ def set_aside(path: Path) -> Path:
 
 
 @contextmanager
-def _locked(directory: Path) -> Iterator[None]:
+def locked(directory: Path) -> Iterator[None]:
     """Let other raftlab processes wait. Some systems and network disks have no locks: there, go on without one."""
     try:
         import fcntl

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import os
 import sys
 from typing import TYPE_CHECKING
 
@@ -90,6 +91,9 @@ def command(
         raise click.UsageError(tr("--graph writes an SVG picture. Use a name that ends in .svg"))
     if graph is not None and not isinstance(exploration, AllRuns):
         raise click.UsageError(tr("raftlab can't draw random runs or the specification. Leave out --graph"))
+    outputs = [os.path.realpath(path) for path in (trace, graph, checkpoint) if path]
+    if len(set(outputs)) < len(outputs):
+        raise click.UsageError(tr("--output, --graph and --checkpoint need different files"))
     work(exploration, question, Means(max_seconds, max_memory, checkpoint, jobs, dask))
     result = exploration.result()
     if trace and result.timeline is not None:

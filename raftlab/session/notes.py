@@ -14,6 +14,7 @@ from __future__ import annotations
 import errno
 import hashlib
 import os
+from contextlib import suppress
 from pathlib import Path
 from typing import TYPE_CHECKING, Final
 
@@ -143,6 +144,12 @@ class Notes:
         told = self._save()
         return tr("Somebody else has written a note here. It stays.") if position in self._all else told
 
+    def save_again(self) -> None:
+        """Try once more to write unsaved changes: perhaps the disk has room now."""
+        if self._new or self._gone:
+            with suppress(TraceError):  # `put` or `remove` has reported this error
+                self._save()
+
     def _take_away(self, note: Note) -> None:
         del self._all[note.position]
         self._new.pop(note.position, None)
@@ -173,9 +180,7 @@ class Notes:
                 raise error
             self._write(self._apart)
         except OSError as last:
-            raise TraceError(
-                tr("the notes can't be written: {reason}", reason=last.strerror), file=str(self._apart)
-            ) from None
+            raise TraceError(tr("the notes can't be written: {reason}", reason=last.strerror)) from None
         self.where = self._apart
         if os.path.lexists(beside):
             return tr("raftlab can't write {name}. Your notes are in {where}", name=beside.name, where=self.where)

@@ -16,7 +16,7 @@ from msgspec import Struct
 from msgspec.structs import replace
 
 from raftlab.core.errors import LessonError
-from raftlab.files import JSON_ERRORS, change_file, read_text_file, set_aside, whole_file
+from raftlab.files import JSON_ERRORS, change_file, locked, read_text_file, set_aside, whole_file
 from raftlab.language import tr
 from raftlab.tutor.library import own_course
 
@@ -163,11 +163,12 @@ class Progress:
         Raises:
             LessonError: the file exists, and has something else in it.
         """
-        lessons = _exported(path) if path.is_file() and path.stat().st_size else {}
-        for name, record in self.lessons.items():
-            lessons.setdefault(name, LessonRecord(at=record.at)).add(record)
-        with whole_file(path) as file:
-            file.write(write_records(lessons))
+        with locked(Path(os.path.realpath(path)).parent):
+            lessons = _exported(path) if path.is_file() and path.stat().st_size else {}
+            for name, record in self.lessons.items():
+                lessons.setdefault(name, LessonRecord(at=record.at)).add(record)
+            with whole_file(path) as file:
+                file.write(write_records(lessons))
 
     def add(self, path: Path) -> None:
         """Add the records of an exported file.

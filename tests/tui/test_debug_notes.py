@@ -264,3 +264,18 @@ async def test_a_note_says_when_it_belongs_to_another_event(noted: Callable[[], 
     async with showing(noted) as (app, pilot):
         await pilot.press("full_stop")
         assert "(written for BecameLeader n9)" in words_in(app, "#scene")
+
+
+async def test_a_note_that_did_not_fit_on_the_disk_is_saved_at_the_end(
+    noted: Callable[[], DebugScreen], tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    def full(*_: object) -> None:
+        raise OSError(None, "the disk is full")
+
+    async with showing(noted) as (app, pilot):
+        with monkeypatch.context() as patch:
+            patch.setattr("raftlab.session.notes.change_file", full)
+            await pilot.press("n", "k")
+        assert "the disk is full" in words_in(app, "#keys")
+
+    assert len(notes_in(tmp_path)) == 1

@@ -130,6 +130,9 @@ class DebugScreen(Screen[None]):
         if self._follow is not None:
             self.set_interval(LOOK_EVERY_S, self._follow.look)
 
+    def on_unmount(self) -> None:
+        self.bench.notes.save_again()
+
     def on_resize(self) -> None:
         self.call_after_refresh(self.update_views)
 
