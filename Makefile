@@ -6,6 +6,9 @@ VENV := .venv
 BIN := $(VENV)/bin
 PYTHON ?=
 
+# The tests start Python many times. Without bytecode files, each start compiles raftlab again.
+unexport PYTHONDONTWRITEBYTECODE
+
 .PHONY: run test site soak bench format clean
 .DEFAULT_GOAL := run
 
@@ -24,6 +27,7 @@ site: $(VENV)/.installed
 	$(BIN)/python -m raftlab.web.build site
 
 soak: $(VENV)/.installed-dev
+	$(BIN)/pytest -n 2 -m soak
 	$(BIN)/python -m tests.importers.mutating --inputs 10000 --seed 1
 	$(BIN)/python -m tests.tui.random_keys --runs 20 --seed 1
 	$(BIN)/python -m tests.explore.test_reference

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import gc
 import os
-from pathlib import Path
+from uuid import uuid4
 
 import pytest
 from hypothesis import settings
@@ -22,15 +22,26 @@ os.environ["SDL_VIDEODRIVER"] = "dummy"
 os.environ["SDL_AUDIODRIVER"] = "dummy"
 os.environ["PYGAME_HIDE_SUPPORT_PROMPT"] = "1"
 
-
 # The tests keep many recorded runs. With its normal settings, the garbage collector looks at them again and again.
 gc.set_threshold(100_000, 10, 50)
 
 
+def pytest_collection_finish() -> None:
+    """Modules and tests live until the end, so the garbage collector can ignore them."""
+    gc.freeze()
+
+
+@pytest.fixture(params=[False, pytest.param(True, marks=pytest.mark.soak)], ids=["short", "full"])
+def full(request: pytest.FixtureRequest) -> bool:
+    """Whether a long test runs completely, as in `make soak`. `make test` runs its short version."""
+    return request.param
+
+
 @pytest.fixture(autouse=True)
-def nobody_at_home(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def nobody_at_home(tmp_path_factory: pytest.TempPathFactory, monkeypatch: pytest.MonkeyPatch) -> None:
     """Progress and recordings go to a folder of the test's own, never to the person's who runs the tests."""
+    home = tmp_path_factory.getbasetemp() / "homes" / uuid4().hex  # `tmp_path` gets slower with each test.
     for name in ("RAFTLAB_STATE_DIR", "RAFTLAB_LESSONS"):
         monkeypatch.setenv(name, "")
     for kind in ("DATA", "STATE", "CONFIG", "CACHE"):
-        monkeypatch.setenv(f"XDG_{kind}_HOME", str(tmp_path / "home" / kind.lower()))
+        monkeypatch.setenv(f"XDG_{kind}_HOME", str(home / kind.lower()))

@@ -43,7 +43,7 @@ def installed(tmp_path_factory: pytest.TempPathFactory) -> Path:
     venv.create(home, with_pip=False, symlinks=sys.platform != "win32")
     folders = {"base": str(home), "platbase": str(home)}
     python = Path(sysconfig.get_path("scripts", "venv", folders)) / Path(sys.executable).name
-    run(*pip, "--python", str(python), "install", "--quiet", "--no-deps", "--no-index", str(wheel))
+    run(*pip, "--python", str(python), "install", "--quiet", "--no-deps", "--no-index", "--no-compile", str(wheel))
 
     # A .pth lends the packages beside us. Python reads no .pth of a folder that came in by one, so the checkout's own
     # editable install stays out.

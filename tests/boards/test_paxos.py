@@ -6,6 +6,7 @@ from collections.abc import Callable, Iterator
 from functools import reduce
 from itertools import combinations
 from pathlib import Path
+from random import Random
 
 import pytest
 from msgspec.structs import replace
@@ -30,17 +31,17 @@ def played(moves: str = "", text: str = THREE) -> PaxosBoard:
     return board
 
 
-def all_moves(paxos: Paxos) -> Iterator[Paxos]:
-    """Yield the result of each move that the keys offer, up to ballot 2."""
+def all_moves(paxos: Paxos, last_ballot: int) -> Iterator[Paxos]:
+    """Yield the result of each move that the keys offer."""
     for key in PaxosBoard(paxos).controls():
         for target, _ in key.options or [("", "")]:
             word, *names = f"{key.move} {target}".split()
-            if word != "prepare" or paxos.ballot < 2:
+            if word != "prepare" or paxos.ballot < last_ballot:
                 yield getattr(paxos, word)(*names)
 
 
-def all_rounds(paxos: Paxos) -> Iterator[Paxos]:
-    """Yield the result of each round with each set of lost messages, up to ballot 3.
+def all_rounds(paxos: Paxos, last_ballot: int) -> Iterator[Paxos]:
+    """Yield the result of each round with each set of lost messages.
 
     Crashes and cuts only lose messages and end rounds. Without them in the state, the search can go one ballot further.
     """
@@ -48,7 +49,7 @@ def all_rounds(paxos: Paxos) -> Iterator[Paxos]:
         links = [(node.name, it.name) for it in paxos.nodes if it is not node]
         for lost in (it for count in range(3) for it in combinations(links, count)):
             cut = reduce(lambda state, link: state.cut(*link), lost, paxos)
-            if paxos.ballot < 3:
+            if paxos.ballot < last_ballot:
                 yield replace(cut.prepare(node.name), cuts=frozenset())
             if node.round and node.round.value:
                 yield replace(cut.accept(node.name), cuts=frozenset())
@@ -60,21 +61,40 @@ def essence(paxos: Paxos) -> object:
     return (paxos.cuts, *nodes)
 
 
-@pytest.mark.parametrize("following", [all_moves, all_rounds])
+@pytest.mark.parametrize(
+    ("following", "last_ballot"),
+    [
+        (all_rounds, 2),
+        pytest.param(all_rounds, 3, marks=pytest.mark.soak),
+        pytest.param(all_moves, 2, marks=pytest.mark.soak),
+    ],
+)
 @pytest.mark.parametrize(("more", "expected"), [("", 1), (", broken: own-value", 2)])
 def test_two_values_are_chosen_only_if_the_rule_is_broken(
-    following: Callable[[Paxos], Iterator[Paxos]], more: str, expected: int
+    following: Callable[[Paxos, int], Iterator[Paxos]], last_ballot: int, more: str, expected: int
 ) -> None:
     waiting, seen, most = [played(text=THREE + more).paxos], set(), 0
 
     while waiting and most < 2:
-        for paxos in following(waiting.pop()):
+        for paxos in following(waiting.pop(), last_ballot):
             if (key := essence(paxos)) not in seen:
                 seen.add(key)
                 waiting.append(paxos)
                 most = max(most, len(paxos.chosen))
 
     assert most == expected
+
+
+def test_random_keys_choose_at_most_one_value() -> None:
+    chance, counts = Random(1), set()
+
+    for _ in range(40):
+        paxos = played().paxos
+        for _ in range(30):
+            paxos = chance.choice(list(all_moves(paxos, 9)))
+            counts.add(len(paxos.chosen))
+
+    assert counts == {0, 1}
 
 
 @pytest.mark.parametrize(

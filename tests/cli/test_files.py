@@ -213,7 +213,8 @@ def test_a_slip_in_the_shell_loses_nothing(line: str, code: int, said: str, trac
     }
     for name, content in files.items():
         (tmp_path / name).write_bytes(content)
-    script = f"raftlab() {{ '{sys.executable}' -c 'from raftlab.cli import main; main()' \"$@\"; }}; raftlab {line}"
+    # Without -B, Python can write a damaged bytecode file under `ulimit -f`.
+    script = f"raftlab() {{ '{sys.executable}' -B -c 'from raftlab.cli import main; main()' \"$@\"; }}; raftlab {line}"
 
     ran = subprocess.run(["bash", "-c", script], cwd=tmp_path, capture_output=True, text=True)
 

@@ -15,8 +15,8 @@ _END_US = 12_000_000
 
 
 @pytest.mark.parametrize("first", range(0, 60, 10))
-def test_random_campaigns_are_clean(first: int) -> None:
-    for seed in range(first, first + 10):
+def test_random_campaigns_are_clean(first: int, full: bool) -> None:
+    for seed in range(first, first + (10 if full else 3)):
         checker = Checker()
         simulation = Simulation.begin(faulted(seed, _END_US), lambda event: None, checker=checker)
 

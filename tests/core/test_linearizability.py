@@ -394,8 +394,8 @@ STORES: dict[str, dict[str, Any]] = {
 
 
 @pytest.mark.parametrize("name", STORES)
-def test_what_a_sequential_store_answers_is_linearizable(name: str) -> None:
-    for seed in range(5):
+def test_what_a_sequential_store_answers_is_linearizable(name: str, full: bool) -> None:
+    for seed in range(5 if full else 1):
         history = register_history(seed, 2000, **STORES[name])
 
         assert only(*history, steps=MANY).outcome is LINEARIZABLE
@@ -450,7 +450,7 @@ def test_a_violation_late_in_a_long_history_is_found_without_undoing_all_of_it(h
     assert verdict.outcome is VIOLATED
 
 
-@pytest.mark.parametrize("values", [None, 100])
+@pytest.mark.parametrize("values", [None, pytest.param(100, marks=pytest.mark.soak)])
 def test_a_hundred_thousand_operations_of_ten_clients(values: int | None, benchmark: Any) -> None:
     history = register_history(1, 100_000, values=values)
 

@@ -5,7 +5,9 @@ from __future__ import annotations
 import gzip
 import random
 from collections.abc import Sequence
+from functools import cache
 from pathlib import Path
+from tempfile import TemporaryDirectory
 from typing import Any
 
 import pytest
@@ -30,13 +32,15 @@ def lines_of(log: Path) -> list[str]:
     return [line for line in data.decode().splitlines() if line]
 
 
-def bare(recording: Path, folder: Path) -> Imported:
+@cache
+def bare(recording: Path) -> Imported:
     """The recording from plain files, as the wrapped ones are."""
     paths = []
-    for log in logs(recording):
-        paths.append(folder / f"bare-{log.name[:2]}.log")
-        paths[-1].write_text("\n".join(lines_of(log)) + "\n")
-    return read(paths)
+    with TemporaryDirectory() as folder:
+        for log in logs(recording):
+            paths.append(Path(folder, f"bare-{log.name[:2]}.log"))
+            paths[-1].write_text("\n".join(lines_of(log)) + "\n")
+        return read(paths)
 
 
 def same(found: Imported, asked: Imported) -> bool:
@@ -69,7 +73,7 @@ def test_a_wrapped_file_for_each_node(recording: Path, wrap: Wrapper, tmp_path: 
     imported = read(paths)
 
     assert {detect(path) for path in paths} == {"etcd-log"}
-    assert same(imported, bare(recording, tmp_path))
+    assert same(imported, bare(recording))
     assert accounted(imported)
 
 
@@ -80,7 +84,7 @@ def test_all_nodes_in_one_file_told_apart_by_their_envelopes(recording: Path, wr
 
     imported = read([path])
 
-    assert each_nodes(imported) == each_nodes(bare(recording, tmp_path))
+    assert each_nodes(imported) == each_nodes(bare(recording))
     assert accounted(imported)
 
 
@@ -114,7 +118,7 @@ def test_envelopes_mixed_in_one_file_for_each_node(recording: Path, tmp_path: Pa
 
     imported = read(paths)
 
-    assert same(imported, bare(recording, tmp_path))
+    assert same(imported, bare(recording))
     assert accounted(imported)
 
 
@@ -123,7 +127,7 @@ def test_envelopes_and_nodes_mixed_in_one_file(recording: Path, tmp_path: Path) 
     wraps = [wrapping.compose, wrapping.journald_short, wrapping.kubectl_prefix]
     path = interleaved(recording, tmp_path / "all.log", wraps, seed=3)
 
-    assert each_nodes(read([path])) == each_nodes(bare(recording, tmp_path))
+    assert each_nodes(read([path])) == each_nodes(bare(recording))
 
 
 @RECORDINGS
@@ -138,7 +142,7 @@ def test_other_ends_of_lines_and_encodings(recording: Path, how: str, tmp_path: 
 
     imported = read(paths)
 
-    assert same(imported, bare(recording, tmp_path))
+    assert same(imported, bare(recording))
     assert accounted(imported)
-    assert [it.skipped for it in imported.files] == [it.skipped for it in bare(recording, tmp_path).files]
+    assert [it.skipped for it in imported.files] == [it.skipped for it in bare(recording).files]
     assert [it.lines for it in imported.files] == [len(lines_of(log)) for log in logs(recording)]

@@ -23,7 +23,7 @@ TOGETHER = {
 }
 LARGE = "snapshot-zap"
 CASES = [
-    (recording, together)
+    pytest.param((recording, together), marks=() if recording == COPY else pytest.mark.soak)
     for recording in SOURCES
     for together in TOGETHER
     if (recording == COPY or together in ("wire", "polls", "logs, wire and polls"))

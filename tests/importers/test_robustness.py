@@ -28,12 +28,14 @@ from tests.importers.mutations import mutate
 
 
 @pytest.mark.parametrize("seed", [101, 102, 103])
-def test_mutated_inputs_are_read_or_refused(seed: int) -> None:
-    outcomes, failures = run(seed, range(200))
+def test_mutated_inputs_are_read_or_refused(seed: int, full: bool) -> None:
+    count = 200 if full else 40
+
+    outcomes, failures = run(seed, range(count))
 
     assert failures == []
-    assert outcomes["read"] > 60
-    assert outcomes["refused"] > 20
+    assert outcomes["read"] > 0.3 * count
+    assert outcomes["refused"] > 0.1 * count
 
 
 @pytest.mark.parametrize("family", FAMILIES)
@@ -124,14 +126,17 @@ def test_a_line_of_64_megabytes_takes_little_memory(tmp_path: Path) -> None:
     assert within(400, READ, str(long)).split() == [str(2 * lines + 1)] * 2
 
 
-def test_a_packed_file_that_would_fill_the_memory_is_refused(tmp_path: Path) -> None:
+def test_a_packed_file_that_would_fill_the_memory_is_refused(tmp_path: Path, full: bool) -> None:
     good, zeros = sample("zap-1.log"), bytes(1 << 20)
     in_gzip, in_zstd = tmp_path / "bomb.log.gz", tmp_path / "bomb.log.zst"
     packer = zstandard.ZstdCompressor(level=1)
-    with gzip.open(in_gzip, "wb", compresslevel=1) as first, packer.stream_writer(in_zstd.open("wb")) as second:
+    with (
+        gzip.open(in_gzip, "wb", compresslevel=1 if full else 6) as first,
+        packer.stream_writer(in_zstd.open("wb")) as second,
+    ):
         for file in (first, second):
             file.write(good)
-            for _ in range(600):
+            for _ in range(600 if full else 80):
                 file.write(zeros)
 
     told = within(500, READ, str(in_gzip), str(in_zstd)).splitlines()

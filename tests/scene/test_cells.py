@@ -50,12 +50,15 @@ def moments(story: Show) -> Iterator[Scene]:
 
 
 @pytest.mark.parametrize("name", scenario_names())
-def test_no_text_leaves_the_canvas_or_covers_another_one(name: str, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_no_text_leaves_the_canvas_or_covers_another_one(
+    name: str, full: bool, monkeypatch: pytest.MonkeyPatch
+) -> None:
     monkeypatch.setattr(drawing, "Canvas", Strict)
     drawings = [CellDrawing(*size, DARK) for size in SIZES]
 
-    for scene in moments(show(name)):
-        for it in drawings:
+    for number, scene in enumerate(moments(show(name))):
+        # The short version draws each beat in the smallest size, and each fifth beat in all sizes.
+        for it in drawings if full or number % 25 < 5 else drawings[-1:]:
             it.draw(scene)
 
 

@@ -13,8 +13,8 @@ from raftlab.sim.chaos import campaign
 
 
 @pytest.mark.parametrize("first", range(0, 120, 20))
-def test_random_runs_are_safe_and_live(first: int) -> None:
-    for seed in range(first, first + 20):
+def test_random_runs_are_safe_and_live(first: int, full: bool) -> None:
+    for seed in range(first, first + (20 if full else 8)):
         assert play(campaign(seed)).problems == (), f"seed {seed}"
 
 
@@ -33,7 +33,7 @@ def _always(*args: Any) -> bool:
 )
 def test_a_campaign_sees_a_rule_that_is_out(rule: str, function: Callable[..., Any], problem: str) -> None:
     rules = Rules((rule,), {rule: {rule: function}})
-    found = [text for seed in range(25) for text in play(campaign(seed), rules=rules).problems]
+    found = (text for seed in range(25) for text in play(campaign(seed), rules=rules).problems)
     assert any(problem in text for text in found)
 
 

@@ -341,8 +341,8 @@ def test_only_what_matters_is_left(matters: Callable[[Scenario], int | None], ru
 # -- campaigns ---------------------------------------------------------------------------------------------------
 
 
-def found_by(seed: int, rules: Rules) -> Shrunk:
-    found = shrink_campaign(campaign(seed), budget=300, rules=rules)
+def found_by(seed: int, rules: Rules, budget: int = 300) -> Shrunk:
+    found = shrink_campaign(campaign(seed), budget=budget, rules=rules)
     assert found is not None
     return found
 
@@ -404,12 +404,12 @@ def test_a_dead_cluster_is_dead_for_its_rule_alone(
     assert Life(small, calm_us)(small) is None, "the true rules live there: the shrunk calm is a fair one"
 
 
-def test_a_rule_that_asserts_is_a_failure_too() -> None:
-    found = found_by(0, without("check_consistency", always))
+def test_a_rule_that_asserts_is_a_failure_too(full: bool) -> None:
+    found = found_by(0, without("check_consistency", always), 300 if full else 10)
 
     assert found.broken == ASSERTION
     assert "have" in found.text
-    assert len(found.scenario.script) <= 4
+    assert len(found.scenario.script) <= 4 or not full
 
 
 def test_same_seed_same_scenario() -> None:

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import fcntl
+
 import pytest
 
 from raftlab.web.build import build
@@ -9,11 +11,15 @@ from raftlab.web.serve import CHROMIUM, serving
 
 
 @pytest.fixture(scope="session")
-def site(tmp_path_factory):
+def site(tmp_path_factory, worker_id):
     if CHROMIUM is None:
         pytest.skip("Chromium is not installed")
-    root = tmp_path_factory.mktemp("host")
-    build(root / "course" / "raftlab")
+    own = tmp_path_factory.getbasetemp()
+    root = (own if worker_id == "master" else own.parent) / "host"
+    with root.with_suffix(".lock").open("w") as lock:  # All workers share one build.
+        fcntl.flock(lock, fcntl.LOCK_EX)
+        if not root.exists():
+            build(root / "course" / "raftlab")
     with serving(root) as address:
         yield f"{address}course/raftlab/"
 

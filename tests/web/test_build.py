@@ -18,6 +18,7 @@ def test_a_folder_with_other_files_is_not_replaced(tmp_path):
 def test_a_part_with_the_wrong_checksum_is_refused(tmp_path, monkeypatch):
     (tmp_path / "part").write_text("changed")
     monkeypatch.setattr(build, "PYODIDE", ((tmp_path / "part").as_uri(), "0" * 64))
+    monkeypatch.setattr(build, "LANGUAGES", ())  # Their recordings take long.
 
     with pytest.raises(RaftlabError, match="wrong checksum"):
         build.build(tmp_path / "site")

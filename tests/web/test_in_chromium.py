@@ -78,8 +78,8 @@ def with_early_files(chromium, site):
 
 
 def test_files_that_come_before_python_are_diagnosed(with_early_files):
-    assert with_early_files.url.endswith("#/debug")
     with_early_files.get_by_text("Do this first").wait_for()
+    assert with_early_files.url.endswith("#/debug")
 
 
 def test_each_lesson_and_scenario_gives_the_same_events_as_in_python(with_early_files):
