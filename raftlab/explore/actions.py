@@ -40,7 +40,7 @@ class Action(Struct, frozen=True, gc=False):
         return ()
 
 
-class Receive(Action, frozen=True):
+class Receive(Action, frozen=True, cache_hash=True):
     """A message arrives."""
 
     sender: str

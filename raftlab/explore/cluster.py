@@ -18,7 +18,7 @@ from raftlab.core.model import LEADER
 from raftlab.explore.actions import Action, Change, Receive, TimeOut, possible
 from raftlab.explore.guarantees import GUARANTEES, Fact, Past, Used, remember
 from raftlab.explore.nodes import NodeStates, Reaction
-from raftlab.explore.tables import Memo, Numbers
+from raftlab.explore.tables import Memo, Numbers, Originals
 
 if TYPE_CHECKING:
     from collections.abc import Collection
@@ -37,8 +37,11 @@ Differences = Memo[int, int] | None
 """What to add to a state, for each value of one field (None: nothing)."""
 Effect = tuple[int, Differences, Differences]
 """What to add to a state for the nodes, for the past, and for the network."""
-Exchange = tuple[int, Memo[int, Effect | None]]
-"""A message with its answer: the bits of both nodes, and the effect for each value of these bits (None: no effect)."""
+Answers = Memo[int, Effect | None]
+"""The rest of an exchange after the receiver has changed, for each state of the sender (None: no effect)."""
+Exchange = tuple[int, int, Memo[int, tuple[int, Answers]]]
+"""A message with its answer: the shifts of the sender and the receiver, and a table for each state of the receiver.
+The table has what to add for the receiver, and the rest. One table for all pairs of nodes would be much larger."""
 Move = tuple[Action, int, Differences, Differences, tuple[Exchange, ...]]
 """An action, its effect, and the exchanges that can follow in the same round."""
 Moves = Memo[int, list[Move]]
@@ -48,6 +51,8 @@ Counts = tuple[tuple[str, int], ...]
 
 class ClusterModel:
     """All runs of a cluster within limits (see search.Model). With `reach`, a state that matches counts as broken."""
+
+    left_out = 0
 
     def __init__(
         self, off: tuple[str, ...], limits: Limits, guarantees: Collection[str] = GUARANTEES, reach: Query | None = None
@@ -75,8 +80,12 @@ class ClusterModel:
         )
         self._sending: Memo[tuple[Receive, ...], Memo[int, int]] = Memo(lambda sent: Memo(partial(self._send, sent)))
         self._exchanges: Memo[Receive, Exchange] = Memo(
-            lambda it: (self._bits(it.node, it.sender), Memo(partial(self._exchange, it)))
+            lambda it: (self._shifts[it.sender], self._shifts[it.node], Memo(partial(self._deliver, it)))
         )
+        self._answering: Memo[tuple[str, tuple[Receive, ...], tuple[Fact, ...]], Answers] = Memo(
+            lambda key: Memo(partial(self._answer, *key))
+        )
+        self._differences: Originals[int] = Originals()
         self._arrivals: Memo[Receive, tuple[int, Moves]] = Memo(
             lambda it: (self._shifts[it.node], Memo(partial(self._moves_for, [it], ())))
         )
@@ -96,20 +105,24 @@ class ClusterModel:
                 difference += remembering[past]
             if sending is not None:
                 difference += sending[network]
+            begun = state + difference if difference else state  # the search doesn't look up the same object again
             if not exchanges:
-                reached.append(state + difference)
+                reached.append(begun)
                 continue
-            ends = [state + difference]
-            for bits, effects in exchanges:  # each message arrives, or it doesn't
-                for end in ends[:]:
-                    effect = effects[end & bits]
+            ends = [begun]
+            for sender, receiver, deliveries in exchanges:  # each message arrives, or it doesn't
+                for end in ends.copy():
+                    received, answers = deliveries[end >> receiver & FIELD]
+                    effect = answers[end >> sender & FIELD]
                     if effect is not None:
                         difference, remembering, sending = effect
                         if remembering is not None:
                             difference += remembering[end & FIELD]
                         if sending is not None:
                             difference += sending[end & NETWORK]
-                        ends.append(end + difference)
+                        ends.append(end + received + difference)
+                    elif received:
+                        ends.append(end + received)
             if self._only_won and type(action) is TimeOut and action.timer == "election":
                 shift, nodes = self._shifts[action.node], self.nodes.nodes
                 ends = [end for end in ends if nodes[end >> shift & FIELD].role is LEADER]
@@ -146,7 +159,7 @@ class ClusterModel:
                 for chosen in combinations(requests, size):
                     end, sent, actions = begun, set(requests), [first]
                     for request in chosen:
-                        for action in (request, *_answers(request, self.after(end, request)[1])):
+                        for action in (request, *_answers(request.sender, self.after(end, request)[1])):
                             end, more = self.after(end, action)
                             sent.update(more)
                             actions.append(action)
@@ -156,8 +169,9 @@ class ClusterModel:
 
     def _moves(self, state: int) -> list[Move]:
         moves: list[Move] = []
-        for shift, arrivals in self._on_the_way[state & NETWORK]:
-            moves += arrivals[state >> shift & FIELD]
+        if self.limits.messages:
+            for shift, arrivals in self._on_the_way[state & NETWORK]:
+                moves += arrivals[state >> shift & FIELD]
         own = self._own[state & FIELD]
         if state == self.start and self.n1_begins:
             return own[self.nodes.first[0]][:1]
@@ -190,19 +204,22 @@ class ClusterModel:
         used = Used(action.limit, dict(counts).get(action.limit, 0) + 1)
         return Reaction(reaction.node, reaction.sent, (*reaction.facts, used))
 
-    def _exchange(self, request: Receive, both: int) -> Effect | None:
-        here, there = self._shifts[request.sender], self._shifts[request.node]
-        sender = both >> here & FIELD
-        receiver, sent, facts = self.nodes.reactions[both >> there & FIELD, request]
-        for answer in _answers(request, sent):
-            sender, more_sent, more_facts = self.nodes.reactions[sender, answer]
+    def _deliver(self, request: Receive, receiver: int) -> tuple[int, Answers]:
+        new, sent, facts = self.nodes.react(receiver, request)
+        difference = self._differences[new - receiver << self._shifts[request.node]]
+        return difference, self._answering[request.sender, sent, facts]
+
+    def _answer(self, name: str, sent: tuple[Receive, ...], facts: tuple[Fact, ...], sender: int) -> Effect | None:
+        new = sender
+        for answer in _answers(name, sent):
+            new, more_sent, more_facts = self.nodes.reactions[new, answer]
             sent, facts = sent + more_sent, facts + more_facts
-        effect = self._effect((sender << here) + (receiver << there) - both, facts, sent)
+        effect = self._effect(new - sender << self._shifts[name], facts, sent)
         return None if effect == (0, None, None) else effect
 
     def _effect(self, difference: int, facts: tuple[Fact, ...], sent: tuple[Receive, ...]) -> Effect:
         sending = self._sending[sent] if sent and self.limits.messages else None
-        return difference, self._remembering[facts] if facts else None, sending
+        return self._differences[difference], self._remembering[facts] if facts else None, sending
 
     def _remember(self, facts: tuple[Fact, ...], past: int) -> int:
         return self.pasts[remember(self.pasts.key[past], facts)] - past
@@ -223,9 +240,6 @@ class ClusterModel:
         """Return the uses of limits, with the highest number of each limit last."""
         return tuple(sorted((it.limit, it.number) for it in self.pasts.key[past] if type(it) is Used))
 
-    def _bits(self, *names: str) -> int:
-        return sum(FIELD << self._shifts[name] for name in names)
 
-
-def _answers(request: Receive, sent: tuple[Receive, ...]) -> list[Receive]:
-    return [it for it in sent if it.node == request.sender and isinstance(it.message, _REPLIES)]
+def _answers(sender: str, sent: tuple[Receive, ...]) -> list[Receive]:
+    return [it for it in sent if it.node == sender and isinstance(it.message, _REPLIES)]

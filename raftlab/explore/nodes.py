@@ -14,7 +14,7 @@ from raftlab.core.model import CANDIDATE, UP, Cluster
 from raftlab.engine import Rules, Step
 from raftlab.explore.actions import Action, Receive
 from raftlab.explore.guarantees import WITH_FACTS, Fact, facts_of
-from raftlab.explore.tables import Memo, Numbers
+from raftlab.explore.tables import Memo, Numbers, Originals
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Hashable
@@ -63,9 +63,10 @@ class NodeStates:
         self._with_flow, self._longest_log = with_flow, longest_log
         self._sent: list[Receive] = []
         self._facts: list[Fact] = []
+        self._messages: Originals[Receive] = Originals()
         self.numbers: Numbers[Hashable] = Numbers()
         self.nodes: list[Node] = []
-        self.reactions = Memo(self._react)
+        self.reactions: Memo[tuple[int, Action], Reaction] = Memo(lambda key: self.react(*key))
         self.stuck = False
         self.first = [self.number(node) for node in self._cluster.nodes.values()]
 
@@ -103,8 +104,8 @@ class NodeStates:
             self.enter(self.nodes[number])
         return self._cluster
 
-    def _react(self, key: tuple[int, Action]) -> Reaction:
-        number, action = key
+    def react(self, number: int, action: Action) -> Reaction:
+        """Run the rules, and return what an action does. `reactions` also remembers the answer."""
         node = self.nodes[number].copy()
         if node.status is not UP:
             return Reaction(number)
@@ -130,7 +131,7 @@ class NodeStates:
 
     def send(self, step: Step, to: str, message: Message, rule: str) -> None:
         """Note a message."""
-        self._sent.append(Receive(to, step.node.name, message))
+        self._sent.append(self._messages[Receive(to, step.node.name, message)])
 
     def set_timer(self, step: Step, timer: str, after_us: int, rule: str, drawn: bool) -> None:
         """Do nothing: in a search, a timer can run out at any moment."""

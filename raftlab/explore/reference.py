@@ -18,12 +18,15 @@ from raftlab.explore.limits import Limits
 from raftlab.explore.result import Progress, Result
 from raftlab.explore.search import Search
 from raftlab.explore.specification import Message, Node, Peer, broken_between, steps
-from raftlab.explore.tables import Memo, Numbers
+from raftlab.explore.tables import Memo, Numbers, Originals
 from raftlab.language import shown, tr
 
 LIMITS: Final = Limits(step="message", nodes=3, terms=2, commands=1, messages=1)
 """The limits of the known counts. Here `commands` is the length of a log, and the nodes start in term 1."""
 _USED: Final = ("nodes", "terms", "commands", "messages", "depth")
+
+Steps = tuple[int, tuple[int, ...]]
+"""The number of a node's steps that change nothing, and what each other step adds to the state."""
 
 
 class ReferenceModel:
@@ -36,8 +39,10 @@ class ReferenceModel:
         self._shifts = [BITS * (name + 1) for name in range(limits.nodes)]
         self.start = self._networks[frozenset()]
         self.start += sum(self._field(Node(name, (Peer(),) * limits.nodes)) for name in range(limits.nodes))
-        self._steps: Memo[int, list[tuple[int, Memo[int, list[int]]]]]
+        self._steps: Memo[int, list[tuple[int, Memo[int, Steps]]]]
         self._steps = Memo(lambda network: [(it, Memo(partial(self._differences, network))) for it in self._shifts])
+        self.left_out = 0
+        self._originals: Originals[Any] = Originals()
         self._arriving = Memo(self._messages_to)
         self._outcomes = Memo(self._steps_of)
         self._network_changes: Memo[tuple[Message | None, Message | None], Memo[int, int | None]]
@@ -46,11 +51,15 @@ class ReferenceModel:
         self._first_table = self._verdicts[()]
 
     def successors(self, state: int) -> list[int]:
-        """Return the state after each step. A step beyond the limits changes nothing, but it counts, as in TLC."""
-        reached = []
-        for shift, differences in self._steps[state & FIELD]:
-            for difference in differences[state >> shift & FIELD]:
-                reached.append(state + difference if difference else state)
+        """Return the state after each step that changes it. A step beyond the limits only counts, as in TLC."""
+        reached, left_out = [], 0
+        for shift, table in self._steps[state & FIELD]:
+            idle, differences = table[state >> shift & FIELD]
+            left_out += idle
+            if differences:
+                for difference in differences:
+                    reached.append(state + difference)
+        self.left_out += left_out
         return reached
 
     def broken(self, state: int) -> str | None:
@@ -64,9 +73,11 @@ class ReferenceModel:
     def _field(self, node: Node) -> int:
         return self._nodes[node] << self._shifts[node.name]
 
-    def _differences(self, network: int, node: int) -> list[int]:
+    def _differences(self, network: int, node: int) -> Steps:
         outcomes = self._outcomes[node, self._arriving[network, self._nodes.key[node].name]]
-        return [0 if own is None or (more := changes[network]) is None else own + more for own, changes in outcomes]
+        every = [0 if own is None or (more := changes[network]) is None else own + more for own, changes in outcomes]
+        found: Steps = self._originals[every.count(0), tuple([self._originals[it] for it in every if it])]
+        return found
 
     def _messages_to(self, key: tuple[int, int]) -> tuple[Message, ...]:
         network, name = key
@@ -107,7 +118,7 @@ class SymmetricModel(ReferenceModel):
         self._renamed = [(shift, Memo(partial(self._rename, shift))) for shift in (0, *self._shifts)]
 
     def successors(self, state: int) -> list[int]:
-        return [it if it == state else self._lowest(it) for it in super().successors(state)]
+        return [self._lowest(it) for it in super().successors(state)]
 
     def _lowest(self, state: int) -> int:
         fields = [renamed[state >> shift & FIELD] for shift, renamed in self._renamed]

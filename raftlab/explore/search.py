@@ -12,6 +12,8 @@ class Model(Protocol):
     """States, and the steps between them. A state is an integer that only its model understands."""
 
     start: int
+    left_out: int
+    """The number of steps that `successors` has left out so far, because they change nothing."""
 
     def successors(self, state: int, /) -> Sequence[int]:
         """Return the state after each possible step, always in the same order."""
@@ -76,16 +78,20 @@ class Search:
     def _expand(self, states: list[int]) -> None:
         parents, keep = self.parents, self.following.append
         successors, broken = self.model.successors, self.model.broken
-        for state in states:
-            reached = successors(state)
-            self.generated += len(reached)
-            for new in reached:
-                if new is not state and new not in parents:
-                    parents[new] = state
-                    keep(new)
-                    if broken(new):
-                        self.found = new
-                        return
+        generated = -self.model.left_out
+        try:
+            for state in states:
+                reached = successors(state)
+                generated += len(reached)
+                for new in reached:
+                    if new is not state and new not in parents:
+                        parents[new] = state
+                        keep(new)
+                        if broken(new):
+                            self.found = new
+                            return
+        finally:
+            self.generated += generated + self.model.left_out
 
     def path(self, state: int | None = None) -> list[int]:
         """Return the states from the start to a known state (None: to the broken one, if there is one)."""

@@ -1,4 +1,4 @@
-"""Two tables that make a search fast: one computes each answer only once, and one gives numbers to values."""
+"""Tables that make a search fast: they compute each answer once, keep each value once, and give numbers to values."""
 
 from __future__ import annotations
 
@@ -20,6 +20,16 @@ class Memo(dict[Key, Value]):
     def __missing__(self, key: Key) -> Value:
         value = self[key] = self._function(key)
         return value
+
+
+class Originals(dict[Key, Key]):
+    """`originals[value]` is the first equal value. Without copies, more tables fit into the processor's cache."""
+
+    __slots__ = ()
+
+    def __missing__(self, key: Key) -> Key:
+        self[key] = key
+        return key
 
 
 class Numbers(dict[Key, int]):

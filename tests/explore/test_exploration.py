@@ -22,7 +22,7 @@ from tests.explore.walks import visible, walk
 
 
 class Doubling:
-    start = 1
+    start, left_out = 1, 0
 
     def successors(self, state: int) -> list[int]:
         return [state + 1, state * 2]
