@@ -34,6 +34,18 @@ def empty_nodes_elect(case: Case) -> bool:
     return case.mark("new_leader", new)
 
 
+def several_lead_alone(case: Case) -> bool:
+    """At least two nodes lead, and each one is its only voter."""
+    leads = sorted(case.history.lone_leaders(), key=lambda it: it.position)
+    if len(leads) < 2 or leads[0] not in case.signs:
+        return False
+    case.nodes, case.start_us, case.end_us = sorted(it.node for it in leads), leads[1].at_us, case.history.end_us
+    case.marks = {"first": leads[0], "other": leads[1]}
+    starts = (case.history.last("started", it.node) for it in leads)
+    case.values["restored"] = all(it and it.values.get("restored") for it in starts)
+    return True
+
+
 def ids_are_swapped(case: Case) -> bool:
     """Each of these nodes answers at the address of another one of them."""
     owners = {it.peer: it.values["owner"] for it in case.signs if it.peer != it.values["owner"]}
@@ -211,6 +223,8 @@ def alarm_stays(case: Case) -> bool:
 def no_data_was_replaced(case: Case) -> bool:
     """No node got empty or old data. Raft's rules don't hold after that, and the other findings say why."""
     history = case.history
+    if not history.simulated and len(history.lone_leaders()) > 1:
+        return False
     starts = history.all("started", end_us=case.end_us)
     has_new_id = len({(it.node, it.values.get("id")) for it in starts}) > len({it.node for it in starts})
     names = ("wiped", "entries-missing", "forced-new-cluster", "stranger", "other-cluster", "wrong-id")

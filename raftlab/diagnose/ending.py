@@ -40,6 +40,7 @@ def state_at_the_end(history: History) -> dict[str, Any]:
         leader = None
     if any(it.node in nodes for it in history.all("wrong-id")):  # two processes can write lines with the same id
         down, leader = [], None
+    is_split = len(history.lone_leaders()) > 1
     too_few = bool(voters) and 2 * len(voters.difference(down, searching)) <= len(voters)
     name = leader.node if leader and (leader.node in history.files or not searching) else ""
     return {
@@ -48,6 +49,6 @@ def state_at_the_end(history: History) -> dict[str, Any]:
         "enough": not too_few,
         "down": [] if too_few and 2 * len(voters.difference(down)) > len(voters) else down,
         "searching": searching,
-        "leader": name,
+        "leader": "" if is_split else name,
         "no_leader": not name,
     }

@@ -123,6 +123,11 @@ class History:
         asking = self.last("election", end_us=at_us) or self.first("election")
         return sorted({asking.node, *asking.values["asked"]}) if asking and asking.values.get("asked") else []
 
+    def lone_leaders(self) -> list[Sign]:
+        """Return the elections of the nodes that still run at the end, each as the only voter of its cluster."""
+        leads = (self.last("leads", node) for node in self.files if self.voters(node) == [node])
+        return [it for it in leads if it and not self.first("down", it.node, it.at_us)]
+
     def _add(self, signs: list[Sign]) -> None:
         for sign in sorted(signs, key=_TIME):
             for node in {"", sign.node}:
@@ -177,7 +182,20 @@ class History:
         # At the very end of the files, lost connections only show that the recording stops.
         if seen and self.last_us[node] - MOMENT <= seen.at_us < self.end_us - SECOND // 2:
             downs.append(self._down(node, seen, "sudden"))
+        elif not (down or again) and (missed := self._missed_at_a_start(node)):
+            downs.append(self._down(node, missed, "unknown", "unseen"))
         return downs
+
+    def _missed_at_a_start(self, node: str) -> Sign | None:
+        """Return the restart of another node that finds this node's port closed, after this node's last line.
+
+        If all nodes lose power together, nobody sees a connection break.
+        """
+        for start in self.all("restarted", start_us=self.last_us[node] + SECOND):
+            for sign in self.all("unreachable", start.node, start.at_us, start.at_us + OLD_NEWS):
+                if sign.peer == node and "refused" in sign.values.get("error", ""):
+                    return replace(sign, at_us=start.at_us - 1, start_us=start.at_us - 1)
+        return None
 
     def _end_at(self, sign: Sign, started_us: int) -> Sign | None:
         """Return the period "down" if this sign shows that the process has ended."""
@@ -291,7 +309,7 @@ def _renamed(timeline: Timeline, signs: list[Sign]) -> list[Sign]:
             before
             and last.get(before, 0) < sign.position
             and sign.name == "started"
-            and re.fullmatch(r"[0-9a-f]{8,}|.+\+", name)
+            and re.fullmatch(r"[0-9a-f]{8,}(@.+)?|.+\+", name)
         ):
             name = names[before]
             ends += [] if before in removed else [replace(sign, name="ended", node=name)]

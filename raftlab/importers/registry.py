@@ -7,6 +7,7 @@ Each YAML file in `formats` is a format, and needs no line here.
 from __future__ import annotations
 
 import gc
+import re
 from contextlib import contextmanager
 from functools import cache
 from pathlib import Path
@@ -162,7 +163,7 @@ def read(
         if found is not None:
             chosen.append((source, found))
         elif source.found_in_directory:
-            unread.append(Unread(source.name, stored("raftlab doesn't know its format")))
+            unread.append(Unread(source.name, _unknown_flag(source) or stored("raftlab doesn't know its format")))
         else:
             raise _no_kind(source)
     if not chosen:
@@ -213,7 +214,16 @@ def _read_all(chosen: list[tuple[Source, Importer | Part]], progress: Progress |
     return cast("Importer", first).read([source for source, _ in chosen], progress)
 
 
+def _unknown_flag(source: Source) -> str:
+    """Return why the program wrote only its usage, or "". Such a file has no times, so it gives no events."""
+    if found := re.match(rb"flag provided but not defined: -([\w-]{1,80})", source.head):
+        return stored("the node didn't start, because its version has no flag `--{flag}`", flag=found[1].decode())
+    return ""
+
+
 def _no_kind(source: Source) -> TraceError:
+    if reason := _unknown_flag(source):
+        return TraceError(shown(reason), file=source.name)
     if source.head.startswith(b"PK\x03\x04"):
         return TraceError(tr("this is a zip file. Unpack it, and use the log files in it"), file=source.name)
     if source.binary:
@@ -246,6 +256,8 @@ def _read_cluster(parts: Sequence[tuple[Source, Part]], progress: Progress | Non
         for stream in part.gather(source, number, reports[number], names, progress)
     ]
     _check_one_cluster(names)
+    for stream in streams:
+        names.separate(stream)
     return build_trace(join_rotated(streams, reports), names, reports)
 
 

@@ -76,8 +76,10 @@ def _advice(first: Action, *later: Action) -> Element:
 
     def then(action: Action) -> Element:
         words = tag("b", tr("Then:")), " ", _words(action.text)
-        has_more = action.command or action.reason
-        return tag("details", tag("summary", words), how(action)) if has_more else tag("p", words)
+        if action.command:
+            return tag("details", tag("summary", words), how(action))
+        # The text is the whole instruction here, so its risk must not be hidden.
+        return tag("p", words, " ", tag("span.muted", _words(action.reason)))
 
     return tag(
         "aside", tag("p.muted", tr("Do this first")), tag("h2", _words(first.text)), how(first), map(then, later)

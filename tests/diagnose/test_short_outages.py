@@ -12,6 +12,7 @@ from tempfile import mkdtemp
 
 import pytest
 
+from raftlab.core.errors import TraceError
 from raftlab.core.events import ClusterCreated
 from raftlab.core.invariants import Broken
 from raftlab.diagnose import Finding, diagnose
@@ -19,6 +20,7 @@ from raftlab.diagnose.answer import history_of
 from raftlab.diagnose.periods import Period, periods
 from raftlab.diagnose.playbook import system_of
 from raftlab.diagnose.signs import read_signs
+from raftlab.importers.etcd.names import DEFAULT_ID
 from raftlab.session import open_traces
 from raftlab.trace import Timeline
 from tests.expected import check_table
@@ -119,3 +121,21 @@ def test_two_leaders_break_a_rule_also_without_the_checker(tmp_path: Path) -> No
     write_logs("healthy; 20 b leads 2", tmp_path / "logs")
 
     assert diagnose(open_traces([str(tmp_path / "logs")]).timeline).is_broken
+
+
+@pytest.mark.parametrize("start", ["restores", "starts 0"])
+def test_nodes_with_the_default_id_are_separate_clusters(start: str, tmp_path: Path) -> None:
+    write_logs(f"0 ab boots; 1 ab {start}; 1 ab voters {int(DEFAULT_ID, 16)}; 2 ab leads 2", logs := tmp_path / "logs")
+    for path in logs.iterdir():
+        path.write_text(path.read_text("utf-8").replace(f" {path.stem} ", f" {DEFAULT_ID} "), "utf-8")
+
+    found = diagnose(open_traces([str(logs)]).timeline)
+
+    assert (found.findings[0].kind, found.findings[0].nodes, found.is_broken) == ("each-alone", ("a", "b"), False)
+
+
+def test_a_file_with_only_the_usage_names_the_unknown_flag(tmp_path: Path) -> None:
+    (tmp_path / "a.log").write_text("flag provided but not defined: -new\nUsage:\n", "utf-8")
+
+    with pytest.raises(TraceError, match="no flag `--new`"):
+        open_traces([str(tmp_path)])

@@ -39,7 +39,7 @@ signs:
   aborted: ['^fatal: (?P<signal>SIG[A-Z]+): ']
   no-access: ['^fatal: …(error listing data dir|failed to list data dir|cannot (access|write to) \w+ directory|/member…(permission denied|operation not permitted|(is|not) a directory))']
   alarm-removed: ['alarm disarmed']
-  no-space: ['exceeded backend quota(…quota-size: (?P<limit>[\d.]+ \w+))?', 'alarm…NOSPACE', 'database space exceeded|etcdserver: no space']
+  no-space: ['exceeded backend quota(…quota-size: (?P<limit>[\d.]+ \w+))?', 'alarm…NOSPACE((, from:| raised by peer) (?P<owner>[^\s,)]+))?', 'database space exceeded|etcdserver: no space']
   corrupt-alarm:
     - 'alarm…CORRUPT|hashes must match|compaction hash (check|mismatch)|data inconsistency with peers|corrupt cluster'
     - 'found different hash values|found hash mismatch|revision from follower must be less'
@@ -233,6 +233,14 @@ advice:  # a list inside a list is a group of actions that several kinds share
         `etcdctl endpoint status -w json` shows the revision. Run `defrag` for one node after the other, the leader last.
         Risk: older revisions are deleted, and a node doesn't answer during its `defrag`.
     - text: Turn on `--auto-compaction-retention`, or raise `--quota-backend-bytes`.
+      reason: Give all nodes the same limit. One full node turns on the alarm for the whole cluster.
+  each-alone:
+    - &keep-all
+      text: "If these nodes should be one cluster, stop the clients and keep the data of all nodes."
+      reason: "Each cluster can have keys that the others don't have."
+    - text: Save a snapshot of the node with the best data. Stop all nodes, and restore this file on each one.
+      command: *restore
+      reason: "`--initial-cluster` must list all nodes. Risk: changes that only the other nodes have are lost."
   restore-mistake:
     - text: "If the other nodes are a healthy majority, don't restore. Remove {node}, and add it again with an empty directory."
     - text: If the whole cluster is lost, stop all nodes. Restore the same file on each one.
@@ -277,8 +285,7 @@ advice:  # a list inside a list is a group of actions that several kinds share
   connection-rejected: &find-client [{text: "Find the client or node at {address}. Check its certificate, its CA file, and that it uses `https`."}]
   connections-rejected: *find-client
   several-clusters:
-    - text: "If these nodes should be one cluster, stop the clients and keep the data of all nodes."
-      reason: "Each cluster can have keys that the others don't have."
+    - *keep-all
     - text: "Compare `--initial-cluster` and `--initial-cluster-token` on all nodes."
       reason: "A new node that lists only itself starts its own cluster."
     - text: "To look for other problems, run `raftlab diagnose` with the files of one cluster."

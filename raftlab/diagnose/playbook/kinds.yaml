@@ -132,7 +132,7 @@ no-space:
   headline: ["{?defragmented}The database became full (NOSPACE). After a defragmentation, the alarm is still on.", "The database [is|was] full (NOSPACE)."]
   effect: ["Nobody could write from {time} to {back.time}.", "etcd refuses writes at {time}. Nobody can write until you remove the alarm."]
   steps:
-    first: ["{first}'s database reaches its limit of {limit}.", "{first} reports that a database has reached its limit."]
+    first: ["{first}'s database reaches its limit of {limit}.", "{owner}'s database reaches its limit.", "{first} reports that a database has reached its limit."]
     back: *disarmed
     removed: *disarmed
     defragmented: "{defragmented} finishes a defragmentation. This doesn't remove the alarm."
@@ -144,6 +144,15 @@ disk-error:
   steps: {first: *logs, last: &again "{last} logs this problem again. There are {count} such lines.", new_leader: &leads ["{new_leader} leads term {new_leader.term}.", "{new_leader} leads."]}
 
 # -- identity ----------------------------------------------------------------------------------------------------
+each-alone:
+  sign: leads
+  about: cluster
+  when: [several_lead_alone]
+  headline:
+    - "{?restored}{nodes} were restored as separate clusters, with one node each."
+    - "{nodes} are separate clusters, with one node each."
+  effect: "From {time} on, several leaders can accept requests. Each cluster has its own data."
+  steps: {first: "{first} is its only voter, and elects itself.", other: "{other} does the same."}
 restore-mistake:
   sign: other-cluster
   about: odd-one
@@ -452,8 +461,8 @@ majority-lost:
     - "{nodes} <nodes:was|were> down, so the cluster of {size} nodes lost its majority."
   effect: ["From {time} on, nobody could write for at least {length}.{?back}", "From {time} on, nobody can write."]
   steps:
-    first: "{node} stops. Now too few nodes run."
-    stop: "{stop} stops."
+    first: ["{?unseen}{node} stopped at this time or earlier. Too few nodes run.", "{node} stops. Now too few nodes run."]
+    stop: ["{?stop.unseen}{stop} stopped at this time or earlier.", "{stop} stops."]
     removed: "Somebody removes {removed} from the cluster."
     alone: "{alone} finds no majority."
     back: "{back} restarts."

@@ -1,8 +1,13 @@
 """The names of the nodes, from all files. A node's key is its name, or its id if no file has the name."""
 
 from itertools import count
+from typing import Final
 
 from raftlab.core.model import Config
+from raftlab.importers.fact import Stream
+
+DEFAULT_ID: Final = "8e9e05c52164694d"
+"""Each etcd has this id if it was started or restored with the default peer URL and token."""
 
 
 class Names:
@@ -43,6 +48,17 @@ class Names:
             name, equals, url = part.strip().partition("=")
             if equals and name:
                 self._name_at_url.setdefault(url, name)
+
+    def separate(self, stream: Stream) -> None:
+        """If a node with another name also has the default id, give this node the id `ID@NAME`."""
+        if stream.node != DEFAULT_ID:
+            return
+        own = [it.args[0] for it in stream.facts if it.form == "process_started" and it.args[0]]
+        if own and self._said.get(DEFAULT_ID) not in own:
+            stream.node = stream.clock = new = f"{DEFAULT_ID}@{own[0]}"
+            self.say(new, own[0])
+            for fact in stream.facts:
+                fact.node, fact.args = new, tuple(new if it == DEFAULT_ID else it for it in fact.args)
 
     def key(self, identifier: str) -> str:
         """Return the node's key. If two ids have the same name, the first one that uses it itself gets it.

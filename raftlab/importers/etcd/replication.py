@@ -88,7 +88,9 @@ def config(builder: Builder, member: Member, fact: Fact) -> str | None:
     halves = {half: (new, old or "") for half, new, old in _HALF.findall(fact.args[0])}
     voters, outgoing = halves.get("voters", ("", ""))
     learners, _ = halves.get("learners", ("", ""))
-    changed = Config(_names(builder, voters), _names(builder, outgoing), _names(builder, learners))
+    changed = Config(
+        _names(builder, member, voters), _names(builder, member, outgoing), _names(builder, member, learners)
+    )
     if changed == member["config"]:
         return REPEATS
     member.use_config(changed, cause=member.because(fact))
@@ -98,8 +100,10 @@ def config(builder: Builder, member: Member, fact: Fact) -> str | None:
     return None
 
 
-def _names(builder: Builder, numbers: str) -> tuple[str, ...]:
-    return tuple(sorted(builder.names.key(f"{int(number):x}") for number in numbers.split()))
+def _names(builder: Builder, member: Member, numbers: str) -> tuple[str, ...]:
+    own = member.id.partition("@")[0]  # see `Names.separate`
+    identifiers = (f"{int(number):x}" for number in numbers.split())
+    return tuple(sorted(member.name if it == own else builder.names.key(it) for it in identifiers))
 
 
 def transfer(builder: Builder, member: Member, fact: Fact) -> None:
