@@ -4,7 +4,19 @@
 A value that the files don't show stays UNKNOWN. A line that gives no event is counted, with the reason.
 """
 
+from importlib import import_module
+from typing import TYPE_CHECKING
+
 from raftlab.importers.imported import FileReport, Imported
-from raftlab.importers.registry import KINDS, detect, read
+
+if TYPE_CHECKING:
+    from raftlab.importers.registry import KINDS, detect, read
 
 __all__ = ["KINDS", "FileReport", "Imported", "detect", "read"]
+
+
+def __getattr__(name: str) -> object:
+    """Load the readers only when somebody needs them. `raftlab check` starts faster without them."""
+    if name not in __all__:
+        raise AttributeError(name)
+    return getattr(import_module("raftlab.importers.registry"), name)

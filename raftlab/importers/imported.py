@@ -6,7 +6,9 @@ its arrival was only not logged.
 
 from __future__ import annotations
 
+import gc
 from collections import deque
+from contextlib import contextmanager
 from typing import TYPE_CHECKING, Any, Final, Protocol, TypeVar
 
 from msgspec import Struct
@@ -28,6 +30,18 @@ if TYPE_CHECKING:
 
 A_COPY: Final = stored("the same bytes as {file}")
 """The reason why a second copy of a file isn't read."""
+
+
+@contextmanager
+def without_collector() -> Iterator[None]:
+    """Pause Python's garbage collector. It would search all lines again and again, although all are still needed."""
+    was_enabled = gc.isenabled()
+    gc.disable()
+    try:
+        yield
+    finally:
+        if was_enabled:
+            gc.enable()
 
 
 class FileReport(Struct):

@@ -6,9 +6,7 @@ Each YAML file in `formats` is a format, and needs no line here.
 
 from __future__ import annotations
 
-import gc
 import re
-from contextlib import contextmanager
 from functools import cache
 from pathlib import Path
 from typing import TYPE_CHECKING, Final, Protocol, cast
@@ -24,7 +22,7 @@ from raftlab.importers.etcd.status import reader as etcd_status
 from raftlab.importers.etcd.trace import build_trace
 from raftlab.importers.etcd.wal import reader as etcd_wal
 from raftlab.importers.etcd.wire import reader as etcd_wire
-from raftlab.importers.imported import FileReport, Imported
+from raftlab.importers.imported import FileReport, Imported, without_collector
 from raftlab.importers.pasted import clean_head
 from raftlab.importers.patterns.events import check_samples, read_with
 from raftlab.importers.patterns.format_file import read_detect, read_format
@@ -34,7 +32,7 @@ from raftlab.language import sentences, shown, stored, tr
 from raftlab.own_raft import reader as own_raft
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator, Sequence
+    from collections.abc import Sequence
 
     from raftlab.importers.fact import Stream
     from raftlab.importers.source import Progress
@@ -119,18 +117,6 @@ def _reader_for(head: bytes) -> Importer | Part | None:
     if found is None and (cleaned := clean_head(head)) != head:
         return next((each for each in _ALL if each.recognises(cleaned)), None)
     return found
-
-
-@contextmanager
-def without_collector() -> Iterator[None]:
-    """Pause Python's garbage collector. It would search all lines again and again, although all are still needed."""
-    was_enabled = gc.isenabled()
-    gc.disable()
-    try:
-        yield
-    finally:
-        if was_enabled:
-            gc.enable()
 
 
 @without_collector()

@@ -10,7 +10,7 @@ from msgspec import Struct
 
 from raftlab.core.events import InvariantBroken
 from raftlab.core.invariants.recorded import Claim, Proof, Violation
-from raftlab.importers.registry import without_collector
+from raftlab.importers.imported import without_collector
 from raftlab.importers.source import Source
 from raftlab.language import sentences, shown, tr
 from raftlab.own_raft import timers

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import signal
 from collections.abc import Callable, Sequence
-from concurrent.futures import ProcessPoolExecutor
+from concurrent import futures
 from pathlib import Path
 from typing import Final, TypeVar
 
@@ -23,7 +23,7 @@ def on_all_cores(function: Callable[[A], B], tasks: Sequence[A], jobs: int) -> l
     """Return the result for each task."""
     if (jobs := min(jobs, len(tasks))) <= 1:
         return list(map(function, tasks))
-    pool = ProcessPoolExecutor(jobs, initializer=signal.signal, initargs=(signal.SIGINT, signal.SIG_IGN))
+    pool = futures.ProcessPoolExecutor(jobs, initializer=signal.signal, initargs=(signal.SIGINT, signal.SIG_IGN))
     try:
         return list(pool.map(function, tasks))
     finally:

@@ -23,14 +23,17 @@ ENTRIES_IN_A_TERM: Final = 50
 
 
 def measure() -> Iterator[Figure]:
-    """Yield the best time of three runs, on the clock and on the processor."""
+    """Yield the best time of four runs, on the clock and on the processor."""
     times = []
     with tempfile.TemporaryDirectory() as folder:
         path = Path(folder, "long.jsonl")
         path.write_text("".join(islice(busy_cluster(), LINES)), "utf-8")
-        for _ in range(3):
+        # An installed raftlab has compiled modules. Here, the first run compiles them.
+        environment = os.environ | {"PYTHONDONTWRITEBYTECODE": "", "PYTHONPYCACHEPREFIX": folder}
+        command = [sys.executable, "-m", "raftlab", "check", str(path)]
+        for _ in range(4):
             start, used = time.perf_counter(), sum(os.times()[2:4])
-            subprocess.run([sys.executable, "-m", "raftlab", "check", path], capture_output=True, check=True)
+            subprocess.run(command, env=environment, capture_output=True, check=True)
             times.append((time.perf_counter() - start, sum(os.times()[2:4]) - used))
     params = {"lines": LINES, "nodes": NODES, "entries_in_a_term": ENTRIES_IN_A_TERM}
     yield "check.recording_s", min(it[0] for it in times), "s", params
