@@ -9,7 +9,6 @@ from __future__ import annotations
 import gzip
 import io
 import os
-import tempfile
 import threading
 import zlib
 from pathlib import Path
@@ -45,6 +44,8 @@ class TraceFile:
         self._unpacked = 0  # so many packed bytes are read
         self._stream: IO[bytes] | None = None
         if self.packed:
+            import tempfile  # The site starts faster without this module.
+
             self._stream = gzip.GzipFile(fileobj=io.BufferedReader(self._raw, 1 << 18))  # type: ignore[type-var,assignment]
             self._plain: IO[bytes] = tempfile.TemporaryFile(buffering=0)  # noqa: SIM115 (close() closes it)
             self.size = 0
@@ -84,6 +85,8 @@ class TraceFile:
                 while rest:
                     rest = rest[self._plain.write(rest) :]  # a disk that is nearly full takes only a part
             except OSError as error:
+                import tempfile
+
                 raise TraceError(
                     tr(
                         "there is no room to unpack this file in {folder} ({error})",

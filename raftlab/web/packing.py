@@ -48,6 +48,10 @@ gc.disable()  # worker.js turns it on again: the start makes many objects, but l
 sys.modules["asyncio"] = sys.modules["pyodide.webloop"] = empty = types.ModuleType("empty")
 empty._initialize_event_loop = lambda: None
 import packs
+# Pyodide would also import its tools to install packages.
+sys.modules["pyodide._package_loader"] = empty
+empty.SITE_PACKAGES = empty.DSO_DIR = packs.LIBRARY
+empty.init_loaded_packages = lambda: None
 packs.install({})
 """
 

@@ -40,6 +40,7 @@ async function playRecording() {
   recording?.stop();
   const mine = (recording = new Recording());
   $("#starting").hidden = true;
+  document.body.classList.add("starting");
   const isEnough = await mine.play(location.hash, browser(), show).catch(() => false);
   if (held && mine === recording && !isEnough) $("#starting").hidden = false;
 }
@@ -55,6 +56,7 @@ function takeOver(answer, isExtra) {
   if (waiting.length && !isExtra) return;
   const whole = held;
   [held, $("#starting").hidden] = [null, true];
+  document.body.classList.remove("starting");
   show(whole);
   performance.mark("live");
 }
