@@ -39,6 +39,11 @@ _HUNG_UP: Final = 129
 """The exit code after SIGHUP, as shells give it."""
 _LOOK_S: Final = 3.0
 """How often raftlab looks whether its terminal is still open."""
+_CHINESE_KEYS: Final = {
+    "？": "question_mark", "、": "slash", "：": "colon", "，": "comma", "。": "full_stop",
+    "【": "left_square_bracket", "】": "right_square_bracket",
+}  # fmt: skip
+"""What a Chinese input method sends for these keys. A text field still gets the Chinese sign."""
 
 
 class _Harmless(LineFilter):
@@ -145,6 +150,7 @@ class RaftlabApp(App[None]):
     async def on_event(self, event: events.Event) -> None:
         """Handle an event. A key waits until the window that the key before it opened is there."""
         if isinstance(event, events.Key):
+            event.key = _CHINESE_KEYS.get(event.character or "", event.key)
             while self.screen_stack and not self.screen.is_mounted:
                 await asyncio.sleep(0)
             if not self.screen_stack:

@@ -332,7 +332,7 @@ class LearnScreen(Acting):
         return [shown(it.key, f"board({it.key!r})", it.label, display=names.get(it.key)) for it in keys]
 
     def on_key(self, event: events.Key) -> None:
-        if event.character in (" ", ",") and self.controls.typed and self.is_active:
+        if event.key in ("space", "comma") and self.controls.typed and self.is_active:
             self.controls.typed = self.play.step.type_key(self.controls.typed, " ")
             self.update_views()
         name = next((it for it in (event.key, event.character) if it in self.controls.board_keys()), None)

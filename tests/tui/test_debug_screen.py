@@ -6,6 +6,7 @@ import os
 from pathlib import Path
 
 import pytest
+from textual.events import Key
 
 from raftlab.core.events import BecameCandidate, ClusterCreated, CommitAdvanced, Event
 from raftlab.session import open_traces
@@ -323,3 +324,11 @@ async def test_while_it_plays_the_picture_follows_each_frame_and_the_list_follow
         session.playing = False
         screen.show_frame()
         assert words_in(app, "#events") != events
+
+
+async def test_chinese_punctuation_works_as_keys_and_stays_as_it_is_in_a_field() -> None:
+    async with showing(debugger) as (app, pilot):
+        for sign in "、？、":
+            app.post_message(Key(sign, sign))  # `pilot.press` loses these signs
+            await pilot.pause()
+        assert getattr(app.focused, "value", None) == "？、"
