@@ -1,121 +1,121 @@
 # Small mistakes in the readers of log files and in the diagnosis, for `python -m tests.mistakes THIS_FILE`.
-- file: raftlab/importers/clocks.py
-  old: a, b, -back[0], most
-  new: a, b, back[0], most
-- file: raftlab/importers/etcd/cluster.py
-  old: (member.end != (term, index) or not member.tail_known)
-  new: member.end != (term, index)
-- file: raftlab/importers/etcd/log/envelopes.py
-  old: Wrapping(key, stamp or wrapping.stamp, depth + 1)
-  new: Wrapping(key, stamp, depth + 1)
-- file: raftlab/importers/etcd/log/file_facts.py
-  old: (not runs or runs[-1] != fact.node)
-  new: fact.node not in runs
-- file: raftlab/importers/etcd/log/shapes.py
-  old: or QUOTED_ZAP_MATTERS.search(line, begin)
-  new: or ZAP_MATTERS.search(line, begin)
-- file: raftlab/importers/etcd/log/zap.py
-  old: in ("fatal", "panic") or text
-  new: == "fatal" or text
-- file: raftlab/importers/etcd/ndjson/events.py
-  old: 'if len(log) >= last:'
-  new: 'if len(log) > last:'
-- file: raftlab/importers/etcd/ndjson/reader.py
-  old: max(before.at_us, after.at_us)
-  new: min(before.at_us, after.at_us)
-- file: raftlab/importers/etcd/raft_lines.py
-  old: ("unknown", "", ()) if len(words) > 1 and _HEX
-  new: ("unknown", "", ()) if len(words) > 1 or _HEX
-- file: raftlab/importers/etcd/replication.py
-  old: member.handed_over = True
-  new: member.handed_over = False
-- file: raftlab/importers/etcd/rotation.py
-  old: 'if len(by_node[stream.node]) > 1:'
-  new: 'if len(by_node[stream.node]) > 2:'
-- file: raftlab/importers/etcd/status/events.py
-  old: 'if state.role is not LEADER or state.current_term != status.term:'
-  new: 'if state.role is not LEADER:'
-- file: raftlab/importers/etcd/trace.py
-  old: while first and ordered[first - 1].form == "config"
-  new: if first and ordered[first - 1].form == "config"
-- file: raftlab/importers/etcd/wal/events.py
-  old: payload.state.term >= (member.term or 0)
-  new: payload.state.term > (member.term or 0)
-- file: raftlab/importers/etcd/wal/frames.py
-  old: 'if len(frame) < length + padding:'
-  new: 'if len(frame) < length:'
-- file: raftlab/importers/etcd/wal/placing.py
-  old: 'SnapshotMark) or payload.installed:'
-  new: 'SnapshotMark) or not payload.installed:'
-- file: raftlab/importers/etcd/wal/records.py
-  old: self.facts[-1].payload.notes +=
-  new: self.facts[0].payload.notes +=
-- file: raftlab/importers/etcd/wal/requests.py
-  old: Member(parts[3], name)
-  new: Member(parts[2], name)
-- file: raftlab/importers/etcd/wire/events.py
-  old: "if seen.type in WITHOUT_TERM or not seen.term:\n            return None"
-  new: "if seen.type in WITHOUT_TERM and not seen.term:\n            return None"
-- file: raftlab/importers/etcd/wire/joining.py
-  old: min(first, key=
-  new: max(first, key=
-- file: raftlab/importers/etcd/wire/replication.py
-  old: 'if state.current_term == wire.term and state.commit_index is not UNKNOWN:'
-  new: 'if state.commit_index is not UNKNOWN:'
-- file: raftlab/importers/etcd/wire/roles.py
-  old: '"voted" if not pre and vote'
-  new: '"voted" if vote'
-- file: raftlab/importers/imported.py
-  old: max(0, len(self.events) - 1)
-  new: len(self.events)
-- file: raftlab/importers/pasted.py
-  old: head.startswith(b"\0") or b
-  new: b
-- file: raftlab/importers/patterns/events.py
-  old: if field != "leader" or not names_leader
-  new: if field != "leader"
-- file: raftlab/importers/patterns/format_file.py
-  old: not any(map(self.unless
-  new: not all(map(self.unless
-- file: raftlab/importers/patterns/lines.py
-  old: trouble = trouble or pattern
-  new: trouble = pattern
-- file: raftlab/importers/regexes.py
-  old: main_thread() or not hasattr
-  new: main_thread() and not hasattr
-- file: raftlab/importers/registry.py
-  old: b"PK\x03\x04"
-  new: b"PK\x04\x03"
-- file: raftlab/importers/source.py
-  old: tuple(segments) or (self.path,)
-  new: tuple(segments[:1]) or (self.path,)
-- file: raftlab/importers/stamps.py
-  old: int(seconds + fraction.ljust(6, "0"))
-  new: int(seconds + fraction.rjust(6, "0"))
-- file: raftlab/diagnose/answer.py
-  old: (case.kind, *case.nodes, case.values
-  new: (case.kind, case.values
-- file: raftlab/diagnose/answer.py
-  old: for it in findings for step in it.steps)
-  new: for it in findings for step in it.steps[:1])
+- file: raftlab/diagnose/case.py
+  old: return bool((asked and asked.peer == new.node) or (election and election.values.get("planned")))
+  new: return bool(asked or (election and election.values.get("planned")))
 - file: raftlab/diagnose/chains.py
-  old: return fits and all(it.node != case.node for it in row)
-  new: return fits and before.node != case.node
+  old: return [_as_one(row) if len(row) > 1 else row[0] for row in rows]
+  new: return [_as_one(row) if len(row) > 2 else row[0] for row in rows]
+- file: raftlab/diagnose/chains.py
+  old: return is_same and (len(row) > 1 or case.node != before.node)
+  new: return (len(row) > 1 or case.node != before.node)
+- file: raftlab/diagnose/chains.py
+  old: near = [it for it in near if it.end_us + _MINUTE > sign.start_us]
+  new: near = [it for it in near if it.end_us > sign.start_us]
+- file: raftlab/diagnose/chains.py
+  old: is_about = node in cause.nodes or (sign.name == "unreachable" and sign.node in cause.nodes)
+  new: is_about = node in cause.nodes
 - file: raftlab/diagnose/conditions.py
-  old: return own[1] != tried[1] and
-  new: return own[0] != tried[1] and
+  old: case.voters = history.voters(at_us=case.start_us - 1) or history.voters()
+  new: case.voters = history.voters(at_us=case.start_us - 1)
 - file: raftlab/diagnose/conditions.py
-  old: 'if asks and not case.history.period("down", case.node, asks.at_us):'
-  new: 'if asks:'
+  old: return case.end_us - case.start_us > SECOND and not lines
+  new: return case.end_us - case.start_us > SECOND
 - file: raftlab/diagnose/conditions.py
-  old: plain[0].at_us, plain[-1].at_us
-  new: plain[0].at_us, plain[0].at_us
+  old: 'if not (downs and gave_up) or 2 * len(downs) != len(rest) or history.period("down", case.node, case.start_us):'
+  new: 'if not (downs and gave_up) or 2 * len(downs) != len(rest):'
+- file: raftlab/diagnose/conditions.py
+  old: 'if (is_won or not sign.values.get("answer", True)) and not keeps_losing:'
+  new: 'if (is_won or not sign.values.get("answer", True)):'
+- file: raftlab/diagnose/conditions.py
+  old: 'if back and back.peer == name and back.values.get("term") == (leader or last).values.get("term"):'
+  new: 'if back and back.values.get("term") == (leader or last).values.get("term"):'
+- file: raftlab/diagnose/conditions.py
+  old: 'return start is history.first("line", case.node) and not start.values.get("term")  # a new node'
+  new: 'return start is history.first("line", case.node)  # a new node'
+- file: raftlab/diagnose/ending.py
+  old: too_few = bool(voters) and 2 * len(voters.difference(down, searching)) <= len(voters)
+  new: too_few = bool(voters) and 2 * len(voters.difference(down, searching)) < len(voters)
 - file: raftlab/diagnose/history.py
-  old: else term <= before.values
-  new: else term < before.values
+  old: self.files = sorted({it.node for it in signs if it.node and it.name not in _NO_PROOF_OF_LIFE})
+  new: self.files = sorted({it.node for it in signs if it.node})
 - file: raftlab/diagnose/own_raft.py
-  old: if timeline.header.unit == "clock" and (unrest
-  new: if (unrest
-- file: raftlab/diagnose/rendering.py
-  old: '{_escaped(it.text)} (`'
-  new: '{it.text} (`'
+  old: 'if timeline.header.unit == "clock" and (unrest := timers.find_unrest(timeline.events(0, len(timeline)))):'
+  new: 'if timeline.header.unit == "clock" and (unrest := timers.find_unrest(timeline.events(0, len(timeline) // 2))):'
+- file: raftlab/diagnose/signs.py
+  old: return Sign(name, position, event.node or "", event.at_us, event.at_us - took_us, event.at_us, known)
+  new: return Sign(name, position, event.node or "", event.at_us, event.at_us + took_us, event.at_us, known)
+- file: raftlab/importers/etcd/log/dates.py
+  old: micros = int((found[7] or "")[:6].ljust(6, "0"))
+  new: micros = int((found[7] or "")[:6].rjust(6, "0"))
+- file: raftlab/importers/etcd/log/dates.py
+  old: return year - turns[-1] - (stamps[-1][1].in_year(year) > modified_us + 86_400_000_000)
+  new: return year - (stamps[-1][1].in_year(year) > modified_us + 86_400_000_000)
+- file: raftlab/importers/etcd/ndjson/events.py
+  old: 'if 0 < entry.index <= len(self.log) and not self.has_gap and self.log[entry.index - 1].term != entry.term:'
+  new: 'if 0 < entry.index < len(self.log) and not self.has_gap and self.log[entry.index - 1].term != entry.term:'
+- file: raftlab/importers/etcd/pairing.py
+  old: latest = bisect_right(sendings, arrival.at_us + SLACK_US, key=attrgetter("at_us")) - 1
+  new: latest = bisect_right(sendings, arrival.at_us, key=attrgetter("at_us")) - 1
+- file: raftlab/importers/etcd/replication.py
+  old: e.SnapshotInstalled, cause, index=index, term=term
+  new: e.SnapshotInstalled, cause, index=term, term=index
+- file: raftlab/importers/etcd/roles.py
+  old: 'if member.term is not None and term > member.term and starts:'
+  new: 'if member.term is not None and term > member.term:'
+- file: raftlab/importers/etcd/roles.py
+  old: 'if previous is not None and previous.form == "tally" and _is_lost(member, previous):'
+  new: 'if previous is not None and previous.form == "tally":'
+- file: raftlab/importers/etcd/status/events.py
+  old: return now > status.term or (state.role is not UNKNOWN and _rank(role) < _rank(state.role))
+  new: return now > status.term or (state.role is not UNKNOWN and _rank(role) <= _rank(state.role))
+- file: raftlab/importers/etcd/status/events.py
+  old: 'if said is not None and (known is UNKNOWN or said > known):'
+  new: 'if said is not None and (known is UNKNOWN or said != known):'
+- file: raftlab/importers/etcd/wal/events.py
+  old: 'if builder.observer is not None and builder.observer.state(member).log.entry(entry.index) == entry:'
+  new: 'if builder.observer is not None and builder.observer.state(member).log.entry(entry.index) is not None:'
+- file: raftlab/importers/etcd/wal/placing.py
+  old: now_us = max(now_us, self.lines[place].at_us)
+  new: now_us = self.lines[place].at_us
+- file: raftlab/importers/etcd/wal/placing.py
+  old: step = 2 * payload.index + 1
+  new: step = 2 * payload.index - 1
+- file: raftlab/importers/etcd/wal/proto.py
+  old: 'while at < len(value):'
+  new: 'while at < len(value) - 1:'
+- file: raftlab/importers/etcd/wal/records.py
+  old: 'if index <= self._commit and self._terms.get(index, term) != term:'
+  new: 'if index < self._commit and self._terms.get(index, term) != term:'
+- file: raftlab/importers/etcd/wal/records.py
+  old: 'if state.term < self._ahead.entry.term:'
+  new: 'if state.term <= self._ahead.entry.term:'
+- file: raftlab/importers/etcd/wal/records.py
+  old: same = (state, commit) == (self._state, self._commit) and self._state_known
+  new: same = (state, commit) == (self._state, self._commit)
+- file: raftlab/importers/etcd/wire/joining.py
+  old: 'if key[0] in _ONCE_A_TERM and len(passing) == 1:'
+  new: 'if key[0] in _ONCE_A_TERM and len(passing) >= 1:'
+- file: raftlab/importers/etcd/wire/replication.py
+  old: 'if self.observer.state(member).commit_index is not UNKNOWN or (held_there and held_there.term == wire.term):'
+  new: 'if self.observer.state(member).commit_index is not UNKNOWN or (held_there):'
+- file: raftlab/importers/etcd/wire/replication.py
+  old: 'elif index > known:'
+  new: 'elif index >= known:'
+- file: raftlab/importers/etcd/wire/roles.py
+  old: reason = "voted" if not pre and vote not in (UNKNOWN, None, to.name) else "unknown"
+  new: reason = "voted" if vote not in (UNKNOWN, None, to.name) else "unknown"
+- file: raftlab/importers/patterns/events.py
+  old: return self.format.knows if not proof or any(proof.search(line.text) for line in self.log.lines) else ()
+  new: return self.format.knows if not proof or all(proof.search(line.text) for line in self.log.lines) else ()
+- file: raftlab/importers/patterns/lines.py
+  old: 'if found and format_.patterns_have_places:'
+  new: 'if format_.patterns_have_places:'
+- file: raftlab/importers/patterns/lines.py
+  old: 'if not STAMP.match(str(time)) and (at_us := micros(time)):'
+  new: 'if (at_us := micros(time)):'
+- file: raftlab/importers/registry.py
+  old: 'if (more := len(unread) - 5) > 0:'
+  new: 'if (more := len(unread) - 5) >= 0:'
+- file: raftlab/importers/source.py
+  old: 'while len(head) < HEAD_BYTES and (piece := file.read1(HEAD_BYTES - len(head))):  # type: ignore[attr-defined]'
+  new: 'if len(head) < HEAD_BYTES and (piece := file.read1(HEAD_BYTES - len(head))):  # type: ignore[attr-defined]'

@@ -16,6 +16,7 @@ from raftlab.importers import read
 from raftlab.importers.clocks import Delay, find_offsets
 from raftlab.importers.etcd.wal import proto
 from raftlab.importers.etcd.wal.records import changed
+from raftlab.importers.patterns.lines import _json_as_text
 from raftlab.importers.regexes import patience
 from raftlab.importers.source import HEAD_BYTES, gather_sources
 from tests.expected import check_table
@@ -111,3 +112,11 @@ def test_a_zip_file_must_be_unpacked(tmp_path: Path) -> None:
 
     with pytest.raises(TraceError, match="Unpack it"):
         read([tmp_path / "a.zip"])
+
+
+def test_packed_integers_can_end_with_one_byte() -> None:
+    assert proto.integers(proto.message(b"\x0a\x02\x05\x06"), 1) == (5, 6)
+
+
+def test_a_line_of_json_keeps_its_time_zone() -> None:
+    assert _json_as_text('{"ts":"2024-05-01T12:00:00+02:00","msg":"x"}').startswith("2024-05-01T12:00:00+02:00 ")
