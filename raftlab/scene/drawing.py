@@ -154,11 +154,12 @@ class Drawing:
         for place, (x, y) in enumerate(corners):
             key, lit = f"option {place}", place == scene.lit  # not for people
             right = scene.is_revealed and place == question.right
-            fill, ink = (theme.ink, theme.ground) if lit or right else (theme.lit, theme.ink)
+            fill, ink = (theme.ink, theme.ground) if right else (theme.lit, theme.ink)
+            line, line_width = (theme.ink, 9) if lit else (theme.slot, 3)  # a choice must not look like the answer
             opacity = DIM if scene.is_revealed and not right else 1.0
             middle = y + height / 2
             found += [
-                Box(key, opacity, x, y, width, height, 20, fill, theme.slot, 3),
+                Box(key, opacity, x, y, width, height, 20, fill, line, line_width),
                 Circle(f"{key} disc", opacity, x + 54, middle, min(28.0, height * 0.36), ink),
                 Text(f"{key} letter", opacity, x + 54, middle + 13, LETTERS[place], 36, fill, "middle", bold=True),
             ]
