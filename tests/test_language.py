@@ -136,7 +136,7 @@ def test_a_chinese_process_says_nothing_in_english_and_writes_the_same_traces(tm
 
     output = python("-c", IN_CHINESE, json.dumps(commands))
 
-    ours = re.sub(r"`.*?`|(raftlab|\w+ctl) [ -~]*|\.log\S*:\d+.*", "", output)  # without commands and log lines
+    ours = re.sub(r"`[^`]*`|(raftlab|\w+ctl) [ -~]*|\.log\S*:\d+.*", "", output)  # without commands and log lines
     assert "领导者" in ours
     assert re.findall(r".*(?<![\w./-])[A-Za-z][a-z]+ [a-z]{2,}\b.*", ours) == []
     for name in names:
