@@ -45,3 +45,8 @@ def nobody_at_home(tmp_path_factory: pytest.TempPathFactory, monkeypatch: pytest
         monkeypatch.setenv(name, "")
     for kind in ("DATA", "STATE", "CONFIG", "CACHE"):
         monkeypatch.setenv(f"XDG_{kind}_HOME", str(home / kind.lower()))
+
+
+def pytest_sessionfinish() -> None:
+    """Skip pytest's last searches for garbage. They take so long that xdist interrupts its workers."""
+    gc.freeze()
