@@ -15,7 +15,7 @@ from raftlab.explore.guarantees import GUARANTEES, Used
 from raftlab.explore.limits import STEPS, Limits
 from raftlab.explore.random_runs import SETTINGS, RandomRuns
 from raftlab.explore.replay import replay
-from raftlab.explore.result import Exploration, Progress, Result
+from raftlab.explore.result import Exploration, Result, SearchedRuns
 from raftlab.explore.search import Search
 from raftlab.language import shown, tr
 from raftlab.trace.query import Query
@@ -52,7 +52,7 @@ def explore(
     return AllRuns(off, limits or default_limits(off), guarantee, reach)
 
 
-class AllRuns:
+class AllRuns(SearchedRuns):
     """Searches all runs within limits (see result.Exploration, and `explore` for the arguments)."""
 
     def __init__(
@@ -66,20 +66,6 @@ class AllRuns:
         checked = [] if self.reach else [self.guarantee] if self.guarantee else list(GUARANTEES)
         self.model = ClusterModel(off, limits, checked, self.reach)
         self.search = Search(self.model, limits.depth)
-
-    @property
-    def done(self) -> bool:
-        """Whether the search has found a run, or has seen all states."""
-        return self.search.done
-
-    def advance(self, count: int) -> None:
-        """Try all steps from the next `count` states."""
-        self.search.advance(count)
-
-    def progress(self) -> Progress:
-        """Return how far the search is."""
-        search = self.search
-        return Progress(search.generated, search.distinct, search.depth, None if self.done else search.estimate())
 
     def result(self) -> Result:
         """Return the answer so far. A found run is played in a simulation first."""

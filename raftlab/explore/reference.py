@@ -15,7 +15,7 @@ from msgspec.structs import asdict, replace
 from raftlab.core.errors import RaftlabError
 from raftlab.explore.cluster import BITS, FIELD
 from raftlab.explore.limits import Limits
-from raftlab.explore.result import Progress, Result
+from raftlab.explore.result import Result, SearchedRuns
 from raftlab.explore.search import Search
 from raftlab.explore.specification import Message, Node, Peer, broken_between, steps
 from raftlab.explore.tables import Memo, Numbers, Originals
@@ -142,7 +142,7 @@ class SymmetricModel(ReferenceModel):
         return fields
 
 
-class ReferenceRuns:
+class ReferenceRuns(SearchedRuns):
     """Searches all runs of the specification (see result.Exploration)."""
 
     def __init__(self, limits: Limits = LIMITS, *, symmetry: bool = False) -> None:
@@ -152,20 +152,6 @@ class ReferenceRuns:
                 tr("this model has only these limits: {names}. Leave out the others", names=", ".join(_USED))
             )
         self.search = Search((SymmetricModel if symmetry else ReferenceModel)(limits), limits.depth)
-
-    @property
-    def done(self) -> bool:
-        """Whether the search has found a broken state, or has seen all states."""
-        return self.search.done
-
-    def advance(self, count: int) -> None:
-        """Try all steps from the next `count` states."""
-        self.search.advance(count)
-
-    def progress(self) -> Progress:
-        """Return how far the search is."""
-        search = self.search
-        return Progress(search.generated, search.distinct, search.depth, None if self.done else search.estimate())
 
     def result(self) -> Result:
         """Return the answer so far. It has no trace, because these are not the engine's rules."""

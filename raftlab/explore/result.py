@@ -9,6 +9,7 @@ from msgspec import Struct
 from raftlab.language import tr
 
 if TYPE_CHECKING:
+    from raftlab.explore.search import Search
     from raftlab.trace import Timeline
 
 
@@ -71,3 +72,23 @@ class Exploration(Protocol):
 
     def result(self) -> Result:
         """Return the answer so far. Before the search is done, the answer is partial."""
+
+
+class SearchedRuns:
+    """An exploration that a `Search` does. Each kind adds its own `result`."""
+
+    search: Search
+
+    @property
+    def done(self) -> bool:
+        """Whether the search has found a broken state, or has seen all states."""
+        return self.search.done
+
+    def advance(self, count: int) -> None:
+        """Try all steps from the next `count` states."""
+        self.search.advance(count)
+
+    def progress(self) -> Progress:
+        """Return how far the search is."""
+        search = self.search
+        return Progress(search.generated, search.distinct, search.depth, None if self.done else search.estimate())
