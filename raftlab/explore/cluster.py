@@ -144,7 +144,7 @@ class ClusterModel:
         return self.nodes.cluster([state >> shift & FIELD for shift in self._shifts.values()])
 
     def after(self, state: int, action: Action) -> tuple[int, tuple[Receive, ...]]:
-        """Return the state after one action, with the same network, and the messages that the node sends."""
+        """Return the state after one action, and the messages that the node sends. They aren't in the network yet."""
         shift, past = self._shifts[action.node], state & FIELD
         number = state >> shift & FIELD
         reaction = self._react(number, action, self._counts(past))

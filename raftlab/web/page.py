@@ -13,7 +13,7 @@ from raftlab.web.elements import Element, header, marked, menu, tag
 
 
 class Address(Struct, frozen=True):
-    """The part of a link after `#`, such as `/watch/figure-8?seed=3`. A stranger can have written it."""
+    """The part of a link after `#`, such as `/watch/figure-8?seed=3`. Don't trust it: anybody can write a link."""
 
     page: str
     name: str

@@ -125,7 +125,7 @@ def _cards(browser: Browser) -> Element:
         "a.card",
         _icon("film", ""),
         tag("h2", tr_as("page", "Watch")),
-        tag("p.muted", tr("Play a leader crash or a partition, large enough for a lecture hall.")),
+        tag("p.muted", tr("Show a leader crash or a partition. The picture is large enough for a lecture hall.")),
         tag("b", tr("{scenarios} scenarios", scenarios=scenarios)),
         href="#/watch",
     )
