@@ -118,12 +118,12 @@ class Hall:
         frame = self._drawing.frame(asked)
         _, y1 = self._drawing.row_of(picture, above[-1].name)
         _, y2 = self._drawing.row_of(picture, below[0].name)
-        middle, need = (y1 + y2) / 2, len(picture.rows) // 2 + 1
+        middle, need = (y1 + y2) / 2, sum(not row.is_learner for row in picture.rows) // 2 + 1
         words = []
         for key, side, y in (("above", above, middle - 36), ("below", below, middle + 64)):
             count = sum(row.status == "up" for row in side)
             text = tr_count("{count} node runs", "{count} nodes run", count)
-            if count >= need:
+            if sum(row.status == "up" and not row.is_learner for row in side) >= need:
                 text = tr_count("{count} node runs, a majority", "{count} nodes run, a majority", count)
             words.append(Text(f"side {key}", 1, 72, y, text, 40, self.theme.ink, bold=True))
         kept = [shape for shape in frame.moving if not shape.key.startswith(("beat", "clock"))]

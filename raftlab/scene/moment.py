@@ -18,7 +18,7 @@ from raftlab.language import tr
 from raftlab.scene.acts import NO, Flight
 from raftlab.scene.evidence import evidence, first_proven
 from raftlab.scene.picture import UNTOLD, Bar, Picture, Row, Stage, side_by_side
-from raftlab.scene.reach import config_of, share_of, sides
+from raftlab.scene.reach import config_of, groups, share_of, sides
 from raftlab.scene.scene import Flying, Scene
 from raftlab.view.quorum import committed_index, voters_of
 
@@ -119,11 +119,12 @@ def _votes(cluster: Cluster, event: Event, *, given: bool) -> tuple[Bar, ...]:
     top = max((node.current_term for node in cluster.leaders()), default=0)
     parties = _parties(event)
     return tuple(
-        _vote_bar(cluster, node, given=given)
+        bar
         for node in cluster.nodes.values()
         if UNKNOWN not in (node.votes, node.current_term) and node.status is UP
         if node.name == won
         or (node.role in (CANDIDATE, PRE_CANDIDATE) and (node.current_term > top or node.name in parties))
+        for bar in _for_each_group(cluster, _vote_bar(cluster, node, given=given))
     )
 
 
@@ -159,7 +160,17 @@ def _confirmations(cluster: Cluster, event: Event) -> tuple[Bar, ...]:
         tr("{leader} counts only term {blocked}", leader=leader.name, blocked=blocked) if blocked else tr("majority")
     )
     label = share_of(len(have), len(voters), "have", index=index)
-    return (Bar(leader.name, voters, have, term, label, blocked=blocked, title=title),)
+    return _for_each_group(cluster, Bar(leader.name, voters, have, term, label, blocked=blocked, title=title))
+
+
+def _for_each_group(cluster: Cluster, bar: Bar) -> tuple[Bar, ...]:
+    """Return the bar, or two bars during a joint change: a majority of all voters together isn't enough."""
+    found = []
+    for title, group in groups(config_of(cluster, bar.node)):
+        have = tuple(name for name in bar.counted if name in group)
+        label = share_of(len(have), len(group), title)
+        found.append(replace(bar, voters=group, counted=have, label=label) if title else bar)
+    return tuple(found)
 
 
 def _parties(event: Event) -> set[str]:

@@ -92,7 +92,7 @@ def _hears(table: Table, timeline: Timeline, position: int) -> Iterator[tuple[Bo
     for name in table.names:
         heard = " ".join(other for other in running if other != name and not cluster.is_cut(other, name))
         text = tr("can hear {heard}", heard=heard) if heard else tr("can hear no node")
-        yield (Box(text, "strong") if name in running else Box(_DOWN, "muted"),)
+        yield (Box(text, "strong") if name in running else Box(tr("doesn't run"), "muted"),)
 
 
 def _times(

@@ -526,3 +526,19 @@ script:
     lane.move_to(3_000_000)
 
     assert {beat.facts["node"] for beat in Show(lane.timeline, "").beats if "only voter" in beat.reason} == {"n2"}
+
+
+@pytest.mark.parametrize(
+    ("steps", "sentence"),
+    [
+        (["pause: n2", "pause: n3", "resume: n2"], "n2 runs again."),
+        (["crash: n2", "crash: n3", "restart: n2"], "n2 restarts."),
+        (["pause: n1", "propose: x=1", "resume: n1"], "n1 runs again."),
+    ],
+)
+def test_a_story_says_that_a_node_is_back(steps: list[str], sentence: str) -> None:
+    script = [f"{{at: {at}s, {step}}}" for at, step in enumerate(["timer: {node: n1, after: 10ms}", *steps])]
+    lane = Lane.begin(read_scenario(f"nodes: 3\nscript: [{', '.join(script)}]", "back", "back.yaml"))
+    lane.move_to(4_000_000)
+
+    assert sentence in [beat.sentence for beat in Show(lane.timeline, "").beats]

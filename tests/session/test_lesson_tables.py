@@ -54,7 +54,7 @@ def words(show: LessonShow) -> str:
         (
             "hears: [n1, n2, n3]",
             "{crash: n3}, {link: {from: n1, to: n2, cut: true}}",
-            "n1 can hear n2 n2 can hear no node n3 down",
+            "n1 can hear n2 n2 can hear no node n3 doesn't run",
         ),
         ("sessions: [you]", "{propose: {text: x=1, retry: 1s}}", "n3: request 1"),
         ("clients: [you]", "{propose: if x==1 then x=2}", "check failed after 20 ms"),

@@ -23,7 +23,7 @@ from raftlab.scene.story.found import found_beats, is_found
 from raftlab.scene.story.lines import add_lines, follow
 from raftlab.scene.story.others import Clients, Members, Others
 from raftlab.scene.story.walk import Commits, Walk
-from raftlab.scene.story.words import ABOUT, SEVERAL, TEXTS, listed, tight
+from raftlab.scene.story.words import ABOUT, ONE_ENTRY, SEVERAL, TEXTS, listed, tight
 from raftlab.view.quorum import configuration, majority, voters_of
 
 if TYPE_CHECKING:
@@ -258,8 +258,10 @@ def _weigh(found: list[Beat], about: tuple[str, ...], *, has_setup: bool) -> Non
                 elif other != "fault":
                     seen[other] = min(1, seen[other])
             if beat.facts["back"]:
-                beat.weight -= 4  # a restart alone is no news: what follows from it is
-        if (kind == "entry.more" and beat.facts["count"] < 2) or (kind == "elect.start" and beat.facts["is_alone"]):
+                beat.weight = max(ENOUGH, beat.weight - 4)  # what follows from a restart matters more
+        if (kind == "entry.more" and beat.facts["count"] < 2) or (
+            beat.is_about("elect.start", "elect.again", "pre.") and beat.facts["is_alone"]
+        ):
             beat.weight = 0
         if has_setup and deed is not None and beat.position < deed and not contested:
             beat.weight = _SETUP.get(kind, 0)
@@ -273,7 +275,7 @@ def _lift_causes(found: list[Beat]) -> None:
             continue
         earlier = [it for it in reversed(found) if it.position < beat.position]
         node, nodes = beat.facts.get("node"), set(beat.facts.get("nodes", ()))
-        causes: list[list[Beat]] = []
+        causes = [[it for it in earlier if it.kind == "fault" and it.facts["back"] and node in it.facts["who"]]]
         if beat.is_about("entry.wait", "entry.old", "log.", "read.", "snap.send", "conf."):
             causes.append([it for it in earlier if it.is_about("elect.win", "elect.many") and it.facts["node"] == node])
         if beat.is_about("log.", "snap.send"):
@@ -318,6 +320,8 @@ def status(cluster: Cluster) -> str:
     rivals = [it.name for it in cluster.leaders() if it.current_term == leader.current_term]
     if len(rivals) > 1 and leader.current_term is not UNKNOWN:
         return tr("{nodes} lead the same term.", nodes=listed(rivals))
+    if not runs(cluster, leader.name):
+        return tr("Leader {leader} is paused.", leader=leader.name)
     voters = voters_of(configuration(cluster))
     logs = {name: cluster.nodes[name].log for name in (*voters, leader.name)}
     if any(log.last_index is UNKNOWN for log in logs.values()):
@@ -400,6 +404,8 @@ def _times(again: Beat, beats: list[Beat]) -> str:
 def _write(beat: Beat, cluster: Cluster) -> None:
     _, sentence, reason = TEXTS[beat.kind]
     facts = beat.facts
+    if beat.kind in ONE_ENTRY and facts["index"] == facts.get("first", 1):
+        sentence, reason = ONE_ENTRY[beat.kind], ""
     if len(facts.get("nodes", ())) > 1:
         sentence = SEVERAL.get(beat.kind, sentence)
     if facts.get("is_alone"):

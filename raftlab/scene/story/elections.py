@@ -160,7 +160,7 @@ class Elections:
         term = walk.cluster.nodes[name].current_term
         kind = {"check_quorum": "down.quorum", "leave_cluster": "down.left"}.get(event.rule or "", "down.term")
         if kind == "down.term" and self._leads.get(name) == term:
-            kind = "down.quorum"
+            kind = "down.seen" if walk.cluster.off or walk.timeline.header.source == OWN_RAFT else "down.quorum"
         sender = self._sender(event)
         text = tr("{name} hears of term {term} and steps down.", name=name, term=term)
         if sender:
@@ -317,16 +317,20 @@ class Elections:
             yes = enough(election.config, election.yes)
             count = count_words(election.config, yes)
             if yes[1:]:
-                self._note("elect.votes", election.won - 1, election, **subject(yes[1:]), count=count)
+                votes = self._note("elect.votes", election.won - 1, election, **subject(yes[1:]), count=count)
+                if election.node not in voters_of(election.config):
+                    votes.reason = tr("{node} isn't a voter, so its own vote doesn't count.", node=election.node)
             self._note("elect.win", election.won, election, count=count, voters=yes)
         elif not rivals and not no:
             self._lost(max(election.first_vote, election.position + 1), election)
         return start
 
     def _lost(self, position: int, election: Election) -> None:
+        if is_quorum(election.config, election.yes):
+            return  # it has enough votes, but its own vote can still wait for the disk
         yes, n, group = weakest(election.config, election.yes)
         text, needs = (it.format(node=election.node, yes=yes, n=n, need=majority(n)) for it in _LOST[group])
-        because = sentences(needs, tr("After a timeout, it can ask again in a new term."))
+        because = sentences(needs if n > 1 else "", tr("After a timeout, it can ask again in a new term."))
         self._note("elect.lost", position, election, text=text, because=because, voters=election.yes)
 
     def _refusals(self, election: Election, no: list[Refusal]) -> None:

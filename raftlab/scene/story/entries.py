@@ -245,9 +245,9 @@ class Entries:
         if deleted and not lost:
             return
         if not lost:
-            what = tr("its entries from {from_index} on", from_index=event.from_index)
+            what = tr("all entries from entry {from_index} on", from_index=event.from_index)
         elif len(lost) > 2:
-            what = tr("{count} entries", count=len(lost))
+            what = tr("{count} entries", count=len(deleted))
         else:
             what = listed([entry_name(it) for it in lost])
         walk.returned.add(name)
@@ -255,9 +255,9 @@ class Entries:
         if beats:
             _add_node(beats[0], name, walk.position)
             return
-        was = tr_count("It was never committed.", "They were never committed.", len(lost))
+        was = tr_count("It was never committed.", "They were never committed.", len(lost)) if lost else ""
         if any(walk.commits.has(entry.index, entry.term) for entry in lost):
-            was = tr_count("But a leader had committed it.", "But a leader had committed them.", len(lost))
+            was = tr_count("But a leader had committed it.", "But at least one of them was committed.", len(lost))
         leader = walk.cluster.nodes[name].leader or getattr(walk.cluster.leader(), "name", tr("the new leader"))
         because = sentences(was, tr("{leader} leads, and its log is different there.", leader=leader))
         walk.note(

@@ -25,8 +25,6 @@ _TO_LEADER: Final = {
     e.NodeCrashed: tr("Leader {node} crashes."),
     e.NodePaused: tr("Leader {node} pauses."),
     e.NodeRemoved: tr("Leader {node} is switched off."),
-    e.NodeRestarted: tr("Leader {node} restarts."),
-    e.NodeResumed: tr("Leader {node} runs again."),
 }
 _ON_LINKS: Final = {
     "cut": (
@@ -93,7 +91,7 @@ class Faults:
         before = self.walk.before.link
         if before is None or event.cut != before.cut:
             self.collect(event)
-        elif event.at_us and before.model is not None:
+        elif event.at_us and before.model is not None and not event.cut:
             self._note_slow(event, before.model)
 
     def tick(self, at_us: int) -> None:
@@ -139,7 +137,7 @@ class Faults:
             if not who:
                 continue
             led = any(role is LEADER for event, role in now if isinstance(event, kind))
-            is_titled = led and len(who) == 1 and "leader" not in who[0]
+            is_titled = led and kind in _TO_LEADER and len(who) == 1 and "leader" not in who[0]
             said.append(_TO_LEADER[kind].format(node=who[0]) if is_titled else _done_to(kind, who))
             if kind in _BACK:
                 disk = tr_count(
@@ -232,11 +230,11 @@ class Faults:
         near = {name: [it for it in live if it != name and not cluster.is_cut(name, it)] for name in live}
         most, n = max(map(len, near.values()), default=0), len(members(cluster))
         best = [name for name in live if len(near[name]) == most]
-        if len(best) == len(live):
+        if len(best) == len(live) and 1 < most < len(live) - 1:
             return tr("Now each node reaches only {most} others.", most=most), tr(
                 "With itself, that is {most} of {total} nodes.", most=most + 1, total=n
             )
-        if len(best) < len(live) / 2:
+        if len(best) < len(live) / 2 and most > 1:
             return _only(best, near[best[0]], n), ""
         return _on_links(new, "cut"), ""
 
@@ -252,7 +250,9 @@ class Faults:
         ]
         on = [_SETTINGS.get(it.name, it.name) for it, _ in now if isinstance(it, e.ParameterSet) and it.value is True]
         for event, _ in now:
-            if isinstance(event, e.ClockChanged):
+            if isinstance(event, e.ClockChanged) and event.rate_ppm == 1_000_000:
+                said.append(tr("{node}'s clock runs at normal speed.", node=event.node))
+            elif isinstance(event, e.ClockChanged):
                 said.append(
                     tr("{node}'s clock runs {rate:g} times as fast.", node=event.node, rate=event.rate_ppm / 1000000.0)
                 )
@@ -417,7 +417,7 @@ def _who_is_left(cluster: Cluster, config: Config, more: bool) -> str:
     if group:
         return tr("A majority of the old voters and a majority of the new voters still run.")
     side = next(part for part in parts if is_quorum(config, part))
-    if len(parts) > 1:
+    if len(parts) > 1 and n > 1:
         return tr(
             "{nodes} reach each other. They are a majority.", nodes=listed([name for name in side if name in live], 5)
         )

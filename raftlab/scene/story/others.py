@@ -346,7 +346,7 @@ class Clients:
 
     def _refuse_read(self, name: str | None, key: str, outcome: str) -> None:
         node = self.walk.cluster.nodes.get(name or "")
-        because = tr("No leader has confirmed the value, so it could be old.")
+        because = tr("No leader has confirmed the value, so it could be old.") if node else ""
         if node is not None and not runs(self.walk.cluster, node.name):
             because = tr("{name} doesn't run now.", name=name)
         elif outcome == "transferring":

@@ -151,7 +151,7 @@ TEXTS: Final[dict[str, tuple[int, str, str]]] = {
     "client.wrong": (
         7,
         tr("{node} says that {leader} leads, but {leader} doesn't run."),
-        tr("The client must ask again until there is a new leader."),
+        tr("The client must ask again until it finds a leader that runs."),
     ),
     "client.lost": (5, tr("{node} knows no leader, so the client must wait."), ""),
     "client.down": (5, tr("{node} doesn't run, so the client gets no answer."), ""),
@@ -181,6 +181,12 @@ SEVERAL: Final = {
     "conf.learner": tr("{who} join as learners."),
 }
 """The sentences for beats that have more than one name in the fact `nodes`."""
+ONE_ENTRY: Final = {
+    "entry.seen": tr("Entry {index} is committed."),
+    "snap.take": tr("{node} replaces entry 1 with a snapshot."),
+    "snap.have": tr("{node} continues from the snapshot."),
+}
+"""The sentences for beats that would say "entries 1 to 1"."""
 CHANGE_REFUSED: Final = {
     "pending": tr("Another change isn't finished yet."),
     "own term": tr("It must first commit an entry of its own term."),  # not for people
