@@ -221,6 +221,34 @@ def refusal(cluster: Cluster, command: AnyCommand) -> str:
     return ""
 
 
+def _why_useless(cluster: Cluster, command: AnyCommand) -> str:
+    """Return why no node would act on a possible command, or "". A person can still try such a command."""
+    if isinstance(command, TakeSnapshot):
+        owner = cluster.nodes[command.node]
+        if owner.last_applied <= (owner.log.snapshot_index if owner.snapshot is None else owner.snapshot.index):
+            return stored("{node} has applied no new entries for a snapshot", node=owner.name)
+    if not isinstance(command, TransferLeadership | ChangeMembers | LeaveJoint | KeepAlive | Watch):
+        return ""
+    node = cluster.nodes[command.node] if isinstance(command, Watch) and command.node else cluster.leader()
+    if node is None:
+        return stored("this command needs a leader, but there is none now")
+    if node.status is not UP:
+        return stored(
+            "this command needs a node that runs, but {node} is {status}", node=node.name, status=_STATUS[node.status]
+        )
+    return _why_no_transfer(node, command.target) if isinstance(command, TransferLeadership) else ""
+
+
+def _why_no_transfer(leader: Node, target: str) -> str:
+    if target == leader.name:
+        return "" if leader.transfer_to else stored("{node} is already the leader", node=target)
+    if target == leader.transfer_to:
+        return stored("the transfer to {node} has already started", node=target)
+    if target not in leader.config.voters:
+        return stored("the leader's newest list of voters doesn't include {node}", node=target)
+    return ""
+
+
 def _names(command: AnyCommand) -> list[str]:
     names = [getattr(command, field, None) for field in ("node", "source", "target")]
     for group in getattr(command, "groups", ()):
@@ -231,6 +259,7 @@ def _names(command: AnyCommand) -> list[str]:
 def carry_out(simulation: Simulation, command: AnyCommand, now_us: int, *, scripted: bool) -> None:
     """Record a command, and carry it out if it is possible."""
     node, refused = getattr(command, "node", None), refusal(simulation.cluster, command)
+    refused = refused or _why_useless(simulation.cluster, command)
     cause = simulation.emit(CommandGiven(now_us, node, None, None, command, scripted, refused))
     if not refused:
         _HANDLERS[type(command)](simulation, command, now_us, cause)

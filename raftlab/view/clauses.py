@@ -37,14 +37,9 @@ def with_and(*clauses: str) -> str:
     return tr_as("clauses", "{others} and {last}", others=with_commas(*others), last=last) if others else last
 
 
-def in_term(fact: str, term: Any) -> str:
-    """Return a fact and the term in which it happens, if the term is known."""
-    return fact if term is UNKNOWN or term is None else tr("{fact} in term {term}", fact=fact, term=term)
-
-
-def of_term(fact: str, term: Any) -> str:
-    """Return a text that ends with an entry or a leader, and adds their term if it is known."""
-    return fact if term is UNKNOWN or term is None else tr("{fact} of term {term}", fact=fact, term=term)
+def by_term(term: Any, known: str, unknown: str, **values: Any) -> str:
+    """Fill in one of two whole texts: `known` names the term, and `unknown` is for a source that doesn't tell it."""
+    return (unknown if term is UNKNOWN or term is None else known).format(term=term, **values)
 
 
 def close_gaps(text: str) -> str:

@@ -11,7 +11,6 @@ from raftlab.language import tr, tr_as, tr_count
 from raftlab.view.clauses import (
     close_gaps,
     with_and,
-    with_commas,
     with_semicolons,
 )
 from raftlab.view.message_words import code
@@ -153,10 +152,16 @@ def _set_parameter(name: str, value: Any) -> str:
 
 def _members(command: c.ChangeMembers) -> str:
     learners = tr("learners {learners}", learners=", ".join(command.learners)) if command.learners else ""
-    way = {"joint": tr("with a joint configuration"), "single": tr("one voter at a time")}.get(command.mode or "", "")
-    stays = tr("and stay in the joint configuration") if command.leave == "explicit" else ""
     members = with_semicolons(tr("voters {voters}", voters=", ".join(command.voters)), learners)
-    return with_commas(tr("change the membership ({members})", members=members), way, stays)
+    if command.mode == "single":
+        sentence = tr("change the membership ({members}), one voter at a time")
+    elif command.leave == "explicit":
+        sentence = tr("change the membership ({members}), and stay in the joint configuration")
+    elif command.mode == "joint":
+        sentence = tr("change the membership ({members}), with a joint configuration")
+    else:
+        sentence = tr("change the membership ({members})")
+    return sentence.format(members=members)
 
 
 def _crash(command: c.Crash) -> str:
@@ -173,19 +178,23 @@ def _crash(command: c.Crash) -> str:
 
 
 def _read(command: c.Read) -> str:
-    old = tr("even if the answer is old") if command.consistency == "serializable" else ""
-    words = tr("read {key} from {node}") if command.client == "you" else tr("{client} reads {key} from {node}")
-    return with_commas(words.format(client=command.client, key=code(command.key), node=_asked(command)), old)
+    if command.consistency == "serializable":
+        yours = tr("read {key} from {node}, even if the answer is old")
+        theirs = tr("{client} reads {key} from {node}, even if the answer is old")
+    else:
+        yours, theirs = tr("read {key} from {node}"), tr("{client} reads {key} from {node}")
+    words = yours if command.client == "you" else theirs
+    return words.format(client=command.client, key=code(command.key), node=_asked(command))
 
 
 def _propose(command: c.Propose) -> str:
-    again = (
-        ""
-        if command.retry_us is None
-        else tr("with a retry if no answer comes in {retry}", retry=format_span(command.retry_us))
-    )
-    words = tr("send {text} to {node}") if command.client == "you" else tr("{client} sends {text} to {node}")
-    return with_commas(words.format(client=command.client, text=code(command.text), node=_asked(command)), again)
+    if command.retry_us is None:
+        yours, theirs = tr("send {text} to {node}"), tr("{client} sends {text} to {node}")
+    else:
+        yours = tr("send {text} to {node}, with a retry if no answer comes in {retry}")
+        theirs = tr("{client} sends {text} to {node}, with a retry if no answer comes in {retry}")
+    words, retry = yours if command.client == "you" else theirs, format_span(command.retry_us or 0)
+    return words.format(client=command.client, text=code(command.text), node=_asked(command), retry=retry)
 
 
 def _watch(command: c.Watch) -> str:

@@ -12,9 +12,8 @@ from raftlab.core.log import UNKNOWN
 from raftlab.core.model import Config
 from raftlab.language import tr, tr_as, tr_count
 from raftlab.view.clauses import (
+    by_term,
     followed_by,
-    in_term,
-    of_term,
     with_semicolons,
 )
 
@@ -111,7 +110,7 @@ def _place(index: Any, term: Any) -> str:
     """Return "entry 6 of term 2", as far as it is known."""
     if index is UNKNOWN or index is None:
         return tr("an unknown entry")
-    return of_term(tr("entry {index}", index=index), term)
+    return by_term(term, tr("entry {index} of term {term}"), tr("entry {index}"), index=index)
 
 
 def _or_mark(value: Any) -> str:
@@ -203,9 +202,19 @@ def _read_answer(message: m.ReadIndexReply) -> str:
     return tr("apply entry {read_index} before the read", read_index=message.read_index)
 
 
+def _vote_answer(message: m.RequestVoteReply) -> str:
+    if message.granted:
+        return by_term(message.term, tr("I vote yes in term {term}"), tr("I vote yes"))
+    return by_term(message.term, tr("no vote in term {term}"), tr_as("message", "no vote"))
+
+
 def _vote_parts(message: m.RequestVote | m.PreVote) -> tuple[str, str]:
     # A PreVote is about the next term, but some sources give it the current one. So its name has no term.
-    name = in_term("RequestVote", message.term) if isinstance(message, m.RequestVote) else "PreVote"
+    name = (
+        by_term(message.term, tr("RequestVote in term {term}"), "RequestVote")
+        if isinstance(message, m.RequestVote)
+        else "PreVote"
+    )
     if message.last_log_index is UNKNOWN:
         return name, ""
     said = tr("the candidate's log is empty")
@@ -240,7 +249,7 @@ _LABELS: dict[type[m.Message], Callable[[Any], str]] = {
 
 _PARTS: dict[type[m.Message], Callable[[Any], str | tuple[str, str]]] = {
     m.RequestVote: _vote_parts,
-    m.RequestVoteReply: lambda it: in_term(tr("I vote yes") if it.granted else tr_as("message", "no vote"), it.term),
+    m.RequestVoteReply: _vote_answer,
     m.PreVote: _vote_parts,
     m.PreVoteReply: lambda message: (
         tr("yes, I would vote for you") if message.granted else tr("no, I would not vote for you")

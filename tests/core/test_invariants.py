@@ -251,7 +251,7 @@ SAID: list[tuple[list[Event | list[Event]], str]] = [
     ),
     (
         [appends("n1", 1, 1, "a"), appends("n2", 1, 2, "b"), applies("n1", 1), applies("n2", 1)],
-        "n2 applies `b` (term 2) as entry 1. But another node has applied `a` (term 1) there",
+        "n2 applies `b` (term 2) as entry 1. But a node has already applied `a` (term 1) there",
     ),
     (
         [*BOTH, applies("n1", 1, put(2)), applies("n2", 1, put(2, "2"))],

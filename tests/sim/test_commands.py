@@ -322,3 +322,24 @@ script:
 """)
 
     assert [it.at_us for it in played.all(e.CommitAdvanced, 1)] == [1_500_000]
+
+
+@pytest.mark.parametrize(
+    ("before", "command", "reason"),
+    [
+        ("crash: n1", "transfer: n2", "needs a leader"),
+        ("crash: n1", "members: [n1, n2]", "needs a leader"),
+        ("crash: n1", "leave-joint: ", "needs a leader"),
+        ("crash: n1", "keep-alive: L1", "needs a leader"),
+        ("crash: n1", "watch: x", "needs a leader"),
+        ("pause: n2", "watch: {key: x, node: n2}", "n2 is paused"),
+        ("heal: ", "transfer: n1", "already the leader"),
+        ("heal: ", "transfer: n3", "doesn't include n3"),
+        ("transfer: n2", "transfer: n2", "already started"),
+        ("heal: ", "snapshot: n2", "no new entries"),
+    ],
+)
+def test_a_command_that_no_node_acts_on_says_why(before: str, command: str, reason: str) -> None:
+    script = f"[{{at: 0s, timer: {{node: n1, after: 1ms}}}}, {{at: 90ms, {before}}}, {{at: 90ms, {command}}}]"
+    run = play(f"{{nodes: 3, learners: [n3], until: 100ms, script: {script}}}")
+    assert reason in [it for it in run.events if isinstance(it, e.CommandGiven)][-1].refused

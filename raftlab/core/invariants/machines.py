@@ -153,7 +153,7 @@ class Machines:
             self._report(
                 "State Machine Safety",
                 stored(
-                    "{name} applies {entry} (term {term}) as entry {index}. But another node has applied {first} "
+                    "{name} applies {entry} (term {term}) as entry {index}. But a node has already applied {first} "
                     "(term {first_term}) there",
                     name=mirror.name,
                     entry=_command(entry),
@@ -257,7 +257,9 @@ class _Store:
                 here, there = keys.get(key), self.values.get(key)
                 if here is None:
                     return stored(
-                        "`{key}` is missing in the snapshot, and `{there}` on the other nodes", key=key, there=there
+                        "`{key}` is missing in the snapshot, but it is `{there}` on the other nodes",
+                        key=key,
+                        there=there,
                     )
                 if there is None:
                     return stored(
@@ -277,7 +279,10 @@ def _command(entry: Entry) -> str:
 
 
 def _words(result: Result) -> str:
-    changes = ", ".join(f"{it.key}={it.value}" for it in result.changes)
+    changes = ", ".join(
+        f"del {it.key}" if it.value is None else f"{it.key}={it.value}"
+        for it in result.changes  # not for people
+    )
     return (
         stored(
             "'{outcome}' ({changes}, revision {revision})",

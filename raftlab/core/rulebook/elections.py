@@ -252,7 +252,7 @@ ELECTIONS: tuple[Rule, ...] = (
         tr(
             "A node does not vote for a candidate while the node still hears a leader. A leadership transfer "
             "is an exception. Turn this rule on with `vote-heeds-leader`, CheckQuorum or lease reads. With "
-            "`pre-vote-heeds-leader`, the rule applies only to PreVote requests."
+            "`pre-vote-heeds-leader` alone, the rule applies only to PreVote requests."
         ),
         "Liveness",
         (

@@ -52,6 +52,8 @@ def _crashed(event: e.NodeCrashed) -> str:
         return tr("{node} has not started yet", node=event.node)
     if event.stopped:
         return tr("{node} has stopped after a signal", node=event.node)
+    if event.torn and event.last_index == 0:
+        return tr("{node} crashes. Its disk loses all entries, even saved ones", node=event.node)
     if event.torn:
         return tr(
             "{node} crashes. Its disk loses all entries after entry {last_index}, even saved ones",
@@ -115,6 +117,8 @@ def _change_refused(event: e.ConfigRefused) -> str:
 
 def _catch_up(event: e.CatchUpStarted) -> str:
     nodes = listed(event.new_nodes) if event.new_nodes else tr("the new nodes")
+    if event.up_to == 0:
+        return tr("Before the membership change, {node} waits for an answer from {nodes}", node=event.node, nodes=nodes)
     return tr(
         "Before the membership change, {node} waits until {nodes} can confirm all entries up to entry {up_to}",
         node=event.node,

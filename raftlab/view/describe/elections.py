@@ -9,8 +9,7 @@ from raftlab.core import events as e
 from raftlab.core.log import UNKNOWN
 from raftlab.language import shown, tr
 from raftlab.view.clauses import (
-    in_term,
-    of_term,
+    by_term,
     with_detail,
 )
 from raftlab.view.describe.phrases import Words, short
@@ -29,9 +28,17 @@ def _term(event: e.TermAdvanced) -> str:
 
 def _follower(event: e.BecameFollower) -> str:
     if event.leader and event.leader is not UNKNOWN:
-        fact = in_term(tr("{node} becomes a follower of {leader}", node=event.node, leader=event.leader), event.term)
+        fact = by_term(
+            event.term,
+            tr("{node} becomes a follower of {leader} in term {term}"),
+            tr("{node} becomes a follower of {leader}"),
+            node=event.node,
+            leader=event.leader,
+        )
     else:
-        fact = in_term(tr("{node} becomes a follower", node=event.node), event.term)
+        fact = by_term(
+            event.term, tr("{node} becomes a follower in term {term}"), tr("{node} becomes a follower"), node=event.node
+        )
     reason = _STEPS_DOWN.get(event.rule or "") or shown(event.reason)
     if found := _HIGHER.fullmatch(event.reason):
         reason = tr("{sender} sent {message} with a higher term", sender=found[2], message=found[1])
@@ -51,8 +58,13 @@ _STEPS_DOWN: Final = {
 
 
 def _candidate(event: e.BecameCandidate) -> str:
-    fact = in_term(tr("{node} starts an election", node=event.node), event.term)
-    return tr("{fact}, because the leader asked it to", fact=fact) if event.rule == "take_over" else fact
+    if event.rule == "take_over":
+        return tr(
+            "{node} starts an election in term {term}, because the leader asked it to", node=event.node, term=event.term
+        )
+    return by_term(
+        event.term, tr("{node} starts an election in term {term}"), tr("{node} starts an election"), node=event.node
+    )
 
 
 def _learned(event: e.LeaderLearned) -> str:
@@ -60,7 +72,13 @@ def _learned(event: e.LeaderLearned) -> str:
         return tr("{node} hears from a leader", node=event.node)
     if event.leader is None:
         return tr("{node} knows no leader now", node=event.node)
-    return of_term(tr("{node} follows {leader}, the leader", node=event.node, leader=event.leader), event.term)
+    return by_term(
+        event.term,
+        tr("{node} follows {leader}, the leader of term {term}"),
+        tr("{node} follows {leader}, the leader"),
+        node=event.node,
+        leader=event.leader,
+    )
 
 
 def _granted(event: e.VoteGranted) -> str:
@@ -70,12 +88,20 @@ def _granted(event: e.VoteGranted) -> str:
     if event.pre:
         return tr("{node} would vote for {candidate} in an election", node=node, candidate=candidate)
     if node == candidate:
-        return in_term(tr("{node} votes for itself", node=node), event.term)
-    return in_term(tr("{node} votes for {candidate}", node=node, candidate=candidate), event.term)
+        return by_term(
+            event.term, tr("{node} votes for itself in term {term}"), tr("{node} votes for itself"), node=node
+        )
+    return by_term(
+        event.term,
+        tr("{node} votes for {candidate} in term {term}"),
+        tr("{node} votes for {candidate}"),
+        node=node,
+        candidate=candidate,
+    )
 
 
 _REFUSALS: Final = {
-    "voted": tr("it has already voted for another node"),
+    "voted": tr("it has already voted for another candidate"),
     "log": tr("the log of {candidate} is behind"),
     "term": tr("the request has an old term"),
     "lease": tr("it sees no need for a new leader yet"),
@@ -88,8 +114,12 @@ def _refused(event: e.VoteRefused) -> str:
     if event.pre:
         fact = tr("{node} would not vote for {candidate} in an election", node=event.node, candidate=event.candidate)
     else:
-        fact = in_term(
-            tr("{node} does not vote for {candidate}", node=event.node, candidate=event.candidate), event.term
+        fact = by_term(
+            event.term,
+            tr("{node} does not vote for {candidate} in term {term}"),
+            tr("{node} does not vote for {candidate}"),
+            node=event.node,
+            candidate=event.candidate,
         )
     return with_detail(fact, _REFUSALS.get(event.reason, "").format(candidate=event.candidate))
 
@@ -104,8 +134,19 @@ def _counted(event: e.VoteCounted) -> str:
     if not event.granted:
         return tr("{node} gets no vote from {voter}", node=event.node, voter=event.voter)
     if event.voter == event.node:
-        return in_term(tr("{node} counts its own vote", node=event.node), event.term)
-    return in_term(tr("{node} counts the vote of {voter}", node=event.node, voter=event.voter), event.term)
+        return by_term(
+            event.term,
+            tr("{node} counts its own vote in term {term}"),
+            tr("{node} counts its own vote"),
+            node=event.node,
+        )
+    return by_term(
+        event.term,
+        tr("{node} counts the vote of {voter} in term {term}"),
+        tr("{node} counts the vote of {voter}"),
+        node=event.node,
+        voter=event.voter,
+    )
 
 
 def _transfer(event: e.TransferStarted) -> str:
@@ -124,5 +165,10 @@ WORDS |= (
         e.BecamePreCandidate,
         lambda event: tr("{node} first checks if it could win an election (PreVote)", node=event.node),
     ),
-    short(e.BecameLeader, lambda event: of_term(tr("{node} becomes the leader", node=event.node), event.term)),
+    short(
+        e.BecameLeader,
+        lambda event: by_term(
+            event.term, tr("{node} becomes the leader of term {term}"), tr("{node} becomes the leader"), node=event.node
+        ),
+    ),
 )

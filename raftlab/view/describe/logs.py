@@ -13,7 +13,6 @@ from raftlab.core.times import format_us
 from raftlab.language import listed, tr
 from raftlab.view.clauses import (
     followed_by,
-    of_term,
     with_commas,
     with_detail,
     with_semicolons,
@@ -41,12 +40,14 @@ def _batch_appended(event: e.EntriesAppended) -> str:
 
 
 def _stores(node: str | None, entries: Sequence[Entry]) -> str:
-    fact = tr("{node} stores {entries}", node=node, entries=indices(entries[0].index, entries[-1].index))
     terms = sorted({entry.term for entry in entries if entry.term is not UNKNOWN})
     if len(terms) > 1:
-        fact = tr("{fact} of terms {terms}", fact=fact, terms=listed(map(str, terms)))
-    elif terms:
-        fact = of_term(fact, terms[0])
+        sentence = tr("{node} stores {entries} of terms {terms}")
+    else:
+        sentence = tr("{node} stores {entries} of term {terms}") if terms else tr("{node} stores {entries}")
+    fact = sentence.format(
+        node=node, entries=indices(entries[0].index, entries[-1].index), terms=listed(map(str, terms)) if terms else ""
+    )
     return with_detail(fact, with_commas(*_some([entry_words(entry) for entry in entries])))
 
 

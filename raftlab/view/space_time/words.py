@@ -58,8 +58,8 @@ def moment_words(moment: Moment, *, received: bool = True) -> list[str]:
 
 
 def _vote(event: e.VoteGranted) -> str:
-    if event.candidate == event.node:
-        return tr("votes itself")
+    if event.candidate == event.node and not event.pre:
+        return tr("own vote")
     return (
         tr("pre-vote → {candidate}", candidate=event.candidate)
         if event.pre
@@ -126,6 +126,8 @@ _WORDS: Final[dict[type[e.Event], Callable[[Any], str]]] = {
     e.VoteCounted: lambda event: (
         ""
         if event.voter == event.node
+        else tr("pre-vote: {voter}", voter=event.voter)
+        if event.granted and event.pre
         else tr("vote: {voter}", voter=event.voter)
         if event.granted
         else tr("no vote: {voter}", voter=event.voter)
