@@ -280,8 +280,8 @@ def _command(entry: Entry) -> str:
 
 def _words(result: Result) -> str:
     changes = ", ".join(
-        f"del {it.key}" if it.value is None else f"{it.key}={it.value}"
-        for it in result.changes  # not for people
+        f"del {it.key}" if it.value is None else f"{it.key}={it.value}"  # not for people
+        for it in result.changes
     )
     return (
         stored(
