@@ -37,7 +37,7 @@ _YAML_TYPES: Final = {
     "list": ("seq", tr("Write a list, such as `[stderr]`.")),
 }
 _BYTE: Final = r"(25[0-5]|(2[0-4]|1\d|[1-9])?\d)"
-_TWO_CLUSTERS: Final = tr("So these nodes don't form one cluster.")
+_TWO_CLUSTERS: Final = tr("So at their first start, these nodes don't form one cluster.")
 _SHARED: Final = {
     "initial-cluster-token": _TWO_CLUSTERS,
     "initial-cluster": _TWO_CLUSTERS,
@@ -210,7 +210,7 @@ def _bootstrap(config: ConfigFile) -> Iterator[_Found]:
 
 def _risks(config: ConfigFile) -> Iterator[_Found]:
     if not 0 <= config.number("quota-backend-bytes") <= 8 * 2**30:
-        text = tr("The database can grow above 8 GB. etcd recommends at most 8589934592.")
+        text = tr("The database can grow above 8 GB. etcd recommends at most 8589934592 bytes.")
         yield "warning", "quota-backend-bytes", text
     if config.is_on("force-new-cluster"):
         text = tr("At each start, this node removes all other nodes. Use this only once.")

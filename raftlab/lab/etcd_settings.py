@@ -22,7 +22,7 @@ _KINDS: Final = {
     "age": (f"[-+]?([0-9]+|{_TIME})", tr("Write a number, or a time such as `30m` or `24h`.")),
     "token": ("simple(,.+)?|jwt,.+", tr("Write `simple`, or `jwt` with its options.")),
     "text": (r"(?s).*", tr("Write a text.")),
-    "count": (_NUMBER, tr("Write a whole number from 0 on, without a unit.")),
+    "count": (_NUMBER, tr("Write a whole number (0 or more), without a unit.")),
     "number": (f"[-+]?{_NUMBER}", tr("Write a whole number without a unit.")),
     "switch": ("|".join(TRUE) + "|0|f|F|false|False|FALSE", tr("Write `true` or `false`.")),
     "time": (f"0|-?{_TIME}", tr("Write a time with a unit, such as `5s`.")),

@@ -31,7 +31,7 @@ explained:
     meaning: "At the first start, etcd makes the id of the cluster from this word and the addresses in the list."
     default: "etcd-cluster"
   initial-cluster-state:
-    meaning: "With `new`, the node begins a cluster. With `existing`, it joins a cluster that already runs."
+    meaning: "At its first start, the node begins a cluster (`new`), or joins a running one (`existing`)."
     choices: ["new", "existing"]
     default: "new"
   heartbeat-interval:
@@ -39,7 +39,7 @@ explained:
     kind: count
     default: "100"
   election-timeout:
-    meaning: "A node that hears no leader waits at least this many milliseconds. Then it starts an election."
+    meaning: "A node that hears no leader normally waits at least this many milliseconds. Then it starts an election."
     kind: count
     default: "1000"
   pre-vote:
@@ -113,7 +113,7 @@ explained:
     default: "false"
     versions: "Up to etcd 3.3, the default is `true`. etcd 3.6 no longer has this setting."
   proxy:
-    meaning: "With `on` or `readonly`, this etcd is no node. It only passes v2 requests on."
+    meaning: "With `on` or `readonly`, this etcd is not a node. It only passes v2 requests on."
     choices: ["off", "on", "readonly"]
     default: "off"
     versions: "etcd 3.6 no longer has this setting."
@@ -201,7 +201,7 @@ explained:
     kind: list
     default: "default"
   force-new-cluster:
-    meaning: "With `true`, the node keeps its data and removes all other nodes from the membership."
+    meaning: "With `true`, the node removes all other nodes from the membership. It can lose its newest entries."
     kind: switch
     default: "false"
   version:
