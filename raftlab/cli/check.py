@@ -25,10 +25,10 @@ from raftlab.language import tr
 from raftlab.own_raft import porcupine
 from raftlab.own_raft.answer import check_all
 from raftlab.own_raft.folders import check_class
-from raftlab.own_raft.runs import PORCUPINE, Run, by_test
+from raftlab.own_raft.runs import PORCUPINE, RECORDING, Run, by_test
 
 _PATH = click.Path(path_type=Path)
-_COUNT = Number(1)
+_COUNT = Number(1, 10**6)
 
 
 class _WithTestCommand(click.Command):
@@ -102,6 +102,12 @@ def command(
         check_readable(file, TraceError)
     for report in (gradescope, html):
         refuse_input(report, [it for it in files if os.path.isfile(it)])
+        if (
+            report
+            and report.is_file()
+            and (report.suffix == RECORDING or porcupine.recognises(Source(str(report)).head))
+        ):
+            refuse_input(report, [report])  # `--gradescope *.jsonl` names a recording first
     pages = [it for it in files if os.path.isfile(it) and porcupine.recognises(Source(it).head)]
     files = tuple(it for it in files if it not in pages)
     students, interrupted = None, False

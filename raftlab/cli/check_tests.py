@@ -10,6 +10,7 @@ from typing import Final
 
 from raftlab.cli.output import say, say_progress
 from raftlab.core.errors import RaftlabError
+from raftlab.files import locked
 from raftlab.jobs import cores
 from raftlab.language import tr
 from raftlab.own_raft.results import write_results
@@ -61,7 +62,8 @@ def run_command(
         finally:
             if sys.stderr.isatty():
                 say_progress()
-            keep(runs, folder or _next_folder())
+            with locked(Path()):  # Another check must not choose the same number.
+                keep(runs, folder or _next_folder())
     if folder and not interrupted:
         write_results(runs, folder)
     order = list(tests)

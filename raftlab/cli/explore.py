@@ -96,12 +96,16 @@ def command(
         raise click.UsageError(tr("--output, --graph and --checkpoint need different files"))
     work(exploration, question, Means(max_seconds, max_memory, checkpoint, jobs, dask))
     result = exploration.result()
-    if trace and result.timeline is not None:
-        with TraceWriter(trace, result.timeline.header) as writer:
-            for event in result.timeline:
-                writer.append(event)
-    with beside_trace(trace):
-        (_print_document if form == "json" else _print_text)(result, trace if result.found else None)
+    written = None
+    try:
+        if trace and result.timeline is not None:
+            with TraceWriter(trace, result.timeline.header) as writer:
+                for event in result.timeline:
+                    writer.append(event)
+            written = trace
+    finally:  # A full disk must not cost the answer of a long search.
+        with beside_trace(trace):
+            (_print_document if form == "json" else _print_text)(result, written)
     if graph and isinstance(exploration, AllRuns):
         _draw(exploration, graph)
     if result.found and reach is None:

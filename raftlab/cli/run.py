@@ -104,6 +104,8 @@ def command(
                 )
 
         simulation = Simulation.begin(what, take, checker=Checker())
+        if until is None:
+            simulation.limit_events()
         simulation.run(end_us)
     summary.broken += checks.broken()
     document = summary.document(

@@ -57,8 +57,10 @@ class Run(Struct, frozen=True):
 
 
 @click.command(epilog=examples("raftlab soak --runs 10000 --jobs 2 --save found"))
-@click.option("--runs", type=Number(1), default=1000, show_default=True, help=tr("The number of runs."))
-@click.option("--jobs", type=Number(1), default=1, show_default=True, help=tr("The number of runs at the same time."))
+@click.option("--runs", type=Number(1, 10**7), default=1000, show_default=True, help=tr("The number of runs."))
+@click.option(
+    "--jobs", type=Number(1, 1024), default=1, show_default=True, help=tr("The number of runs at the same time.")
+)
 @dask_option
 @click.option("--seed", type=Number(0), default=0, show_default=True, help=tr("The seed of the first run."))
 @off_option

@@ -9,7 +9,7 @@ from typing import Final
 import msgspec
 from msgspec.structs import replace
 
-from raftlab.files import whole_file
+from raftlab.files import JSON_ERRORS, whole_file
 from raftlab.language import tr
 from raftlab.own_raft.runs import RECORDING, Run
 
@@ -30,8 +30,8 @@ def with_results(place: Path, recorded: list[Run]) -> list[Run]:
     others, runs = {it.test: it for it in recorded}, list[Run]()
     for path in sorted(place.rglob(RESULTS)):
         try:
-            listed = msgspec.json.decode(path.read_bytes(), type=list[Run])
-        except (OSError, ValueError, msgspec.DecodeError):
+            listed = msgspec.json.decode(path.read_bytes() if path.is_file() else b"", type=list[Run])
+        except (OSError, ValueError, *JSON_ERRORS):
             listed = [Run(str(path), error=tr("raftlab can't read {path}. Run the tests again.", path=str(path)))]
         for run in listed:
             run.stem = run.stem and str(path.parent / run.stem)

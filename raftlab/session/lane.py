@@ -31,6 +31,7 @@ class Simulated:
 
     def __init__(self, simulation: Simulation) -> None:
         self._simulation = simulation
+        simulation.limit_events()
 
     def can(self, command: AnyCommand) -> bool:
         from raftlab.sim.commands import can, resolve

@@ -14,7 +14,6 @@ from __future__ import annotations
 import errno
 import hashlib
 import os
-from contextlib import suppress
 from pathlib import Path
 from typing import TYPE_CHECKING, Final
 
@@ -144,11 +143,15 @@ class Notes:
         told = self._save()
         return tr("Somebody else has written a note here. It stays.") if position in self._all else told
 
-    def save_again(self) -> None:
-        """Try once more to write unsaved changes: perhaps the disk has room now."""
+    def save_again(self) -> list[str]:
+        """Try once more to write unsaved changes. If that fails, return lines that show the notes to the user."""
         if self._new or self._gone:
-            with suppress(TraceError):  # `put` or `remove` has reported this error
+            try:
                 self._save()
+            except TraceError as error:
+                advice = tr("To keep your notes, copy these lines into {file}:", file=self.where)
+                return [str(error), advice, *_written(list(self)).decode().splitlines()[1:]]
+        return []
 
     def _take_away(self, note: Note) -> None:
         del self._all[note.position]

@@ -52,6 +52,8 @@ _RETRIES, _WORKLOADS = -2_000_000, -1_000_000
 _MILLION = 1_000_000
 MOST_EVENTS = 1_000_000
 """The limit for a scenario whose whole run stays in memory."""
+MOST_LIVE_EVENTS = 5_000_000
+"""The limit for a live cluster, and for `raftlab run` without `--until`."""
 
 
 class Simulation:
@@ -64,6 +66,8 @@ class Simulation:
         rules: the rules to use (None: the true ones, with the variants in the cluster's `off`).
         skip: the number of first events that the sink already has (see `resume`).
     """
+
+    _last_position = 1 << 62
 
     def __init__(
         self,
@@ -233,10 +237,22 @@ class Simulation:
         """Return when the next thing happens by itself (None: never)."""
         return self._heap[0][0] if self._heap else None
 
+    def limit_events(self) -> None:
+        """Make `run` and `give` raise ScenarioError after MOST_LIVE_EVENTS more events."""
+        self._last_position = self.cluster.position + MOST_LIVE_EVENTS
+
     def run(self, until_us: int) -> None:
         """Let everything happen that is due up to and including a time."""
-        heap, cluster, arrive = self._heap, self.cluster, self._arrive
+        heap, cluster, arrive, last = self._heap, self.cluster, self._arrive, self._last_position
         while heap and heap[0][0] <= until_us:
+            if cluster.position > last:
+                raise ScenarioError(
+                    tr(
+                        "this run stopped after {most:,} events, because more events can fill the memory. "
+                        "For a longer run, use `raftlab run` with --until",
+                        most=MOST_LIVE_EVENTS,
+                    )
+                )
             due_us, position, kind, what = heappop(heap)
             if kind == _FLIGHT:
                 now_us = cluster.now_us

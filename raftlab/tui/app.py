@@ -17,7 +17,7 @@ from textual.screen import ModalScreen
 from textual.theme import Theme as TextualTheme
 from textual.widgets import Input, Static
 
-from raftlab.core.errors import TraceError
+from raftlab.core.errors import RaftlabError, ScenarioError, TraceError
 from raftlab.core.screen_text import screen_text
 from raftlab.language import tr, tr_as
 from raftlab.tui.chooser import Chooser, Option
@@ -86,7 +86,8 @@ class RaftlabApp(App[None]):
         # Without this, NO_COLOR would only turn colours into greys.
         super().__init__(ansi_color="NO_COLOR" in os.environ)
         self._first, self._save = first, save
-        self.failure: TraceError | None = None
+        self.failure: RaftlabError | None = None
+        self.unsaved: list[str] = []
         self._harmless = _Harmless()
         for theme in THEMES.values():
             self.register_theme(_textual_theme(theme))
@@ -133,8 +134,8 @@ class RaftlabApp(App[None]):
             os.kill(0, signal.SIGTSTP)  # the whole group, such as `make` and raftlab
 
     def _handle_exception(self, error: Exception) -> None:
-        """Leave after a mistake of ours. If somebody has overwritten the trace file, `failure` says so."""
-        if isinstance(error, TraceError):
+        """Leave after a mistake of ours. If the trace file has changed or a run is too long, `failure` says so."""
+        if isinstance(error, TraceError | ScenarioError):
             self.failure = self.failure or error
             self.exit()
         else:

@@ -5,6 +5,7 @@ from __future__ import annotations
 from pathlib import Path
 from typing import TYPE_CHECKING
 
+from raftlab.core.errors import RaftlabError
 from raftlab.language import sentences, tr
 from raftlab.session import Lane, Session
 from raftlab.tui.app import RaftlabApp
@@ -127,12 +128,14 @@ def _run(first: Callable[[], Screen[None]], save: Callable[[], None] = lambda: N
     """Show a screen until the person leaves. If the terminal closes, call `save` and end the process.
 
     Raises:
-        TraceError: somebody overwrote the trace file while it was open.
+        RaftlabError: somebody overwrote the open trace file, a run was too long, or notes are not saved.
         SystemExit: raftlab crashed, or its terminal was closed.
     """
     accept_every_byte()
     app = RaftlabApp(first, save)
     app.run()
+    if app.unsaved:
+        raise RaftlabError("\n".join(app.unsaved))
     if app.failure is not None:
         raise app.failure
     if app.return_code:

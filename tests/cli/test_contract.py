@@ -237,7 +237,7 @@ def test_a_real_clusters_logs(tmp_path: Path) -> None:
         (("events", *LOGS, "--to", "--5"), "'--5' isn't a time"),
         (("show", "figure-8", "--size", "²x²"), "--size must be WIDTHxHEIGHT"),
         (("show", "figure-8", "--fps", "99"), "--fps must be from 1 to 60, not 99"),
-        (("soak", "--runs", "many"), "--runs must be at least 1, not many"),
+        (("soak", "--runs", "many"), "--runs must be from 1 to 10000000, not many"),
         (("why", *LOGS, "--event", "last"), "--event must be a whole number, not last"),
         (("state", "no.trace"), "no.trace"),
         (("events", "no.trace"), "no.trace"),

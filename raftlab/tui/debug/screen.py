@@ -23,6 +23,7 @@ from raftlab.session.notes import what_of
 from raftlab.session.scan import Scan
 from raftlab.session.stepping import back_over, into, out, over
 from raftlab.session.workbench import Workbench
+from raftlab.tui.app import RaftlabApp
 from raftlab.tui.bars import TabLine, TitleLine
 from raftlab.tui.debug.bench import Breaks, Notes, Watches, words_after
 from raftlab.tui.debug.details import DETAILS, LABELS, LONGEST, diagnosis
@@ -131,7 +132,8 @@ class DebugScreen(Screen[None]):
             self.set_interval(LOOK_EVERY_S, self._follow.look)
 
     def on_unmount(self) -> None:
-        self.bench.notes.save_again()
+        if (lines := self.bench.notes.save_again()) and isinstance(self.app, RaftlabApp):
+            self.app.unsaved += lines
 
     def on_resize(self) -> None:
         self.call_after_refresh(self.update_views)
