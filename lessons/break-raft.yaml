@@ -5,7 +5,7 @@ symptoms:
   Log Matching: Two logs have the same entry, but they differ before it.
   State Machine Safety: Two nodes apply different commands at the same index.
   Linearizable Read: A client reads an old value.
-  Liveness: The data stays right, but many commands fail.
+  Liveness: The data stays correct, but many commands fail.
 
 groups:
   - title: Switch off a rule of elections
@@ -33,17 +33,17 @@ rules:
     title: Start a new term
     sentence: A node raises its term when it starts an election.
     protects: Election Safety
-    why: A candidate votes for itself. Perhaps it has already voted in its old term. In a new term, its vote is still free.
+    why: A candidate votes for itself. Perhaps it has already voted in its old term. In a new term, it has not voted yet.
   lead-on-in-higher-term:
     title: Step down
     sentence: A leader becomes a follower when it sees a higher term.
     protects: Election Safety
-    why: A leader has won the votes of only one term. Another node can win the higher term. So the old leader must step down.
+    why: A leader's votes count for only one term. Another node can win the higher term. So the old leader must step down.
   vote-without-comparing:
     title: Compare logs before a vote
     sentence: A node doesn't vote for a candidate whose log is behind.
     protects: Leader Completeness
-    why: A majority has each committed entry. So a candidate needs a vote from a node with this entry. If the candidate doesn't have the entry, this node refuses.
+    why: Each committed entry is on a majority. So a candidate needs a vote from a node with this entry. If the candidate doesn't have the entry, this node refuses.
   append-without-comparing:
     title: Check the entry before
     sentence: A follower stores entries only after a matching entry.
@@ -68,7 +68,7 @@ rules:
     title: Count only in your own term
     sentence: A leader commits an older entry only together with one of its own term.
     protects: Leader Completeness
-    why: Voters first compare the terms of the last entries. So a node without an old entry can win, even if a majority has this entry. When a majority stores an entry of the leader's own term, such a node can't win.
+    why: Voters first compare the terms of the last entries. So a node can win although it lacks an old entry that a majority has. This danger ends when a majority stores an entry of the leader's own term.
   acknowledge-before-fsync:
     title: Save before you answer
     sentence: A node confirms entries and sends votes only after they are on disk.
@@ -78,14 +78,14 @@ rules:
     title: Commit before a membership change
     sentence: A new leader commits an entry of its term before it adds or removes a voter.
     protects: Leader Completeness
-    why: An old leader can have started another change. Then the two lists of voters can have majorities without a common node. After a commit in the new term, that other change can't win.
+    why: Perhaps an old leader has started another change. Then the two lists of voters can have majorities without a common node. After a commit in the new term, no leader can commit that other change.
     on_limits: [commands=1, depth=6]
     on_note: This search adds one command, so one leader can commit and then change the voters. A run has at most 6 steps.
   read-at-once:
     title: Ask before a read
     sentence: A leader answers a read only if a majority still follows it.
     protects: Linearizable Read
-    why: A leader that is cut off doesn't know about a new leader. So its data can be old. Answers from a majority prove that it still led when the read arrived.
+    why: A leader that is cut off doesn't know about a new leader. So its data can be old. Answers from a majority prove that no new leader existed when the read arrived.
   no-pre-vote:
     title: Ask before an election
     sentence: With PreVote, a node starts an election only if a majority would vote for it.

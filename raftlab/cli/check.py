@@ -74,7 +74,7 @@ class _WithTestCommand(click.Command):
     "--gradescope", type=_PATH, metavar="FILE", help=tr("Write Gradescope's results: one point for each test.")
 )
 @click.option(
-    "--strict", is_flag=True, help=tr("In Gradescope's results, a broken rule or a missing recording costs the point.")
+    "--strict", is_flag=True, help=tr("In Gradescope, a test with a broken rule or no recording gets 0 points.")
 )
 @click.option("--html", type=_PATH, help=tr("Write a page for each student into this folder, or one page NAME.html."))
 @format_option

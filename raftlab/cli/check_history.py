@@ -25,7 +25,7 @@ def print_history(page: str, files: Sequence[str]) -> None:
     rows = [[shown(it.text)] for it in history.moments[:end][-_MOST_ROWS:]]
     say("", tr("From {page}:", page=page))
     if recording and history.is_placed:
-        say(tr("Each node shows its role, its term and its commit index."))
+        say(tr("For each node, the table shows its role, its term and its commit index."))
         for row, moment in zip(rows, history.moments[:end][-_MOST_ROWS:], strict=True):
             states = {
                 it.node: it for it in recording.states if it.at_us <= moment.at_us and (it.previous.line or not it.dead)

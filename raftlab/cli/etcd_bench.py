@@ -47,15 +47,17 @@ _EXAMPLES = examples(
 @click.argument("name", default="")
 @click.option("--nodes", type=Number(1, 9), default=3, show_default=True, help=tr("The size of the new cluster."))
 @etcd_option
-@click.option("--total", type=Number(1), help=tr("End a row after this many requests."))
+@click.option("--total", type=Number(1), help=tr("End each measurement after this many requests."))
 @click.option(
-    "--seconds", type=Number(1, 86400), help=tr("End a row after this time. Without --total, the default is 2.")
+    "--seconds",
+    type=Number(1, 86400),
+    help=tr("End each measurement after this time. Without --total, the default is 2."),
 )
 @click.option("--conns", type=Number(1, 500), default=1, help=tr("The number of connections."))
 @click.option("--clients", type=Number(1, 5000), default=1, help=tr("The number of clients."))
 @click.option("--target-leader", is_flag=True, help=tr("Send all requests to the leader."))
-@click.option("--key-size", type=Number(1, 1000), default=8, show_default=True, help=tr("The bytes of a key."))
-@click.option("--val-size", type=Number(0, 1_000_000), default=256, show_default=True, help=tr("The bytes of a value."))
+@click.option("--key-size", type=Number(1, 1000), default=8, show_default=True, help=tr("Key size in bytes."))
+@click.option("--val-size", type=Number(0, 1_000_000), default=256, show_default=True, help=tr("Value size in bytes."))
 @click.option("--sequential-keys", is_flag=True, help=tr("Write numbered keys instead of random ones."))
 @click.option(
     "--consistency", type=click.Choice(["l", "s"]), default="l", help=tr("Linearizable or serializable reads.")
@@ -64,8 +66,8 @@ _EXAMPLES = examples(
 @click.option("--cacert", type=_FILE, help=tr("The CA certificate of that cluster."))
 @click.option("--cert", type=_FILE, help=tr("Your client certificate."))
 @click.option("--key", type=_FILE, help=tr("The key of your client certificate."))
-@click.option("--cpus", type=Number(1, 1024), default=8, show_default=True, help=tr("The CPUs of each node there."))
-@click.option("--yes", is_flag=True, help=tr("Don't ask before you measure that cluster."))
+@click.option("--cpus", type=Number(1, 1024), default=8, show_default=True, help=tr("CPUs per node in that cluster."))
+@click.option("--yes", is_flag=True, help=tr("Measure that cluster without asking first."))
 @format_option
 def command(what: str, form: str, **options: Any) -> None:
     """Measure how fast etcd writes and reads.
@@ -166,7 +168,7 @@ def _given_cluster(loads: Sequence[Load], options: dict[str, Any]) -> Iterator[t
     nodes = generator.count_nodes()
     puts = sum(load.total if load.kind == PUT else not load.key for load in loads)
     size_mb = puts * (len(generator.prefix) + loads[0].key_size + loads[0].val_size) / 1e6
-    say(tr("The benchmark slows down all other clients of {endpoints}.", endpoints=options["endpoints"]), err=True)
+    say(tr("The benchmark can slow down other clients of {endpoints}.", endpoints=options["endpoints"]), err=True)
     if puts:
         say(
             tr(

@@ -67,7 +67,7 @@ def command(names: tuple[str, ...], etcd: Path | None, form: str) -> None:
     elif different:
         say(
             tr("These cases differ: {different}.", different=", ".join(different)),
-            tr("A busy machine can cause extra elections. Try them again."),
+            tr("A busy machine can cause extra elections. Try these cases again."),
         )
     else:
         say(tr("raftlab found no difference without a known reason."))

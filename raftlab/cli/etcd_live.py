@@ -24,7 +24,7 @@ if TYPE_CHECKING:
 
 _FILE = click.Path(exists=True, dir_okay=False)
 _seconds_option = click.option(
-    "--seconds", type=Number(0, 1_000_000), help=tr("Print events as text, and stop after so many seconds.")
+    "--seconds", type=Number(0, 1_000_000), help=tr("Print events as text, and stop after this many seconds.")
 )
 
 
@@ -109,7 +109,7 @@ def attach(
     trace: str | None,
     form: str,
 ) -> None:
-    """Watch a cluster that runs already. raftlab changes nothing there.
+    """Watch a cluster that is already running. raftlab changes nothing there.
 
     raftlab asks each node for its state twice a second. Log files add the reasons for elections, and data folders add
     the entries.
@@ -146,7 +146,7 @@ def attach(
 
 _WITHOUT = {
     "etcd-wire": tr("raftlab can't see the network between the nodes."),
-    "etcd-log": tr("Without log files, raftlab can miss a short term, and can't see why an election began."),
+    "etcd-log": tr("Without log files, raftlab can miss some elections, and can't see why they began."),
     "etcd-wal": tr("Without data folders, raftlab can't see the entries."),
 }
 

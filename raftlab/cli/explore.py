@@ -41,7 +41,7 @@ if TYPE_CHECKING:
     metavar="SIZE",
     callback=memory_limit,
     help=tr(
-        "Stop near this much memory, such as 500M or 4G, with a partial answer. The default is half of all memory."
+        "Stop the search when it uses about this much memory, such as 500M or 4G. The default is half of all memory."
     ),
 )
 @click.option(
@@ -55,7 +55,7 @@ if TYPE_CHECKING:
     default="engine",
     help=tr("Search raftlab's own rules (the default), or the specification by Raft's authors."),
 )
-@click.option("--graph", metavar="FILE.svg", help=tr("Draw the states of a small search, with the found run."))
+@click.option("--graph", metavar="FILE.svg", help=tr("Draw the states of a small search, and mark the run it finds."))
 @trace_option()
 @format_option
 def command(

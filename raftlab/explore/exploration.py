@@ -169,5 +169,5 @@ def _condition(text: str, limits: Limits) -> Query:
             )
         )
     if not query.about_state_alone or "cut" in query.asks_for:
-        raise RaftlabError(tr("a search knows no events, times or links. Ask about the nodes, as in `n1.term > 1`"))
+        raise RaftlabError(tr("a search can't check events, times or links. Ask about the nodes, as in `n1.term > 1`"))
     return query

@@ -25,7 +25,7 @@ MEANINGS: Final = {
     "commands": tr("commands that clients send to a leader"),
     "retries": tr("how often a client repeats the first command"),
     "reads": tr("reads that clients send to a leader"),
-    "restarts": tr("crashes, each with a restart at once"),
+    "restarts": tr("crashes, after which the node restarts at once"),
     "torn": tr("crashes in which the disk loses its last entry"),
     "snapshots": tr("snapshots that nodes take"),
     "changes": tr("membership changes, at the leader with the highest term"),

@@ -122,15 +122,15 @@ class RandomRuns:
         if found is None:
             sentences = [
                 tr("No random run has broken {name} so far.", name=shown(name)),
-                tr("This is no proof: another run can break it."),
+                tr("This is not a proof: perhaps another run breaks it."),
             ]
             return Result(False, False, None, None, self.progress(), limits, tuple(sentences))
         timeline = empty_timeline(found)
         text = self._broken(found, timeline.append)
         sentences = [tr("A run breaks {name}. {text}.", name=shown(name), text=shown(text))]
         if name == LIVENESS:
-            sentences.append(tr("With the true rules, the cluster confirms at least 90% of these commands."))
-        sentences.append(tr("This rule needs clocks, so raftlab tried random runs. Perhaps a shorter run exists."))
+            sentences.append(tr("With all rules on, the cluster confirms at least 90% of these commands."))
+        sentences.append(tr("This rule depends on time, so raftlab tried random runs. Perhaps a shorter run exists."))
         return Result(True, False, name, timeline, self.progress(), limits, tuple(sentences))
 
     def _search(self) -> Iterator[bool]:

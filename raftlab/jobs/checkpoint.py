@@ -54,13 +54,17 @@ def load(search: Search, question: Question, path: str) -> None:
     check_readable(path, TraceError)
     with open(path, "rb") as file:
         if file.read(len(_FIRST_LINE)) != _FIRST_LINE:
-            raise TraceError(tr("this file is not a saved search. Choose another name"), file=path)
+            raise TraceError(tr("this file is not a saved search. Choose another file name"), file=path)
         try:
             header = _read(file, _Header)
             if header.version != code_version():
-                raise TraceError(tr("another version of raftlab saved this search. Choose another name"), file=path)
+                raise TraceError(
+                    tr("another version of raftlab saved this search. Choose another file name"), file=path
+                )
             if header.question != question:
-                raise TraceError(tr("this file has another search. Use the same options, or another name"), file=path)
+                raise TraceError(
+                    tr("this file has another search. Use the options of that search, or another file name"), file=path
+                )
             _restore(search, header, file)
         except (*JSON_ERRORS, ValueError, IndexError, struct.error):
             raise TraceError(tr("this saved search is damaged. Delete the file, and start again"), file=path) from None

@@ -37,7 +37,7 @@ def tls_context(cacert: str | None, cert: str | None, key: str | None) -> ssl.SS
             context.load_cert_chain(cert, key)
     except OSError as error:
         raise EtcdError(
-            tr("raftlab can't use these certificates ({error}). Give PEM files, and the key of --cert.", error=error)
+            tr("raftlab can't use these certificates ({error}). Use PEM files. --key must match --cert.", error=error)
         ) from None
     return context
 
@@ -62,7 +62,7 @@ class Attached:
             polls = list(pool.map(self._first_poll, self._endpoints))
         self.unseen = [poll["error"] for poll in polls if "error" in poll]
         if len(self.unseen) == len(polls):
-            advice = tr("Check the addresses. With TLS, you can need --cacert, --cert and --key.")
+            advice = tr("Check the addresses. If the cluster uses TLS, also check --cacert, --cert and --key.")
             raise EtcdError("\n".join([*self.unseen, advice]))
         asked = {self._ids.get(it.url) for it in self._endpoints}
         self.unseen += [

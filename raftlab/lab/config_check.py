@@ -41,7 +41,7 @@ _TWO_CLUSTERS: Final = tr("So at their first start, these nodes don't form one c
 _SHARED: Final = {
     "initial-cluster-token": _TWO_CLUSTERS,
     "initial-cluster": _TWO_CLUSTERS,
-    "discovery": tr("So these nodes perhaps don't find each other."),
+    "discovery": tr("So perhaps these nodes won't find each other."),
     "heartbeat-interval": tr("Different timers can cause needless elections."),
     "election-timeout": tr("Different timers can cause needless elections."),
     "quota-backend-bytes": tr("When one node is full, the whole cluster refuses new values."),

@@ -24,7 +24,7 @@ explained:
     kind: urls
     default: "http://localhost:2379"
   initial-cluster:
-    meaning: "This is the list of all nodes, with names and addresses. It counts only at the first start."
+    meaning: "This is the list of all nodes, with names and addresses. etcd uses it only at the first start."
     kind: nodes
     default: "default=http://localhost:2380"
   initial-cluster-token:
@@ -65,7 +65,7 @@ explained:
     kind: number
     default: "0"
   auto-compaction-retention:
-    meaning: "etcd keeps old values for this time, or for this many revisions. 0 means until you run `compact`."
+    meaning: "etcd keeps old values for this time, or for this many revisions. With 0, they stay until you run `compact`."
     kind: age
     default: "0"
   auto-compaction-mode:
@@ -77,7 +77,7 @@ explained:
     kind: count
     default: "1572864"
   grpc-keepalive-min-time:
-    meaning: "A client must wait this long between two pings."
+    meaning: "A client must wait at least this long between two pings."
     kind: time
     default: "5s"
   grpc-keepalive-interval:
@@ -104,7 +104,7 @@ explained:
   discovery-srv:
     meaning: "At the first start, the node gets the list of nodes from the DNS records of this domain."
   strict-reconfig-check:
-    meaning: "With `true`, etcd refuses a membership change that leaves no running majority. But you can always add a second node."
+    meaning: "With `true`, a majority must still run after a membership change, or etcd refuses it. Adding a second node is an exception."
     kind: switch
     default: "true"
   enable-v2:
@@ -205,7 +205,7 @@ explained:
     kind: switch
     default: "false"
   version:
-    meaning: "This doesn't choose a version of etcd. In a file, it has no use."
+    meaning: "This doesn't choose a version of etcd. You can remove this line."
     kind: switch
     default: "false"
   enable-pprof:

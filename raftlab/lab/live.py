@@ -206,13 +206,13 @@ class LiveEtcd:
             ):
                 raise CommandError(tr("There is no leader now. Wait for the election, then try again."))
             case c.Restart(name) if self.cluster.nodes[name].running:
-                raise CommandError(tr("{name} is starting already.", name=name))
+                raise CommandError(tr("{name} is already starting.", name=name))
             case c.ChangeMembers(mode="joint") | c.ChangeMembers(leave="explicit"):
                 raise CommandError(tr("etcd doesn't offer joint consensus. Change one node at a time."))
             case c.ChangeMembers(voters, learners):
                 if set(learners) & set(configuration(state).voters):
                     raise CommandError(
-                        tr("etcd can't make a voter a learner. Remove the voter, and add a new learner.")
+                        tr("etcd can't turn a voter into a learner. Remove the voter, and add a new learner.")
                     )
                 if not all(re.fullmatch(r"[\w-]+", name) for name in (*voters, *learners)):
                     raise CommandError(tr("Give the new node a name of letters and digits, such as n4."))

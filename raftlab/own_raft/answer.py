@@ -32,8 +32,8 @@ _UNCHECKED: Final = {
     Claim.VOTERS: tr("The recording doesn't show which nodes are voters. So raftlab can't check majorities."),
     Claim.VOTES: tr("No `vote` in the recording is the name of a node. So raftlab can't check votes."),
     Claim.MAJORITIES: tr(
-        "A leader or a commit has no majority in this recording, but lines can be missing. raftlab can be "
-        "sure only if `n` counts all lines from 1."
+        "The recording shows a leader or a commit without a majority. But perhaps lines are missing. To "
+        "be sure, number the lines in the field `n`: 1, 2, 3 and so on."
     ),
 }
 
@@ -130,7 +130,7 @@ def _notes(recording: Recording, trace: Imported) -> tuple[str, ...]:
     needs_all = any(it.invariant in ("Election Quorum", "Quorum Commit") for it in recording.violations[:1])
     if needs_all and Claim.NUMBERED in recording.claims:
         notes.append(
-            tr("This rule needs a line for each change. Make sure that each node records before it sends a message.")
+            tr("A missing line can also cause this result. Each node must record its state before it sends a message.")
         )
     shrinks = any(it.state.deleted and it.state.log.last_index < it.state.commit for it in recording.violations[:1])
     if shrinks and not any(it.log.snapshot_index for it in recording.states):

@@ -36,8 +36,8 @@ RULES: Final = {
         _TWO_LEADERS,
         _REQUEST_VOTE,
         tr(
-            "It must refuse if this node has already voted for another candidate in this term. Other code "
-            "must change the vote only in a new term."
+            "It must refuse if this node has already voted for another candidate in this term. Reset the vote "
+            "only when a new term begins."
         ),
     ),
     "Vote Up To Date": Rule(
@@ -45,14 +45,14 @@ RULES: Final = {
         tr("A node refuses to vote for a candidate whose log is behind its own."),
         _LOSS,
         _REQUEST_VOTE,
-        tr("First compare the terms of the last entries. Only if they are equal, compare the last indices."),
+        tr("First compare the terms of the last entries. If these terms are equal, compare the last indices."),
     ),
     "Monotonic Term": Rule(
         "5.1",
         tr("The term of a node never falls."),
         _TWO_LEADERS,
         tr("Look at all code that sets the term."),
-        tr("Take the term of a message only if it is higher. If the node has restarted here, record a higher `boot`."),
+        tr("Copy the term of a message only if it is higher. If the node has restarted here, record a higher `boot`."),
     ),
     "Candidate Term": Rule(
         "5.2",
@@ -96,7 +96,8 @@ RULES: Final = {
         _LOSS,
         _APPEND_ENTRIES,
         tr(
-            "An old, short request can arrive late. Delete entries only from the first index at which the terms differ."
+            "An old request with fewer entries can arrive late. Delete entries only from the first index at "
+            "which the terms differ."
         ),
     ),
     "Commit Is Final": Rule(
@@ -115,7 +116,8 @@ RULES: Final = {
         _DIFFERENT,
         _APPEND_ENTRIES,
         tr(
-            "It must refuse if the entry at `prevLogIndex` is not from `prevLogTerm`. If an entry conflicts "
+            "It must refuse if the entry at `prevLogIndex` is missing, or its term is not `prevLogTerm`. If "
+            "an entry conflicts "
             "with a new one, delete it and all entries after it."
         ),
     ),
@@ -125,8 +127,8 @@ RULES: Final = {
         _LOSS,
         _REQUEST_VOTE,
         tr(
-            "It must refuse a candidate whose log is behind. If it does, check whether the entry was "
-            "committed too early."
+            "It must refuse a candidate whose log is behind. If that part works, check whether a leader "
+            "committed the entry too early."
         ),
     ),
     "Own Term": Rule(
@@ -185,7 +187,7 @@ RULES: Final = {
         tr("A node saves its term, its vote and its log before it answers."),
         _FORGETS,
         tr("Look at the code that makes this change."),
-        tr("It must save the state after the change, before it releases the lock or sends a message."),
+        tr("It must save the new state before it releases the lock or sends a message."),
     ),
     "Persistent State": Rule(
         "5",

@@ -59,7 +59,7 @@ def find_unrest(events: Iterable[e.Event]) -> Unrest | None:
                     (
                         position,
                         tr(
-                            "{node} hears of term {term} at once, so it is connected.",
+                            "{node} sees term {term} at once, so it is connected.",
                             node=leader.node,
                             term=rival.term,
                         ),

@@ -136,7 +136,7 @@ class Acting:
             yield "p", tr("Write a value"), partial(Menus.write, offer=self._step().offer if self._step else ())
         if self.offers("pause") or self.offers("resume"):
             is_paused = any(node.status is PAUSED for node in self.cluster().nodes.values())
-            yield "z", tr("End a pause") if is_paused else tr("Pause a node"), Menus.pause
+            yield "z", tr("Let a node run again") if is_paused else tr("Pause a node"), Menus.pause
         deeds = [name for name, deed in DEEDS.items() if self.offers(deed.word)]
         # The text of a lesson names the keys of the terminal. There, all deeds without a key share `m`.
         others = [it for it in deeds if it not in _KEYS or not self.has_own_keys()]

@@ -166,7 +166,7 @@ def _row_in_words(row: Row, shown: Picture) -> Iterator[str]:
     if row.term is not None and not shown.without_terms:
         yield tr("Its term is {term}.", term=row.term)
     if shown.is_cut(row):
-        yield tr("One of its links is cut.")
+        yield tr("At least one of its links is cut.")
     if row.snapshot:
         yield tr("A snapshot replaces its log up to entry {snapshot}.", snapshot=row.snapshot)
     if row.last and row.last != UNTOLD:

@@ -166,7 +166,7 @@ def test_a_found_run_can_go_on_from_each_event() -> None:
         ("--reach n3.leads", 0, "only one step"),
         ("--reach term==0", 0, "0 steps"),
         ("--reach n9.leads", 2, "'n9'"),
-        ("--reach seconds>1", 2, "no events, times or links"),
+        ("--reach seconds>1", 2, "can't check events, times or links"),
         ("--property speed", 2, "election-safety"),
         ("--limit terms=many", 2, "must be a number"),
         ("--limit colour=1", 2, "no limit 'colour'"),

@@ -170,7 +170,7 @@ def test_the_end_of_a_large_file_keeps_its_line_numbers(tmp_path, monkeypatch):
     (tmp_path / "n2.log").write_bytes(b"".join([*lines[:186], *[b"x" * 999 + b"\n"] * 3000, *lines[186:]]))
     reader = dropped(tmp_path / "n2.log")
 
-    reader.use("Only the last tenth")
+    reader.use("Read only the last 10%")
     reader.use("All events")
 
     assert next(filter(None, texts(reader, "cite")[len(texts(reader, "proof")) :])) == "n2.log:3187"
@@ -203,7 +203,10 @@ def test_the_search_goes_on_at_the_start_and_a_stopped_node_has_not_crashed():
     reader.use("All events")
     assert "n2 has stopped after a signal." in reader.view.text
 
-    for text, answer in (("received signal", "The search went on at the first event."), ("zebra", "No event matches.")):
+    for text, answer in (
+        ("received signal", "The search started again at the first event."),
+        ("zebra", "No event matches."),
+    ):
         reader.use("Find a text or a time", "enter", text)
         reader.wait()
         assert answer in reader.view.text

@@ -37,7 +37,7 @@ def tables(rows: Sequence[Row]) -> Iterator[str]:
     ):
         if body := [line for row in rows if (row.load.kind == PUT) == writes for line in _cells(row)]:
             yield from (*columns([head, *body]), "")
-    yield tr("Sizes are in bytes. The latency is a mean. RSS is the memory of a node.")
+    yield tr("Sizes are in bytes. The latency is an average. RSS is the memory of a node.")
     yield tr("The simulation gets its times only from the rows with 1 client.")
     limited = [row for row in rows if row.limited_by_generator]
     if limited:

@@ -64,7 +64,7 @@ def compare(case: Case, real: Outcome) -> Comparison:
             break
     explained, answers = [], dict(simulated.answers)
     if same_leaders and [term + 1 for term in simulated.leaders] != list(real.leaders):
-        explained.append(tr("The two sides had different numbers of terms without a leader. Chance decides this."))
+        explained.append(tr("The term numbers differ, because some elections fail by chance."))
     for it in case.known:
         if (answers[it.key], real.answers[it.key]) == (it.simulation, it.etcd):
             answers[it.key] = it.etcd

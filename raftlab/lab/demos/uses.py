@@ -103,7 +103,7 @@ def queue(cluster: EtcdCluster) -> Generator[str]:
     with client.lease() as bob:
         with client.lease() as alice:
             expect((take_job("alice", alice), take_job("bob", bob)) == ("job1", "job2"))
-            yield tr("The queue has two jobs. alice marks job1 with a key that has her lease. So bob takes job2.")
+            yield tr("The queue has two jobs. alice reserves job1: she creates a key with a lease. So bob takes job2.")
             yield crash_leader(cluster)
             client.delete("queue/job2")
             expect(not take_job("bob", bob))
@@ -119,7 +119,7 @@ def lock(cluster: EtcdCluster) -> Generator[str]:
     with client.lease() as alice:
         old = client.take("lock", "alice", alice)
         yield tr(
-            "alice creates `lock`, with a lease. Its revision {old} is her **fencing token**. Next, she pauses.",
+            "alice creates `lock`, with a lease. The key's revision {old} is her **fencing token**. Next, she pauses.",
             old=old,
         )
     with client.lease() as bob:

@@ -125,7 +125,8 @@ class Game:
             )
         else:
             self._news = tr(
-                "**Not yet.** Without this rule, experiment {number} would go wrong. But it goes well.", number=number
+                "**Not yet.** If this rule were off, experiment {number} would go wrong. But it goes well.",
+                number=number,
             )
 
     # -- what the player sees -----------------------------------------------------------------------------------------
@@ -148,7 +149,7 @@ class Game:
             else:
                 options.append(offer(tr("nothing went wrong"), "good") if recipe in self._results else offer())
         text = paragraphs(
-            tr("All 3 nodes ignore the same rule of Raft. With all rules, no experiment would go wrong."),
+            tr("All 3 nodes ignore the same rule of Raft. If they followed it, no experiment would go wrong."),
             tr("1. Try experiments until one goes wrong.\n2. Look at what the nodes did.\n3. Name the rule."),
         )
         buttons, heading = [self._guess_button(), self._hint_button(), _LEAVE], tr("Choose an experiment")

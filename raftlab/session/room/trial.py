@@ -90,14 +90,15 @@ class Trial:
         result, progress = self.result, search.progress()
         if isinstance(search, AllRuns):
             text = tr(
-                "raftlab tries runs of 1 step, then of 2 steps, and so on. A bar counts new states of the cluster."
+                "raftlab tries runs of 1 step, then of 2 steps, and so on. Each bar counts the newly found "
+                "cluster states."
             )
             counts = search.search.levels[1:]
             counts.append(progress.distinct - 1 - sum(counts))
             bars = [(tr("Step {number}", number=step), count) for step, count in enumerate(counts, 1) if count]
         else:
             text, bars = (
-                tr("This rule needs clocks, so raftlab tries random faults."),
+                tr("This rule depends on time, so raftlab tries random faults."),
                 [(tr("Runs"), progress.runs or 0)],
             )
         if result is None:

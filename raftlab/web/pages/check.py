@@ -143,7 +143,7 @@ class Check(Page):
             ),
             (
                 tr("Run one test"),
-                tr("The variable `RAFTLAB` names the recording. Use a new file for each run."),
+                tr("Set `RAFTLAB` to a file name for the recording. Use a new file for each run."),
                 command("RAFTLAB=run1.jsonl go test -run ReElection"),  # not for people
             ),
             (tr("Drop the recording here"), tr("You can drop many at once. Your files stay on this computer."), choose),

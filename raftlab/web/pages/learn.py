@@ -58,7 +58,7 @@ class Course(Page):
     def _next(self, lesson: Entry | None, progress: Progress) -> Child:
         if lesson is None:
             done = tag("h1", tr("You have finished the course."), tabindex=-1, data_focus=True)
-            return tag("div.next", done, tag("a.button.main", tr("Play any cluster"), href="#/watch"))
+            return tag("div.next", done, tag("a.button.main", tr("Watch a scenario"), href="#/watch"))
         record = progress.lesson(lesson.name)
         words = tag(
             "div.next",
@@ -107,7 +107,7 @@ class Course(Page):
                     "raftlab can't read any progress in {name}. Choose a file that you have exported.", name=path.name
                 )
                 return
-            self._said = tr("Your progress now includes {name}.", name=path.name)
+            self._said = tr("raftlab has added the progress from {name}.", name=path.name)
 
 
 def _entry(lesson: Entry, progress: Progress, *, is_current: bool) -> Element:

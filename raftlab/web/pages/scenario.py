@@ -205,7 +205,7 @@ class ScenarioPage(Page):
         else:
             note, rule = "", button(tr("Break a rule"), self._ask_rule)
             if run.setup():
-                note = tr("With seed {seed}, the run can differ from its title.", seed=run.seed)
+                note = tr("With seed {seed}, the title can be wrong for this run.", seed=run.seed)
             elif any(it.scenario == self._name for it in VARIANTS.values()):
                 note = tr("Break a rule to see why Raft needs it.")
         again = button(tr("Start again"), lambda: self._begin(run.setup()))
@@ -253,13 +253,13 @@ class ScenarioPage(Page):
                 main=True,
             ),
             copy(
-                tr("This code puts the cluster into your own page."),
+                tr("This HTML code shows the cluster on your own web page."),
                 code,
                 tr("Copy the code"),
                 tr("You copied the code."),
             ),
             copy(
-                tr("This code has large letters, for your slides."),
+                tr("This HTML code shows the cluster with large text, for slides."),
                 slide,
                 tr("Copy for slides"),
                 tr("You copied the code for slides."),

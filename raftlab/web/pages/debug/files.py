@@ -150,7 +150,8 @@ class Debug(Page):
             chips("n1.log", "n2.log", "n3.log"),
             headline(tr("Drop your log files here")),
             tag(
-                "p", tr("Take one file from each node. raftlab says what went wrong. The files stay on this computer.")
+                "p",
+                tr("Choose one file from each node. raftlab says what went wrong. The files stay on this computer."),
             ),
             tag("div.row", chooser("label.button.main", tr("Choose files"), self.take_files), example),
             tag("p", _SYSTEMS),
@@ -183,7 +184,7 @@ class Debug(Page):
 
         choices = (
             button(tr("Read all"), partial(read, 0), main=True),
-            button(tr("Only the last tenth"), partial(read, 0.9)),
+            button(tr("Read only the last 10%"), partial(read, 0.9)),
         )
         return self._about_files(
             tr_count(
@@ -204,9 +205,11 @@ class Debug(Page):
             record = tag(
                 "p", tag("a", tr("Add a recorder to your code, and raftlab checks the rules."), href="#/check")
             )
-            own = tag("details", tag("summary", tr("It is my own Raft")), record, tag("p", marked(_OWN_RAFT)))
+            own = tag(
+                "details", tag("summary", tr("The file is from my own Raft")), record, tag("p", marked(_OWN_RAFT))
+            )
             return self._about_files(
-                tr("raftlab finds no Raft in {name}.", name=name), tag("p", _SYSTEMS), choices, own
+                tr("raftlab finds no Raft events in {name}.", name=name), tag("p", _SYSTEMS), choices, own
             )
         why = str(error) if error.line else error.message[:1].upper() + error.message[1:]
         why = why.replace("Raftlab", "raftlab")

@@ -117,7 +117,7 @@ class Run:
         return tag(
             "div.scrolls",
             tag("div", bool(self._table) and table(self._table), data_centre=self._other and self._other.title),
-            tag("p.muted", tr("Do something at this event, or leave out a command. raftlab runs the cluster again.")),
+            tag("p.muted", tr("Add an action at this event, or leave one out. raftlab then runs the cluster again.")),
             self._acting.view(),
             tag("ul.items", map(leave_out, sorted(commands[:_MOST_COMMANDS]))),
         )

@@ -31,7 +31,10 @@ from raftlab.web.stage import Stage, caption
 _ROWS: Final = 40
 """The list has three times so many rows, around the chosen event."""
 _LONGEST_LINE: Final = 4000
-_WENT_ON: Final = {1: tr("The search went on at the first event."), -1: tr("The search went on at the last event.")}
+_WENT_ON: Final = {
+    1: tr("The search started again at the first event."),
+    -1: tr("The search started again at the last event."),
+}
 _TIME: Final = re.compile(r"\d\d?:\d\d(:[\d.]+)?|[\d.]+m?s")
 
 
