@@ -60,7 +60,7 @@ class _WithKinds(click.Command):
     "--import-kind",
     "import_kind",
     metavar="KIND",
-    help=tr("The log format, or a YAML file with patterns. In other commands, this is --kind."),
+    help=tr("The log format, or a YAML file with patterns. Other commands call this option --kind."),
 )
 @format_option
 def command(
