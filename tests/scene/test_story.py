@@ -361,6 +361,17 @@ def test_a_leader_whose_disk_hangs_does_not_count_itself() -> None:
             "n1 sends `x=2`, but only n3 and n2 can answer.",
             "1 of 3 new voters is not a majority, so n1 can't commit it.",
         ),
+        (
+            "candidate-disk-hangs",
+            "n2 is a candidate, but it waits for its disk.",
+            "It must save its new term and its own vote before it asks for votes.",
+        ),
+        ("future-voter-crashes", "n4 crashes.", "The membership change isn't finished yet."),
+        (
+            "crash-after-removal",
+            "n2 crashes.",
+            "1 of 2 voters still runs. Without a majority, nothing can be committed.",
+        ),
         ("joint-growth", "A second entry lists only the new voters.", "3 of 5 voters are a majority now."),
         (
             "joint-votes",

@@ -9,8 +9,8 @@ from msgspec import Struct
 
 from raftlab.core import events as e
 from raftlab.core.log import UNKNOWN
-from raftlab.core.messages import TimeoutNow
-from raftlab.core.model import LEADER
+from raftlab.core.messages import RequestVote, TimeoutNow
+from raftlab.core.model import CANDIDATE, LEADER
 from raftlab.core.origin import OWN_RAFT
 from raftlab.language import sentences, tr, tr_count
 from raftlab.scene.reach import config_of, enough, weakest
@@ -60,6 +60,7 @@ class Election(Struct):
     first_vote: int = 0
     won: int = 0
     end_us: int = _NEVER
+    is_held: bool = False  # its vote requests still wait for its disk
 
 
 class Elections:
@@ -76,6 +77,8 @@ class Elections:
         self.handlers: dict[type[e.Event], Any] = {
             e.BecameCandidate: self.start,
             e.BecamePreCandidate: self.start,
+            e.MessageHeld: self.hold,
+            e.HeldReleased: self.hold,
             e.VoteCounted: self.count,
             e.VoteRefused: self.refuse,
             e.BecameLeader: self.win,
@@ -105,6 +108,14 @@ class Elections:
 
     def _had_leader(self) -> bool:
         return bool(self._leads) or any(node.log.last_index for node in self.walk.cluster.nodes.values())
+
+    def hold(self, event: e.MessageHeld | e.HeldReleased) -> None:
+        """A node's messages begin or stop to wait for its disk."""
+        election = self._running.get(event.node)
+        if election is not None and self.walk.cluster.nodes[event.node].role is CANDIDATE:
+            election.is_held = any(
+                isinstance(it.message, RequestVote) for it in self.walk.cluster.nodes[event.node].held
+            )
 
     def count(self, event: e.VoteCounted) -> None:
         """A candidate counts a vote."""
@@ -194,7 +205,7 @@ class Elections:
         """Turn all elections into beats."""
         terms = defaultdict(list)
         for election in self._all:
-            if not election.is_pre_vote:
+            if not election.is_pre_vote and not election.is_held:
                 terms[election.term].append(election)
                 self._tries[election.node].append((election.position, election.term))
         tries: dict[str, Beat] = {}
@@ -203,9 +214,16 @@ class Elections:
             if election.is_pre_vote:
                 self._pre_vote(election, tries)
                 continue
+            if election.is_held:
+                last = tries.get(election.node)
+                if last is None or last.kind != "elect.held":
+                    tries[election.node] = self._note("elect.held", election.position, election)
+                continue
             group = [it for it in terms[election.term] if self._is_rival(it, election)]
             rivals = [it for it in group if it is not election]
             last = tries.get(election.node)
+            if last is not None and last.kind == "elect.held":
+                last = None  # it hasn't asked yet, so it doesn't ask "again"
             if election.won:
                 tries = {}
             if last is not None and not election.won and not rivals and self._nothing_done(last, election):

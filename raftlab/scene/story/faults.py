@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Any, Final
 
 from raftlab.core import events as e
 from raftlab.core.log import UNKNOWN
-from raftlab.core.model import LEADER
+from raftlab.core.model import LEADER, Config
 from raftlab.core.times import format_span
 from raftlab.core.widths import cells
 from raftlab.language import sentences, tr, tr_count
@@ -16,7 +16,7 @@ from raftlab.scene.story.words import listed
 from raftlab.view.quorum import configuration, count_words, is_quorum, majority, voters_of
 
 if TYPE_CHECKING:
-    from raftlab.core.model import Cluster, Config, Role
+    from raftlab.core.model import Cluster, Role
     from raftlab.core.settings import LinkModel
     from raftlab.scene.story.walk import Walk
 
@@ -156,6 +156,8 @@ class Faults:
                 because = tr_count(
                     "{nodes} is still a voter.", "{nodes} are still voters.", len(needed), nodes=listed(needed)
                 )
+            elif not set(who) & set(voters_of(self._config)) and set(who) & _future_voters(cluster):
+                because = tr("The membership change isn't finished yet.")
             elif kind is e.NodeRemoved or not set(who) & set(voters_of(self._config)):
                 because = tr_count(
                     "It has no vote, so the majority stays the same.",
@@ -384,6 +386,15 @@ def _lost_entries(crashes: list[e.NodeCrashed]) -> str:
     )
 
 
+def _future_voters(cluster: Cluster) -> set[str]:
+    """Return the voters of the configurations that the leader has stored, but hasn't applied yet."""
+    leader = cluster.leader()
+    if leader is None or leader.last_applied is UNKNOWN or leader.log.last_index is UNKNOWN:
+        return set()
+    waiting = leader.log.between(leader.last_applied + 1, leader.log.last_index)
+    return {name for entry in waiting if entry.kind == "config" for name in Config.parse(entry.text).voters}
+
+
 def _who_is_left(cluster: Cluster, config: Config, more: bool) -> str:
     """Say how many voters run after a crash, and whether they are a majority. `more`: others have just restarted."""
     live = [name for name in voters_of(config) if runs(cluster, name)]
@@ -404,7 +415,7 @@ def _who_is_left(cluster: Cluster, config: Config, more: bool) -> str:
             )
             return sentences(known, tr("{count} nodes are a majority.", count=count_words(own, who)))
     left, n, group = weakest(config, live)
-    share = share_in_words(left, n, group or ("voters" if config.learners else "nodes"))
+    share = share_in_words(left, n, group or ("voters" if n < len(cluster.nodes) or config.learners else "nodes"))
     running = tr_count("{share} still runs.", "{share} still run.", left, share=share)
     if more:
         running = tr_count("{share} runs now.", "{share} run now.", left, share=share)

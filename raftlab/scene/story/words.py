@@ -20,6 +20,11 @@ if TYPE_CHECKING:
 TEXTS: Final[dict[str, tuple[int, str, str]]] = {
     # Elections
     "elect.start": (7, "{text}", "{because}"),
+    "elect.held": (
+        8,
+        tr("{node} is a candidate, but it waits for its disk."),
+        tr("It must save its new term and its own vote before it asks for votes."),
+    ),
     "elect.votes": (5, tr("{who} votes for {node}."), tr("With its own vote, {node} has {count} votes.")),
     "elect.no": (6, tr("{who} does not vote for {node}."), "{because}"),
     "elect.win": (9, tr("{node} becomes the leader of term {term}."), tr("{count} votes are a majority.")),
@@ -139,7 +144,7 @@ TEXTS: Final[dict[str, tuple[int, str, str]]] = {
     ),
     "read.noop": (
         8,
-        tr("{node} first sends an empty entry of term {term}."),
+        tr("Before a read, {node} sends an empty entry of term {term}."),
         tr("When a majority has it, {node} knows which older entries are committed."),
     ),
     "read.answer": (7, "{text}", "{because}"),
