@@ -2,10 +2,12 @@
 
 from __future__ import annotations
 
+import shutil
 import sys
-from contextlib import closing
+from collections.abc import Iterator
+from contextlib import ExitStack, closing, contextmanager, nullcontext
 from pathlib import Path
-from tempfile import TemporaryDirectory
+from tempfile import mkdtemp
 from typing import Final
 
 from raftlab.cli.output import say, say_progress
@@ -35,13 +37,11 @@ def run_command(
     grades: bool,
 ) -> tuple[list[Run], bool]:
     """Return the finished runs, and whether Ctrl+C has stopped the others. `grades`: go on without recordings."""
-    if folder:
-        folder.mkdir(parents=True, exist_ok=True)
-        if any(folder.iterdir()):
-            raise RaftlabError(tr("{folder} is not empty. Name a new folder with -o", folder=folder))
     runs: list[Run] = []
     interrupted = False
-    with TemporaryDirectory(prefix="raftlab-") as scratch:
+    with _reserved(folder) if folder else nullcontext(), ExitStack() as cleanup:
+        scratch = mkdtemp(prefix="raftlab-")
+        cleanup.callback(shutil.rmtree, scratch, ignore_errors=True)
         tests = find_tests(command, names, Path(scratch))
         total = len(tests) * times
         if jobs is None and total > 1 and not can_run_together(command):
@@ -63,9 +63,21 @@ def run_command(
             if sys.stderr.isatty():
                 say_progress()
             with locked(Path()):  # Another check must not choose the same number.
-                keep(runs, folder or _next_folder())
-    if folder and not interrupted:
-        write_results(runs, folder)
+                target = folder or _next_folder()
+                try:
+                    keep(runs, target)
+                except OSError as error:
+                    cleanup.pop_all()
+                    raise RaftlabError(
+                        tr(
+                            "raftlab can't move all runs to {target} ({reason}). Copy the missing runs from {scratch}",
+                            target=target,
+                            reason=error.strerror or error,
+                            scratch=scratch,
+                        )
+                    ) from None
+        if folder and not interrupted:
+            write_results(runs, folder)
     order = list(tests)
     return sorted(runs, key=lambda it: order.index(it.test)), interrupted
 
@@ -79,6 +91,21 @@ def print_failure(run: Run) -> None:
         )
     if run.output:
         say(tr("The last lines of {file}:", file=run.stem + OUTPUT), *(f"  {it}" for it in run.output.splitlines()), "")
+
+
+@contextmanager
+def _reserved(folder: Path) -> Iterator[None]:
+    """Keep a file in an empty folder during the block, so that another check refuses this folder."""
+    folder.mkdir(parents=True, exist_ok=True)
+    mark = folder / "raftlab-is-running"
+    with locked(folder):
+        if any(folder.iterdir()):
+            raise RaftlabError(tr("{folder} is not empty. Name a new folder with -o", folder=folder))
+        mark.touch(exist_ok=False)
+    try:
+        yield
+    finally:
+        mark.unlink(missing_ok=True)
 
 
 def _next_folder() -> Path:

@@ -2,11 +2,13 @@
 
 from __future__ import annotations
 
+import os
 import shlex
 import time
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager, suppress
 from pathlib import Path
+from tempfile import gettempdir
 from typing import TYPE_CHECKING
 
 import click
@@ -14,6 +16,7 @@ import click
 from raftlab.cli.help import examples
 from raftlab.cli.options import Number, format_option, trace_option
 from raftlab.cli.output import json_time, print_json, say, shown_time
+from raftlab.core.errors import RaftlabError
 from raftlab.files import STANDARD_OUTPUT, refuse_input
 from raftlab.language import tr
 
@@ -207,11 +210,29 @@ def _recording(trace: str, final_timeline: Callable[[], Timeline]) -> Iterator[C
     """Write the trace when the block ends, also after Ctrl+C. The block gets a function that writes it earlier."""
     from raftlab.trace.writer import TraceWriter
 
-    def save() -> None:
-        timeline = final_timeline()
-        with TraceWriter(trace, timeline.header) as writer:
+    def write(path: str, timeline: Timeline) -> None:
+        with TraceWriter(path, timeline.header) as writer:
             for position, event in enumerate(timeline):
                 writer.append(event, timeline.origin(position))
+
+    def save() -> None:
+        timeline = final_timeline()
+        try:
+            write(trace, timeline)
+        except OSError as error:
+            for folder in (gettempdir, os.getcwd):
+                with suppress(OSError):
+                    spare = os.path.join(folder(), f"raftlab-etcd-{os.urandom(4).hex()}.trace.gz")
+                    write(spare, timeline)
+                    raise RaftlabError(
+                        tr(
+                            "raftlab can't write {trace} ({reason}). Your trace is in {spare}",
+                            trace=trace,
+                            reason=error.strerror or error,
+                            spare=spare,
+                        )
+                    ) from None
+            raise
 
     try:
         yield save

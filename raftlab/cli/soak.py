@@ -5,7 +5,7 @@ from __future__ import annotations
 import sys
 import time
 from collections.abc import Iterator
-from itertools import cycle
+from itertools import count, cycle
 from pathlib import Path
 
 import click
@@ -16,7 +16,7 @@ from raftlab.cli.help import examples
 from raftlab.cli.options import Number, dask_option, format_option, off_option
 from raftlab.cli.output import print_json, progress_bar, say
 from raftlab.core.times import format_us
-from raftlab.files import whole_file
+from raftlab.files import locked, whole_file
 from raftlab.language import tr, tr_count
 
 _CHUNK = 20
@@ -81,6 +81,7 @@ def command(
     begin = time.perf_counter()
     events = simulated_us = done = 0
     failed: list[Run] = []
+    saved: dict[int, Path] = {}
     with progress_bar(tr("soaking")) as progress:
         for run in runs_of(seed, runs, jobs, off, shrink, dask):
             done += 1
@@ -90,8 +91,7 @@ def command(
                 failed.append(run)
                 if save is not None:
                     # At once: an interrupted soak keeps what it has found.
-                    with whole_file(_path(save, run)) as file:
-                        file.write(_commented(run).encode())
+                    saved[run.seed] = _save(Path(save), run)
             progress(done / runs)
     seconds = time.perf_counter() - begin
     if form == "json":
@@ -111,7 +111,7 @@ def command(
             )
         )
         for run in failed:
-            _print(run, save, shrink)
+            _print(run, saved.get(run.seed), shrink)
     if failed:
         sys.exit(1)
 
@@ -119,7 +119,7 @@ def command(
 # -- what was found ----------------------------------------------------------------------------------------------
 
 
-def _print(run: Run, save: str | None, shrink: bool) -> None:
+def _print(run: Run, path: Path | None, shrink: bool) -> None:
     more = len(run.problems) - 1
     text = tr("seed {seed}: {problem} (and {more} more)") if more else tr("seed {seed}: {problem}")
     say(text.format(seed=run.seed, problem=run.problems[0], more=more))
@@ -140,12 +140,16 @@ def _print(run: Run, save: str | None, shrink: bool) -> None:
         )
     elif shrink:
         say("  " + tr("not shrunk: the failure did not happen again when raftlab replayed the run"))
-    if save is not None:
-        say(f"  raftlab run {_path(save, run)}")  # not for people
+    if path is not None:
+        say(f"  raftlab run {path}")  # not for people
 
 
-def _path(folder: str, run: Run) -> Path:
-    return Path(folder) / f"seed-{run.seed}.yaml"
+def _save(folder: Path, run: Run) -> Path:
+    """Write the scenario under a name that no file has yet, and return its path."""
+    paths = (folder / f"seed-{run.seed}{f'-{number}' if number > 1 else ''}.yaml" for number in count(1))
+    with locked(folder), whole_file(path := next(it for it in paths if not it.exists())) as file:
+        file.write(_commented(run).encode())
+    return path
 
 
 def _commented(run: Run) -> str:

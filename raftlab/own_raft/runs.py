@@ -114,7 +114,11 @@ def keep(runs: list[Run], folder: Path) -> None:
         stem = str(folder / f"{name}.{numbers[name.lower()]}")
         for ending in _ENDINGS:
             if Path(run.stem + ending).exists():
-                shutil.move(run.stem + ending, stem + ending)
+                try:
+                    shutil.move(run.stem + ending, stem + ending)
+                except OSError:
+                    Path(stem + ending).unlink(missing_ok=True)  # A full disk leaves half a copy.
+                    raise
         run.stem, run.output = stem, run.output.replace(run.stem, stem)
     for run in kept:
         if run.answer or run.error:

@@ -19,7 +19,7 @@ from raftlab.language import tr, tr_as
 from raftlab.scene.evidence import evidence
 from raftlab.scene.picture import LONGEST, Bar, Client, Picture, Row, shortened, snapshot_text
 from raftlab.scene.reach import config_of, enough, groups, reached, runs, share_of
-from raftlab.view.quorum import is_quorum, voters_of
+from raftlab.view.quorum import configuration, is_quorum, voters_of
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Collection, Sequence
@@ -110,6 +110,8 @@ class Director:
         older = {tuple(it.term for it in row.log if it.term != row.term or row.role != "leader") for row in rows}
         if len(older) > 1:  # different logs can decide an election
             more["faint_logs"] = False
+        if (config := configuration(cluster)).outgoing:
+            more["joint"] = config
         return Picture(
             rows, columns=columns, lit=lit, cuts=self.stage.cuts(cluster), longest=self.stage.longest, **more
         )

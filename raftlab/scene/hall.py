@@ -8,12 +8,14 @@ from typing import TYPE_CHECKING, Final
 from msgspec import Struct
 from msgspec.structs import replace
 
+from raftlab.core.model import Config
 from raftlab.language import tr, tr_count
 from raftlab.scene.drawing import Frame
 from raftlab.scene.measure import size_to_fit, width_of
 from raftlab.scene.scene import Scene
 from raftlab.scene.shapes import Box, Shape, Text, moved
 from raftlab.scene.slide_drawing import SlideDrawing
+from raftlab.view.quorum import is_quorum
 
 if TYPE_CHECKING:
     from raftlab.scene.colours import Theme
@@ -118,12 +120,13 @@ class Hall:
         frame = self._drawing.frame(asked)
         _, y1 = self._drawing.row_of(picture, above[-1].name)
         _, y2 = self._drawing.row_of(picture, below[0].name)
-        middle, need = (y1 + y2) / 2, sum(not row.is_learner for row in picture.rows) // 2 + 1
+        middle = (y1 + y2) / 2
+        config = picture.joint or Config(voters=tuple(row.name for row in picture.rows if not row.is_learner))
         words = []
         for key, side, y in (("above", above, middle - 36), ("below", below, middle + 64)):
             count = sum(row.status == "up" for row in side)
             text = tr_count("{count} node runs", "{count} nodes run", count)
-            if sum(row.status == "up" and not row.is_learner for row in side) >= need:
+            if config.voters and is_quorum(config, [row.name for row in side if row.status == "up"]):
                 text = tr_count("{count} node runs, a majority", "{count} nodes run, a majority", count)
             words.append(Text(f"side {key}", 1, 72, y, text, 40, self.theme.ink, bold=True))
         kept = [shape for shape in frame.moving if not shape.key.startswith(("beat", "clock"))]

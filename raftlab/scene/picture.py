@@ -122,6 +122,7 @@ class Picture(Struct, frozen=True):
     is_asked: bool = False
     client: Client | None = None
     longest: int = 0
+    joint: Config | None = None  # the old and new voters during a joint change
 
     def row(self, name: str) -> Row | None:
         """Return a node's row."""

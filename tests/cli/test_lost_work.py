@@ -6,6 +6,7 @@ import pytest
 from click.testing import CliRunner
 
 from raftlab.cli import main
+from raftlab.cli.etcd_live import _recording
 from raftlab.core.errors import RaftlabError, ScenarioError
 from raftlab.session import Lane, Session, open_scenario
 from raftlab.session.notes import Notes
@@ -56,3 +57,37 @@ def test_the_debugger_prints_the_notes_that_it_cannot_save(monkeypatch):
         notes.put(0, 0, "my idea")
     with pytest.raises(RaftlabError, match="my idea"):
         starting._run(lambda: DebugScreen(Session([Lane.begin(open_scenario("healthy-cluster"))]), notes=notes))
+
+
+def test_a_second_check_cannot_use_the_same_folder(monkeypatch):
+    def start_second(*_):
+        monkeypatch.setattr("raftlab.cli.check_tests.find_tests", lambda *_: {})
+        assert "is not empty" in CliRunner().invoke(main, "check -o out -- false").output
+        return {}
+
+    monkeypatch.setattr("raftlab.cli.check_tests.find_tests", start_second)
+    CliRunner().invoke(main, "check -o out -- false", catch_exceptions=False)
+    assert [it.name for it in Path("out").iterdir()] == ["raftlab-results.json"]
+
+
+def test_failed_runs_survive_a_full_disk(tmp_path, monkeypatch):
+    def fail(_, target):
+        Path(target).write_text("half")
+        raise OSError(28, "full")
+
+    monkeypatch.setattr("tempfile.tempdir", str(tmp_path))
+    monkeypatch.setattr("shutil.move", fail)
+    result = CliRunner().invoke(main, "check -o out -- sh -c 'echo rare; false'")
+    (kept,) = tmp_path.glob("*/*.txt")
+    assert (result.exit_code, kept.read_text()) == (2, "rare\n")
+    assert str(kept.parent) in result.output
+
+
+def test_a_recording_of_etcd_survives_a_failed_save(tmp_path, monkeypatch):
+    monkeypatch.setattr("tempfile.tempdir", str(tmp_path))
+    timeline = Lane.begin(open_scenario("healthy-cluster")).timeline
+    with pytest.raises(RaftlabError) as raised, _recording("gone/a.trace", lambda: timeline):
+        pass
+    (kept,) = tmp_path.glob("*.trace.gz")
+    assert str(kept) in str(raised.value)
+    assert CliRunner().invoke(main, ["events", str(kept)]).exit_code == 0

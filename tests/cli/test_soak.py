@@ -115,3 +115,13 @@ def test_an_unknown_variant_is_a_usage_error() -> None:
     result = soak("--off", "nonsense", code=2)
 
     assert "there is no variant 'nonsense'" in result.stderr
+
+
+def test_an_older_scenario_survives(tmp_path: Path) -> None:
+    (tmp_path / "seed-12.yaml").write_text("old")
+
+    result = soak("--off", VARIANT, "--no-shrink", "--save", str(tmp_path), code=1)
+
+    assert (tmp_path / "seed-12.yaml").read_text() == "old"
+    assert VARIANT in (tmp_path / "seed-12-2.yaml").read_text()
+    assert "seed-12-2.yaml" in result.stdout

@@ -3,8 +3,14 @@
 from __future__ import annotations
 
 import pytest
+from msgspec.structs import replace
 
+from raftlab.core.events import CatchUpRound
+from raftlab.core.model import Config
+from raftlab.scene.colours import DARK
+from raftlab.scene.hall import Hall, View
 from raftlab.session.lesson_show import LessonShow
+from raftlab.view.describe import describe
 from tests.scene.shows import show as story
 from tests.session.test_lesson_tables import STRUCTURE, play
 
@@ -61,3 +67,32 @@ def test_a_new_node_that_crashes_first_gets_no_log() -> None:
 
     assert row is not None
     assert not row.log
+
+
+def test_the_preview_of_a_cut_counts_old_and_new_voters_apart(monkeypatch: pytest.MonkeyPatch) -> None:
+    show = story.__wrapped__("split-vote")
+    cluster = show.timeline.state(len(show.timeline) - 1).copy()
+    names = tuple(show._director.stage.order)
+    for node in cluster.nodes.values():
+        node.config = Config(voters=names, outgoing=names[:1])
+    monkeypatch.setattr(type(show.timeline), "state", lambda *_: cluster)
+    scene = replace(show.scene(0, 0), after=show._director.show(0))
+
+    frames = [Hall(DARK).frame(View(scene, cut=cut)) for cut in (1, 3)]
+
+    assert ["3 nodes run, a majority" in str(it.moving) for it in frames] == [False, True]
+
+
+def test_candidates_can_need_different_numbers_of_votes(monkeypatch: pytest.MonkeyPatch) -> None:
+    voters = {"n1": ("n1", "n2", "n3", "n4", "n5")}
+    monkeypatch.setattr(
+        "raftlab.scene.story.elections.config_of", lambda _, name: Config(voters=voters.get(name, voters["n1"][:4]))
+    )
+
+    beat = next(it for it in story.__wrapped__("split-vote").beats if it.kind == "elect.two")
+
+    assert beat.reason == "They are candidates in term 1. Their lists of voters differ."
+
+
+def test_a_later_round_with_an_empty_log_names_no_entry() -> None:
+    assert "entry 0" not in describe(CatchUpRound(0, "n1", None, None, "n4", 2, 0))

@@ -288,7 +288,13 @@ class Elections:
         counted = {it.node: it.yes for it in group}
         start = max(it.position for it in group)
         end = max(max(it.first_vote, it.position) for it in group)
-        self._note("elect.two", start, first, who=listed(sorted(it.node for it in group)), candidates=counted)
+        needs, *others = {need_words(it.config) for it in group}
+        because = tr("They are candidates in term {term}. Each needs {needs} votes.", term=first.term, needs=needs)
+        if others:
+            because = tr("They are candidates in term {term}. Their lists of voters differ.", term=first.term)
+        self._note(
+            "elect.two", start, first, because=because, who=listed(sorted(it.node for it in group)), candidates=counted
+        )
         with_votes = [it for it in group if len(it.yes) > 1][:2]
         if with_votes:
             text = sentences(

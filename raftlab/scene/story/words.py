@@ -28,11 +28,7 @@ TEXTS: Final[dict[str, tuple[int, str, str]]] = {
     "elect.votes": (5, tr("{who} votes for {node}."), tr("With its own vote, {node} has {count} votes.")),
     "elect.no": (6, tr("{who} does not vote for {node}."), "{because}"),
     "elect.win": (9, tr("{node} becomes the leader of term {term}."), tr("{count} votes are a majority.")),
-    "elect.two": (
-        8,
-        tr("{who} ask for votes in the same term."),
-        tr("They are candidates in term {term}. Each needs {needs} votes."),
-    ),
+    "elect.two": (8, tr("{who} ask for votes in the same term."), "{because}"),
     "elect.pair": (7, "{text}", tr("Each node votes only once in a term.")),
     "elect.split": (9, "{text}", "{wait}"),
     "elect.lost": (6, "{text}", "{because}"),

@@ -134,6 +134,13 @@ def _catch_up_round(event: e.CatchUpRound) -> str:
             new_node=event.new_node,
             node=event.node,
         )
+    if event.up_to == 0:
+        return tr(
+            "{node} waits for another answer from {new_node} (round {round})",
+            node=event.node,
+            new_node=event.new_node,
+            round=event.round,
+        )
     return tr(
         "{node} sends {new_node} all entries up to entry {up_to} (round {round})",
         node=event.node,
