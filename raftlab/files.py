@@ -45,7 +45,7 @@ def check_readable(path: Path | str, error: type[Located]) -> None:
     with suppress(OSError, ValueError):
         if path.exists() and not path.is_file() and not path.is_dir():
             raise error(
-                tr("this is a pipe or a device, not a file. Save its output in a file, or use - for standard input"),
+                tr("this is a pipe or a device, not a file. Save its output in a file"),
                 file=str(path),
             )
 
@@ -223,7 +223,7 @@ def change_file(path: Path, change: Callable[[bytes | None], bytes]) -> None:
         OSError: the file can't be written. It is unchanged.
     """
     path.parent.mkdir(parents=True, exist_ok=True)
-    with locked(path.resolve().parent):
+    with locked(Path(os.path.realpath(path)).parent):
         document = change(path.read_bytes() if path.is_file() else None)
         with whole_file(path) as file:
             file.write(document)

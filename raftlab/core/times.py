@@ -10,7 +10,7 @@ import re
 
 from raftlab.language import tr
 
-_DURATION = re.compile(r"\s*(\d+(?:\.\d+)?)\s*(us|µs|ms|s|m|h)?\s*")
+_DURATION = re.compile(r"\s*(\d{1,99}(?:\.\d{1,99})?)\s*(us|µs|ms|s|m|h)?\s*")
 _UNITS = {"us": 1, "µs": 1, "ms": 1_000, "s": 1_000_000, "m": 60_000_000, "h": 3_600_000_000}
 
 

@@ -150,6 +150,9 @@ class Timeline:
             raise TraceError(
                 tr("event {place} is earlier than the event before it. Use the original trace", place=place)
             )
+        if times[-1] >= 1 << 63:
+            place = first + len(events) - 1
+            raise TraceError(tr("event {place} has an impossible time. Use the original trace", place=place))
         late = [at for at, event in enumerate(events, first) if event.cause is not None and not 0 <= event.cause < at]
         if late:
             cause = events[late[0] - first].cause

@@ -139,7 +139,7 @@ def open_lesson(name: str, language: str = LANGUAGE) -> tuple[Lesson, Words]:
 
 def _name_of(folder: Path) -> str:
     """01-quorum-math is quorum-math."""
-    name = folder.resolve().name
+    name = Path(os.path.realpath(folder)).name
     numbered = _FOLDER.fullmatch(name)
     return numbered[1] if numbered else name
 

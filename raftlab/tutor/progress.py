@@ -126,7 +126,9 @@ class Progress:
     def open(cls) -> Progress:
         """Return the learner's progress. A teacher's course has a file of its own."""
         course = own_course()
-        return cls(state_directory() / (FILE if course is None else f"progress-{course.resolve().name}.json"))
+        return cls(
+            state_directory() / (FILE if course is None else f"progress-{Path(os.path.realpath(course)).name}.json")
+        )
 
     def lesson(self, name: str) -> LessonRecord:
         """A lesson's record; a blank one for a lesson not begun."""

@@ -235,3 +235,21 @@ def test_a_refused_number_of_nodes_causes_no_errors_about_their_names(tmp_path: 
 
     assert "not 1000" in said
     assert "n2" not in said.replace(str(path), "")
+
+
+@pytest.mark.parametrize(
+    ("arguments", "words"),
+    [
+        (["learn", "--lessons", "loop"], "loop"),
+        (["export", "late.trace", "-o", "late.svg"], "has an impossible time"),
+        (["run", "leader-crash", "--until", "9" * 5000], "isn't a time"),
+    ],
+)
+def test_strange_input_is_refused(trace: Path, tmp_path: Path, arguments: list[str], words: str) -> None:
+    (tmp_path / "loop").symlink_to("loop")
+    (tmp_path / "late.trace").write_text(trace.read_text().replace('"at_us":1000000', '"at_us":' + "9" * 400))
+
+    ran = subprocess.run([sys.executable, "-m", "raftlab", *arguments], capture_output=True, text=True, cwd=tmp_path)
+
+    assert ran.returncode == 2
+    assert words in ran.stderr
