@@ -21,6 +21,7 @@ outgoing (of a joint one, the old half), learners and config_index (its entry; 0
 next_index(peer), progress(peer) ("probe", "replicate", "snapshot"; None: not its peer), transfer_to and catch_up (the
 new servers that it brings up to date); reads (how many it hasn't answered). Functions: any, all, count, len, max, min,
 sum, sorted, abs. About the links of a node: hears and reaches (lists of names).
+To try commands on the store of a node: after(index, command ...), which has value(key).
 
 The text is parsed and checked against a list of what is allowed before anything of it is run: a lesson or a trace is
 data, and can't do more than ask.

@@ -6,11 +6,13 @@ The language itself, and what of it is allowed, is described in `query`; nothing
 from __future__ import annotations
 
 from collections.abc import Callable, Collection
+from dataclasses import dataclass
 from typing import Any, Final
 
 from raftlab.core import events as e
 from raftlab.core.errors import QueryError
-from raftlab.core.log import UNKNOWN, Log
+from raftlab.core.log import UNKNOWN, Entry, Log
+from raftlab.core.machine import Machine
 from raftlab.core.model import CRASHED, LEADER, REMOVED, UP, Cluster, Node
 from raftlab.language import tr
 from raftlab.trace.terms import event_terms, message_type
@@ -28,7 +30,7 @@ FUNCTIONS: dict[str, Any] = {
     "abs": abs,
     "count": lambda answers: sum(1 for answer in answers if answer),
 }
-METHODS = frozenset({"value", "log_has", "log_term", "entry", "match_index", "next_index", "progress"})
+METHODS = frozenset({"after", "value", "log_has", "log_term", "entry", "match_index", "next_index", "progress"})
 EVENT_NAMES = frozenset({"kind", "node", "rule", "text", "event", "message", "event_terms"})
 CLUSTER_NAMES = frozenset(
     {"nodes", "up", "leader", "leaders", "term", "commit", "quorum", "seconds", "at", "cut", "logs_equal"}
@@ -131,6 +133,17 @@ def _same_log(one: Log, other: Log) -> bool:
     return one.between(start, one.last_index) == other.between(start, one.last_index)
 
 
+@dataclass(frozen=True)
+class StoreView:
+    """A store as a query sees it. Two stores with the same keys and values are equal."""
+
+    _values: dict[str, str]
+
+    def value(self, key: str) -> str | None:
+        """Return the value of a key, or None if it is missing."""
+        return self._values.get(key)
+
+
 class NodeView:
     """A node as a query sees it: plain words and numbers, read only."""
 
@@ -175,6 +188,16 @@ class NodeView:
         """What the node's state machine holds under a key."""
         found: str | None = self._node.machine.value(key)
         return found
+
+    def after(self, index: int, *commands: str) -> StoreView | None:
+        """Apply the log up to an index, and then the commands, to a new store. Return None for a compacted log."""
+        if self._node.log.snapshot_index != 0:
+            return None
+        entries = [entry for entry in self._node.log if entry.index <= index]
+        machine = Machine()
+        results = machine.plan(entries + [Entry(0, 0, text=str(command)) for command in commands])
+        machine.record(results)
+        return StoreView(dict(machine.items()))
 
     def log_has(self, text: str) -> bool:
         """Whether some entry of the log carries that text."""
