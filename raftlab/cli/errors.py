@@ -10,6 +10,7 @@ from __future__ import annotations
 
 import codecs
 import os
+import re
 import signal
 import sys
 import threading
@@ -47,7 +48,8 @@ def in_one_message() -> Iterator[None]:
         _say(str(error))
         raise SystemExit(MISTAKE) from None
     except UnicodeEncodeError as error:  # only a name from the system can have bytes that are no letters
-        near = error.object[max(0, error.start - 30) : error.end + 10]
+        before, after = error.object[: error.start][-40:], error.object[error.start :][:40]
+        near = re.split(r'[\s<>":]', before)[-1] + re.split(r'[\s<>":]', after)[0]
         _say(tr("a name is not in UTF-8: {near}. Rename the file, or type the name again", near=near))
         raise SystemExit(MISTAKE) from None
     except OSError as error:

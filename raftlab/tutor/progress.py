@@ -178,13 +178,11 @@ class Progress:
         Raises:
             LessonError: this is no such file.
         """
-        for name, record in _exported(path).items():
-            self._change(name, partial(LessonRecord.add, other=record))
+        self._change_all({name: partial(LessonRecord.add, other=record) for name, record in _exported(path).items()})
 
     def reset(self, lessons: Iterable[str]) -> None:
         """Forget what was done in these lessons."""
-        for name in lessons:
-            self._change(name, LessonRecord.clear)
+        self._change_all(dict.fromkeys(lessons, LessonRecord.clear))
 
     def save(self) -> None:
         """Write what has changed; what goes wrong is said in `notice`, since a lesson goes on without it."""
@@ -211,8 +209,13 @@ class Progress:
                 self.notice = ""
 
     def _change(self, lesson: str, change: Change) -> None:
-        change(self.lesson(lesson))
-        self._unsaved.append((lesson, change))
+        self._change_all({lesson: change})
+
+    def _change_all(self, changes: dict[str, Change]) -> None:
+        """Save only once, so that the file gets all changes or none."""
+        for lesson, change in changes.items():
+            change(self.lesson(lesson))
+            self._unsaved.append((lesson, change))
         self.save()
 
     def _take(self, path: Path, document: bytes) -> None:

@@ -164,3 +164,17 @@ def test_a_newer_file_can_have_any_shape_and_a_very_deep_one_is_damaged(tmp_path
         path.write_text(text)
 
         assert notice in Progress(path).notice
+
+
+def test_import_and_reset_save_all_lessons_at_once(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    other = Progress(tmp_path / "other.json")
+    other.finish_lesson("commit")
+    other.finish_lesson("disks")
+    progress = Progress()
+    saved = []
+    monkeypatch.setattr(progress, "save", lambda: saved.append([it.done for it in progress.lessons.values()]))
+
+    progress.add(tmp_path / "other.json")
+    progress.reset(["commit", "disks"])
+
+    assert saved == [[True, True], [False, False]]

@@ -1,0 +1,12 @@
+"""The message about a name that is not in UTF-8."""
+
+import pytest
+
+from raftlab.cli.errors import in_one_message
+
+
+def test_the_message_shows_only_the_name(capsys: pytest.CaptureFixture[str]) -> None:
+    with pytest.raises(SystemExit), in_one_message():
+        "<small>20:15 logs/n\udcff.log:47</small>".encode()
+
+    assert " logs/n\ufffd.log. " in capsys.readouterr().err
