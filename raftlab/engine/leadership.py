@@ -24,7 +24,7 @@ from raftlab.core.events import (
 )
 from raftlab.core.messages import PreVote, PreVoteReply, RequestVote, TimeoutNow
 from raftlab.core.model import LEADER, PRE_CANDIDATE, Entry
-from raftlab.engine.election import refuse_older_log, voting_peers
+from raftlab.engine.election import is_voter, refuse_older_log, voting_peers
 from raftlab.language import stored
 
 if TYPE_CHECKING:
@@ -65,7 +65,8 @@ def ask_first(step: Step) -> None:
     """Dissertation 9.6: ask whether a majority would vote for us, before we raise our term."""
     node = step.node
     step.because(step.emit(BecamePreCandidate(*step.stamp, "ask_first", node.current_term)))
-    step.emit(VoteCounted(*step.stamp, "ask_first", node.name, True, node.current_term, True))
+    if is_voter(node.config, node.name):
+        step.emit(VoteCounted(*step.stamp, "ask_first", node.name, True, node.current_term, True))
     step.rules.randomize_timeout(step)
     request = PreVote(node.current_term, node.log.last_index, node.log.last_term)
     for peer in voting_peers(step):

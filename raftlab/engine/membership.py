@@ -101,9 +101,6 @@ def change_members(step: Step, command: ChangeMembers) -> None:
         started = CatchUpStarted(*step.stamp, "catch_up", target, behind, node.log.last_index)
         step.because(step.emit(started))
         step.rules.send_out(step)
-        for name in behind:
-            if name in node.progress:
-                step.rules.count_round(step, name)
         return
     append_config(step, target)
     step.rules.send_out(step)

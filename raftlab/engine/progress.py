@@ -29,6 +29,8 @@ def handle_append_entries_reply(step: Step, peer: str, reply: AppendEntriesReply
         if reply.match_index > progress.match_index or progress.state != "replicate":
             # Otherwise it is nothing new: the answer to an empty heartbeat, or a late one.
             step.rules.record_progress(step, peer, reply.match_index)
+        elif node.catch_up is not None:
+            step.rules.count_round(step, peer)  # a node that lacks nothing must still answer
     elif step.cluster.parameters.max_inflight:
         step.rules.back_off_window(step, peer, reply)
     elif reply.rejected_index == node.progress[peer].next_index - 1 and node.progress[peer].state != "snapshot":
@@ -83,6 +85,8 @@ def handle_heartbeat_reply(step: Step, peer: str, reply: HeartbeatReply) -> None
         believe(step, "record_progress", peer, old.match_index, old.next_index, old.sent_index, "probe")
     if old.match_index < node.log.last_index or old.state == "probe":
         step.rules.replicate(step, peer, "send_heartbeat")
+    if node.catch_up is not None:
+        step.rules.count_round(step, peer)
 
 
 def back_off(step: Step, peer: str, reply: AppendEntriesReply) -> None:

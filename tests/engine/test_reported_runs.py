@@ -152,3 +152,14 @@ def test_an_applied_removal_commits_what_the_smaller_majority_has() -> None:
 def test_a_leader_ends_a_useless_transfer_at_once(name: str) -> None:
     assert run(name).all(e.ClientAnswered, outcome="ok")
     assert len(run(name).all(e.TransferStarted, target=None)) == 1
+
+
+def test_a_crashed_learner_with_all_entries_gets_no_vote() -> None:
+    assert run("catch-up-crashed-idle").all(e.CatchUpEnded, outcome="silent", new_node="n2")
+
+
+def test_a_removed_candidate_does_not_count_its_own_vote() -> None:
+    played = run("candidate-without-vote")
+
+    assert played.all(e.BecameCandidate, node="n2")
+    assert not played.all(e.VoteCounted, node="n2", voter="n2")
