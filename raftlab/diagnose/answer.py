@@ -13,8 +13,9 @@ from raftlab.core.model import UNKNOWN
 from raftlab.core.origin import OWN_RAFT
 from raftlab.core.times import format_us
 from raftlab.diagnose.chains import find_cases
+from raftlab.diagnose.changes import changes_before
 from raftlab.diagnose.ending import LAST_LEADER, SENTENCES, state_at_the_end
-from raftlab.diagnose.history import UNNAMED, History
+from raftlab.diagnose.history import MOMENT, UNNAMED, History
 from raftlab.diagnose.playbook import Action, Sentences, System, kinds, system_of
 from raftlab.diagnose.signs import SECOND, Sign, read_signs
 from raftlab.language import listed, sentences, shown, tr, tr_as, tr_count
@@ -28,6 +29,7 @@ if TYPE_CHECKING:
     from raftlab.trace import Timeline
 
 MOST_STEPS: Final = 4
+MOST_CHANGES: Final = 3
 _LONGEST_VALUE: Final = 160
 _NO_TROUBLE: Final = tr("raftlab found no trouble in these files. They can't show every pause or failed request.")
 _ABOUT_REMOVALS: Final = (
@@ -37,6 +39,7 @@ _ABOUT_REMOVALS: Final = (
     "majority-removed",
     "needed-voter-removed",
 )
+_COMMAND_SIGNS: Final = ("voters", "removed", "address-updated")
 _VALUE: Final = re.compile(r"\{(\??)([a-z_.]+)\}")
 _NO_PERIODS: Final = {
     tr_as("no period", "From {time} to {time}"): tr_as("no period", "At {time}"),
@@ -125,7 +128,7 @@ def diagnose(
     for key, cases in repeated.items():
         headline = fill(kinds()[cases[-1].kind].together, {**cases[-1].values, "nodes": "…"})
         alike.setdefault((headline, "back" in cases[-1].marks) if headline else key, []).append(cases)
-    findings = tuple(writer.joined(groups) for groups in alike.values())
+    findings = tuple(writer.with_changes(writer.joined(groups)) for groups in alike.values())
     if findings:
         remarks = writer.last_state(findings), writer.remarks(), writer.zone(findings)
         return Diagnosis(False, findings[0].headline, findings, sentences(*remarks), writer.surely_missing())
@@ -247,6 +250,24 @@ class _Writer:
             case.kind, fill(kind.headline, values), effect, tuple(case.nodes), case.start_us, case.end_us, in_order,
             next((it.event for it in steps.values()), case.first.position), actions,
         )  # fmt: skip
+
+    def with_changes(self, finding: Finding) -> Finding:
+        """Add a step for each recent change. For a mere symptom, the first advice is to check the nearest one."""
+        if not self.history.is_etcd:
+            return finding
+        main_us = self.timeline.time_of(finding.main)
+        changes = changes_before(self.history, finding.from_us, main_us + MOMENT)
+        changes.sort(key=lambda it: it.values.get("node", it.sign.peer) not in finding.nodes)
+        steps = [self.step(fill(it.text, it.values), it.sign, it.sign.at_us) for it in changes[:MOST_CHANGES]]
+        if steps and kinds()[finding.kind].symptom:
+            text = tr("Check if this was a mistake: {change}", change=steps[0].text)
+            reason = tr("The files don't prove that it is the cause.")
+            finding = replace(finding, do_first=(Action(text, "", reason), *finding.do_first))
+        # Each node logs a command, so a step can already have it from another file.
+        events = {it.event for it in finding.steps}
+        told = [it.at_us for name in _COMMAND_SIGNS for it in self.history.all(name) if it.position in events]
+        new = (it for it in steps if all(abs(it.at_us - at_us) > MOMENT for at_us in told))
+        return replace(finding, steps=tuple(sorted((*finding.steps, *new), key=lambda it: (it.at_us, it.event))))
 
     def without_findings(self) -> Diagnosis:
         """Say in one line that all is well, or why the files can't tell. "Healthy" needs a leader at the end."""

@@ -36,6 +36,7 @@ class Kind(Struct, frozen=True, forbid_unknown_fields=True):
     steps: dict[str, Sentences]
     effect: Sentences = ()
     together: str = ""
+    symptom: bool = False
     minor: bool = False
     sign: str = ""
     about: Literal["node", "peer", "odd-one", "cluster"] = "node"

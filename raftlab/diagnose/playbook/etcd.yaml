@@ -3,6 +3,8 @@
 # A sign has regular expressions for the text of a note, as `raftlab events` shows it. The first one that matches wins.
 # `…` is any text, {name} is one word, and {name…} is the rest of the line.
 signs:
+  setting: ['^(--|(?=etcd-version))(?P<flag>[\w-]+)=(?P<value>.*)']
+  auth-enabled: ['^enabled authentication']
   poll: ['^[\w ]*answers?( a)? polls?']
   connected: ['^peer became active \(peer-id: {peer}']
   flags: ['^starting an etcd server \(data-dir: {directory}, initial-advertise-peer-urls: {url}\)']

@@ -7,6 +7,7 @@
 # when:     functions of conditions.py. All must be true.
 # unless:   an earlier case at the same time explains the sign: of these kinds, about the same `node`, or `any`.
 # together: the headline for several nodes. Cases for which it is the same become one finding.
+# symptom:  the kind names no cause, so its first advice is to check a recent change (changes.py).
 # minor:    unless the leader changes, the case comes last, and explains no serious trouble of other nodes.
 # steps:    for each mark of the case (see case.py) its sentence, the most important one first. At most 4 are shown.
 #
@@ -320,6 +321,7 @@ discovery:
   together: "{nodes} can't use the discovery service."
   steps: &error-steps {first: ["{first} gets the error `{error}`.", *logs], last: *again}
 dns:
+  symptom: true
   headline: ["{node} can't find `{host}` in DNS.", "{node} can't find a name in DNS."]
   together: "{nodes} can't find `{host}` in DNS."
   steps: *error-steps
@@ -385,6 +387,7 @@ aborted:
   effect: "This happens at {time} or later."
   steps: {first: *logs, new_leader: *leads, back: *restarts}
 fatal:
+  symptom: true
   unless: [node]
   headline: "{node} stopped with a fatal error: `{error}`."
   together: "{nodes} stopped with a fatal error: `{error}`."
@@ -529,6 +532,7 @@ paused-leader:
   effect: "{node} noticed nothing for {length} after the election at {time}."
   steps: *takeover
 not-listening:
+  symptom: true
   sign: unreachable
   about: peer
   when: [should_answer, peer_runs]
@@ -617,6 +621,7 @@ cut:
   effect: *lasts
   steps: {first: "The network is cut.", new_leader: *leads, back: "Messages pass again."}
 one-way-network:
+  symptom: true
   sign: refused-lease
   about: peer
   when: [arrive_one_by_one]
@@ -634,12 +639,14 @@ local-address:
   headline: "A voter had the address {address}, which other machines can't reach."
   steps: {first: "{first} lists {address} as a voter, together with {remote}."}
 lookup-fails:
+  symptom: true
   sign: unreachable
   when: [lookup_fails]
   headline: "{node} could not find {hosts} in DNS."
   effect: "From {time} to {end}, {node} can't connect to <hosts:this node|these nodes>."
   steps: {lookup: "{node} gets the error `{lookup.error}`."}
 cut-off:
+  symptom: true
   sign: search
   each: sign
   when: [keeps_asking, few_answer, others_have_a_leader]
@@ -670,6 +677,7 @@ new-voter-missing:
     failed: "{node} can't connect to {failed.peer}: `{failed.error}`."
     back: *follows
 no-majority:
+  symptom: true
   sign: search
   each: sign
   when: [keeps_asking, few_answer, some_hear_nothing, name_all_who_search]
@@ -691,6 +699,7 @@ log-behind:
   effect: "From {time} on, {others} refused to vote for {node}."
   steps: {first: "{first} refuses to vote for {node}: its own log is newer.", last: "{last} refuses for the same reason.", new_leader: *leads}
 votes-refused:
+  symptom: true
   sign: search
   each: sign
   when: [is_refused]
@@ -716,6 +725,7 @@ learner-not-ready:
   effect: "etcd refused the request at {time}. This does no harm to the cluster."
   steps: *error-steps
 mute-leader:
+  symptom: true
   sign: unreachable
   about: odd-one
   when: [is_the_writer, others_go_on]
@@ -733,6 +743,7 @@ updated-address:
     update: "The cluster stores the new address of {node}."
     first: *no-connection
 unreachable:
+  symptom: true
   about: peer
   when: [should_answer]
   unless: [node]
@@ -773,11 +784,13 @@ send-buffer-full:
   headline: "{node} dropped messages, because {peer} didn't take them in time."
   steps: *line-steps
 access-denied:
+  symptom: true
   about: cluster
   least: 3
   headline: "etcd refused clients because of their login or their permissions."
   steps: &refusals {first: ["{first} refuses a request: `{error}`.", *logs], last: ["{last} refuses another one: `{last.error}`.", *again]}
 request-failed:
+  symptom: true
   about: cluster
   each: error
   least: 3
@@ -789,6 +802,7 @@ cleanup-fails:
   headline: "A compaction or a defragmentation failed on {node}."
   steps: *line-steps
 request-too-large:
+  symptom: true
   headline: "A client sent a request that is too large."
   steps: *error-steps
 too-many-requests:
@@ -808,11 +822,13 @@ client-expired:  # a port scan doesn't cause this line, so one is enough
   effect: *refuse
   steps: {first: "{first} refuses the certificate: `certificate has expired`.", last: "The nodes have logged this {times}."}
 connection-rejected:
+  symptom: true
   when: [is_rejected_often]
   unless: *tls-causes
   headline: "TLS connections from {address} to {node} failed: `{error}`."
   steps: *error-steps
 connections-rejected:  # chains.py makes it from several cases of `connection-rejected`
+  symptom: true
   each: address
   headline: "TLS connections from {address} to {nodes} failed: `{error}`."
   steps:
@@ -820,12 +836,14 @@ connections-rejected:  # chains.py makes it from several cases of `connection-re
     second: "{second} gets the same error."
     last: "{last} refuses another connection from {last.address}."
 connection-broke:
+  symptom: true
   about: peer
   when: [is_not_the_end]
   unless: [any]
   headline: ["{others} lost the connection to leader {node}, and {new_leader} replaced it.", "{others} suddenly lost the connection to {node}."]
   steps: {first: "{first}'s connection to {node} breaks.", new_leader: *leads}
 many-elections:
+  symptom: true
   sign: search
   each: sign
   when: [keeps_asking, name_all_who_search]
@@ -834,6 +852,7 @@ many-elections:
   effect: *no-leader
   steps: *search-steps
 silent-leader:
+  symptom: true
   sign: new-leader
   about: peer
   each: sign
@@ -857,6 +876,7 @@ many-groups:
   effect: "This happens from {time} to {end}. A common cause is likely, such as one node or its network."
   steps: {first: "In {group}, {node} logs `{news}`.", last: "In {last.group}, {node} logs `{last.news}`."}
 leader-missing:
+  symptom: true
   unless: [any]
   when: [no_leader_follows]
   headline: "{node} has no leader."
@@ -877,6 +897,7 @@ clock-difference:
   effect: "This begins at {time}. Raft doesn't compare clocks, so this causes no elections."
   steps: *line-steps
 error:
+  symptom: true
   minor: true
   each: start
   least: 3

@@ -255,7 +255,7 @@ class Builder:
         return text
 
 
-_SPOKEN_BY_OTHERS = frozenset({"note", "fatal", "removed", "wire", "poll", "poll_error"})
+_SPOKEN_BY_OTHERS = frozenset({"note", "settings", "fatal", "removed", "wire", "poll", "poll_error"})
 _OF_A_RUNNING_PROCESS = (
     e.TermAdvanced, e.BecameFollower, e.BecamePreCandidate, e.BecameCandidate, e.BecameLeader, e.LeaderLearned,
 )  # fmt: skip

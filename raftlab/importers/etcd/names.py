@@ -20,6 +20,7 @@ class Names:
         self._keys: dict[str, str] = {}
         self._taken: set[str] = set()
         self.group = ""
+        self.settings: dict[tuple[str, str], set[str]] = {}  # the values of a flag, on one node or on all ("")
         self.clusters: dict[str, list[str]] = {}
 
     def belongs(self, file: str, cluster: str) -> None:

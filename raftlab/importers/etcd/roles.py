@@ -29,8 +29,15 @@ def process_started(builder: Builder, member: Member, fact: Fact) -> str | None:
     member.booting = True
     if member.introduced and len(fact.args) > 1:
         member.emit(e.SourceNoted, text=fact.args[1])
-    for text in fact.args[2:]:
-        builder.trace.emit(e.SourceNoted, member.name, text=text)
+    return settings(builder, member, fact, 2)
+
+
+def settings(builder: Builder, member: Member, fact: Fact, first: int = 0) -> str | None:
+    """Note each setting that is risky, or that has another value somewhere in the files."""
+    for text in fact.args[first:]:
+        values = (builder.names.settings.get((text[2:].partition("=")[0], it), ()) for it in ("", member.id))
+        if not text.startswith("--") or max(map(len, values)) > 1:
+            builder.trace.emit(e.SourceNoted, member.name, text=text.replace("--etcd-version", "etcd-version"))
     return stored("a process starts (Raft reports its start in another line)")
 
 

@@ -41,6 +41,7 @@ HANDLERS: Final[dict[str, Handler | str]] = {
     "removed": roles.removed,
     "removed_itself": roles.removed,
     "fatal": roles.note,
+    "settings": roles.settings,
     "note": roles.note,
     "no_state": NO_STATE,
     "unknown": stored("raft line of an unknown form"),

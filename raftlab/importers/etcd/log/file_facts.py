@@ -7,6 +7,7 @@ from typing import TYPE_CHECKING, Final
 
 from msgspec import Struct
 
+from raftlab.core.etcd_flags import SHARED
 from raftlab.importers.etcd.log.dates import Yearless, years_for
 from raftlab.importers.etcd.log.envelopes import Key
 from raftlab.importers.etcd.rotation import NO_OWNER
@@ -134,6 +135,8 @@ class FileFacts:
             fact = each.fact
             if fact.form in _NAMERS:
                 self.names.say(node, fact.args[0])
+            for flag, _, value in (it[2:].partition("=") for it in fact.args) if fact.form in _STARTS else ():
+                self.names.settings.setdefault((flag, "" if flag in SHARED else node), set()).add(value)
             if each.fine is not None:
                 fact.at_us = _narrowed(fact.at_us, [each.fine[key] for key in keys if key in each.fine])
                 resolution_us = SECOND_US
@@ -148,7 +151,7 @@ class FileFacts:
 
 def _start_first(facts: list[Fact]) -> None:
     """Move the first start before the warnings about its flags. Otherwise they seem to come from an older process."""
-    place = next((place for place, fact in enumerate(facts) if fact.form != "note"), 0)
+    place = next((place for place, fact in enumerate(facts) if fact.form not in ("note", "settings")), 0)
     if place and facts[place].form == "process_started" and facts[place].at_us - facts[0].at_us < SECOND_US:
         facts[place].at_us = facts[0].at_us
         facts.insert(0, facts.pop(place))
@@ -161,6 +164,7 @@ def _narrowed(second_us: int, stamps: list[bytes]) -> int:
 
 
 _NAMERS: Final = frozenset({"process_started", "named"})
+_STARTS: Final = frozenset({"process_started", "settings"})
 _ONLY_NAMES: Final = frozenset({"local", "named"})
 
 
@@ -223,7 +227,7 @@ def _fill_gaps(facts: Sequence[Fact]) -> None:
         if not fact.node:
             gap.append(fact)
             continue
-        started = next((place for place, each in enumerate(gap) if each.form == "process_started"), None)
+        started = next((place for place, each in enumerate(gap) if each.form in _STARTS), None)
         if not before or before == fact.node:
             _give(gap, fact.node)
         elif started is not None:

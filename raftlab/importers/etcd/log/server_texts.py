@@ -9,6 +9,8 @@ from __future__ import annotations
 import re
 from typing import Final, NamedTuple
 
+from raftlab.core.etcd_flags import COMPARED, OTHER_NAMES
+
 ZAP_NOTES: Final[dict[str, tuple[str, ...]]] = {
     "peer became active": ("peer-id",),
     "peer became inactive (message send to peer failed)": ("peer-id", "error"),
@@ -28,6 +30,7 @@ ZAP_NOTES: Final[dict[str, tuple[str, ...]]] = {
     "db file is flocked by another process, or taking too long": ("path",),
     "updated member": ("updated-remote-peer-id", "updated-remote-peer-urls"),
     "forcing restart member": (),
+    "enabled authentication": (),
 }  # fmt: skip
 """Messages that become notes, with the fields to show. etcd 3.4 swaps `clock-drift` and `rtt`."""
 
@@ -46,6 +49,7 @@ UNIMPORTANT_FIELDS: Final = frozenset({
 
 ZAP_TEXTS: Final = (
     "starting an etcd server",
+    "Running: ",
     "starting local member",
     "restarting local member",
     "published local member to cluster through raft",
@@ -76,7 +80,9 @@ RISKY_TIMER: Final = r"(election = [12]?\d?\dms|heartbeat = (?:\d{4,}ms|[\d.]+s)
 
 TEXTS: Final = (
     Text("process_started", r"name = (\S.*)"),
-    Text("note", RISKY_TIMER, "{0}"),
+    Text("setting", r"(etcd Version|listening for peers)(?::| on) (\S+)"),
+    Text("setting", r"(data dir|heartbeat|election|snapshot count|advertise client URLs) = (.*)"),
+    Text("note", r"Authentication enabled", "enabled authentication"),
     Text("initial_cluster", r"initial cluster = (.*)"),
     Text("local", rf"(?:re)?starting member (?!0 ){_ID} in cluster {_ID}.*"),
     Text("named", r"published \{Name:(.*?) ClientURLs:.*"),
@@ -152,6 +158,14 @@ TEXTS: Final = (
 """capnslog's texts, from 3.2 to 3.4. The packages before them differ from version to version."""
 
 _COMPILED: Final = tuple((text, re.compile(text.pattern, re.ASCII | re.DOTALL)) for text in TEXTS)
+
+
+def settings(fields: dict[str, object]) -> list[str]:
+    """Return `--flag=value` for each field that is a compared setting. A URL loses its user and password."""
+    flags = {OTHER_NAMES.get(name := key.lower().replace(" ", "-"), name): it for key, it in fields.items()}
+    texts = {key: ",".join(map(str, it)) if isinstance(it, list) else it for key, it in flags.items()}
+    texts |= {key: str(it).lower() for key, it in flags.items() if isinstance(it, bool)}
+    return [re.sub(r"//[^/]*@", "//", f"--{key}={it}") for key, it in texts.items() if key in COMPARED]
 
 
 def server_text(message: str) -> tuple[str, tuple[str, ...]] | None:

@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from typing import TYPE_CHECKING, Final
 
-from raftlab.importers.etcd.log.server_texts import NOISE, server_text
+from raftlab.importers.etcd.log.server_texts import NOISE, RISKY_TIMER, server_text, settings
 from raftlab.importers.etcd.log.shapes import BARE_MATTERS, CAPNSLOG_MATTERS, NOT_ETCDS, RAFT_MATTERS
 from raftlab.importers.etcd.raft_lines import form_of
 from raftlab.importers.text_log import NAMES_ONLY, NOT_RAFT
@@ -105,6 +105,9 @@ def _server(facts: FileFacts, number: int, message: str, stamp: str, wrapping: W
         return NOT_RAFT
     form, args = found
     match form:
+        case "setting":
+            risky = (message,) if re.fullmatch(RISKY_TIMER, message) else ()
+            return facts.add(number, wrapping, stamp, "settings", (*risky, *settings({args[0]: args[1]})))
         case "initial_cluster":
             facts.names.initial_cluster(args[0])
             return NAMES_ONLY

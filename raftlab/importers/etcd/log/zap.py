@@ -6,7 +6,8 @@ from __future__ import annotations
 import re
 from typing import TYPE_CHECKING, Any, Final
 
-from raftlab.importers.etcd.log.server_texts import NOISE, RISKY_TIMER, UNIMPORTANT_FIELDS, ZAP_NOTES
+from raftlab.core.etcd_flags import ON_COMMAND_LINE
+from raftlab.importers.etcd.log.server_texts import NOISE, RISKY_TIMER, UNIMPORTANT_FIELDS, ZAP_NOTES, settings
 from raftlab.importers.etcd.raft_lines import form_of
 from raftlab.importers.text_log import NAMES_ONLY, NOT_RAFT
 
@@ -74,7 +75,12 @@ def _server(say: _ZapLine, text: str) -> str | None:
             flags = {key: say.text(key).strip("[']") for key in ("data-dir", "initial-advertise-peer-urls")}
             timers = f"heartbeat = {say.text('heartbeat-interval')}", f"election = {say.text('election-timeout')}"
             risky = (it for it in timers if re.fullmatch(RISKY_TIMER, it))
-            return say("process_started", (say.text("name"), _with_fields(text, flags), *risky))
+            return say("process_started", (say.text("name"), _with_fields(text, flags), *risky, *settings(say.fields)))
+        case "Running: ":
+            given = {
+                key: it or "true" for key, it in re.findall(r"'--?([\w-]+)(?:=|', '(?!-))?([^']*)", say.text("args"))
+            }
+            return say("settings", (*settings({key: given.get(key, "") for key in ON_COMMAND_LINE}),))
         case "starting local member" | "restarting local member":
             names.belongs(say.facts.report.file, say.text("cluster-id"))
             return say("local", ())

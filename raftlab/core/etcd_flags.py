@@ -1,0 +1,28 @@
+"""The settings of etcd that raftlab compares. No other flag gets into a trace, because it could hold a secret."""
+
+from typing import Final
+
+LIMITS: Final = ("max-request-bytes", "max-txn-ops", "cipher-suites", "tls-min-version", "tls-max-version")
+SHARED: Final = ("etcd-version", "heartbeat-interval", "election-timeout", "quota-backend-bytes", "pre-vote", *LIMITS)
+"""These settings should be the same on all nodes."""
+
+ON_COMMAND_LINE: Final = (
+    *LIMITS, "cert-file", "trusted-ca-file", "client-cert-auth", "client-crl-file", "auto-tls", "peer-cert-file",
+    "peer-trusted-ca-file", "peer-client-cert-auth", "peer-crl-file", "peer-auto-tls", "peer-cert-allowed-cn",
+    "peer-cert-allowed-hostname", "auth-token-ttl", "strict-reconfig-check", "unsafe-no-fsync",
+)  # fmt: skip
+"""Only the logged command line shows these flags."""
+
+COMPARED: Final = frozenset({
+    *SHARED, *ON_COMMAND_LINE, "name", "data-dir", "wal-dir", "listen-peer-urls", "listen-client-urls",
+    "initial-advertise-peer-urls", "advertise-client-urls", "snapshot-count", "auto-compaction-retention",
+    "auto-compaction-mode", "initial-corrupt-check",
+})  # fmt: skip
+
+OTHER_NAMES: Final = {  # not for people
+    "heartbeat": "heartbeat-interval",
+    "election": "election-timeout",
+    "quota-size-bytes": "quota-backend-bytes",
+    "listening-for-peers": "listen-peer-urls",
+}
+"""The flag for a setting that has another name in the log file."""

@@ -1,0 +1,113 @@
+"""Finds what people changed: settings, versions, the membership and authentication. A change proves no cause."""
+
+from __future__ import annotations
+
+import re
+from collections import defaultdict
+from itertools import pairwise
+from typing import TYPE_CHECKING, Any, Final, NamedTuple
+
+from msgspec.structs import replace
+
+from raftlab.core.etcd_flags import SHARED
+from raftlab.diagnose.signs import SECOND, Sign
+from raftlab.language import tr
+
+if TYPE_CHECKING:
+    from collections.abc import Iterator
+
+    from raftlab.diagnose.history import History
+    from raftlab.diagnose.playbook import Sentences
+
+_SHORTLY: Final = 600 * SECOND
+_SAME_START: Final = SECOND // 10
+_NEW_VERSION: Final = tr("{node} starts with etcd {new} instead of {old}.")
+_NEW_FLAG: Final = (
+    tr("{node} starts with `--{flag}` {new} instead of {old}."),
+    tr("{node} starts with the new flag `--{flag}={new}`."),
+    tr("{node} starts without its earlier flag `--{flag}={old}`."),
+)
+_ODD_VERSION: Final = tr("{node} starts with etcd {new}. At the time of the trouble, {others} use {old}.")
+_ODD_FLAG: Final = (
+    tr("{node} starts with `--{flag}` {new}. At the time of the trouble, {others} use {old}."),
+    tr("{node} starts with the flag `--{flag}={new}`. At the time of the trouble, {others} lack it."),
+    tr("{node} starts without the flag `--{flag}={old}`. At the time of the trouble, {others} have it."),
+)
+_COMMANDS: Final = {
+    "address-updated": tr("Somebody sets the peer URL of {peer} to {url}."),
+    "auth-enabled": tr("Somebody turns on authentication."),
+}
+
+
+class Change(NamedTuple):
+    """A change, its line, and the values for its sentence."""
+
+    sign: Sign
+    text: Sentences
+    values: dict[str, Any]
+
+
+def changes_before(history: History, start_us: int, end_us: int) -> list[Change]:
+    """Return the changes from ten minutes before `start_us` until `end_us`, the newest one first.
+
+    A setting that only one node has can be of any age.
+    """
+    since_us = start_us - _SHORTLY
+    found = [*_of_settings(history, since_us, end_us)]
+    found += (it for it in _commands(history) if since_us <= it.sign.at_us <= end_us if _leads(history, it.sign))
+    return sorted(found, key=lambda it: -it.sign.at_us)
+
+
+def _of_settings(history: History, since_us: int, end_us: int) -> Iterator[Change]:
+    for (flag, _), nodes in _settings(history, end_us).items():
+        changed, odd = (_NEW_VERSION, _ODD_VERSION) if flag == "etcd-version" else (_NEW_FLAG, _ODD_FLAG)
+        for node, starts in nodes.items():
+            values = {**starts[-1].values, "node": node, "flag": flag}
+            others = {name: it[-1].values["new"] for name, it in nodes.items() if name != node}
+            recent = [(old, new) for old, new in pairwise(starts) if old.values != new.values and new.at_us >= since_us]
+            usual = set(others.values())
+            if recent:
+                yield Change(recent[-1][1], changed, values | {"old": recent[-1][0].values["new"]})
+            elif flag in SHARED and len(others) > len(usual) == 1 and values["new"] not in usual:
+                yield Change(starts[-1], odd, values | {"old": usual.pop(), "others": sorted(others)})
+
+
+def _settings(history: History, end_us: int) -> dict[tuple[str, bool], dict[str, list[Sign]]]:
+    """Return for each flag and node one sign for each start. One logger prints a URL where the other prints a host."""
+    found: dict[tuple[str, bool], dict[str, list[Sign]]] = defaultdict(lambda: defaultdict(list))
+    signs = history.all("setting", end_us=end_us)
+    # A process with another node's data has that node's ID, but its own settings.
+    names = (it for it in signs if it.values["flag"] == "name")
+    mixed_up = {it.node for it in names if it.values["value"] in {*history.files} - {it.node}}
+    for sign in (it for it in signs if it.node not in mixed_up):
+        value = re.sub(r"^(\d{4,9})ms$", lambda it: f"{int(it[1]) / 1000:g}s", sign.values["value"])
+        starts = found[sign.values["flag"], "://" in value][sign.node]
+        if starts and sign.at_us - starts[-1].at_us < _SAME_START:  # each address can have its own line
+            value = ",".join(sorted({value, *starts.pop().values["new"].split(",")}))
+        starts.append(replace(sign, values={"new": value}))
+    return found
+
+
+def _commands(history: History) -> Iterator[Change]:
+    for name, text in _COMMANDS.items():
+        yield from (Change(it, text, it.values) for it in history.all(name))
+    for node in history.files:
+        for before, sign in pairwise(history.all("voters", node)):
+            old_voters, old_learners, voters, learners = (
+                set(it.values.get(key, ())) for it in (before, sign) for key in ("voters", "learners")
+            )
+            for text, names in (
+                (tr("Somebody adds {node} as a voter."), voters - old_voters - old_learners),
+                (tr("Somebody adds {node} as a learner."), learners - old_learners),
+                (tr("Somebody promotes {node} to a voter."), voters & old_learners),
+                (tr("Somebody removes {node} from the cluster."), (old_voters | old_learners) - voters - learners),
+            ):
+                yield from (Change(sign, text, {"node": it}) for it in sorted(names))
+
+
+def _leads(history: History, sign: Sign) -> bool:
+    """Whether the line is from the leader. Other nodes also log old commands, when they start or catch up."""
+    leader = history.leaders_around(sign)[0]
+    if not leader or leader.node != sign.node:
+        return False
+    return not history.first("started", sign.node, leader.at_us + 1, sign.at_us)

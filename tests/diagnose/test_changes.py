@@ -1,0 +1,61 @@
+"""A finding says what people changed before it."""
+
+import json
+from pathlib import Path
+
+import pytest
+
+from raftlab.diagnose import as_text
+from raftlab.diagnose.answer import fill, history_of
+from raftlab.diagnose.changes import changes_before
+from raftlab.session import open_traces
+from tests.diagnose.test_outages import diagnosed
+from tests.diagnose.test_short_outages import write_logs
+
+LISTENS = "c warns listening for peers on"
+CHANGES = {
+    "5 c warns data dir = x; 9 c warns data dir = y; 12 c warns data dir = y": (
+        "c starts with `--data-dir` y instead of x."
+    ),
+    "5 c warns data dir = x; 9 c warns data dir = y; 9 a voters 10 11; 700 a connects b": "",
+    "5 ab warns etcd Version: 3; 5 c warns etcd Version: 2": (
+        "c starts with etcd 2. At the time of the trouble, a and b use 3."
+    ),
+    "5 a warns etcd Version: 3; 5 c warns etcd Version: 2": "",
+    "5 ab warns election = 1000ms; 5 c warns election = 1s": "",
+    "2 abc warns data dir = w; 5 ab warns data dir = x; 5 c warns data dir = y; 700 a connects b": "",
+    f"5 {LISTENS} x; 5 {LISTENS} y; 9 {LISTENS} y; 9 {LISTENS} x": "",
+    "5 abc voters 10 11 12 13": "Somebody adds d as a voter.",
+    "5 abc voters 10 11": "Somebody removes c from the cluster.",
+    "5 a starts 2; 6 a voters 10": "",
+    "5 abc warns Authentication enabled": "Somebody turns on authentication.",
+}
+
+
+@pytest.mark.parametrize(("outage", "text"), CHANGES.items())
+def test_only_real_and_recent_changes_are_named(outage: str, text: str, tmp_path: Path) -> None:
+    write_logs(f"0 a voters 10; healthy; {outage}", tmp_path / "logs")
+    history = history_of(open_traces([str(tmp_path / "logs")]).timeline)
+
+    changes = changes_before(history, history.end_us, history.end_us)
+
+    assert " ".join(fill(it.text, it.values) for it in changes) == text
+
+
+@pytest.mark.parametrize(("error", "is_symptom"), [("boom", True), ("out of memory", False)])
+def test_a_finding_names_new_flags_but_no_secret(error: str, is_symptom: bool, tmp_path: Path) -> None:
+    lines: list[dict[str, object]] = [
+        {"msg": "Running: ", "args": ["etcd"]},
+        {"msg": "starting an etcd server", "listen-peer-urls": ["http://x"]},
+        {"msg": "Running: ", "args": ["etcd", "--auto-tls", "--max-txn-ops", "5", "--auth-token=secret"]},
+        {"msg": "starting an etcd server", "listen-peer-urls": ["http://me:secret@y"]},
+        {"msg": error, "level": "fatal", "local-member-id": "a"},
+    ]
+    rows = ({"level": "info", "ts": f"2024-05-01T10:00:0{at}Z", **it} for at, it in enumerate(lines))
+    (tmp_path / "a.log").write_text("".join(json.dumps(it, separators=(",", ":")) + "\n" for it in rows))
+
+    text = as_text(diagnosed(tmp_path), 200)
+
+    assert all(it in text for it in ("--auto-tls=true", "--max-txn-ops=5", "http://y instead of http://x.  (a.log:4)"))
+    assert "secret" not in text
+    assert ("Do this first: Check if this was a mistake" in text) == is_symptom
