@@ -313,7 +313,11 @@ class _Writer:
         is_said = any(it.kind in _ABOUT_REMOVALS for it in findings)
         removed = set() if is_said else {it.node for it in history.all("removed")}
         removal = fill(tr("{nodes} <nodes:was|were> removed from the cluster."), {"nodes": sorted(removed)})
-        return sentences(fill(SENTENCES, self.ending), fill(LAST_LEADER, self.ending), removal)
+        named = {*history.files, *(node for it in findings for node in it.nodes)}
+        broke = history.last("connection-broke", start_us=history.end_us - SECOND // 2)
+        lost = {"node": broke.node, "peer": broke.peer} if broke and broke.peer not in named else {}
+        loss = fill(tr("At the very end, {node} loses its connection to {peer}."), lost)
+        return sentences(fill(SENTENCES, self.ending), fill(LAST_LEADER, self.ending), loss, removal)
 
     def surely_missing(self) -> tuple[str, ...]:
         """Return the voters that have no lines in the files."""

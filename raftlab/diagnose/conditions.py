@@ -152,6 +152,12 @@ def is_the_writer(case: Case) -> bool:
     return all(it.node == case.node for it in case.signs)
 
 
+def since_the_restart(case: Case) -> bool:
+    """Always true. etcd reports failed connections late, so the trouble begins with a restart just before them."""
+    case.start_us = case.marks.get("start", case.first).at_us
+    return True
+
+
 def was_added_again(case: Case) -> bool:
     """The others expect a new id at the address of the removed node."""
     history = case.history
@@ -278,6 +284,27 @@ def old_leader_stays_silent(case: Case) -> bool:
     case.mark("failed", failed[0] if failed else None)
     is_last_leader = case.first is history.last("new-leader") and case.first.node != case.node
     return is_last_leader and "election" in case.marks and not history.period("down", case.node, history.end_us)
+
+
+def misses_a_step_down(case: Case) -> bool:
+    """The node gets 3 vote requests of its own leader at once. If it had run, it would have started an election."""
+    leader = case.history.last("follows", case.node, end_us=case.start_us)
+    requests = case.history.all(case.first.name, case.node, case.start_us, case.start_us + MOMENT)
+    if not leader or leader.peer != case.first.peer or sum(it.peer == leader.peer for it in requests) < 3:
+        return False
+    if search := case.history.period("search", leader.peer, case.start_us):
+        case.marks["asks"], case.start_us = search, search.at_us
+    return True
+
+
+def note_if_all_sleep(case: Case) -> bool:
+    """Always true. In a long pause of the leader, followers that run start an election."""
+    history = case.history
+    election = history.first("election", "", case.start_us, case.end_us - SECOND)
+    if case.end_us - case.start_us > 5 * SECOND and not election:
+        present = set(case.voters).intersection(history.files) - {case.node}
+        case.values["quiet"] = sorted(it for it in present if not history.period("down", it, case.end_us))
+    return True
 
 
 def peer_sleeps(case: Case) -> bool:
@@ -507,14 +534,14 @@ def term_has_no_leader(case: Case) -> bool:
 
 
 def arrive_one_by_one(case: Case) -> bool:
-    """The requests arrive at 3 different times. After a partition they arrive together."""
-    times = [it.at_us for it in case.signs]
+    """One node gets the requests at 3 different times. After a partition they arrive together."""
+    times = ([it.at_us for it in case.signs if it.node == name] for name in case.others)
     leader = case.history.last("new-leader", end_us=case.end_us)
     if leader and leader.node != case.node:
         case.values["leader"] = leader.node
     if search := case.history.period("search", case.node, case.start_us + MOMENT):
         case.marks |= search.marks
-    return sum(later - earlier > MOMENT for earlier, later in pairwise(times)) >= 2
+    return any(sum(later - earlier > MOMENT for earlier, later in pairwise(it)) >= 2 for it in times)
 
 
 def keeps_asking(case: Case) -> bool:
@@ -665,11 +692,22 @@ def should_answer(case: Case) -> bool:
 
 def _is_near_a_start(case: Case, sign: Sign) -> bool:
     history, at_us = case.history, sign.at_us
+    if _waits_for_first_contact(case, sign):
+        return True
     start = history.first("started", case.node, at_us - OLD_NEWS, at_us + 30 * SECOND)
     if start and start.at_us > at_us:
         return start is history.first("line", case.node) and not start.values.get("term")  # a new node
     just_started = start and (start.values.get("term") or at_us < start.at_us + 4 * SECOND)
     return bool(just_started or history.first("started", sign.node, at_us - 2 * SECOND, at_us))
+
+
+def _waits_for_first_contact(case: Case, sign: Sign) -> bool:
+    """Whether a new node complains about a peer that connects within 30 s after the node's start."""
+    start = case.history.last("started", sign.node, end_us=sign.at_us)
+    if not start or start.values.get("term"):
+        return False
+    contacts = case.history.all("connected", sign.node, start.at_us, start.at_us + 30 * SECOND)
+    return next((it.at_us for it in contacts if it.peer == sign.peer), -EVER) > sign.at_us - MOMENT
 
 
 def gets_plain_http(case: Case) -> bool:

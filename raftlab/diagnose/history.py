@@ -212,12 +212,12 @@ class History:
         following = self.all("line", node, sign.at_us, sign.at_us + MOMENT)
         if has_just_started and not is_fatal and any(it.values.get("fatal") for it in following):
             return None  # etcd closes first, and then says why its start failed
+        if seen := self._seen_to_end(node, started_us, sign.at_us):
+            return self._down(node, seen, "sudden")
         if not has_just_started and self.first("already-running", node, sign.at_us, sign.at_us + SECOND):
             return None  # a second process wrote to this file, and the first one can still run
         locked = self.first("already-running", node, sign.at_us, sign.at_us + _LOCK_WARNING)
         is_second = locked and not locked.values["fatal"] and not is_fatal
-        if seen := self._seen_to_end(node, started_us, sign.at_us):
-            return self._down(node, seen, "sudden")
         if is_second:
             return None
         if is_fatal or self.simulated:

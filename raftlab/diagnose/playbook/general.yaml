@@ -67,6 +67,7 @@ advice:
   silent-leader: [{text: "Check that {node}'s machine and process run.", command: "ps -eo pid,stat,comm", reason: "The state `T` means paused, and `D` usually means waiting for a disk."}]
   paused-leader: *paused
   paused-follower: *paused
+  paused-voter: *paused
   returning-node: [{text: "Read {node}'s log file: why did it hear no leader?"}, {text: "Turn on PreVote, if your system has it."}]
   one-way-network: [{text: "Test the connection from the leader to {node}.", command: &connect nc -vz ADDRESS PORT, reason: Run this on the leader. Also check its routes and its firewall.}]
   cut-off:

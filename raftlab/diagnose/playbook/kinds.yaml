@@ -225,7 +225,7 @@ certificate-early:
 trusts-nobody:
   sign: tls-rejected
   about: odd-one
-  when: [is_the_writer]
+  when: [is_the_writer, since_the_restart]
   headline: "{node} refused the certificates of {others}."
   together: "{nodes} refused the certificates of other nodes: `{error}`."
   effect: "This begins at {time}. {node}'s own CA file or clock can be the reason."
@@ -511,12 +511,13 @@ pause:
 paused:
   sign: heartbeat-late
   each: sign
-  when: [logs_nothing_while_late]
+  when: [logs_nothing_while_late, note_if_all_sleep]
   unless: [node, paused]
   headline:
     - "{?unsure}{node} was probably paused for {took}, so {new_leader} replaced it as the leader."
     - "{?unsure}{node} was probably paused for {took}."
     - "{node} was paused for {took}, so {new_leader} replaced it as the leader."
+    - "{node} was paused for {took}. {quiet} logged no election, and <quiet:was|were> perhaps paused, too."
     - "{node} was paused for {took}."
   effect: "From {time} to {end}, {node} sent no heartbeats. These lines show no slow disk and no restart."
   steps:
@@ -596,6 +597,16 @@ paused-follower:
   headline: "{node} was probably paused: it didn't answer, and it started no election."
   effect: "{first} notices this at {time}. {node} goes on later, without a restart."
   steps: {first: "{first} gets no answer from {node}.", last: "{last} gets no answer.", wakes: "{node} logs a line again."}
+paused-voter:
+  sign: refused-lease
+  each: sign
+  when: [misses_a_step_down]
+  unless: [node, paused-voter]
+  headline: "{node} was probably paused while {peer} asked for its vote."
+  effect: "{node} goes on at {first.time}."
+  steps:
+    first: "{node} reads several vote requests of {peer} at once. It still thinks that {peer} leads."
+    asks: "{asks} finds no majority."
 returning-node:
   sign: higher-term
   about: peer
