@@ -126,7 +126,8 @@ class TraceBuilder:
 
     def turn_to(self, at_us: int, origin: Origin | None) -> None:
         """Begin a new line. The time never goes back."""
-        at_us = min(max(at_us, self.now_us), LAST_S * 1_000_000)  # A corrected clock can pass the year 9999.
+        if not self.now_us <= at_us <= LAST_S * 1_000_000:  # A corrected clock can pass the year 9999.
+            at_us = min(max(at_us, self.now_us), LAST_S * 1_000_000)
         self.origin = None
         while self._unseen and self._unseen[0][0] <= at_us:
             self.now_us, sender, to, position = self._unseen.popleft()
@@ -157,11 +158,15 @@ class TraceBuilder:
 
     def emit(self, kind: type[Event], node: str | None, cause: int | None = None, **fields: Any) -> int:
         """Add an event, and return its position. A ClusterCreated comes before the first one."""
+        return self.add(kind, node, cause, fields)
+
+    def add(self, kind: type[Event], node: str | None, cause: int | None, fields: dict[str, Any]) -> int:
+        """Like `emit`, but change `fields` in place. This saves two copies."""
         if not self.events:
             self.events.append(ClusterCreated(self.now_us, None, None, None))
             self.origins.append(None)
         for name, value in fields.items():
-            if type(value) is not int:
+            if value and type(value) is not int and not (type(value) is str and value.isprintable()):
                 fields[name] = printable(value)
         if node is not None and node not in self.nodes:
             node = printable(node)

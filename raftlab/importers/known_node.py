@@ -34,7 +34,7 @@ class KnownNode:
 
     def emit(self, kind: type[e.Event], cause: int | None = None, **fields: Any) -> int:
         """Add an event of this node, and return its position."""
-        return self.trace.emit(kind, self.name, cause, **fields)
+        return self.trace.add(kind, self.name, cause, fields)
 
     def observe(self, **fields: Any) -> None:
         """Hear that the node has these values, but not how it got them."""
@@ -44,9 +44,8 @@ class KnownNode:
 
     def forget(self, *fields: str) -> None:
         """Hear that these values can change without a line in the log."""
-        lost = tuple(field for field in fields if self.known.pop(field, UNKNOWN) is not UNKNOWN)
-        if lost:
-            self.emit(e.NodeObserved, unknown=lost)
+        if lost := [field for field in fields if self.known.pop(field, UNKNOWN) is not UNKNOWN]:
+            self.emit(e.NodeObserved, unknown=tuple(lost))
 
     def hear_term(self, term: int, *, just_now: bool = False) -> None:
         """Hear the node's term. Unless the term has begun `just_now`, the node can have a vote and a leader in it."""

@@ -6,6 +6,7 @@ The beginning of a file decides if it needs cleaning. So a log that is as its pr
 from __future__ import annotations
 
 import re
+from functools import lru_cache
 from itertools import chain, groupby, islice, pairwise
 from typing import TYPE_CHECKING, Final
 
@@ -35,15 +36,13 @@ _EXACT_TIME: Final = re.compile(rb"\d\d:\d\d:\d\d[.,]\d{3,}")
 _NOT_A_NAME: Final = r"(?!(?i:info|warn|warning|error|err|debug|level|time|ts|stdout|stderr|raft|[iwef]\d{4})\b)"
 _FIRST_WORD: Final = re.compile(rf"\W*{_NOT_A_NAME}(?!(?:{'|'.join(MONTHS)}|\d+),?\s)(\w[\w.@/-]*)")
 _SYSLOG_HOST: Final = re.compile(rf" {_NOT_A_NAME}(\w[\w.-]*) [\w./-]+(?:\[\d+\])?: ")
-_CLOCK: Final = re.compile(r":\d\d:\d\d")
+_ZEROS: Final = bytes.maketrans(b"123456789", b"000000000")
 _CONTAINER: Final = re.compile(r"(\w[\w.-]+) +\| ")
 
 
 def clean_head(head: bytes) -> bytes:
     """Return the beginning of a file, cleaned."""
-    if not _needs_cleaning(head):
-        return head
-    return b"".join(_clean(line) for line in head.splitlines(keepends=True))
+    return b"".join(map(_clean, head.splitlines(keepends=True))) if _needs_cleaning(head) else head
 
 
 def clean_lines(source: Source, report: FileReport, progress: Progress | None = None) -> Iterator[tuple[int, bytes]]:
@@ -72,14 +71,19 @@ def _without_copies(lines: Iterable[tuple[int, bytes]], report: FileReport) -> I
 
 def read_prefix(prefix: str) -> tuple[str, str]:
     """Return the host or container, and the last time, from what stands before a message. Each can be ""."""
-    first = STAMP.search(prefix)
-    if first is None:
+    (start, end), (time_start, time_end) = _prefix_places(prefix.encode(errors="replace").translate(_ZEROS))
+    return prefix[start:end], prefix[time_start:time_end]
+
+
+@lru_cache(maxsize=1024)
+def _prefix_places(shape: bytes) -> tuple[tuple[int, int], tuple[int, int]]:
+    """Return where the host and the time are. Most prefixes differ only in digits, so `shape` has 0 for each digit."""
+    prefix = shape.decode()
+    if stamps := list(STAMP.finditer(prefix)):
+        found = _SYSLOG_HOST.match(prefix, stamps[0].end()) or _FIRST_WORD.match(prefix, 0, stamps[0].start())
+    else:
         found = _CONTAINER.match(prefix) or _FIRST_WORD.fullmatch(prefix.partition("[")[0].rstrip())
-        return found[1] if found else "", ""
-    start, end = first.span()
-    found = _SYSLOG_HOST.match(prefix, end) or (_FIRST_WORD.match(prefix, 0, start) if start else None)
-    later = STAMP.findall(prefix, end) if _CLOCK.search(prefix, end) else ()
-    return found[1] if found else "", later[-1] if later else first[0]
+    return found.span(1) if found else (0, 0), stamps[-1].span() if stamps else (0, 0)
 
 
 def _needs_cleaning(head: bytes) -> bool:

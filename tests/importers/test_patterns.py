@@ -240,3 +240,13 @@ def test_a_vector_log_cannot_bring_a_regular_expression_that_takes_years(
 
     with pytest.raises(TraceError, match="a regular expression takes too long here"):
         read([log])
+
+
+def test_a_repeated_text_takes_its_values_from_its_own_line(tmp_path: Path) -> None:
+    log, patterns = tmp_path / "a.log", tmp_path / "a.yaml"
+    patterns.write_text(r"{line: '(?<node>\w) (?<term>\d)?:(?<text>.*)', events: {match: won, event: BecameLeader}}")
+    log.write_text("a 1:won\na 2:won\nb 3:won\n")
+
+    events = read([log], str(patterns)).events
+
+    assert [(it.node, it.term) for it in events if isinstance(it, BecameLeader)] == [("a", 1), ("a", 2), ("b", 3)]

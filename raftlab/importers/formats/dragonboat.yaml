@@ -8,7 +8,7 @@ line:
   - '\[f:\d+,l:(?<own_last_index>\d+),t:(?:(?<!l:0,t:)0|(?<own_last_term>\d+)),c:(?<own_commit>\d+),a:\d+\] %{REPLICA} t(?<own_term>\d+),? (?<text>.*)'
   - '%{REPLICA} (?<text>raft log rate limit enabled: .*)'
 # The library also prints each step of a normal election as a warning.
-trouble: [' (?:(?:W \||\[WARN\])(?!.*\[f:)|[EC] \| |\[(?:ERROR|PANIC)\]|rejected (?:v|preV)ote|dropped |has lost quorum)', 'panic: ']
+trouble: [' (?:W \|(?!.*\[f:)|\[WARN\](?!.*\[f:)|[EC] \| |\[(?:ERROR|PANIC)\]|rejected (?:v|preV)ote|dropped |has lost quorum)', 'panic: ']
 other_groups: '^became leader'
 node_prefix: 'n'
 knows: [roles, terms, votes]

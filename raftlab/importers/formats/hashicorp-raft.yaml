@@ -8,7 +8,7 @@ detect:
   - '==> (?:Starting (?:Consul|Nomad) agent|Vault server)|github\.com/hashicorp/raft\.NewRaft\('
 words: [raft, WARN, ERR, '"warn', '"error', panic, EventMemberJoin, Adding LAN]
 json: true
-line: 'raft: (?<text>(?:.*?Node at (?<node>\S+) \[)?.*)'
+line: 'raft: (?<text>(?:[^N\n]*+.*?Node at (?<node>\S+) \[)?.*)'
 trouble:
   - '\[(?:WARN|ERR|ERROR)\](?!.*timeout.* reached, (?:re)?starting election)'
   - 'panic: '

@@ -75,7 +75,8 @@ def read_with(format_: Format, sources: Sequence[Source], progress: Progress | N
     unit = (
         "step" if not log.has_times else "us" if 0 <= trace.now_us < _YEAR_US and format_.time in UNITS_US else "clock"
     )
-    return msgspec.structs.replace(trace.imported(reports, maker.knows(), lacks, unit), clocks=maker.clocks)
+    knows, log.lines = maker.knows(), []  # Free the lines now, so the garbage collector needn't search them.
+    return msgspec.structs.replace(trace.imported(reports, knows, lacks, unit), clocks=maker.clocks)
 
 
 def check_samples(format_: Format) -> None:
@@ -106,6 +107,7 @@ class _EventMaker:
         self.nodes: dict[str, KnownNode] = {}
         self.has_run: set[str] = set()
         self.plans: dict[LogLine, tuple[dict[str, Any], list[Planned], str]] = {}
+        self.seen: dict[str, tuple[Rule, dict[str, str], list[Planned]]] = {}
         self.line_number = 0
         self.clocks: dict[str, int] = {}
 
@@ -116,7 +118,8 @@ class _EventMaker:
             by_node.setdefault(line.node, []).append(line)
         for lines in by_node.values():
             with patience(lambda: self.line_number, self.log.reports[lines[0].source].file):
-                rules = [rule for rule in self.format.rules if rule.applies(line.text for line in lines)]
+                self.seen, texts = {}, {line.text for line in lines}
+                rules = [it for it in self.format.rules if not (it.unless and any(map(it.unless.search, texts)))]
                 for line in lines:
                     self.line_number = line.line
                     self._plan(line, rules if line.about_raft else [])
@@ -140,21 +143,9 @@ class _EventMaker:
         return self.format.knows if not proof or any(proof.search(line.text) for line in self.log.lines) else ()
 
     def _plan(self, line: LogLine, rules: list[Rule]) -> None:
-        values, reason = line.values, stored("matches no pattern")
-        matched: list[tuple[Rule, dict[str, str]]] = []
-        for rule in rules:
-            if found := rule.match.search(line.text):
-                groups = {"text": line.text, "node": line.node, **line.values, **groups_of(found)}
-                values, reason = values | groups if matched else groups, rule.skip or NOTHING_NEW
-                matched.append((rule, groups))
-                if not rule.go_on:
-                    break
-        events: list[Planned] = []
         try:
+            values, events, reason = self._match(line, rules)
             state = own_state(values)
-            for rule, groups in matched:
-                for step in rule.steps:
-                    events += self._plan_step(line, step, groups)
             for event in events:
                 if event.step.event is not e.SourceNoted:
                     _note_order(line, event.step.event, event.fields, event.fields.get("term", state.get("term")))
@@ -168,8 +159,28 @@ class _EventMaker:
         else:
             self.log.reports[line.source].skip(reason)
 
+    def _match(self, line: LogLine, rules: list[Rule]) -> tuple[dict[str, str], list[Planned], str]:
+        """Return a line's groups, events and reason to skip. A text that a node repeats reuses its first plan."""
+        if rules and (seen := self.seen.get(line.text)) and seen[0].used.isdisjoint(line.values):
+            rule, own, events = seen
+            events = [Planned(line, it.step, it.fields.copy(), it.values) for it in events]
+            return line.values | own, events, rule.skip or NOTHING_NEW
+        values, events, reason, text = line.values, [], "", line.text
+        for rule in rules:
+            if found := rule.match.search(text):
+                own = groups_of(found)
+                groups = {"text": text, "node": line.node, **line.values, **own}
+                for step in rule.steps:
+                    events += self._plan_step(line, step, groups)
+                if not reason and not rule.go_on and rule.used.isdisjoint(line.values):
+                    self.seen[text] = (rule, own, events)
+                values, reason = values | groups if reason else groups, rule.skip or NOTHING_NEW
+                if not rule.go_on:
+                    break
+        return values, events, reason or stored("matches no pattern")
+
     def _plan_step(self, line: LogLine, step: Step, groups: dict[str, str]) -> list[Planned]:
-        values = groups.copy()
+        values = groups.copy() if step.given or step.find_all else groups
         for key, text in step.given.items():
             values[key] = _GROUP.sub(lambda it: groups.get(it[1], ""), text) if "{" in text else text
         for key, pattern in step.find_all.items():
@@ -187,8 +198,7 @@ class _EventMaker:
         if not line.node:
             self.trace.emit(e.SourceNoted, None, text=line.text)
             return reason
-        node = self.nodes.get(line.node)
-        if node is None:
+        if (node := self.nodes.get(line.node)) is None:
             node = self.nodes[line.node] = KnownNode(line.node, self.trace)
             node.observe(id=self.log.ids.get(line.node, line.node), status=UP)
         kinds = [event.step.event for event in events]
@@ -216,8 +226,8 @@ class _EventMaker:
 
     def _make_event(self, node: KnownNode, event: Planned, own_term: int) -> None:
         kind, fields, values = event.step.event, event.fields, event.values
-        starting = kind is e.BecameFollower and node["role"] is UNKNOWN
-        if not starting and kind not in (e.SourceNoted, e.ConfigChanged):
+        is_first = node.name not in self.has_run and kind not in (e.SourceNoted, e.ConfigChanged)
+        if is_first and (kind is not e.BecameFollower or node["role"] is not UNKNOWN):
             self.has_run.add(node.name)
         if kind in (e.BecameLeader, e.VoteCounted) and node["role"] == CANDIDATE:
             own_term = node["term"]
@@ -246,7 +256,7 @@ class _EventMaker:
             if event.partner or fields["sender"] not in (node.name, ANY_SENDER):  # a node's own vote needs no message
                 node.cause = self.trace.arrive(node.name, fields["sender"], fields.get("message"), sent_at)
         elif kind is not e.NodeRestarted:
-            node.emit(kind, self._arrival(), **fields)
+            self.trace.add(kind, node.name, self._arrival(), fields)
             if kind is e.SnapshotInstalled:
                 node.known.update(commit=fields["index"], applied=fields["index"])
             if kind in (e.SnapshotInstalled, e.LogTruncated):

@@ -20,8 +20,6 @@ from raftlab.language import stored, tr
 from raftlab.trace.codec import EVERYTHING
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable
-
     from raftlab.documents.yaml_reader import Reader
 
 UNITS_US: Final = {"seconds": 1_000_000, "milliseconds": 1_000, "100us": 100, "microseconds": 1}
@@ -55,17 +53,14 @@ class Step(Struct, frozen=True):
 
 
 class Rule(Struct, frozen=True):
-    """One pattern, with its events or with the reason to `skip` the line."""
+    """One pattern, with its events or with the reason to `skip` the line. Its events use only the groups in `used`."""
 
     match: re.Pattern[str]
     steps: tuple[Step, ...]
     skip: str
     unless: re.Pattern[str] | None
     go_on: bool = False
-
-    def applies(self, texts: Iterable[str]) -> bool:
-        """Return whether the pattern counts for a node that has written these texts."""
-        return self.unless is None or not any(map(self.unless.search, texts))
+    used: frozenset[str] = frozenset()
 
 
 class Sample(Struct, frozen=True):
@@ -195,10 +190,11 @@ def _rule(reader: Reader, parts: dict[str, str], shared: set[str]) -> Rule:
     written = [keys, *(item.fields(("event",), _STEP_KEYS) for item in _items(keys.get("then")))]
     steps = tuple(_step(each, parts, shared.union(match.groupindex)) for each in written if "event" in each)
     texts = " ".join(text for step in steps for text in (*step.given.values(), step.steps_down))
-    used = _GENERAL.union(re.findall(r"\{(\w+)\}", texts), *(step.fields.groups for step in steps))
-    for group in sorted(match.groupindex.keys() - used) if steps else ():
+    used = frozenset(re.findall(r"\{(\w+)\}", texts)).union(*(step.fields.groups for step in steps))
+    for group in sorted(match.groupindex.keys() - used - _GENERAL) if steps else ():
         keys["match"].wrong(_no_field(steps[0].fields, group))
-    return Rule(match, steps, "", unless, "go_on" in keys and keys["go_on"].boolean())
+    used |= {"id", "next_leader", "pre", *(LOG_ENDS if LOG_ENDS[0] in match.groupindex else LOG_ENDS[:1])}
+    return Rule(match, steps, "", unless, "go_on" in keys and keys["go_on"].boolean(), used)
 
 
 def _step(keys: dict[str, Reader], parts: dict[str, str], groups: set[str]) -> Step:

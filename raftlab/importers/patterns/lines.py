@@ -74,7 +74,7 @@ class Log:
             if isinstance(line, str):
                 report.skip(line)
             else:
-                line.source, line.line, line.group = source, number, line.group or run
+                line.line, line.group = number, line.group or run
                 self.lines.append(line)
         if others:
             report.skip(NOT_RAFT, others)
@@ -107,11 +107,11 @@ class Log:
         if found and format_.patterns_have_places:
             values |= next((groups_of(it) for rule in format_.rules if (it := rule.match.search(text))), {})
         stamp = values.pop("time", stamp if format_.time == "iso" else "")
-        at_us = _time_us(stamp, format_.time) if stamp else 0
+        at_us = (micros_without_date(stamp) if format_.time == "iso" else _time_us(stamp, format_.time)) if stamp else 0
         if at_us is None:
             return NO_TIME
-        line = LogLine(stamp, at_us, values.pop("node", ""), text, values=values, writer=writer, trouble=trouble)
-        line.group, line.about_raft = values.pop("group", ""), found is not None
+        line = LogLine(stamp, at_us, values.pop("node", ""), text, source, values=values)
+        line.group, line.about_raft, line.writer, line.trouble = values.pop("group", ""), bool(found), writer, trouble
         return line
 
     def _find_names(self, source: int, text: str) -> bool:
@@ -120,9 +120,9 @@ class Log:
         if found:
             self._owners.setdefault((source, read_prefix(text[: found.start()])[0]), found["node"] or "")
         for pattern, aliases in self._aliases.items():
-            for found in pattern.finditer(text):
-                if found["alias"] and found["name"]:
-                    aliases.setdefault(found["alias"], groups_of(found))
+            for found in pattern.finditer(text) if pattern.search(text) else ():  # `search` fails faster
+                if found["alias"] and found["alias"] not in aliases and found["name"]:
+                    aliases[found["alias"]] = groups_of(found)
         return found is not None
 
     def _name(self, printed: str) -> str:
@@ -148,6 +148,7 @@ class Log:
         """Keep the group with the most lines. From the other groups, keep only notes."""
         counts = Counter(line.group for line in self.lines if line.about_raft and line.group)
         chosen = max(counts, key=lambda group: (counts[group], group), default="")
+        reason = stored("not from {chosen}, the group with the most lines", chosen=chosen)
         notable, kept = self.format.other_groups, []
         for line in self.lines:
             if line.group in (chosen, ""):
@@ -157,19 +158,14 @@ class Log:
                 line.node, line.values, line.trouble, line.about_raft = "", {}, True, False
                 kept.append(line)
             else:
-                self.reports[line.source].skip(
-                    stored("not from {chosen}, the group with the most lines", chosen=chosen)
-                )
+                self.reports[line.source].skip(reason)
         self.lines = kept
 
     def _find_nodes(self) -> None:
         """Give a line without a node to the node that the other lines of its writer name."""
         named: dict[tuple[int, str], dict[str, None]] = {}
-        for line in self.lines:
-            if line.about_raft:
-                nodes = named.setdefault((line.source, line.writer), {})
-                if line.node:
-                    nodes[self.name(line.node)] = None
+        for source, host, node in {(it.source, it.writer, it.node): None for it in self.lines if it.about_raft}:
+            named.setdefault((source, host), {}).update({self.name(node): None} if node else {})
         files = {source for source, _ in named}
         latest: dict[tuple[int, str], str] = {}
         for line in self.lines:
@@ -211,8 +207,6 @@ def groups_of(found: re.Match[str]) -> dict[str, str]:
 def _time_us(text: str, how: str) -> int | None:
     if how == "none":
         return 0
-    if how == "iso":
-        return micros_without_date(text)
     try:
         if how in UNITS_US:
             return micros(float(text) * UNITS_US[how] / 1_000_000)
@@ -237,7 +231,7 @@ def _json_as_text(text: str) -> str:
         return f"{text[:start]}{time} {fields['log']}".rstrip()
     level, module = str(_take(fields, "@level", "level", "L")).upper(), _take(fields, "@module", "logger")
     message = _take(fields, "@message", "msg", "message", "M")
-    rest = " ".join(f'{key}="{value}"' if " " in str(value) else f"{key}={value}" for key, value in fields.items())
+    rest = " ".join([f'{key}="{value}"' if " " in str(value) else f"{key}={value}" for key, value in fields.items()])
     return f"{text[:start]}{time} [{level}] {module}: {message}" + (f": {rest}" if rest else "")
 
 
