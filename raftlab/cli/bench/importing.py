@@ -5,6 +5,7 @@ from __future__ import annotations
 
 import tempfile
 from collections.abc import Callable
+from functools import partial
 from pathlib import Path
 from typing import Any
 
@@ -64,16 +65,21 @@ def measure() -> list[Figure]:
     return [
         _measure("import.zap_lines_per_s", write_log, _LINES),
         _measure("import.yaml_lines_per_s", _write_consul_log, _LINES // 2),
+        _measure("import.yaml_raft_only_lines_per_s", partial(_write_consul_log, every=1), _LINES // 20, 100),
     ]
 
 
-def _measure(name: str, write: Callable[[Path, int], None], lines: int) -> Figure:
+def _measure(name: str, write: Callable[[Path, int], None], lines: int, percent: int = 5) -> Figure:
     from raftlab.importers import read
 
     with tempfile.TemporaryDirectory() as folder:
         path = Path(folder) / "n1.log"
         write(path, lines)
-        params: dict[str, Any] = {"lines": lines, "megabytes": round(path.stat().st_size / 1e6), "raft_percent": 5}
+        params: dict[str, Any] = {
+            "lines": lines,
+            "megabytes": round(path.stat().st_size / 1e6),
+            "raft_percent": percent,
+        }
 
         def work() -> int:
             imported = read([path])
@@ -88,11 +94,11 @@ def _stamp(number: int) -> str:
     return f"2026-11-23T00:{seconds // 60:02}:{seconds % 60:02}.{millis:03}Z"
 
 
-def _write_consul_log(path: Path, lines: int) -> None:
+def _write_consul_log(path: Path, lines: int, every: int = 20) -> None:
     with path.open("w", encoding="utf-8") as file:
         for number in range(lines):
-            before, place = divmod(number // 20, len(_CONSUL_ELECTION))
-            text = _CONSUL_OTHER if number % 20 else _CONSUL_ELECTION[place].format(term=before + 1)
+            before, place = divmod(number // every, len(_CONSUL_ELECTION))
+            text = _CONSUL_OTHER if number % every else _CONSUL_ELECTION[place].format(term=before + 1)
             file.write(f"{_stamp(number)} {text}\n")
 
 
