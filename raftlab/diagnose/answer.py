@@ -311,7 +311,7 @@ class _Writer:
         if history.simulated:
             return ""
         is_said = any(it.kind in _ABOUT_REMOVALS for it in findings)
-        removed = set() if is_said else {it.node for it in history.all("removed")}
+        removed = set() if is_said else history.gone()
         removal = fill(tr("{nodes} <nodes:was|were> removed from the cluster."), {"nodes": sorted(removed)})
         named = {*history.files, *(node for it in findings for node in it.nodes)}
         broke = history.last("connection-broke", start_us=history.end_us - SECOND // 2)
@@ -355,7 +355,7 @@ class _Writer:
             "how_many": len(case.nodes), "count": len(case.signs), "times": _times(len(case.signs)),
             "tries": _times(case.values.get("tries", 0)), "length_us": case.end_us - case.start_us,
             "time": self._time(case.start_us), "end": self._time(case.end_us),
-            "not_back": "back" not in case.marks,
+            "not_back": "back" not in case.marks, "belongs": case.node not in history.gone(),
             "too_few": too_few, "enough": not too_few, "several": len(case.voters) != 1,
             "none_runs": bool(case.voters) and not running, "running": running,
             "no_leader_yet": not history.first("new-leader") and bool(start and start.values.get("term") == 0),

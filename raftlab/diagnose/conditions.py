@@ -7,6 +7,7 @@ from itertools import pairwise
 from typing import TYPE_CHECKING, Final
 
 from raftlab.diagnose.case import Case, is_handover
+from raftlab.diagnose.changes import changes_before
 from raftlab.diagnose.history import EVER, MOMENT, OLD_NEWS
 from raftlab.diagnose.signs import SECOND
 
@@ -25,6 +26,8 @@ def empty_nodes_elect(case: Case) -> bool:
     case.voters = history.voters(at_us=case.start_us - 1) or history.voters()
     case.values["rest"] = [name for name in case.voters if name not in case.nodes]
     new = history.first("new-leader", start_us=case.start_us)
+    changes = changes_before(history, case.start_us, case.end_us)
+    case.values["moved"] = {it.sign.node for it in changes if it.values.get("flag") == "data-dir"} >= set(case.nodes)
     case.mark("before", history.last("new-leader", end_us=case.start_us))
     if not (new and new.node in case.nodes and case.is_majority(len(case.nodes))):
         return False
@@ -89,6 +92,7 @@ def log_is_empty(case: Case) -> bool:
 def was_restored(case: Case) -> bool:
     """The node's last start was from a restored snapshot."""
     start = case.history.last("started", case.node, end_us=case.first.at_us + SECOND)
+    case.values["unsure"] = set(case.others).isdisjoint(case.history.files)
     return bool(start and start.values.get("restored")) and case.mark("start", start)
 
 
@@ -109,6 +113,45 @@ def starts_empty_after_add(case: Case) -> bool:
                 case.nodes += [name]
             return True
     return False
+
+
+def find_refused_add(case: Case) -> bool:
+    """Always true. Mark a `member add` that etcd refused in the 10 minutes before."""
+    for sign in case.history.all("member-change-refused", "", case.start_us - 600 * SECOND, case.start_us):
+        if "add" in sign.values:
+            case.mark("refusal", sign)
+    return True
+
+
+def both_were_restored(case: Case) -> bool:
+    """Both sides of a complaint have started from a restored snapshot, after the last election."""
+    leader = case.history.last("new-leader", end_us=case.start_us)
+    starts = case.history.all("started", "", leader.at_us if leader else -EVER, case.end_us + SECOND)
+    restored = {it.node for it in starts if it.values["restored"]}
+    case.nodes = sorted({name for it in case.signs if {it.node, it.peer} <= restored for name in (it.node, it.peer)})
+    early = {it.node for it in starts if it.at_us < case.start_us + SECOND}  # a later restore can be the repair
+    return len(early.intersection(case.nodes)) > 1
+
+
+def waits_after_restore(case: Case) -> bool:
+    """The restored nodes are too few for a majority, and they ask for votes again and again."""
+    case.voters = case.history.voters(case.nodes[0])
+    case.values["rest"] = rest = [name for name in case.voters if name not in case.nodes]
+    elections = case.history.all("election", case.nodes[0], case.start_us)
+    return len(rest) >= len(case.nodes) and len(elections) >= 3 and case.mark("asks", elections[-1])
+
+
+def no_cluster_id_differs(case: Case) -> bool:
+    """No node reports another cluster ID from this time on."""
+    return not case.history.first("other-cluster", start_us=case.start_us)
+
+
+def learner_never_connects(case: Case) -> bool:
+    """The node is a learner, and the files show no connection with it."""
+    history = case.history
+    configs = history.all("voters", case.first.node, end_us=case.start_us)[-1:]
+    is_learner = any(case.node in it.values.get("learners", ()) for it in configs)
+    return is_learner and all(it.peer != case.node for it in history.all("connected"))
 
 
 def count_both_sides(case: Case) -> bool:
@@ -221,6 +264,7 @@ def alarm_stays(case: Case) -> bool:
     if not case.mark("back", case.history.first("alarm-removed", start_us=case.end_us)):
         case.mark("removed", case.history.last("alarm-removed", start_us=case.start_us))
         if "removed" not in case.marks:
+            case.mark("restart", case.history.last("started", start_us=case.start_us))
             case.mark("defragmented", case.history.last("defragmented", start_us=case.start_us))
     case.end_us = case.marks["back"].at_us if "back" in case.marks else case.history.end_us
     return True
@@ -698,7 +742,10 @@ def _is_near_a_start(case: Case, sign: Sign) -> bool:
     if start and start.at_us > at_us:
         return start is history.first("line", case.node) and not start.values.get("term")  # a new node
     just_started = start and (start.values.get("term") or at_us < start.at_us + 4 * SECOND)
-    return bool(just_started or history.first("started", sign.node, at_us - 2 * SECOND, at_us))
+    wait_us = (
+        2 * OLD_NEWS if "<nil>" in sign.values.get("text", "") else 2 * SECOND
+    )  # the first check has no result yet
+    return bool(just_started or history.first("started", sign.node, at_us - wait_us, at_us))
 
 
 def _waits_for_first_contact(case: Case, sign: Sign) -> bool:

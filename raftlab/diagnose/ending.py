@@ -32,7 +32,7 @@ def state_at_the_end(history: History) -> dict[str, Any]:
     """Return the values for the texts. `too_few` means that the voters without known trouble are no majority."""
     leader = history.last("new-leader")
     voters = set(history.voters(leader.node if leader else ""))
-    nodes = [name for name in history.files if not history.first("removed", name)]
+    nodes = sorted(set(history.files) - history.gone())
     down = [name for name in nodes if (it := history.last("down", name)) and "back" not in it.marks]
     searches = (history.period("search", name, history.end_us, 3 * SECOND) for name in nodes if name not in down)
     searching = [it.node for it in searches if it and "back" not in it.marks and it.values["tries"] > 2]

@@ -124,6 +124,12 @@ class History:
         asking = self.last("election", end_us=at_us) or self.first("election")
         return sorted({asking.node, *asking.values["asked"]}) if asking and asking.values.get("asked") else []
 
+    def gone(self) -> set[str]:
+        """Return the nodes that were removed, and that did not join again."""
+        last = {it.node: it for it in self.all("removed")}
+        starts = {node: self.last("started", node, it.at_us) for node, it in last.items()}
+        return {node for node, it in starts.items() if not it or self.first("removed-still-running", node, it.at_us)}
+
     def lone_leaders(self) -> list[Sign]:
         """Return the elections of the nodes that still run at the end, each as the only voter of its cluster."""
         leads = (self.last("leads", node) for node in self.files if self.voters(node) == [node])
@@ -298,7 +304,7 @@ def _renamed(timeline: Timeline, signs: list[Sign]) -> list[Sign]:
     last = {it.node: it.position for it in signs if it.name not in _NO_PROOF_OF_LIFE}
     names: dict[str, str] = {}
     writers: dict[str, str] = {}
-    removed = {it.node for it in signs if it.name == "removed"}
+    removed = {it.node for it in signs if it.name == "removed-still-running"}
     ends = []
     for sign in signs:
         if sign.node in names or sign.name in _NO_PROOF_OF_LIFE or not (origin := timeline.origin(sign.position)):

@@ -82,7 +82,7 @@ class Recorder(Builder):
             member = self.member(files.id)
             self.observer.logged.add(member.id)
             self.observer.peers.add(member.id)
-            self.speaking.add(member.id)
+            self.last_us[member.id] = 1 << 62  # the file is still growing
             if not member.up:  # The first lines of a process make sense only after its line `newRaft`.
                 self._early_lines[name] += facts
                 has_started = any(fact.form == "new_raft" for fact in facts)

@@ -155,3 +155,15 @@ def test_a_healthy_recording_gets_one_line(name: str) -> None:
 
     assert found.healthy, found.headline
     assert "\n" not in as_text(found)
+
+
+def test_another_data_directory_is_no_loss_of_data(tmp_path: Path) -> None:
+    start = "newRaft a [peers: [], term: 0, commit: 0, applied: 0, lastindex: 0, lastterm: 0]"
+    texts = "starting an etcd server", start, "a switched to configuration voters=(10)", "a became leader at term 2"
+    with (tmp_path / "a.log").open("w", encoding="utf-8") as file:
+        for at, text in enumerate(texts * 2):
+            fields = f'"name":"a","data-dir":"/d{at}","initial-advertise-peer-urls":["u"]'
+            logger = '"logger":"raft",' if at % 4 else ""
+            file.write(f'{{"level":"info","ts":"2026-03-09T02:00:0{at}.000Z",{logger}"msg":"{text}",{fields}}}\n')
+
+    assert "another data directory" in diagnosed(tmp_path).headline

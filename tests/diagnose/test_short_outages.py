@@ -30,6 +30,7 @@ RAFT = "I | raft: {node} "
 FAILS = "W | rafthttp: health check for peer {0} could not connect: "
 LINES = {
     "voters": RAFT + "switched to configuration voters=({all})",
+    "has-learner": RAFT + "switched to configuration voters=(10 11 12) learners=({0})",
     "leads": RAFT + "became leader at term {0}",
     "asks": RAFT + "became candidate at term {0}",
     "pre-asks": RAFT + "became pre-candidate at term {0}",
@@ -46,6 +47,7 @@ LINES = {
     "removes": "I | etcdserver/membership: removed member {0} from cluster f",
     "connects": "I | rafthttp: peer {0} became active",
     "reads-eof": "E | rafthttp: failed to read {0} on stream Message (unexpected EOF)",
+    "has-no-result": FAILS + "<nil>",
     "times-out": FAILS + "read tcp {0}:1: i/o timeout",
     "is-refused": FAILS + "dial tcp {0}:1: connection refused",
     "is-late": "W | etcdserver: failed to send out heartbeat on time (exceeded the 100ms timeout for {0})",

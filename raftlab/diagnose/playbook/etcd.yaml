@@ -62,6 +62,7 @@ signs:
   proxy-directory: ['both member and proxy directories exist']
   files-gone: ['^fatal: …(purge|save|release|rename)…(wal|snap)…no such file or directory']
   damaged-files:  # "failed to open" alone proves no damage
+    - '^fatal: …(?P<behind>(?P<error>failed to find database snapshot file|database snapshot file path error))'
     - '^fatal: …(?P<error>((?<!/)(wal|walpb|snap): |crc mismatch|database file…(missing|does not match)|cannot be repaired).*)'
     - '^fatal: …(?P<error>(failed to (recover (v3|from snap)|repair WAL)|recovering backend from|freepages|invalid (freelist )?page).*)'
     - '^fatal: …(?P<error>(invalid database|checksum error|file size too small|page \d+ already freed|page expected to be).*)'
@@ -71,8 +72,9 @@ signs:
     - '^fatal: …(?P<error>range (failed to|cannot) find rev\w*|failed to find a bucket|bucket \S+ does not exist)'
     - '^fatal: …(?P<error>(failed to|cannot) unmarshal[\w. ]*|unmarshal[\w ]* should never fail)'
     - '^fatal: …(?P<error>failed to update; member unknown|attributes of unknown member|conflict with committed entry)'
+  not-added: ['^fatal: (?!.*Name: )…error validating peerURLs…Name:…RemovedMemberIDs']  # an added node has no name yet
   peer-url-mismatch:
-    - '^fatal: …(?P<error>member count is unequal|no match found for existing member|unmatched member)'
+    - '^fatal: …(?P<error>(?P<unequal>member count is unequal)|(?P<unmatched>no match found for existing member|unmatched member)(?!.*failed to resolve))'
     - '^fatal: …(?P<error>--initial-cluster has \S+ but missing from \S+|error validating peerURLs)'
   already-running: ['listen tcp {address}: bind: address already in use', 'holds the file lock|db file is flocked|file already locked']
   dns: ['lookup {host}( on \S+)?: ', '(failed resolving|could not resolve) host {host}', 'failed to resolve']
@@ -91,7 +93,7 @@ signs:
   client-expired: ['rejected connection…(addr: |from "){address}:\d+…certificate has expired…is after (?P<date>[\d-]+)']
   connection-rejected: ['rejected connection…(addr: |from "){address}:\d+…(?P<error>(x509|tls): [^"()]+)']
   removed-still-running: ['data-dir used by this member must be removed']
-  member-change-refused: ['rejecting (member|remove member)|unhealthy cluster|not enough started members']
+  member-change-refused: ['rejecting (member(?P<add> add)?|remove member)|unhealthy cluster|not enough started members']
   learner-not-ready: ['(member-id: {peer}…)?(?P<error>can only promote a learner.*)', 'learner is not ready|not supported for learner|too many learner']
   snapshot-slow: ['snapshotting (is )?taking']
   snapshot-fails:
@@ -137,6 +139,7 @@ advice:  # a list inside a list is a group of actions that several kinds share
   empty-majority:
     - text: "Stop {rest} at once, and copy the data directory."
       reason: Each new request mixes more new keys into the old data.
+    - text: If all nodes still have their old data, correct `--data-dir` or the mounts, and skip the restore.
     - text: Stop all nodes. Restore each one from the same copy or backup.
       command: &restore |-
         etcdutl snapshot restore FILE --name NAME --data-dir NEW_DIR \
@@ -164,7 +167,10 @@ advice:  # a list inside a list is a group of actions that several kinds share
           `--initial-cluster-state=existing`. Risk: until then, fewer failures are enough to stop the cluster.
     - text: "Find out why the data was gone: a new machine, a wrong volume, or an old backup."
   old-data: *lost-data
-  wiped: *lost-data
+  wiped:
+    - text: "Look for {node}'s old data. If it is still there, correct `--data-dir` or the mount, and skip the next steps."
+    - *is-back
+    - *repair
   damaged-files:
     - &copy {text: "Copy the data directory of {node} to a safe place.", command: "cp -a {directory} BACKUP_DIR"}
     - *repair
@@ -225,6 +231,7 @@ advice:  # a list inside a list is a group of actions that several kinds share
       command: |-
         etcdctl endpoint status --cluster -w table
         etcdctl alarm disarm
+    - {text: "{?restart}If you have raised the limit on all nodes, remove the alarm, and you are done.", command: etcdctl alarm disarm}
     - text: Free space, then remove the alarm.
       command: |-
         etcdctl snapshot save backup.db
@@ -243,6 +250,17 @@ advice:  # a list inside a list is a group of actions that several kinds share
     - text: Save a snapshot of the node with the best data. Stop all nodes, and restore this file on each one.
       command: *restore
       reason: "`--initial-cluster` must list all nodes. Risk: changes that only the other nodes have are lost."
+  restored-differently:
+    - text: Stop all nodes. Restore the same file on each one, with the same `--initial-cluster` and `--initial-cluster-token`.
+      command: *restore
+      reason: "Risk: all changes after the snapshot are lost. Keep the old directories."
+  restored-too-few:
+    - text: "If the whole cluster is lost, restore the same file on {rest}, too. Then start all nodes."
+      command: *restore
+      reason: "Risk: all changes after the snapshot are lost. Keep the old directories."
+    - text: "If that is already done, check that the nodes run and can reach each other."
+  learner-missing:
+    - text: "Start {node} with the settings that `etcdctl member add` printed, or remove it."
   restore-mistake:
     - text: "If the other nodes are a healthy majority, don't restore. Remove {node}, and add it again with an empty directory."
     - text: If the whole cluster is lost, stop all nodes. Restore the same file on each one.
@@ -329,6 +347,10 @@ advice:  # a list inside a list is a group of actions that several kinds share
   discovery: [{text: Check that the discovery service answers., command: curl -s DISCOVERY_URL, reason: A token works for only one new cluster.}]
   dns: [{text: "Look up the name on {node}, in the same container.", command: "getent hosts {host}"}]
   wrong-flags: [*is-back, {text: "Correct the setting that the error describes, and start {node}.", reason: The setting can also come from an environment variable (`ETCD_…`). Don't delete any data.}]
+  not-added:
+    - text: "Remove broken nodes first, and also {node} if the cluster still lists it. Then add {node}."
+      command: "etcdctl member add {name} --peer-urls={url}"
+      reason: Start it with the settings that this command prints. etcd can refuse the command while a voter is down or has just started.
   peer-url-mismatch:
     - text: Copy the names and addresses of this list to `--initial-cluster` and `--initial-advertise-peer-urls`.
       command: etcdctl member list -w table

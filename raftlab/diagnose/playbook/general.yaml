@@ -55,7 +55,7 @@ advice:
       reason: A leader can need more memory than a follower. In Kubernetes, also read `kubectl describe pod`.
   killed:
     - {text: "Find out on {node}'s machine what ended the process.", command: *killed, reason: "In Kubernetes, also read `kubectl describe pod`."}
-    - &start {text: "{?not_back}If {node} is still down, start it with its old data. Don't restart the other nodes."}
+    - &start {text: "{?not_back}{?belongs}If {node} is still down, start it with its old data. Don't restart the other nodes."}
   stopped: [{text: "If this wasn't planned, find out who stopped {node}: a person, systemd, or a liveness probe."}, *start]
   rolling-restart:
     - text: If you planned these restarts, they need no repair.

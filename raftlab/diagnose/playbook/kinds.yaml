@@ -53,8 +53,10 @@ empty-majority:
   sign: wiped
   about: cluster
   when: [empty_nodes_elect]
-  headline: "{nodes} lost <nodes:its|their> data and formed a new, empty cluster."
-  effect: ["The old keys are gone at {time}. Only {rest} can still have them.", "The old keys are gone at {time}."]
+  headline:
+    - "{nodes} started with another data directory than before, and formed a new, empty cluster.{?moved}"
+    - "{nodes} lost <nodes:its|their> data and formed a new, empty cluster."
+  effect: ["From {time} on, the cluster lacks the old keys. {rest} can still have them.", "From {time} on, the cluster lacks the old keys."]
   steps:
     first: "{nodes} <nodes:starts|start> without data."
     new_leader: "{new_leader} leads the empty cluster in term {new_leader.term}."
@@ -99,7 +101,9 @@ files-gone:
   effect: *start-fails
   steps: {first: "{node} stops with `{text}`.", back: *works}
 damaged-files:
-  headline: "{node} [can't|could not] start: one of its data files is damaged or missing."
+  headline:
+    - "{?behind}{node} [can't|could not] start: its database file `member/snap/db` is missing or older than its other data."
+    - "{node} [can't|could not] start: one of its data files is damaged or missing."
   together: "{nodes} could not start: some of their data files are damaged or missing."
   effect: *start-fails
   steps: &fatal-steps
@@ -136,6 +140,7 @@ no-space:
     first: ["{first}'s database reaches its limit of {limit}.", "{owner}'s database reaches its limit.", "{first} reports that a database has reached its limit."]
     back: *disarmed
     removed: *disarmed
+    restart: "{restart} restarts. This doesn't remove the alarm, even with a higher limit."
     defragmented: "{defragmented} finishes a defragmentation. This doesn't remove the alarm."
     last: ["{?removed}The alarm is back.", "{last} has the alarm, and refuses writes."]
 disk-error:
@@ -154,11 +159,21 @@ each-alone:
     - "{nodes} are separate clusters, with one node each."
   effect: "From {time} on, several leaders can accept requests. Each cluster has its own data."
   steps: {first: "{first} is its only voter, and elects itself.", other: "{other} does the same."}
+restored-differently:
+  sign: other-cluster
+  about: cluster
+  when: [both_were_restored]
+  headline: "{nodes} were restored with different settings, so their cluster IDs differ."
+  effect: "From {time} on, they can't form one cluster. `--initial-cluster` or `--initial-cluster-token` was not the same in each restore."
+  steps: {first: "{first} talks to a node with a different cluster ID, and this node ignores it.", last: "The nodes have logged this {times}."}
 restore-mistake:
+  unless: [restored-differently]
   sign: other-cluster
   about: odd-one
   when: [was_restored]
-  headline: "{node} was restored from a snapshot without the others, so they ignored it."
+  headline:
+    - "{?unsure}{node} was restored from a snapshot. The others were not restored, or with different settings, so they ignored it."
+    - "{node} was restored from a snapshot without the others, so they ignored it."
   effect: &mismatch "The cluster IDs differ from {time} to at least {end}."
   steps: &mismatch-steps
     first: "{first} talks to a node with a different cluster ID, and this node ignores it."
@@ -175,7 +190,7 @@ several-clusters:  # answer.py makes it from the traces of several clusters
 new-instead-of-join:
   sign: other-cluster
   when: [starts_empty_after_add]
-  unless: [restore-mistake]
+  unless: [restored-differently, restore-mistake]
   headline: "{node} started a new cluster, instead of joining the cluster of {added}."
   effect: *mismatch
   steps:
@@ -187,7 +202,7 @@ cluster-id-mismatch:
   sign: other-cluster
   about: odd-one
   when: [count_both_sides]
-  unless: [restore-mistake, new-instead-of-join]
+  unless: [restored-differently, restore-mistake, new-instead-of-join]
   headline:
     - "{?unsure}{first} and {peer} have different cluster IDs. raftlab can't tell which one is wrong."
     - "{node} has a different cluster ID from the nodes that it talks to."
@@ -195,7 +210,7 @@ cluster-id-mismatch:
   effect: *mismatch
   steps: {<<: *mismatch-steps, start: *restarts}
 stranger:
-  unless: [restore-mistake, new-instead-of-join, cluster-id-mismatch]
+  unless: [restored-differently, restore-mistake, new-instead-of-join, cluster-id-mismatch]
   headline: "{node} and another node have different cluster IDs."
   together: "{nodes} talk to nodes of another cluster."
   effect: *mismatch
@@ -275,7 +290,7 @@ expects-tls:
     stop: *stops
 removed-still-running:
   when: [starts_after_removal]
-  unless: [old-id]
+  unless: [old-id, forced-new-cluster]
   headline: "{node} was removed from the cluster, but somebody started it again."
   effect: "{node} stops itself at {end}. It can never join with its old data."
   steps:
@@ -345,8 +360,22 @@ proxy-directory:
   headline: "{node} [can't|could not] start: its data directory has both `member` and `proxy`."
   effect: *start-fails
   steps: *fatal-steps
+not-added:
+  when: [find_refused_add]
+  headline:
+    - "{?refusal}etcd refused to add a node. {node} was started anyway, and could not join."
+    - "{node} could not join: nobody had added it as a new node with `etcdctl member add`."
+  effect: *start-fails
+  steps:
+    first: "{node} starts without data. The cluster expects no new node, so {node} stops."
+    refusal: "{refusal} refuses to add a node, to protect the majority."
+    stop: *stops
+    back: *works
 peer-url-mismatch:
-  headline: "{node} [can't|could not] start: its flags don't match the list of the cluster's nodes."
+  headline:
+    - "{?unequal}{node} [can't|could not] join: its `--initial-cluster` lists more or fewer nodes than the cluster has."
+    - "{?unmatched}{node} [can't|could not] join: an address in its `--initial-cluster` differs from the one that the cluster has stored."
+    - "{node} [can't|could not] start: its flags don't match the list of the cluster's nodes."
   together: "{nodes} could not start: their flags don't match the list of the cluster's nodes."
   effect: *start-fails
   steps: *fatal-steps
@@ -416,7 +445,15 @@ wiped:
   unless: [node]
   headline: "{node} lost its data: it restarted with an empty log."
   steps: {first: "{node} starts without its data.", stop: *stops}
+restored-too-few:
+  sign: started
+  about: cluster
+  when: [some_were_restored, no_leader_follows, waits_after_restore, no_cluster_id_differs]
+  headline: "{nodes} started from a restored snapshot, but found no majority without {rest}."
+  effect: "The first start is at {time}. The restored cluster has {size} voters."
+  steps: {first: "{first} starts with the data of the snapshot.", asks: "{asks} asks for votes."}
 restored:
+  unless: [restored-too-few]
   sign: started
   about: cluster
   when: [some_were_restored]
@@ -753,6 +790,14 @@ updated-address:
   steps:
     update: "The cluster stores the new address of {node}."
     first: *no-connection
+learner-missing:
+  sign: unreachable
+  about: peer
+  when: [should_answer, learner_never_connects]
+  unless: [node]
+  headline: "Somebody added {node} as a learner, but it didn't answer."
+  effect: "This begins at {time}. A learner doesn't count for the majority. You can't promote it before it has caught up."
+  steps: {first: *no-connection}
 unreachable:
   symptom: true
   about: peer

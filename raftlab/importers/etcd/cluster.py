@@ -114,7 +114,7 @@ TAIL = ("commit", "applied", "last_index", "last_term")
 
 
 class Builder:
-    """The growing trace and its nodes. `leaders` has the leader of each term, `speaking` the nodes with own files."""
+    """The growing trace and its nodes. `leaders` has the leader of each term, `last_us` the end of each file."""
 
     def __init__(self, names: Names, leaders: Mapping[str, Fact | str], reports: Sequence[FileReport]) -> None:
         self.trace = TraceBuilder()
@@ -122,7 +122,7 @@ class Builder:
         self.leaders = leaders
         self.reports = reports
         self.members: dict[str, Member] = {}
-        self.speaking: set[str] = set()
+        self.last_us: dict[str, int] = {}
         self.knows_commits = False
         self.observer: Observer | None = None
 

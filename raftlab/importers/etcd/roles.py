@@ -181,9 +181,9 @@ def quorum_not_active(builder: Builder, member: Member, fact: Fact) -> None:
 
 
 def removed(builder: Builder, member: Member, fact: Fact) -> str | None:
-    """A node is removed. The time comes from its own file, or else from the first other file that says so."""
+    """A node is removed. The time comes from its own file if that goes on, or else from the first other file."""
     gone = builder.member(fact.args[0] if fact.args else fact.node)
-    if gone.removed or (gone.id in builder.speaking and gone.id != member.id):
+    if gone.removed or (builder.last_us.get(gone.id, -1) >= fact.at_us and gone.id != member.id):
         return REPEATS
     if fact.form == "removed" and gone.id == member.id:
         return stored("a node applies its own removal (it reports this again when it stops)")

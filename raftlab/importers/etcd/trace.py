@@ -97,7 +97,7 @@ def build_trace(streams: Sequence[Stream], names: Names, reports: list[FileRepor
         member = builder.member(wal[0].node)
         member.wal, member.logged, member.timed = True, member.id in logged, member.id in timed
         member.unplaced = has_clock and not (member.logged or member.timed or builder.sees_log(member))
-    builder.speaking = {fact.node for facts in ordered for fact in facts if fact.form not in OF_OBSERVERS}
+    builder.last_us = {fact.node: fact.at_us for facts in ordered for fact in facts if fact.form not in OF_OBSERVERS}
     builder.add(weave(ordered) if has_clock else builder.trace.steps(weave(ordered)), HANDLERS)
     imported = builder.trace.imported(
         reports,

@@ -43,7 +43,7 @@ flag-34:
 - 'n3 can''t start because of a setting: `--election-timeout[100ms] should be at least as 5 times as --heartbeat-interval[100ms]`.'
 flags-35:
 - 'n4 can''t start because of a setting: `couldn''t find local name "n4" in the initial cluster configuration`.'
-- 'n4 can''t start: its flags don''t match the list of the cluster''s nodes.'
+- 'n4 could not join: nobody had added it as a new node with `etcdctl member add`.'
 - 'A start of n1 failed: another process uses 10.99.0.1:2380.'
 - 'n1 could not start because of a setting: `couldn''t find local name "nX" in the initial cluster configuration`.'
 - 'n1 could not start because of a setting: `expected IP in URL for binding (http://node1.invalid:2380)`.'
