@@ -96,7 +96,7 @@ def _records(source: Source, number: int, report: FileReport, progress: Progress
     for found in pattern.finditer(text, begin, end):
         first, last = bisect_right(starts, found.start()) - 1, bisect_right(starts, max(found.end() - 1, 0)) - 1
         _skip(report, _OUTSIDE, first - reached)
-        reached = max(reached, last + 1)
+        reached = last + 1
         record = _record(found, number, first + 1)
         if isinstance(record, str):
             report.skip(record, last - first + 1)

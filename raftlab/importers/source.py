@@ -174,7 +174,6 @@ class _Zstd(io.RawIOBase):
     def __init__(self, raw: BinaryIO) -> None:
         self._new, self._damage = _zstd()
         self._raw, self._frame = raw, self._new()
-        self._started = False
         self._ready = memoryview(b"")
 
     def readable(self) -> bool:
@@ -184,12 +183,11 @@ class _Zstd(io.RawIOBase):
         while not self._ready:
             packed = self._frame.unused_data or self._raw.read(_PIECE)
             if not packed:
-                if self._started and not self._frame.eof:
+                if not self._frame.eof:
                     raise EOFError(stored("its last frame is incomplete"))
                 return 0
             if self._frame.eof:
                 self._frame = self._new()
-            self._started = True
             try:
                 self._ready = memoryview(self._frame.decompress(packed))
             except self._damage as error:

@@ -14,7 +14,7 @@ from raftlab.importers.etcd.log.envelopes import peeled
 from raftlab.importers.etcd.log.server_texts import NOISE, TEXTS, server_text
 from raftlab.importers.etcd.wal.requests import describe
 from raftlab.importers.pasted import clean_head, read_prefix
-from raftlab.importers.stamps import micros
+from raftlab.importers.stamps import micros, micros_without_date
 from tests.expected import EXPECTED, check_table, inputs_of
 from tests.importers.corpus import FOLDER
 from tests.importers.wals import number, octets
@@ -100,3 +100,13 @@ def test_a_day_gets_its_year(days: str, dated: dict[int, str], modified: str, ex
     found = years_for(stamps, [(line, time_us(day)) for line, day in dated.items()], time_us(modified))
 
     assert found == [time_us(day) for day in expected.split()]
+
+
+@pytest.mark.parametrize("stamp", ["Foo 01 01:02:03", "Jan 00 01:02:03", "Jan 32 01:02:03"])
+def test_an_impossible_day_is_no_time(stamp: str) -> None:
+    assert (Yearless.read(stamp), micros_without_date(stamp)) == (None, None)
+
+
+@pytest.mark.parametrize("stamp", [None, True, [1_714_557_600]])
+def test_only_a_text_or_a_number_is_a_time(stamp: object) -> None:
+    assert micros(stamp) is None

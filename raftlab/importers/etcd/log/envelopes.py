@@ -128,7 +128,7 @@ class _Docker(msgspec.Struct):
 
 
 _docker = msgspec.json.Decoder(_Docker).decode
-_decode = msgspec.json.Decoder().decode
+_decode = msgspec.json.Decoder(dict[str, Any]).decode
 
 
 def unwrap_docker(line: bytes, wrapping: Wrapping) -> tuple[bytes, Wrapping] | None:
@@ -182,7 +182,6 @@ def peeled(line: bytes) -> tuple[bytes, Wrapping]:
 def json_object(line: bytes) -> dict[str, Any] | None:
     """Return the fields of a JSON object, or None for other lines."""
     try:
-        fields = _decode(line)
+        return _decode(line)
     except (msgspec.DecodeError, UnicodeDecodeError, RecursionError):
         return None
-    return fields if isinstance(fields, dict) else None
