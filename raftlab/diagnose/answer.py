@@ -237,7 +237,8 @@ class _Writer:
         effect = fill(kind.effect, values) or fill(tr("The first sign is at {time}."), values)
         if len(cases) > 1:
             again = tr("This happened {count:,} times, first at {time}.")
-            effect = sentences(effect, again.format(count=len(cases), time=self._time(cases[0].start_us)))
+            first_us = min(it.start_us for it in cases)
+            effect = sentences(effect, again.format(count=len(cases), time=self._time(first_us)))
         # A command is copied into a shell, so it gets only harmless words from the log file.
         words = {key: it if re.fullmatch(r"[\w./:@-]+", str(it)) else key.upper() for key, it in values.items()}
         actions = tuple(

@@ -13,8 +13,9 @@ from tempfile import mkdtemp
 import pytest
 
 from raftlab.core.errors import TraceError
-from raftlab.core.events import ClusterCreated
+from raftlab.core.events import ClusterCreated, NodeObserved
 from raftlab.core.invariants import Broken
+from raftlab.core.model import Role
 from raftlab.diagnose import Finding, diagnose
 from raftlab.diagnose.answer import history_of
 from raftlab.diagnose.periods import Period, periods
@@ -45,6 +46,7 @@ LINES = {
     "restores": "I | raft: newRaft {node} [peers: [], term: 1, commit: 3, applied: 3, lastindex: 3, lastterm: 1]",
     "stops": "N | pkg/osutil: received terminated signal, shutting down...",
     "removes": "I | etcdserver/membership: removed member {0} from cluster f",
+    "updates": "I | etcdserver/membership: updated member {0} [http://{1}:1] in cluster f",
     "connects": "I | rafthttp: peer {0} became active",
     "reads-eof": "E | rafthttp: failed to read {0} on stream Message (unexpected EOF)",
     "has-no-result": FAILS + "<nil>",
@@ -141,3 +143,15 @@ def test_a_file_with_only_the_usage_names_the_unknown_flag(tmp_path: Path) -> No
 
     with pytest.raises(TraceError, match="no flag `--new`"):
         open_traces([str(tmp_path)])
+
+
+def test_an_observed_node_shows_a_leader_only_if_it_is_one_or_names_one() -> None:
+    timeline = Timeline()
+    timeline.append(ClusterCreated(0, None, None, None, nodes=("a", "b", "c")))
+    known = {"id": "c", "role": Role.FOLLOWER, "applied": 0, "last_term": 0}
+    for node, fields in {"a": {"role": Role.LEADER}, "b": {}, "c": {**known, "leader": "a"}}.items():
+        timeline.append(NodeObserved(at_us=1, node=node, cause=None, rule=None, term=2, **fields))
+
+    signs = read_signs(timeline, system_of("etcd-log"), ())[1:]
+
+    assert [(it.node, it.name, it.peer) for it in signs] == [("a", "follows", "a"), ("c", "follows", "a")]

@@ -12,6 +12,7 @@ from raftlab.importers.etcd import raft_lines
 from raftlab.importers.etcd.log.dates import Yearless, years_for
 from raftlab.importers.etcd.log.envelopes import peeled
 from raftlab.importers.etcd.log.server_texts import NOISE, TEXTS, server_text
+from raftlab.importers.etcd.wal import proto, reader
 from raftlab.importers.etcd.wal.requests import describe
 from raftlab.importers.pasted import clean_head, read_prefix
 from raftlab.importers.stamps import micros, micros_without_date
@@ -110,3 +111,15 @@ def test_an_impossible_day_is_no_time(stamp: str) -> None:
 @pytest.mark.parametrize("stamp", [None, True, [1_714_557_600]])
 def test_only_a_text_or_a_number_is_a_time(stamp: object) -> None:
     assert micros(stamp) is None
+
+
+def test_an_integer_of_11_bytes_is_refused_even_if_it_is_small() -> None:
+    with pytest.raises(ValueError, match="64 bits"):
+        proto.message(b"\x08" + b"\x80" * 10 + b"\0")
+
+
+@pytest.mark.parametrize(("field", "is_wal"), [(2, True), (4, False)])
+def test_the_first_record_of_a_wal_has_only_known_fields(field: int, is_wal: bool) -> None:
+    record = number(1, 4) + number(field, 1)
+
+    assert reader.recognises(len(record).to_bytes(8, "little") + record + bytes(8)) is is_wal
