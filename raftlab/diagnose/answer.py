@@ -29,7 +29,6 @@ if TYPE_CHECKING:
     from raftlab.trace import Timeline
 
 MOST_STEPS: Final = 4
-MOST_CHANGES: Final = 3
 _LONGEST_VALUE: Final = 160
 _NO_TROUBLE: Final = tr("raftlab found no trouble in these files. They can't show every pause or failed request.")
 _ABOUT_REMOVALS: Final = (
@@ -246,20 +245,20 @@ class _Writer:
             for it in self.system.advice.get(case.kind, self.system.advice["other"])
             if (text := fill(it.text, values))
         )
-        in_order = tuple(sorted(steps.values(), key=lambda it: (it.at_us, it.event)))
         return Finding(
-            case.kind, fill(kind.headline, values), effect, tuple(case.nodes), case.start_us, case.end_us, in_order,
-            next((it.event for it in steps.values()), case.first.position), actions,
+            case.kind, fill(kind.headline, values), effect, tuple(case.nodes), case.start_us, case.end_us,
+            tuple(steps.values()), next((it.event for it in steps.values()), case.first.position), actions,
         )  # fmt: skip
 
     def with_changes(self, finding: Finding) -> Finding:
-        """Add a step for each recent change. For a mere symptom, the first advice is to check the nearest one."""
-        if not self.history.is_etcd:
-            return finding
+        """Add recent changes, and sort the steps by time. They come with the most important one first.
+
+        The nearest change always gets a step. For a mere symptom, the first advice is to check this change.
+        """
         main_us = self.timeline.time_of(finding.main)
-        changes = changes_before(self.history, finding.from_us, main_us + MOMENT)
+        changes = changes_before(self.history, finding.from_us, main_us + MOMENT) if self.history.is_etcd else []
         changes.sort(key=lambda it: it.values.get("node", it.sign.peer) not in finding.nodes)
-        steps = [self.step(fill(it.text, it.values), it.sign, it.sign.at_us) for it in changes[:MOST_CHANGES]]
+        steps = [self.step(fill(it.text, it.values), it.sign, it.sign.at_us) for it in changes[:MOST_STEPS]]
         if steps and kinds()[finding.kind].symptom:
             text = tr("Check if this was a mistake: {change}", change=steps[0].text)
             reason = tr("The files don't prove that it is the cause.")
@@ -267,8 +266,9 @@ class _Writer:
         # Each node logs a command, so a step can already have it from another file.
         events = {it.event for it in finding.steps}
         told = [it.at_us for name in _COMMAND_SIGNS for it in self.history.all(name) if it.position in events]
-        new = (it for it in steps if all(abs(it.at_us - at_us) > MOMENT for at_us in told))
-        return replace(finding, steps=tuple(sorted((*finding.steps, *new), key=lambda it: (it.at_us, it.event))))
+        new = [it for it in steps if all(abs(it.at_us - at_us) > MOMENT for at_us in told)]
+        kept = [*new[:1], *finding.steps, *new[1:]][:MOST_STEPS]
+        return replace(finding, steps=tuple(sorted(kept, key=lambda it: (it.at_us, it.event))))
 
     def without_findings(self) -> Diagnosis:
         """Say in one line that all is well, or why the files can't tell. "Healthy" needs a leader at the end."""

@@ -39,7 +39,7 @@ def test_the_headlines_say_what_was_done(name: str) -> None:
     found = diagnosed(OUTAGES / name)
 
     assert ([it.headline for it in found.findings] or [found.headline]) == ANSWERS[name]
-    assert all(1 <= len(it.steps) <= 7 and it.do_first for it in found.findings)
+    assert all(1 <= len(it.steps) <= 4 and it.do_first for it in found.findings)
     assert "clock" not in found.remarks, "all nodes ran on one machine"
     check_expected(f"outages/{name}", facts(found))
 
