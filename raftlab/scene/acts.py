@@ -507,16 +507,16 @@ class Director:
         position = self.before(beat.position + 1) if confirmed else self.after(beat.position)
         cluster = self.state(position)
         term = cluster.nodes[node].current_term
-        who, already = facts.get("nodes", ()), facts.get("counted", ())
+        who, already = facts.get("nodes", ()), (*facts.get("own", (node,)), *facts.get("counted", ()))
         about = (node, *already, *who) if confirmed else ()
-        start = self.show(position, index, about=about, bars=_bars(cluster, node, (node, *already), term, coming=who))
+        start = self.show(position, index, about=about, bars=_bars(cluster, node, already, term, coming=who))
         if not confirmed:
             others = [name for name in dict.fromkeys((*facts["old"], *facts["new"])) if name != node]
             return Act(
                 start, start, tuple(Flight("entry", node, name, tr_as("entry", "joint"), term) for name in others)
             )
-        full = _bars(cluster, node, (node, *already, *who), term)
-        return Act(start, replace(start, bars=full), _answers(who, node, term))
+        full = _bars(cluster, node, (*already, *who), term)
+        return Act(start, replace(start, bars=full), _answers([it for it in who if it != node], node, term))
 
     def new_members(self, beat: Beat) -> Act:
         """Other nodes count from now on."""

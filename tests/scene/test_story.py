@@ -553,3 +553,25 @@ def test_a_story_says_that_a_node_is_back(steps: list[str], sentence: str) -> No
     lane.move_to(4_000_000)
 
     assert sentence in [beat.sentence for beat in Show(lane.timeline, "").beats]
+
+
+def told_with(parameters: str, *script: str) -> Show:
+    lines = ", ".join(f"{{at: {line}}}" for line in ("0s, timer: {node: n1, after: 10ms}", *script))
+    lane = Lane.begin(read_scenario(f"nodes: 3\nparameters: {{{parameters}}}\nscript: [{lines}]", "run", "run.yaml"))
+    lane.move_to(2_000_000)
+    return Show(lane.timeline, "")
+
+
+def test_a_leader_counts_for_a_joint_list_only_after_its_disk_has_saved_it() -> None:
+    script = ("500ms, crash: n3", "900ms, stall: {node: n1, for: 800ms}", "1s, members: [n3, n4, n5]")
+    half, whole = (beat for beat in told_with("catch-up-rounds: 0", *script).beats if beat.kind == "conf.yes")
+
+    assert half.reason.startswith("2 of 3 new voters and 1 of 3 old voters")
+    assert whole.sentence == "n1 has saved the new list on its own disk."
+
+
+def test_a_candidate_asks_for_votes_only_after_its_disk_works_again() -> None:
+    story = told_with("election-timeout: 1s", "500ms, stall: {node: n2, for: 900ms}", "600ms, transfer: n2")
+    times = {beat.kind: beat.at_us for beat in story.beats}
+
+    assert times["elect.held"] < 1_400_000 <= times["elect.start"]

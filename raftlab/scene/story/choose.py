@@ -283,6 +283,9 @@ def _lift_causes(found: list[Beat]) -> None:
             causes.append([it for it in faults if it.facts["network"] or nodes & set(it.facts["who"])])
         if beat.is_about("read.no", "read.answer"):
             causes.append([it for it in earlier if it.kind == "read.ask" and it.facts["node"] == node])
+        if beat.kind == "conf.yes":  # after "That isn't enough", the story must say when it is enough
+            later = (it for it in found if it.kind == beat.kind and it.position > beat.position)
+            causes.append([it for it in later if it.facts["index"] == beat.facts["index"]])
         for latest, *_ in filter(None, causes):
             latest.weight = max(latest.weight, beat.weight)
 

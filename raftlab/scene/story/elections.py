@@ -113,9 +113,14 @@ class Elections:
         """A node's messages begin or stop to wait for its disk."""
         election = self._running.get(event.node)
         if election is not None and self.walk.cluster.nodes[event.node].role is CANDIDATE:
+            was_held = election.is_held
             election.is_held = any(
                 isinstance(it.message, RequestVote) for it in self.walk.cluster.nodes[event.node].held
             )
+            is_late = event.at_us - election.at_us > self.walk.cluster.parameters.election_timeout_min_us // 2
+            if was_held and not election.is_held and is_late:  # the wait is a beat of its own
+                self._note("elect.held", election.position, election)
+                election.position, election.at_us = self.walk.position, event.at_us
 
     def count(self, event: e.VoteCounted) -> None:
         """A candidate counts a vote."""

@@ -28,6 +28,7 @@ class Members:
         self._voters = walk.voters  # a part of a run begins with the voters of that moment
         self._joint: tuple[int, Config] | None = None
         self._counted: list[str] = []  # the leader, and who has confirmed its joint configuration
+        self._own: tuple[str, ...] = ()  # the leader, if its disk had that entry at the last confirmation
         self._half: Beat | None = None  # only one of the two groups has a majority
         self.handlers: dict[type[e.Event], Any] = {
             e.ClusterCreated: self.begin,
@@ -130,11 +131,13 @@ class Members:
         if event.peer in self._counted or event.peer not in voters_of(joint[1]):
             return
         self._counted.append(event.peer)
-        if because := _half_confirmed(joint[1], self._counted):
+        durable = self.walk.cluster.nodes[name].durable_index
+        self._own = (name,) if durable is UNKNOWN or durable >= joint[0] else ()
+        if because := _half_confirmed(joint[1], [*self._own, *self._counted[1:]]):
             if self._half is None:
                 self._half = self._confirm(self._counted[1:], because)
             else:
-                self._half.facts.update(_confirming(self._counted[1:]), because=because)
+                self._half.facts.update(_confirming(self._counted[1:]), because=because, own=self._own)
                 self._half.position, self._half.at_us = self.walk.position, self.walk.now_us
 
     def _leads_with(self, name: str, config: Config) -> bool:
@@ -145,7 +148,7 @@ class Members:
         index, config = self._joint
         return self.walk.note(
             "conf.yes", node=self._counted[0], index=index, old=config.outgoing, new=config.voters, because=because,
-            counted=counted, **_confirming(who, too=bool(counted)),
+            own=self._own, counted=counted, **_confirming(who, too=bool(counted)),
         )  # fmt: skip
 
     def commit(self, event: e.CommitAdvanced) -> None:
@@ -155,8 +158,12 @@ class Members:
             return
         before = () if self._half is None else self._half.facts["nodes"]
         who = [name for name in self._counted[1:] if name not in before]
-        if who:
-            because = tr("Now a majority of the old voters and of the new voters have confirmed it.")
+        because = tr("Now a majority of the old voters and of the new voters have confirmed it.")
+        if self._counted and not self._own and not is_quorum(joint[1], self._counted[1:]):
+            beat = self._confirm(self._counted[:1], because, self._counted[1:])
+            beat.facts["text"] = tr("{node} has saved the new list on its own disk.", node=event.node)
+            beat.position -= 1
+        elif who:
             self._confirm(who, because, before).position -= 1
         self._joint = None
 
@@ -353,6 +360,8 @@ class Clients:
             because = tr("This read needs an entry, but {name} adds none during a leadership transfer.", name=name)
         elif node is not None and node.role is LEADER:
             because = tr("{name} can't prove that it leads, so its value could be old.", name=name)
+        elif node is not None and outcome == "refused" and self.walk.cluster.parameters.read_mode == "log":
+            because = tr("It isn't the leader.")
         # The reason comes first: in the same step, the leader steps down.
         last = min(self.walk.position + 1, self.walk.stop - 1)
         text = tr("The client gets no answer.") if outcome == "nobody" else tr("{name} refuses the read.", name=name)

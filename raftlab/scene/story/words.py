@@ -193,6 +193,7 @@ CHANGE_REFUSED: Final = {
     "own term": tr("It must first commit an entry of its own term."),  # not for people
     "several": tr("The leader can change only one voter at a time."),
     "leader": tr("It isn't the leader."),
+    "transferring": tr("It is transferring its leadership."),
     "joint": tr("Another change isn't finished yet."),
 }
 

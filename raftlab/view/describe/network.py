@@ -160,6 +160,7 @@ WORDS |= (
         lambda event: tr("{node} does not start, because its disk has lost saved data", node=event.node),
     ),
     short(
-        e.HeldReleased, lambda event: tr("{node} can now send the messages that waited for its disk", node=event.node)
+        e.HeldReleased,
+        lambda event: tr("{node} checks which waiting messages it can send after this fsync", node=event.node),
     ),
 )
