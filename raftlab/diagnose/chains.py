@@ -19,6 +19,7 @@ if TYPE_CHECKING:
 _MINUTE: Final = 60 * SECOND
 _AFTER_EFFECTS: Final = {
     "unreachable": OLD_NEWS,
+    "connection-rejected": OLD_NEWS,
     "down": 0,
     "slow-requests": 8 * SECOND,
     "error": 8 * SECOND,
@@ -147,6 +148,8 @@ def _repeats(before: Case, kind: str, sign: Sign) -> bool:
 
 
 def _explains(cause: Case, kind: Kind, node: str, sign: Sign) -> bool:
+    if sign.name == "unreachable" and node and node == cause.values.get("unused_id") and "back" not in cause.marks:
+        return True
     is_about = node in cause.nodes or (sign.name == "unreachable" and sign.node in cause.nodes)
     if not ("any" in kind.unless or cause.kind in kind.unless or is_about):
         return False

@@ -96,6 +96,20 @@ def was_restored(case: Case) -> bool:
     return bool(start and start.values.get("restored")) and case.mark("start", start)
 
 
+def find_unused_id(case: Case) -> bool:
+    """Find the new ID of a node that was removed and added again, but fails before it logs that ID.
+
+    This could be better, because it compares no addresses: the only new voter can be another machine.
+    """
+    history = case.history
+    voters = set(history.voters(at_us=case.first.at_us))
+    lists = (it.values["voters"] for it in reversed(history.all("voters", end_us=case.first.at_us)))
+    new = voters.difference(next((it for it in lists if case.node in it), voters))
+    if len(new) == 1 and new.isdisjoint([*history.files, *(it.peer for it in history.all("connected"))]):
+        case.values["unused_id"] = new.pop()
+    return True
+
+
 def starts_empty_after_add(case: Case) -> bool:
     """A leader adds a voter. Then this node starts without data, and that leader ignores it."""
     history = case.history

@@ -5,6 +5,7 @@
 signs:
   setting: ['^(--|(?=etcd-version))(?P<flag>[\w-]+)=(?P<value>.*)']
   auth-enabled: ['^enabled authentication']
+  permission-revoked: ['^revoked a permission on range \(role-name: (?P<role>.+)\)']
   poll: ['^[\w ]*answers?( a)? polls?']
   connected: ['^peer became active \(peer-id: {peer}']
   flags: ['^starting an etcd server \(data-dir: {directory}, initial-advertise-peer-urls: {url}\)']
@@ -288,7 +289,8 @@ advice:  # a list inside a list is a group of actions that several kinds share
     - text: Check the certificate, the CA file and the clock of every node.
       command: openssl x509 -noout -dates -issuer -ext subjectAltName,extendedKeyUsage -in PEER.crt
       reason: A certificate needs the node's address, and both server and client authentication.
-    - text: Make new certificates, and restart one node after the other.
+    - text: If you are changing the CA, put both CAs into the CA file of every node. Restart one node after the other.
+    - text: If a certificate is wrong or has expired, replace it and restart its node.
       reason: With kubeadm, run `kubeadm certs renew all`.
   certificate-early: *certificates
   trusts-nobody: *certificates

@@ -341,12 +341,14 @@ dns:
   together: "{nodes} can't find `{host}` in DNS."
   steps: *error-steps
 wrong-flags:
+  when: [find_unused_id]
   each: error
   headline: "{node} [can't|could not] start because of a setting: `{error}`."
   together: "{nodes} could not start because of a setting: `{error}`."
   effect: *start-fails
   steps: *fatal-steps
 certificate-files:
+  when: [find_unused_id]
   headline: "{node} [can't|could not] load a certificate or its key: `{error}`."
   together: "{nodes} could not load a certificate or its key: `{error}`."
   effect: *start-fails
@@ -372,6 +374,7 @@ not-added:
     stop: *stops
     back: *works
 peer-url-mismatch:
+  when: [find_unused_id]
   headline:
     - "{?unequal}{node} [can't|could not] join: its `--initial-cluster` lists more or fewer nodes than the cluster has."
     - "{?unmatched}{node} [can't|could not] join: an address in its `--initial-cluster` differs from the one that the cluster has stored."

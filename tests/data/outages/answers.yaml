@@ -211,3 +211,11 @@ unpromoted-35:
 update-35:
 - Somebody changed the address of n3 to http://127.0.0.1:28273. n1 and n2 could not reach it there.
 - n3 was stopped with a signal.
+rename-34:
+- 'n3 can''t start because of a setting: `couldn''t find local name "etcd-3" in the initial cluster configuration`.'
+count-35:
+- "n3 can't join: its `--initial-cluster` lists more or fewer nodes than the cluster has."
+rbac-35:
+- etcd refused clients because of their login or their permissions.
+newca-35:
+- "n1 and n2 refused n3's certificate: `certificate signed by unknown authority`."

@@ -31,6 +31,7 @@ ZAP_NOTES: Final[dict[str, tuple[str, ...]]] = {
     "updated member": ("updated-remote-peer-id", "updated-remote-peer-urls"),
     "forcing restart member": (),
     "enabled authentication": (),
+    "revoked a permission on range": ("role-name",),
 }  # fmt: skip
 """Messages that become notes, with the fields to show. etcd 3.4 swaps `clock-drift` and `rtt`."""
 
@@ -83,6 +84,7 @@ TEXTS: Final = (
     Text("setting", r"(etcd Version|listening for peers)(?::| on) (\S+)"),
     Text("setting", r"(data dir|heartbeat|election|snapshot count|advertise client URLs) = (.*)"),
     Text("note", r"Authentication enabled", "enabled authentication"),
+    Text("note", r"revoked key .* from role (.+)", "revoked a permission on range (role-name: {0})"),
     Text("initial_cluster", r"initial cluster = (.*)"),
     Text("local", rf"(?:re)?starting member (?!0 ){_ID} in cluster {_ID}.*"),
     Text("named", r"published \{Name:(.*?) ClientURLs:.*"),
