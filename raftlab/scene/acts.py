@@ -361,6 +361,7 @@ class Director:
         flights = tuple(replace(it, is_late=it.target in late) for it in self._entries(cluster, node, near, index))
         if beat.kind == "entry.wait":
             # No other beat counts: the answers come back here.
+            near = [it for it in near if cluster.nodes[it].stalled_us <= beat.at_us]
             end = replace(end, bars=self._entry_bars(cluster, node, (node, *near), index))
             flights += _answers(near, node, end.bars[0].term, ROUND_TRIP_MS)
         return Act(start, end, flights)

@@ -57,7 +57,7 @@ class Election(Struct):
     config: Config
     yes: list[str]
     no: list[Refusal]
-    first_vote: int = 0
+    last_vote: int = 0
     won: int = 0
     end_us: int = _NEVER
     is_held: bool = False  # its vote requests still wait for its disk
@@ -129,7 +129,7 @@ class Elections:
             return
         if event.granted:
             election.yes.append(event.voter)
-            election.first_vote = election.first_vote or self.walk.position
+            election.last_vote = self.walk.position
 
     def refuse(self, event: e.VoteRefused) -> None:
         """A node refuses to vote for a candidate."""
@@ -292,7 +292,7 @@ class Elections:
         first = group[0]
         counted = {it.node: it.yes for it in group}
         start = max(it.position for it in group)
-        end = max(max(it.first_vote, it.position) for it in group)
+        end = max(max(it.last_vote, it.position) for it in group)
         needs, *others = {need_words(it.config) for it in group}
         because = tr("They are candidates in term {term}. Each needs {needs} votes.", term=first.term, needs=needs)
         if others:
@@ -351,7 +351,7 @@ class Elections:
                     votes.reason = tr("{node} isn't a voter, so its own vote doesn't count.", node=election.node)
             self._note("elect.win", election.won, election, count=count, voters=yes)
         elif not rivals and not no:
-            self._lost(max(election.first_vote, election.position + 1), election)
+            self._lost(max(election.last_vote, election.position + 1), election)
         return start
 
     def _lost(self, position: int, election: Election) -> None:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING, Any, Final
 
 from raftlab.core import events as e
 from raftlab.core import messages as m
@@ -19,6 +19,18 @@ if TYPE_CHECKING:
     from raftlab.core.model import Config, Node
     from raftlab.scene.story.beat import Beat
     from raftlab.scene.story.walk import Walk
+
+_OF_NODES: Final = (
+    tr("{needs} nodes are a majority."),
+    tr("{copies} nodes have confirmed this new entry, so it is safe."),
+    tr("{needs} nodes are enough to commit {what}."),
+)
+_OF_VOTERS: Final = (
+    tr("{needs} voters are a majority."),
+    tr("{copies} voters have confirmed this new entry, so it is safe."),
+    tr("{needs} voters are enough to commit {what}."),
+)
+"""The counts leave out learners, so with learners the sentences say "voters"."""
 
 
 class Entries:
@@ -64,6 +76,7 @@ class Entries:
         near, config = reached(walk.cluster, name), config_of(walk.cluster, name)
         if is_quorum(config, near):
             return
+        near = [it for it in near if it == name or walk.cluster.nodes[it].stalled_us <= walk.now_us]
         last = walk.beats[-1] if walk.beats else None
         if last is not None and last.kind == "entry.wait" and last.facts["node"] == name:
             last.facts["entries"].append(entry)
@@ -139,14 +152,15 @@ class Entries:
             "needs": need_words(config), "copies": count_words(config, have), "is_enough": is_quorum(config, have),
             "is_alone": set(voters) == {leader.name},
         }  # fmt: skip
+        majority, safe, can_commit = (it.format(**facts) for it in (_OF_VOTERS if config.learners else _OF_NODES))
         is_own = entry.term == leader.current_term
         if not walk.has("entry.commit"):
             if is_own and not walk.has("entry.wait", index=entry.index) and others:
                 walk.note("entry.send", stored_at, **facts)
                 itself = tr("{leader} counts itself, too.", leader=leader.name) if leader.name in have else ""
-                because = sentences(itself, tr("{needs} nodes are a majority.", needs=facts["needs"]))
+                because = sentences(itself, majority)
                 walk.note("entry.yes", walk.position - 1, **facts, **subject(others), because=because)
-            because = tr("{copies} nodes have confirmed this new entry, so it is safe.", copies=facts["copies"])
+            because = safe
             if not is_own:  # copies of an older entry don't count by themselves (5.4.2)
                 because = tr(
                     "{leader} commits an entry of term {current_term}, and all entries before it.",
@@ -156,7 +170,7 @@ class Entries:
             walk.note("entry.commit", **facts, because=because)
             self._told_in, self._more = walk.situation, None
         elif self._told_in != walk.situation and is_own:
-            because = tr("{needs} nodes are enough to commit {what}.", needs=facts["needs"], what=facts["what"])
+            because = can_commit
             if config.outgoing:
                 because = tr("A majority of the old voters and a majority of the new voters have it.")
             # A recording does not always say who has confirmed an entry.

@@ -3,6 +3,7 @@ beat."""
 
 from __future__ import annotations
 
+from itertools import permutations
 from typing import TYPE_CHECKING, Any, Final
 
 from raftlab.core import events as e
@@ -184,7 +185,7 @@ class Faults:
         if not any(event.cut for event in links):
             return _repaired(cluster, links), ""
         others = parts[-1]
-        away = [name for name in cluster.nodes if any(_cuts(event, name, others) for event in links)]
+        away = [name for name in members(cluster) if any(_cuts(event, name, others) for event in links)]
         if away and (len(parts) == 2 or all(len(part) == 1 for part in parts[:-1])):
             return self._cut_off(away, others)
         if len(parts) > 2:
@@ -428,7 +429,7 @@ def _who_is_left(cluster: Cluster, config: Config, more: bool) -> str:
     if group:
         return tr("A majority of the old voters and a majority of the new voters still run.")
     side = next(part for part in parts if is_quorum(config, part))
-    if len(parts) > 1 and n > 1:
+    if len(parts) > 1 and n > 1 and not any(cluster.is_cut(*link) for link in permutations(side, 2)):
         return tr(
             "{nodes} reach each other. They are a majority.", nodes=listed([name for name in side if name in live], 5)
         )

@@ -280,7 +280,9 @@ class Clients:
     def begin_term(self, event: e.EntryAppended) -> None:
         """A new leader needs a committed entry of its own term before it can answer a read (section 8)."""
         cause = event.cause if event.entry.kind == "noop" else None
-        if cause is not None and isinstance(self.walk.timeline.event(cause), e.ReadStarted):
+        if cause is None or is_quorum(config_of(self.walk.cluster, event.node), [event.node]):
+            return
+        if isinstance(self.walk.timeline.event(cause), e.ReadStarted):
             self.walk.once("read.noop", node=event.node, index=event.entry.index, term=event.entry.term)
 
     def answer_read(self, event: e.ReadAnswered) -> None:
@@ -394,9 +396,10 @@ class Others:
 
     def hold(self, event: e.MessageHeld) -> None:
         """A node saves an entry before it confirms it."""
-        last = self.walk.cluster.nodes[event.node].log.tail(1)
+        node = self.walk.cluster.nodes[event.node]
+        last = node.log.tail(1)
         is_answer = isinstance(event.message, m.AppendEntriesReply)
-        if is_answer and last and last[0].kind == "normal":
+        if is_answer and last and last[0].kind == "normal" and last[0].index > node.durable_index:
             self.walk.once("disk.wait", node=event.node, what=entry_name(last[0]))
 
 
