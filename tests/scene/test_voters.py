@@ -40,6 +40,7 @@ def test_the_story_follows_the_list_of_each_node(actions: str, expected: str) ->
     [
         ("stories/lost-change", "n1 tries to change the voters", "n5 can't vote"),
         ("stories/late-change", "n1 tries to change the voters", "n1 removes"),
+        ("stories/undone-change", "n1 deletes entry 2 with its list of voters", "n1 removes"),
         ("stories/crashed-node-asked", "n3 doesn't run", "knows no leader"),
         ("stories/only-voter-reads", "n1 answers", "asks the others if"),
         ("stories/catch-up-given-up", "n1 gives up", "n4 is a voter"),

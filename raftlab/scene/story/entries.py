@@ -256,10 +256,13 @@ class Entries:
         walk, name = self.walk, str(event.node)
         deleted = walk.before.deleted
         lost = [entry for entry in deleted if entry.kind == "normal"]
+        lost = lost or [entry for entry in deleted if entry.kind == "config"][:1]
         if deleted and not lost:
             return
         if not lost:
             what = tr("all entries from entry {from_index} on", from_index=event.from_index)
+        elif lost[0].kind == "config":
+            what = tr("entry {index} with its list of voters", index=lost[0].index)
         elif len(lost) > 2:
             what = tr("{count} entries", count=len(deleted))
         else:
