@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Final
 
 from raftlab.diagnose import conditions
 from raftlab.diagnose.case import Case
-from raftlab.diagnose.history import OLD_NEWS
+from raftlab.diagnose.history import EVER, OLD_NEWS
 from raftlab.diagnose.playbook import Kind, kinds
 from raftlab.diagnose.signs import SECOND, Sign
 
@@ -49,6 +49,9 @@ def find_cases(history: History) -> list[Case]:
             case = Case(name, node, group, history)
             if all(getattr(conditions, condition)(case) for condition in kind.when):
                 found.append(case)
+    unused = {it.values.get("unused_id"): it.end_us + _MINUTE for it in found}
+    silent = ("unreachable", "learner-missing")
+    found = [it for it in found if it.kind not in silent or it.start_us > unused.get(it.node, -EVER)]
     return _urgent_first(_joined(found))
 
 

@@ -69,6 +69,24 @@ def has_another_id(case: Case) -> bool:
     return case.values["owner"] != case.node and not history.first("removed", case.node, end_us=case.first.at_us)
 
 
+def note_a_single_file(case: Case) -> bool:
+    """Always true. In a single file, the copied id has the name of the process. So only the id itself is clear."""
+    if case.history.files == [case.values["owner"]]:
+        for start in case.history.all("started", end_us=case.start_us)[-1:]:
+            case.values |= {"single": True, "owner": start.values.get("id", start.node)}
+    return True
+
+
+def find_added_id(case: Case) -> bool:
+    """Always true. A new node that can't join never logs the id that the leader has just added for it."""
+    history = case.history
+    changes = changes_before(history, case.start_us, case.end_us)
+    added = {it.values["node"] for it in changes if it.sign.name == "voters"}.difference(history.files, history.gone())
+    if len(added) == 1 and case.node not in set(case.voters) - added:
+        case.values["unused_id"] = added.pop()
+    return True
+
+
 def name_all_who_stop(case: Case) -> bool:
     """Always true. Nodes that reach a forced new cluster learn that they were removed."""
     told = case.history.all("removed-still-running", "", case.start_us, case.end_us + OLD_NEWS)
@@ -138,10 +156,15 @@ def find_refused_add(case: Case) -> bool:
 
 
 def both_were_restored(case: Case) -> bool:
-    """Both sides of a complaint have started from a restored snapshot, after the last election."""
-    leader = case.history.last("new-leader", end_us=case.start_us)
+    """Both sides of a complaint have started from a restored snapshot. One side can have a leader for 10 minutes."""
+    leader = case.history.last("new-leader", end_us=case.start_us - 600 * SECOND)
     starts = case.history.all("started", "", leader.at_us if leader else -EVER, case.end_us + SECOND)
-    restored = {it.node for it in starts if it.values["restored"]}
+    restores = [it for it in starts if it.values["restored"]]
+    # If a node had a leader between two restores, they are two separate attempts.
+    led = (case.history.last("follows", it.node, end_us=min(it.at_us, case.start_us)) for it in restores)
+    since_us = max((it.at_us for it in led if it), default=-EVER)
+    starts = [it for it in starts if it.at_us > since_us]
+    restored = {it.node for it in restores if it in starts}
     case.nodes = sorted({name for it in case.signs if {it.node, it.peer} <= restored for name in (it.node, it.peer)})
     early = {it.node for it in starts if it.at_us < case.start_us + SECOND}  # a later restore can be the repair
     return len(early.intersection(case.nodes)) > 1
@@ -193,6 +216,12 @@ def is_rejected_often(case: Case) -> bool:
     same = [it for it in near if all(it.values.get(key) == case.values.get(key) for key in ("address", "error"))]
     # A port scan also visits all nodes, but it shows no certificate.
     return len(case.signs) >= 3 or (len(same) >= 3 and "x509" in case.values.get("error", ""))
+
+
+def adds_a_reason(case: Case) -> bool:
+    """The line says more than "bad certificate", or no other line names the node that refuses."""
+    named = case.history.first("own-certificate", "", case.start_us - OLD_NEWS, case.start_us + OLD_NEWS)
+    return not named or "bad certificate" not in case.values["error"]  # not for people
 
 
 def some_were_restored(case: Case) -> bool:
@@ -352,7 +381,7 @@ def misses_a_step_down(case: Case) -> bool:
         return False
     if search := case.history.period("search", leader.peer, case.start_us):
         case.marks["asks"], case.start_us = search, search.at_us
-    return True
+    return not case.history.first("election", case.node, leader.at_us, case.first.at_us - MOMENT)
 
 
 def note_if_all_sleep(case: Case) -> bool:
@@ -386,8 +415,8 @@ def peer_sleeps(case: Case) -> bool:
 
 def _writer_is_cut_off(case: Case) -> bool:
     """Whether only one node complains, and it isn't the leader. Then the trouble can be its own."""
-    leader, _ = case.history.leaders_around(case.first)
-    return len(case.others) == 1 and (not leader or leader.node != case.first.node)
+    leader, _ = case.history.leaders_around(case.marks["first"])
+    return len(case.others) == 1 and (not leader or leader.node not in case.others)
 
 
 def until_resumed(case: Case) -> bool:
@@ -593,13 +622,32 @@ def term_has_no_leader(case: Case) -> bool:
 
 def arrive_one_by_one(case: Case) -> bool:
     """One node gets the requests at 3 different times. After a partition they arrive together."""
-    times = ([it.at_us for it in case.signs if it.node == name] for name in case.others)
+    # A request can wait in the network until its sender has a leader again.
+    signs = [it for it in case.signs if case.history.period("search", case.node, it.at_us + MOMENT, 2 * MOMENT)]
+    signs = signs if len(signs) >= 3 else case.signs
+    times = [[it.at_us for it in signs if it.node == name] for name in case.others]
+    case.others = sorted({it.node for it in signs if it.at_us < signs[-1].at_us - 2 * MOMENT})
+    case.marks |= {"first": signs[0], "last": signs[-1]}
+    case.start_us, case.end_us = signs[0].at_us, signs[-1].at_us
     leader = case.history.last("new-leader", end_us=case.end_us)
     if leader and leader.node != case.node:
         case.values["leader"] = leader.node
     if search := case.history.period("search", case.node, case.start_us + MOMENT):
         case.marks |= search.marks
+        case.start_us = search.at_us
     return any(sum(later - earlier > MOMENT for earlier, later in pairwise(it)) >= 2 for it in times)
+
+
+def is_after_the_first_start(case: Case) -> bool:
+    """False for elections that begin and end within 3 s of the first leader of a new cluster."""
+    history = case.history
+    leaders = history.all("new-leader")
+    late_us = 0 if case.first.name == "search" else 2 * SECOND  # a refusal can come after the election
+    settled = history.first("new-leader", start_us=max(case.start_us, case.end_us - SECOND) - late_us)
+    if not settled or max(abs(it - leaders[0].at_us) for it in (case.start_us, settled.at_us)) > 3 * SECOND:
+        return True
+    starts = history.all("started", "", settled.at_us - 30 * SECOND, settled.at_us)
+    return {it.values.get("term") for it in starts} != {0}
 
 
 def keeps_asking(case: Case) -> bool:
@@ -734,7 +782,7 @@ def should_answer(case: Case) -> bool:
     signs = [it for it in case.signs if not _is_near_a_start(case, it)]
     if not signs:
         return False
-    case.start_us = signs[0].at_us
+    case.start_us, case.others = signs[0].at_us, sorted({it.node for it in signs})
     case.marks["first"] = next((it for it in signs[:4] if it.values.get("error")), signs[0])
     case.values["error"] = case.marks["first"].values.get("error", "")
     case.values["refused"] = "refused" in case.values["error"]
@@ -752,6 +800,8 @@ def _is_near_a_start(case: Case, sign: Sign) -> bool:
     history, at_us = case.history, sign.at_us
     if _waits_for_first_contact(case, sign):
         return True
+    if any(it.peer == case.node for it in history.all("own-certificate", "", at_us, at_us + OLD_NEWS)):
+        return True  # the peer answers again, and its refusal is the finding
     start = history.first("started", case.node, at_us - OLD_NEWS, at_us + 30 * SECOND)
     if start and start.at_us > at_us:
         return start is history.first("line", case.node) and not start.values.get("term")  # a new node
@@ -769,6 +819,20 @@ def _waits_for_first_contact(case: Case, sign: Sign) -> bool:
         return False
     contacts = case.history.all("connected", sign.node, start.at_us, start.at_us + 30 * SECOND)
     return next((it.at_us for it in contacts if it.peer == sign.peer), -EVER) > sign.at_us - MOMENT
+
+
+def only_one_link_fails(case: Case) -> bool:
+    """Two followers complain about each other. The leader's file is there, and nobody else misses a node."""
+    history, first = case.history, case.marks["first"]
+    case.nodes = sorted({case.node, first.node})
+    near = history.all("unreachable", "", first.at_us - OLD_NEWS, first.at_us + OLD_NEWS)
+    if {(it.node, it.peer) for it in near} != {(first.node, case.node), (case.node, first.node)}:
+        return False
+    case.marks["other"] = other = next(it for it in near if it.node == case.node)
+    case.end_us = max(case.end_us, case.marks.get("back", other).at_us)
+    leader = history.last("new-leader", end_us=case.end_us)
+    case.values["leader"] = name = leader.node if leader else ""
+    return name in set(history.files).difference(case.nodes) and near[0].node == first.node
 
 
 def gets_plain_http(case: Case) -> bool:

@@ -65,6 +65,7 @@ LINES = {
     "is-out": "E | etcdserver: the data-dir used by this member must be removed",
     "lacks-entries": "C | raft: tocommit(9) is out of range [lastIndex({0})]",
     "rejects": 'I | embed: rejected connection from "{0}:1" (error "tls: does not look like a TLS handshake")',
+    "hears-bad-certificate": 'I | embed: rejected connection from "x:1" (error "remote error: tls: bad certificate")',
     "boots": "I | etcdserver: name = {node}",
     "warns": "W | etcdserver: {all}",
     "fails": "C | etcdmain: {all}",

@@ -73,6 +73,7 @@ advice:
   cut-off:
     - &network {text: "Test the connections between {node} and the other nodes, in both directions.", command: *connect}
     - text: "Look for changes of the firewall or the network at {time}."
+  broken-link: [*network]
   mute-leader: [*network]
   no-majority:
     - {text: Check that the other nodes run. Start stopped nodes with their old data., reason: "If the others are a majority without {node}, they can still have a leader."}

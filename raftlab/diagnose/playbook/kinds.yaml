@@ -41,9 +41,11 @@ old-id:
     stop: "{?stop.seen}{node} stops."
 wrong-id:
   about: peer
-  when: [has_another_id]
+  when: [has_another_id, find_added_id, note_a_single_file]
   unless: [swapped, old-id]
-  headline: "The process at {node}'s address has the ID of {owner}."
+  headline:
+    - "{?single}{first} has the ID {owner}, but another node expects {node} at this address."
+    - "The process at {node}'s address has the ID of {owner}."
   effect: "This begins at {first.time}. The process uses {owner}'s data or a copy of it, or the address is wrong."
   steps:
     first: "The process refuses a connection for {node}, because its own ID is that of {owner}."
@@ -238,6 +240,7 @@ certificate-early:
   effect: *refuse
   steps: *tls-steps
 trusts-nobody:
+  symptom: true
   sign: tls-rejected
   about: odd-one
   when: [is_the_writer, since_the_restart]
@@ -269,6 +272,7 @@ name-not-allowed:
   effect: *refuse
   steps: {<<: *line-steps, stop: *stops}
 own-certificate:
+  symptom: true
   unless: [certificate-expired, certificate-early, trusts-nobody, tls-rejected, key-usage, name-not-allowed]
   headline: "{others} refused {node}'s certificate."
   together: "{nodes} have certificates that other nodes refused."
@@ -354,6 +358,7 @@ certificate-files:
   effect: *start-fails
   steps: *fatal-steps
 nobody-to-join:
+  symptom: true
   headline: "{node} started without data and tried to join a cluster, but got no list of its nodes."
   together: "{nodes} started without data and tried to join a cluster, but got no list of its nodes."
   effect: *start-fails
@@ -374,7 +379,7 @@ not-added:
     stop: *stops
     back: *works
 peer-url-mismatch:
-  when: [find_unused_id]
+  when: [find_unused_id, find_added_id]
   headline:
     - "{?unequal}{node} [can't|could not] join: its `--initial-cluster` lists more or fewer nodes than the cluster has."
     - "{?unmatched}{node} [can't|could not] join: an address in its `--initial-cluster` differs from the one that the cluster has stored."
@@ -387,6 +392,7 @@ already-running:
   together: "{nodes} could not start: another process uses {address}."
   steps: {<<: *line-steps, stop: *stops}
 version-skew:
+  when: [find_added_id]
   headline: "{node}'s version of etcd doesn't fit the cluster."
   together: "{nodes} report versions of etcd that don't fit together."
   steps: {<<: *line-steps, stop: *stops}
@@ -629,6 +635,15 @@ rolling-restart:  # chains.py makes it from several cases of `stopped`
     back: "{back} restarts."
 
 # -- the network and elections -----------------------------------------------------------------------------------
+broken-link:
+  symptom: true
+  sign: unreachable
+  about: peer
+  when: [should_answer, only_one_link_fails]
+  unless: [node]
+  headline: "{nodes} could not reach each other."
+  effect: "This begins at {time}. Leader {leader} logs no failed connection at that time."
+  steps: {first: *no-connection, other: "{other} can't reach {other.peer} either.", back: "{back} is connected to {node} again."}
 paused-follower:
   sign: unreachable
   about: peer
@@ -731,7 +746,7 @@ no-majority:
   symptom: true
   sign: search
   each: sign
-  when: [keeps_asking, few_answer, some_hear_nothing, name_all_who_search]
+  when: [keeps_asking, few_answer, some_hear_nothing, is_after_the_first_start, name_all_who_search]
   unless: [node, no-majority, majority-lost, all-ended, cut, pause]
   headline:
     - "{?gave_up}Leader {node} lost its majority: {silent} didn't answer."
@@ -744,7 +759,7 @@ log-behind:
   sign: refused-log
   about: peer
   least: 2
-  when: [refusal_matters]
+  when: [refusal_matters, is_after_the_first_start]
   unless: [any]
   headline: "{node} could not become the leader: its log is behind."
   effect: "From {time} on, {others} refused to vote for {node}."
@@ -759,6 +774,7 @@ votes-refused:
   effect: *no-leader
   steps: {refusal: "{refusal.peer} answers no. So the network between them works.", <<: *search-steps}
 refuses-votes:
+  symptom: true
   least: 2
   when: [no_leader_follows]
   unless: [any]
@@ -882,7 +898,7 @@ client-expired:  # a port scan doesn't cause this line, so one is enough
   steps: {first: "{first} refuses the certificate: `certificate has expired`.", last: "The nodes have logged this {times}."}
 connection-rejected:
   symptom: true
-  when: [is_rejected_often]
+  when: [is_rejected_often, adds_a_reason]
   unless: *tls-causes
   headline: "TLS connections from {address} to {node} failed: `{error}`."
   steps: *error-steps
@@ -905,7 +921,7 @@ many-elections:
   symptom: true
   sign: search
   each: sign
-  when: [keeps_asking, name_all_who_search]
+  when: [keeps_asking, is_after_the_first_start, name_all_who_search]
   unless: [any, many-elections]
   headline: "{nodes} started several elections without success."
   effect: *no-leader
@@ -921,10 +937,11 @@ silent-leader:
   effect: "{node}'s log file shows nothing after {time}. Perhaps its process or machine hangs, or the file is incomplete."
   steps: {<<: *takeover, failed: "{failed} can't reach {node}."}
 leader-lost:
+  symptom: true
   sign: new-leader
   about: peer
   each: sign
-  when: [was_not_planned]
+  when: [was_not_planned, is_after_the_first_start]
   unless: [any]
   headline: "{node} lost its role as the leader. raftlab can't tell why."
   effect: "{first} won an election at {time}."
