@@ -9,7 +9,7 @@ import pytest
 from raftlab.core.errors import TraceError
 from raftlab.core.events import BecameLeader, CommitAdvanced, EntryAppended, MessageReceived, MessageSent, VoteRefused
 from raftlab.core.invariants import Checker
-from raftlab.core.messages import RequestVote, RequestVoteReply
+from raftlab.core.messages import PreVote, PreVoteReply, RequestVote, RequestVoteReply
 from raftlab.core.model import LEADER, Cluster
 from raftlab.importers import read
 
@@ -250,3 +250,15 @@ def test_a_repeated_text_takes_its_values_from_its_own_line(tmp_path: Path) -> N
     events = read([log], str(patterns)).events
 
     assert [(it.node, it.term) for it in events if isinstance(it, BecameLeader)] == [("a", 1), ("a", 2), ("b", 3)]
+
+
+@pytest.mark.parametrize(("word", "kinds"), [("pre-", [PreVote, PreVoteReply]), ("", [RequestVote, RequestVoteReply])])
+def test_the_group_pre_makes_a_message_a_pre_vote(word: str, kinds: list[type], tmp_path: Path) -> None:
+    text = PATTERNS.replace("^ask", "^(?<pre>pre-)?ask").replace("^answer", "^(?<pre>pre-)?answer")
+    (log := tmp_path / "a.log").write_text(
+        f"{TIME} [n1] {word}ask n2 for a vote #7 term=2 last=3/1\n{TIME} [n1] {word}answer n2 #8 term=2 granted=false\n"
+    )
+
+    events = read([log], patterns(tmp_path, text)).events
+
+    assert [type(it.message) for it in events if isinstance(it, MessageSent)] == kinds

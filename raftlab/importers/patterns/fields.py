@@ -48,6 +48,8 @@ class Fields:
             self.title = tr("{event} of {message}", event=event.__name__, message=message.__name__)
         fields = _fields_of(event) + (_fields_of(message) if message else ())
         self.groups = {group for it in fields for group in _GROUPS.get(it.name, (it.name,))}
+        if message in _PRE:
+            self.groups.add("pre")
         self.needed = {group for it in fields if it.required for group in _NEEDED.get(it.name, (it.name,))}
 
     def build(self, values: dict[str, str], name_of: Callable[[str], str]) -> dict[str, Any]:

@@ -193,7 +193,7 @@ def _rule(reader: Reader, parts: dict[str, str], shared: set[str]) -> Rule:
     used = frozenset(re.findall(r"\{(\w+)\}", texts)).union(*(step.fields.groups for step in steps))
     for group in sorted(match.groupindex.keys() - used - _GENERAL) if steps else ():
         keys["match"].wrong(_no_field(steps[0].fields, group))
-    used |= {"id", "next_leader", "pre", *(LOG_ENDS if LOG_ENDS[0] in match.groupindex else LOG_ENDS[:1])}
+    used |= {"id", "next_leader", *(LOG_ENDS if LOG_ENDS[0] in match.groupindex else LOG_ENDS[:1])}
     return Rule(match, steps, "", unless, "go_on" in keys and keys["go_on"].boolean(), used)
 
 
