@@ -360,7 +360,7 @@ class _Writer:
             "too_few": too_few, "enough": not too_few, "several": len(case.voters) != 1,
             "none_runs": bool(case.voters) and not running, "running": running,
             "no_leader_yet": not history.first("new-leader") and bool(start and start.values.get("term") == 0),
-            "no_reserve": len(case.voters) in (3, 4) and is_only_one_down,
+            "no_reserve": len(case.voters) in (3, 4) and is_only_one_down and history.gone().isdisjoint(running),
         }  # fmt: skip
         for key in [key for key in values if key.endswith("_us")]:
             values[key.removesuffix("_us")] = self._span(values[key])

@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Final
 
 from raftlab.diagnose.case import Case, is_handover
 from raftlab.diagnose.changes import changes_before
-from raftlab.diagnose.history import EVER, MOMENT, OLD_NEWS
+from raftlab.diagnose.history import EVER, LOCK_WARNING, MOMENT, OLD_NEWS
 from raftlab.diagnose.signs import SECOND
 
 if TYPE_CHECKING:
@@ -409,6 +409,7 @@ def peer_sleeps(case: Case) -> bool:
         bool(history.first("line", node, end_us=case.start_us))
         and wakes_us > max(case.start_us + SECOND, case.last.at_us - OLD_NEWS)
         and not history.period("down", node, wakes_us, SECOND)
+        and not history.first("already-running", node, wakes_us, wakes_us + LOCK_WARNING)  # another process logs this
         and not _writer_is_cut_off(case)
     )
 

@@ -33,7 +33,7 @@ MOMENT: Final = 300_000
 OLD_NEWS: Final = 6 * SECOND
 """etcd reports a failed connection up to so long after it saw it."""
 
-_LOCK_WARNING: Final = 11 * SECOND
+LOCK_WARNING: Final = 11 * SECOND
 """A second process waits 10 s for the database file before it says so."""
 
 _TIME: Final = attrgetter("at_us")
@@ -222,7 +222,7 @@ class History:
             return self._down(node, seen, "sudden")
         if not has_just_started and self.first("already-running", node, sign.at_us, sign.at_us + SECOND):
             return None  # a second process wrote to this file, and the first one can still run
-        locked = self.first("already-running", node, sign.at_us, sign.at_us + _LOCK_WARNING)
+        locked = self.first("already-running", node, sign.at_us, sign.at_us + LOCK_WARNING)
         is_second = locked and not locked.values["fatal"] and not is_fatal
         if is_second:
             return None

@@ -606,6 +606,7 @@ killed:
     - "{?unseen}{node} restarts at {back.time}. The files don't show when it ended."
     - "{?unseen}{node} ended at {time} or before."
     - "From {time} on, {node} was down for {length}.{?back}"
+    - "{node} restarts at {back.time}."
     - "{?no_reserve}{node} is down from {time} on. If one more node fails, nobody can write."
     - "The files show no start of {node} after {time}."
   steps:
