@@ -25,13 +25,25 @@ def configuration(cluster: Cluster, side: Collection[str] = ()) -> Config:
     """Return the configuration that counts in the cluster, or on one side of a cut.
 
     During a membership change, nodes have different configurations. The leader's one counts. Without a leader, the one
-    of the running node with the best log counts, because this node can win the next election.
+    of the running node with the best log counts, because this node can win the next election. If it has missed a
+    committed change, the configuration of this change counts.
     """
     nodes = [node for name, node in cluster.nodes.items() if name in side or not side]
     for node in sorted(nodes, key=_authority, reverse=True):
         if node.config is not UNKNOWN and node.config.voters:
-            return node.config
+            return node.config if side or node.role is LEADER else missed_configuration(cluster, node) or node.config
     return configuration(cluster) if side else Config(voters=tuple(cluster.nodes))
+
+
+def missed_configuration(cluster: Cluster, node: Node) -> Config | None:
+    """Return the newest committed configuration that another node uses, if this node's log ends before its entry."""
+    newest, found = node.log.last_index, None
+    if newest is UNKNOWN:
+        return None
+    for other in cluster.nodes.values():
+        if other.config is not UNKNOWN and newest < _or_zero(other.config_index) <= committed_index(cluster, other):
+            newest, found = other.config_index, other.config
+    return found
 
 
 def _authority(node: Node) -> tuple[int, ...]:

@@ -575,3 +575,15 @@ def test_a_candidate_asks_for_votes_only_after_its_disk_works_again() -> None:
     times = {beat.kind: beat.at_us for beat in story.beats}
 
     assert times["elect.held"] < 1_400_000 <= times["elect.start"]
+
+
+def test_a_finished_membership_change_still_counts_after_the_last_voter_crashes() -> None:
+    story = told_with("", "1s, members: [n1]", "1100ms, crash: n1")
+
+    assert [beat.reason for beat in story.beats if beat.kind == "fault"] == ["No voter runs any more."]
+
+
+def test_a_story_says_why_a_removed_node_starts_an_election() -> None:
+    story = told_with("", "1s, members: [n1, n2]")
+
+    assert any(beat.reason.startswith("It doesn't know that it was removed. n3 needs") for beat in story.beats)

@@ -15,7 +15,7 @@ from raftlab.core.origin import OWN_RAFT
 from raftlab.language import sentences, tr, tr_count
 from raftlab.scene.reach import config_of, enough, weakest
 from raftlab.scene.story.words import listed, subject
-from raftlab.view.quorum import count_words, is_quorum, majority, need_words, voters_of
+from raftlab.view.quorum import count_words, is_quorum, majority, missed_configuration, need_words, voters_of
 
 if TYPE_CHECKING:
     from raftlab.core.model import Config, Node
@@ -97,6 +97,8 @@ class Elections:
         is_asked = isinstance(trigger, e.MessageReceived) and isinstance(trigger.message, TimeoutNow)
         if event.rule == "take_over" or is_asked:
             cause = tr("The leader has asked for this election.")
+        elif (missed := missed_configuration(walk.cluster, walk.cluster.nodes[name])) and name not in missed.members():
+            cause = tr("It doesn't know that it was removed.")
         elif event.rule != "ask_first" and walk.cluster.nodes[name].current_term == 1 and not self._had_leader():
             cause = tr("There is no leader yet.")
         self.end(event)

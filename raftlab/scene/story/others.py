@@ -292,7 +292,9 @@ class Clients:
             revision = 0  # raftlab doesn't know the keys of a real cluster
         because = tr("{node} has applied all entries that were committed when the client asked.", node=event.node)
         if event.consistency != "linearizable":
-            because = tr("{node} asks no other node, so the value can be old.", node=event.node)
+            because = tr(
+                "For this serializable read, {node} asks no other node. So the value can be old.", node=event.node
+            )
         elif event.revision < revision:
             because = ""
         if event.revision < revision and event.value != newest:
