@@ -124,13 +124,16 @@ def _write_python(parts: Path, library: Path) -> None:
     shutil.copytree(parts / "lessons", library / "lessons")
     shutil.copytree(data_path("assets", "recorders"), library / "assets" / "recorders", ignore=skipped)
     subprocess.run([_node(), _HERE / "packing.mjs", parts, library, _CACHE / PYODIDE[1][:12]], check=True)
-    for name in ("pyodide.asm.mjs", "pyodide.asm.wasm", "python_stdlib.zip", "pyodide-lock.json"):
+    for name in ("pyodide.asm.wasm", "python_stdlib.zip", "pyodide-lock.json"):
         (parts / name).unlink()
     # Many web hosts don't compress. The name doesn't end in .gz, because other hosts would unpack such a file.
-    for packed, name in (("python.bin", "pyodide.asm.wasm"), ("runtime.bin", "pyodide.asm.mjs")):
-        (parts / packed).write_bytes(gzip.compress(pyodide[name], 6, mtime=0))
+    msgspec = next(library.glob("msgspec/*.so"))
+    for name, code in (("python.bin", pyodide["pyodide.asm.wasm"]), ("msgspec.bin", msgspec.read_bytes())):
+        (parts / name).write_bytes(gzip.compress(code, 6, mtime=0))
     later = {name: len(it) for name, it in _files(parts).items() if re.fullmatch(r"lessons/.*|\w+\.bin", name)}
-    (parts / "files.json").write_text(json.dumps({"lock": lock, "later": later}))
+    files = {"lock": lock, "later": later, "msgspecPath": f"/library/msgspec/{msgspec.name}"}
+    (parts / "files.json").write_text(json.dumps(files))
+    (parts / "pyodide.asm.mjs").rename(parts / "runtime.js")
     (parts / "pyodide.mjs").rename(parts / "pyodide.js")  # some web hosts don't know the type of .mjs
 
 

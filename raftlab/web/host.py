@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import random
 from collections.abc import Callable, Sequence
 from importlib import import_module
 from typing import Any, Final
@@ -16,6 +17,12 @@ from raftlab.web.pages import PAGES
 
 WORDS_MS: Final = 100
 """While a picture moves, the words around it are renewed this often."""
+
+
+def prepare() -> None:
+    """Import what the home page needs. The browser then keeps Python's memory for later visits."""
+    import_module("raftlab.web.pages.home")
+    random.seed()  # otherwise, each visit would get the same game
 
 
 class Host:

@@ -112,7 +112,7 @@ def _pack_of_data(name: str) -> str | None:
             else None
         )
     if name.startswith("msgspec"):
-        return "start" if name.endswith(".so") else None
+        return None
     return "logs" if name.startswith(_FOR_LOGS) else "pages"
 
 

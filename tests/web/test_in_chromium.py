@@ -11,7 +11,7 @@ from pathlib import Path
 import pytest
 import zstandard
 
-from raftlab.cli.bench.site import bytes_until_live
+from raftlab.cli.bench.site import bytes_until_live, wait_until_kept
 from raftlab.content import data_path
 from tests.web import runs
 
@@ -68,6 +68,37 @@ def test_on_a_bad_network_the_home_page_moves_keeps_an_early_click_and_says_what
         page.get_by_text("Check your network").wait_for()
 
 
+def test_a_later_visit_starts_from_the_kept_memory_unless_it_is_damaged(chromium, site):
+    def come_again():
+        wait_until_kept(page)
+        page.reload()
+        wait_until_kept(page)
+        return page.workers[0].evaluate("performance.getEntriesByName('restored').length")
+
+    def random_number():
+        return page.workers[0].evaluate("python.runPython('import random; random.random()')")
+
+    with chromium.new_page(reduced_motion="reduce") as page:
+        page.set_default_timeout(120_000)
+        page.goto(site)
+        wait_until_kept(page)
+        first = random_number()
+
+        assert come_again()
+        assert random_number() != first
+        page.set_input_files(
+            "input[type=file]", sorted(data_path("lessons", "22-a-real-outage", "outage").glob("*.gz"))
+        )
+        page.get_by_text("Do this first").wait_for()
+
+        page.evaluate("""async () => {
+          const cache = await caches.open((await caches.keys())[0]);
+          await cache.put((await cache.keys()).find(it => it.url.includes("memory")), new Response("damaged"));
+        }""")
+        assert not come_again()
+        assert come_again()
+
+
 @pytest.fixture(scope="module")
 def with_early_files(chromium, site):
     logs = Path(__file__).parent.parent / "data" / "etcd" / "part_leader3-zap"
@@ -84,6 +115,10 @@ def test_files_that_come_before_python_are_diagnosed(with_early_files):
 
 def test_each_lesson_and_scenario_gives_the_same_events_as_in_python(with_early_files):
     script = Path(runs.__file__).read_text("utf-8") + "import json; json.dumps(all_runs())"
+
+    wait_until_kept(with_early_files)
+    with_early_files.reload()  # most visits start from the kept memory
+    wait_until_kept(with_early_files)
 
     in_browser = json.loads(with_early_files.workers[0].evaluate("script => python.runPython(script)", script))
 

@@ -55,6 +55,7 @@ def measure() -> Iterator[Figure]:
             yield "site.live_ms.cold", _visit(page, f"{address}site/"), "ms", {"limit": 2500}
             yield "site.first_motion_ms", page.evaluate(_MARK, "motion"), "ms", {"limit": 500}
             yield "site.bytes", bytes_until_live(page), "bytes", {"limit": 8_500_000}
+            wait_until_kept(page)
             later_ms = [_visit(page, f"{address}site/") for _ in range(_LATER_VISITS)]
             yield "site.live_ms.warm", median(later_ms), "ms", {"limit": 1000, "median_of": _LATER_VISITS}
         with _one_core() as cores, _browser() as page:
@@ -66,6 +67,12 @@ def bytes_until_live(page: Page) -> int:
     """Return how much a page and its worker have loaded before Python's first answer."""
     until = page.evaluate(_MARK, "live") + page.evaluate("performance.timeOrigin")
     return int(page.evaluate(_BYTES, until) + page.workers[0].evaluate(_BYTES, until))
+
+
+def wait_until_kept(page: Page) -> None:
+    """Wait until the browser has stored Python's memory. This begins 0.3 s after the page is live."""
+    page.evaluate(_MARK, "live")
+    page.workers[0].evaluate(_MARK, "kept")
 
 
 def _visit(page: Page, address: str) -> float:

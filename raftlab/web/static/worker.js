@@ -9,8 +9,27 @@ async function load(name) {
   return answer;
 }
 
-async function unpacked(name, type = "") {
-  return new Response((await load(name)).body.pipeThrough(new DecompressionStream("gzip")), { headers: { "Content-Type": type } });
+// The browser keeps the unpacked files and Python's memory for the next visit. Without HTTPS, it has no such cache.
+const cacheName = `raftlab ${new URL("..", base)}`, cache = (async () => caches.open(cacheName))().catch(() => {});
+const toKeep = new Map(), memoryName = `memory-${language}`;
+
+async function kept(name) {
+  try { return await (await (await cache).match(base + name)).arrayBuffer(); } catch { /* it isn't there */ }
+}
+
+async function keepAll() {
+  const opened = await cache, files = [...toKeep];
+  toKeep.clear();
+  for (const old of await opened.keys()) if (!old.url.startsWith(base)) await opened.delete(old);
+  for (const [name, bytes] of files) await opened.put(base + name, new Response(bytes));
+}
+
+async function unpacked(name) {
+  const found = await kept(name);
+  if (found) return found;
+  const bytes = await new Response((await load(name)).body.pipeThrough(new DecompressionStream("gzip"))).arrayBuffer();
+  toKeep.set(name, bytes);
+  return bytes;
 }
 
 async function loadAhead(name) {
@@ -55,27 +74,52 @@ function cannotLoad(error) {
 
 async function start(address) {
   const isHome = /^#?\/?$/.test(address);
-  const [program, boot, { lock, later }, { loadPyodide }, { default: createPyodideModule }, catalog] = await Promise.all([
-    WebAssembly.compileStreaming(unpacked("python.bin", "application/wasm")),
-    unpacked("boot.bin").then((it) => it.arrayBuffer()),
+  const [program, boot, { lock, later, msgspecPath }, { loadPyodide }, runtime, msgspec, catalog, keptMemory] = await Promise.all([
+    unpacked("python.bin").then(WebAssembly.compile),
+    unpacked("boot.bin"),
     load("files.json").then((it) => it.json()),
     import("./pyodide.js"),
-    unpacked("runtime.bin", "text/javascript").then(async (it) => import(URL.createObjectURL(await it.blob()))),
-    language !== "en" && unpacked(`${language}.bin`).then((it) => it.arrayBuffer()),
+    import("./runtime.js"),
+    unpacked("msgspec.bin"),
+    language !== "en" && unpacked(`${language}.bin`),
+    kept(memoryName),
     loadAhead("start.bin"),
     isHome || loadAhead("pages.bin"),
   ]).catch(cannotLoad);
   // Pyodide has no option for packed files, and it hangs if it can't load one. So it gets the files from here.
   self.fetch = async (url) => new Response(String(url).endsWith(".zip") ? boot : null);
   WebAssembly.instantiateStreaming = async (_, imports) => ({ module: program, instance: await WebAssembly.instantiate(program, imports) });
-  const python = (self.python = await loadPyodide({ indexURL: base, lockFileContents: lock, createPyodideModule, env: { RAFTLAB_LANG: language } }));
-  if (catalog) write(python.FS, `/library/assets/languages/${language}.mo`, new Uint8Array(catalog));
-  for (const [name, size] of Object.entries(later)) writeLater(python.FS, name, size);
-  reportReadErrors(python);
+
+  // The kept memory points into msgspec's compiled code. If we load this code before Python runs, it has the same place at each visit.
+  function onRuntimeInitialized() {
+    write(this.FS, msgspecPath, new Uint8Array(msgspec));
+    this.loadDynamicLibrary(msgspecPath, { nodelete: true }, {});
+    // Pyodide expects the objects of its event loop in the memory, but `packing.py` leaves this loop out.
+    const expected = this.API.getExpectedKeys;
+    this.API.getExpectedKeys = () => expected().slice(0, 3);
+  }
+
+  async function startPython(memory) {
+    const python = (self.python = await loadPyodide({
+      indexURL: base, lockFileContents: lock, env: { RAFTLAB_LANG: language }, _loadSnapshot: memory, _makeSnapshot: !memory,
+      createPyodideModule: (settings) => runtime.default(Object.assign(settings, { onRuntimeInitialized })),
+    }));
+    if (catalog) write(python.FS, `/library/assets/languages/${language}.mo`, new Uint8Array(catalog));
+    for (const [name, size] of Object.entries(later)) writeLater(python.FS, name, size);
+    reportReadErrors(python);
+    python.pyimport("raftlab.web.host").prepare();
+    // Python knows nothing about the reader yet, so the kept memory has no files and no progress.
+    if (memory) performance.mark("restored");
+    else try { toKeep.set(memoryName, python.makeMemorySnapshot()); } catch { /* the next start is only slower */ }
+    return python;
+  }
+
+  const python = await (keptMemory ? startPython(keptMemory).catch(() => startPython()) : startPython());
   const host = python.pyimport("raftlab.web.host").Host((answer) => postMessage({ answer, isExtra: true }));
   setTimeout(() => {
     python.runPython("import gc; gc.freeze(); gc.enable()");
     setTimeout(() => loadAhead("pages.bin").then(() => loadAhead("logs.bin")).catch(() => {}), 1000);
+    setTimeout(() => keepAll().catch(() => {}).then(() => performance.mark("kept")), 300); // the disk can be full
   });
   return host;
 }
