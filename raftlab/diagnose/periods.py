@@ -7,10 +7,12 @@ from itertools import zip_longest
 from typing import Final
 
 from msgspec import Struct
+from msgspec.structs import replace
 
 from raftlab.diagnose.answer import Finding
-from raftlab.diagnose.history import History
-from raftlab.diagnose.signs import Sign
+from raftlab.diagnose.history import MOMENT, History
+from raftlab.diagnose.signs import SECOND, Sign
+from raftlab.trace import Timeline
 
 _NOT_A_LEADER: Final = ("follower", "follows", "lost-majority", "election", "ended", "started", "restarted", "removed")
 
@@ -48,7 +50,7 @@ def _leads(history: History, end_us: int) -> list[Period]:
             for name in [it for it in leading if it == sign.peer or it not in history.files]:
                 leading[name].to_us = min(leading[name].to_us, sign.at_us)
             down = history.first("down", sign.peer, sign.at_us)
-            to_us = down.at_us if down and down.values["how"] != "signal" else end_us
+            to_us = _end_of(history, down).at_us if down else end_us
             found.append(Period("leads", sign.peer, sign.at_us, to_us, sign.values.get("term", 0)))
             leading[sign.peer] = found[-1]
     return found
@@ -77,10 +79,45 @@ def _lost(signs: list[Sign]) -> Iterator[Period]:
             asking[sign.node] = sign
 
 
-def _stops(history: History, end_us: int) -> Iterator[Period]:
+def down_ranges(history: History, timeline: Timeline) -> list[tuple[str, range]]:
+    """Return the events at which each real node is down. Often no event says so."""
+    found = []
+    for _, end, back in () if history.simulated else _ends(history):
+        # A node that was added again has another name in the trace than in the diagnosis.
+        line = history.last("line", end.node, end_us=end.at_us - 1)
+        name = timeline.event(line.position).node if line else None
+        found.append((name or end.node, range(end.position, back.position if back else len(timeline))))
+    return found
+
+
+def _ends(history: History) -> Iterator[tuple[str, Sign, Sign | None]]:
+    """Yield how each process ended, where it ended, and where the node started again."""
     for down in history.all("down"):
         kind = "stopped" if down.values["how"] in ("signal", "unknown") else "crashed"
-        yield Period(kind, down.node, down.at_us, down.end_us if "back" in down.marks else end_us)
+        yield kind, _end_of(history, down), down.marks.get("back")
+    for sign in (*history.all("removed"), *history.all("removed-still-running")):
+        if not history.period("down", sign.node, sign.at_us):
+            starts = (history.first(name, sign.node, sign.at_us + 1) for name in ("restarted", "started"))
+            yield "stopped", sign, min(filter(None, starts), key=lambda it: it.position, default=None)
+
+
+def _end_of(history: History, down: Sign) -> Sign:
+    if down.values["how"] == "signal":  # The node runs on for a moment, and not all systems log the end.
+        ended = history.first("ended", down.node, down.at_us, down.end_us)
+        last = history.last("line", down.node, down.at_us, (ended.at_us if ended else down.end_us) - 1) or down
+        if ended and "back" in down.marks and ended.at_us > down.end_us - MOMENT:
+            ended = None  # Only the next start shows this end.
+        return ended if ended and ended.at_us < last.at_us + 2 * SECOND else replace(last, position=last.position + 1)
+    if "unseen" in down.values:  # Silent nodes that restart together were down together.
+        first = history.first("down", start_us=down.at_us - MOMENT)
+        if first and "unseen" in first.values and not history.first("line", down.node, first.at_us, down.at_us - 1):
+            return replace(first, node=down.node)
+    return down
+
+
+def _stops(history: History, end_us: int) -> Iterator[Period]:
+    for kind, end, back in _ends(history):
+        yield Period(kind, end.node, end.at_us, back.at_us if back else end_us)
     for pause in history.all("pause"):
         end = history.end_of_pause(pause)
         yield Period("paused", pause.node, pause.at_us, end.at_us if end else end_us)

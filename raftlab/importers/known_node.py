@@ -126,10 +126,10 @@ class KnownNode:
             if granted:
                 self._last_yes = self.cause
 
-    def use_config(self, config: Config, index: int = 0, cause: int | None = None) -> None:
+    def use_config(self, config: Config, index: int = 0, cause: int | None = None, starting: bool = False) -> None:
         """Hear which voters and learners the node has."""
         if config != self["config"]:
-            self.emit(e.ConfigChanged, cause, config=config, index=index)
+            self.emit(e.ConfigChanged, cause, config=config, index=index, starting=starting)
             self.known["config"] = config
 
     def learn_leader(self, leader: str | None, term: int = UNKNOWN) -> None:

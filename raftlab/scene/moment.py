@@ -66,19 +66,15 @@ class Moments:
         order = side_by_side(names, [sides(timeline.state(position)) for position in ends])
         self._stage = Stage(timeline, self._known, order)
 
-    def scene(self, position: int, sentence: str, reason: str = "", down: Sequence[str] = ()) -> Scene:
+    def scene(self, position: int, sentence: str, reason: str = "", cluster: Cluster | None = None) -> Scene:
         """Return what there was after an event, with the votes and the confirmations that are being counted.
 
-        The nodes in `down` have crashed, although no event says so.
+        Give a `cluster` if you know more about the nodes than the events say.
         """
         if position < 0:
             picture = Picture(tuple(Row(name, term=None) for name in self._stage.order))
             return Scene(sentence, reason, picture, picture, 1.0, (), (), 0, 0)
-        cluster = self.timeline.state(position)
-        if crashed := cluster.nodes.keys() & down:
-            cluster = cluster.copy()
-            for name in crashed:
-                e.NodeCrashed(cluster.now_us, name, None, None).evolve(cluster)
+        cluster = cluster or self.timeline.state(position)
         event = self.timeline.event(position)
         self._known.look(cluster)
         broken = self._proven_by(position, event)

@@ -9,7 +9,9 @@ from typing import TYPE_CHECKING, Any, Final
 from msgspec import Struct
 
 from raftlab.core.errors import TraceError
+from raftlab.core.events import NodeCrashed
 from raftlab.core.log import UNKNOWN
+from raftlab.core.model import UP
 from raftlab.language import tr
 from raftlab.trace.why import explain
 from raftlab.view.describe import describe
@@ -100,13 +102,24 @@ def words_of(event: Event) -> str:
     return describe(event).replace("`", "")
 
 
-def look(lane: Lane, scan: Scan, bench: Workbench, **more: Any) -> View:
+def with_ends(cluster: Cluster, position: int, down: Sequence[tuple[str, range]]) -> Cluster:
+    """Return the cluster at an event, with the ends that only the diagnosis knows. `down` is from `down_ranges`."""
+    for name, positions in down:
+        if position in positions and name in cluster.nodes and cluster.nodes[name].status in (UP, UNKNOWN):
+            cluster = cluster.copy()
+            NodeCrashed(cluster.now_us, name, None, None).evolve(cluster)
+    return cluster
+
+
+def look(lane: Lane, scan: Scan, bench: Workbench, down: Sequence[tuple[str, range]] = (), **more: Any) -> View:
     """Return the event that a lane stands on, with its causes. `more` are the fields that follow from no event."""
     timeline, position, cluster, event = lane.timeline, lane.position, lane.state(), lane.event()
     causes = {reason.position: reason.words for reason in explain(timeline, position)} if event is not None else {}
     node = cluster.nodes.get(event.node or "") if event is not None else None
     term = 0 if node is None or node.current_term is UNKNOWN else node.current_term
-    return View(timeline, position, lane.now_us, cluster, event, causes, term, scan, bench, **more)
+    return View(
+        timeline, position, lane.now_us, with_ends(cluster, position, down), event, causes, term, scan, bench, **more
+    )
 
 
 @lru_cache(maxsize=64)

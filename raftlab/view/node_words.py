@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Final
 
 from raftlab.core.log import UNKNOWN
-from raftlab.core.model import CRASHED, LEADER
+from raftlab.core.model import CRASHED, LEADER, REMOVED
 from raftlab.core.times import format_span, format_us
 from raftlab.language import tr, tr_as, tr_count
 from raftlab.view.clauses import (
@@ -41,7 +41,7 @@ def node_facts(node: Node, now_us: int | None = None) -> Facts:
         else tr_as("field", "down")
         if node.status is CRASHED
         else state_word(node.status),
-        tr_as("field", "role"): node.role if node.role is UNKNOWN else _role(node),
+        tr_as("field", "role"): UNKNOWN if node.role is UNKNOWN or node.status in (CRASHED, REMOVED) else _role(node),
         tr_as("field", "term"): node.current_term,
         tr_as("field", "vote"): node.voted_for,
         tr_as("field", "leader"): node.leader,

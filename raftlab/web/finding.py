@@ -71,19 +71,14 @@ def command(text: str) -> Element:
 
 
 def _advice(first: Action, *later: Action) -> Element:
-    def how(action: Action) -> Child:
-        return bool(action.command) and command(action.command), tag("p.muted", _words(action.reason))
-
     def then(action: Action) -> Element:
         words = tag("b", tr("Then:")), " ", _words(action.text)
-        if action.command:
-            return tag("details", tag("summary", words), how(action))
-        # The text is the whole instruction here, so its risk must not be hidden.
-        return tag("p", words, " ", tag("span.muted", _words(action.reason)))
+        # The reason can name a risk, so it is never folded away.
+        said = words, " ", tag("span.muted", _words(action.reason))
+        return tag("details", tag("summary", said), command(action.command)) if action.command else tag("p", said)
 
-    return tag(
-        "aside", tag("p.muted", tr("Do this first")), tag("h2", _words(first.text)), how(first), map(then, later)
-    )
+    how = bool(first.command) and command(first.command), tag("p.muted", _words(first.reason))
+    return tag("aside", tag("p.muted", tr("Do this first")), tag("h2", _words(first.text)), how, map(then, later))
 
 
 def _words(text: str) -> Child:

@@ -2,8 +2,11 @@
 
 from __future__ import annotations
 
+from pathlib import Path
+
 import pytest
 
+from raftlab.core.model import CRASHED
 from raftlab.session import Lane, Session, open_traces
 from raftlab.tui.debug import DebugScreen
 from tests.tui.screens import SMALL, WIDE, debugger, showing, words_in, words_on
@@ -65,3 +68,9 @@ async def test_a_large_trace_is_shown_before_its_diagnosis(
 async def test_a_run_without_a_diagnosis_shows_no_empty_details() -> None:
     async with showing(debugger, WIDE) as (app, _):
         assert words_in(app, "#tabs").split() == ["why", "node", "diff", "line"]
+
+
+async def test_a_leader_that_ended_without_a_line_is_down() -> None:
+    opened = open_traces([str(it) for it in Path(__file__).parents[1].glob("data/outages/killl-34/*")])
+    async with showing(lambda: DebugScreen(Session([Lane(opened.timeline)]), opened, "logs"), WIDE) as (app, _):
+        assert app.screen.view.cluster.nodes["n1"].status is CRASHED  # type: ignore[attr-defined]

@@ -211,3 +211,30 @@ def test_the_search_goes_on_at_the_start_and_a_stopped_node_has_not_crashed():
         reader.wait()
         assert answer in reader.view.text
         assert texts(reader, "raw")[0].startswith("n2.log.gz:76")
+
+
+@pytest.mark.parametrize(
+    ("outage", "step", "rows"),
+    [
+        ("killl-34", "n2 leads term 3.", {"statusdownupup", "rolecandidate leaderfollower"}),
+        ("killall-34", "n1 restarts.", {"statusdown updowndown"}),
+        ("removed-35", "n1 stops itself.", {"statusup downupup"}),
+        ("oneway-35", "n3 ignores one more", {"log ends at8, term 2"}),
+    ],
+)
+def test_the_table_of_nodes_shows_no_old_state(outage, step, rows):
+    reader = dropped(*sorted((OUTAGES / outage).iterdir()))
+
+    reader.use(step)
+    reader.use("Nodes")
+
+    assert rows <= set(texts(reader, "tr"))
+
+
+def test_a_restart_does_not_look_like_a_membership_change():
+    reader = dropped(*sorted((OUTAGES / "killall-34").iterdir()))
+
+    reader.use("All events")
+
+    assert "n1 is starting and doesn't know the voters yet" in reader.view.text
+    assert "no voters" not in reader.view.text

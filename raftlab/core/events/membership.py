@@ -11,7 +11,7 @@ from raftlab.core.model import CatchUp, Cluster, Config
 
 class ConfigChanged(Event, frozen=True, gc=False):
     """A node uses another configuration from now on (section 6). `index` is its entry, or 0 for the node's first
-    configuration and for one from a snapshot."""
+    configuration and for one from a snapshot. `starting`: a new process goes through its old membership changes."""
 
     weight = STEP
     section = "6"
@@ -19,6 +19,7 @@ class ConfigChanged(Event, frozen=True, gc=False):
 
     config: Config
     index: int = 0
+    starting: bool = False
 
     def evolve(self, cluster: Cluster) -> None:
         node = cluster.nodes[self.node]

@@ -190,6 +190,8 @@ class Builder:
         if self.sees_log(member):
             assert self.observer is not None
             self.observer.replicas.end_at(member, index, term)
+        elif not member.wal and member.leader is not None:
+            member.end = term, index  # The log grows without any line, so this end would soon be false.
         elif not member.wal and (member.end != (term, index) or not member.tail_known):
             observed.update(last_index=index, last_term=term)
             member.end, member.tail_known = (term, index), True

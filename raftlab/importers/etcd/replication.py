@@ -93,7 +93,7 @@ def config(builder: Builder, member: Member, fact: Fact) -> str | None:
     )
     if changed == member["config"]:
         return REPEATS
-    member.use_config(changed, cause=member.because(fact))
+    member.use_config(changed, cause=member.because(fact), starting=member.booting)
     for name in [each for each in member.progress if each not in changed.members()]:
         member.emit(e.PeerForgotten, peer=name)
         del member.progress[name]

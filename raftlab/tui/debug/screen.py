@@ -13,6 +13,8 @@ from textual.screen import Screen
 
 from raftlab.core.errors import RaftlabError, TraceError
 from raftlab.diagnose import Diagnosis, diagnose
+from raftlab.diagnose.answer import history_of
+from raftlab.diagnose.periods import down_ranges
 from raftlab.language import tr, tr_count
 from raftlab.scene.moment import Moments
 from raftlab.session.clock import short_time
@@ -102,6 +104,7 @@ class DebugScreen(Screen[None]):
         self._opened, self._title = opened, title or session.lane.title
         self._follow = None if following is None else Follow(self, following)
         self._diagnosis: Diagnosis | None = None
+        self._down: list[tuple[str, range]] = []
         self._asked: set[str] = set()
         self._listing: Listing | None = None
         self._level = 0
@@ -155,7 +158,9 @@ class DebugScreen(Screen[None]):
 
     def _diagnose(self, opened: Opened, *, show: bool) -> None:
         """Find out what went wrong. For the files of a real cluster, this is what the user wants to see first."""
-        self._diagnosis = diagnose(opened.timeline, self._title, opened.broken)
+        history = history_of(opened.timeline, opened.broken) if opened.files else None
+        self._down = down_ranges(history, opened.timeline) if history else []
+        self._diagnosis = diagnose(opened.timeline, self._title, opened.broken, history)
         if opened.files and show:
             self.front = "diagnosis"
             self.add_class("-picture")
@@ -193,7 +198,7 @@ class DebugScreen(Screen[None]):
     def view(self) -> View:
         """The event that was chosen, as all parts see it."""
         return look(
-            self.session.lane, self.scan, self.bench, level=self._level, listing=self._listing,
+            self.session.lane, self.scan, self.bench, self._down, level=self._level, listing=self._listing,
             needle=self.searches.needle, node=self._node, diagnosis=self._diagnosis,
         )  # fmt: skip
 
@@ -303,7 +308,7 @@ class DebugScreen(Screen[None]):
             tr("⚑ the mark") if self.bench.mark == view.position else "",
             self.bench.breakpoints.hit_words(view.position),
         )
-        return self._moments[1].scene(view.position, view.sentence, join(said, "   "))
+        return self._moments[1].scene(view.position, view.sentence, join(said, "   "), view.cluster)
 
     def _show_detail(self, view: View) -> None:
         if self.front not in self.tabs:

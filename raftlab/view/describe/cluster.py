@@ -75,7 +75,11 @@ def _crashed(event: e.NodeCrashed) -> str:
 
 
 def _config(event: e.ConfigChanged) -> str:
-    if event.config.outgoing and event.index:
+    if event.starting and not event.config.members():
+        return tr("{node} is starting and doesn't know the voters yet", node=event.node)
+    if event.starting:
+        fact = tr("{node} is starting and has read this configuration so far", node=event.node)
+    elif event.config.outgoing and event.index:
         fact = tr("{node} now uses the joint configuration of entry {index}", node=event.node, index=event.index)
     elif event.config.outgoing:
         fact = tr("{node} now uses the joint configuration", node=event.node)

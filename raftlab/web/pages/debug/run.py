@@ -11,7 +11,7 @@ from msgspec.structs import replace
 
 from raftlab.core.commands import AnyCommand
 from raftlab.diagnose.answer import Finding, Step, diagnose, history_of
-from raftlab.diagnose.periods import periods
+from raftlab.diagnose.periods import down_ranges, periods
 from raftlab.language import shown, tr
 from raftlab.session import Lane, Opened
 from raftlab.session.clock import short_time
@@ -68,11 +68,7 @@ class Run:
             found = replace(found, findings=tuple(map(_simulated, found.findings)))
         self._findings = Findings(found, self._proof, self._go)
         self.stepper.finding = lambda: self._findings.chosen
-        self.stepper.sudden_ends = [
-            (it.node, range(it.position, it.marks["back"].position if "back" in it.marks else len(timeline)))
-            for it in history.all("down")
-            if it.values["witness"]
-        ]
+        self.stepper.down = down_ranges(history, timeline)
         self._scale = TimeScale(self._browser, timeline, lanes, periods(history, found.findings, timeline.end_us))
 
     def _proof(self, step: Step) -> str:

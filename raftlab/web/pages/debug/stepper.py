@@ -18,7 +18,7 @@ from raftlab.scene.scene import Scene
 from raftlab.session import Lane, Opened
 from raftlab.session.breakpoints import Breakpoint
 from raftlab.session.clock import parse_place, row_time, short_time
-from raftlab.session.debug_view import FILTERS, line_of, look, words_of
+from raftlab.session.debug_view import FILTERS, line_of, look, with_ends, words_of
 from raftlab.session.hunt import Hunt
 from raftlab.session.scan import Scan
 from raftlab.session.search import Search
@@ -49,7 +49,7 @@ class Stepper:
         self._second_search: Hunt | None = None  # it starts at the other end
         self._level = 0
         self._typed = {"find": "", "break": ""}
-        self.sudden_ends: list[tuple[str, range]] = []  # at these events, only the diagnosis knows that a node is down
+        self.down: list[tuple[str, range]] = []
         self.finding: Callable[[], Finding | None] = lambda: None
         self.front = "why"
         self.panels: dict[str, tuple[str, Callable[[], Child]]] = {
@@ -87,11 +87,10 @@ class Stepper:
         timeline = self.lane.timeline
         self.lane.position = position = max(0, min(position, len(timeline) - 1))
         self._search, self._said = None, ""
-        self._now = look(self.lane, self._scan, self._bench, level=self._level)
+        self._now = look(self.lane, self._scan, self._bench, self.down, level=self._level)
         when = short_time(self._now.now_us, timeline.header.unit)
         reason = tr("{when} · event {position:,} of {count:,}", when=when, position=position, count=len(timeline))
-        down = [node for node, positions in self.sudden_ends if position in positions]
-        self._scene = self._moments.scene(position, screen_text(self._now.sentence), reason, down)
+        self._scene = self._moments.scene(position, screen_text(self._now.sentence), reason, self._now.cluster)
 
     def _step(self, way: int) -> None:
         here, there = self.lane.position, self._now.step(way)
@@ -247,7 +246,8 @@ class Stepper:
         )  # fmt: skip
 
     def _nodes(self) -> Child:
-        now, before = self._now, self.lane.timeline.state(self.lane.position - 1).nodes
+        now, previous = self._now, self.lane.position - 1
+        before = with_ends(self.lane.timeline.state(previous), previous, self.down).nodes
         nodes = dict(sorted(now.cluster.nodes.items()))
         if not nodes:
             return tag("p.muted", tr("There is no node yet."))
@@ -258,7 +258,8 @@ class Stepper:
             value, was = facts[name].get(field, ""), old.get(name, {}).get(field, "")
             return value if value == was else (tag("del", was), " ", tag("ins", value))
 
-        fields = sorted(dict.fromkeys(field for it in facts.values() for field in it), key=lambda it: it == "id")
+        fullest_first = sorted(facts.values(), key=len, reverse=True)
+        fields = sorted(dict.fromkeys(field for it in fullest_first for field in it), key=lambda it: it == "id")
         rows = [[field, *(cell(name, field) for name in nodes)] for field in fields]
         if any(logs := [log_words(it) for it in nodes.values()]):
             rows.append([tr("log, newest first"), *([tag("p", line) for line in log] for log in logs)])
