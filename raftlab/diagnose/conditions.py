@@ -198,6 +198,12 @@ def count_both_sides(case: Case) -> bool:
     return not any(case.others == [it.peer] for it in own)
 
 
+def find_jwt_error(case: Case) -> bool:
+    """Mark the line that says what is wrong with `--auth-token`. The fatal line after it doesn't."""
+    case.mark("jwt", case.history.first("jwt-options", case.node, case.first.at_us - SECOND, case.first.at_us))
+    return True
+
+
 def find_certificate_owner(case: Case) -> bool:
     """Mark the only node whose certificate is refused at this moment, unless other lines can be the reason."""
     history, first = case.history, case.first

@@ -39,7 +39,10 @@ def state_at_the_end(history: History) -> dict[str, Any]:
     if leader and any(history.first(it, leader.node, leader.at_us + 1) for it in _NO_LONGER_LEADS):
         leader = None
     if any(it.node in nodes for it in history.all("wrong-id")):  # two processes can write lines with the same id
-        down, leader = [], None
+        down = []
+        owners, taken_for = ({getattr(it, key) for it in history.all("wrong-id")} for key in ("node", "peer"))
+        if leader and (len(owners) > 1 or leader.node in owners | taken_for):
+            leader = None
     is_split = len(history.lone_leaders()) > 1
     too_few = bool(voters) and 2 * len(voters.difference(down, searching)) <= len(voters)
     name = leader.node if leader and (leader.node in history.files or not searching) else ""

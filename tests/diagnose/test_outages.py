@@ -63,6 +63,7 @@ def test_the_headlines_say_what_was_done(name: str) -> None:
         ("torn-35", "Then: Get a majority back"),
         ("clone-35/n3.log.gz", "Don't remove n2"),
         ("cid-35/n1.log.gz", "n1 and n3 have different cluster IDs. raftlab can't tell which"),
+        ("jwt-35", "`open no.pub: no such file or directory`"),
         ("clone-35", "If n2 is down"),
         ("forcenew-35", "n1 and n2 stopped"),
         ("forcerest-35", "n2 and n3 stopped: another node told them"),

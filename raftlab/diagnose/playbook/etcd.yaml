@@ -59,6 +59,7 @@ signs:
     - '^fatal: …(?P<error>(error (parsing Compaction|setting up(?!.*DNS))|unexpected TLS cipher|auth: invalid auth (options|signature)).*)'
     - '^fatal: …(?P<error>(initial cluster (unset|\S+ has duplicate url)|discovery URL should not|expected IP in URL).*)'
     - '^fatal: …(?P<error>(--initial-advertise-peer-urls has|cannot bind both|unknown (auto-compaction|logger)|unsupported compaction).*)'
+  jwt-options: ['problem loading JWT options(:| \(error:) {error…}']
   nobody-to-join: ['^fatal: …(?P<error>cannot fetch cluster info)']
   proxy-directory: ['both member and proxy directories exist']
   files-gone: ['^fatal: …(purge|save|release|rename)…(wal|snap)…no such file or directory']
@@ -75,6 +76,7 @@ signs:
     - '^fatal: …(?P<error>failed to update; member unknown|attributes of unknown member|conflict with committed entry)'
   not-added: ['^fatal: (?!.*Name: )…error validating peerURLs…Name:…RemovedMemberIDs']  # an added node has no name yet
   peer-url-mismatch:
+    - '^fatal: …(?P<error>no match found for existing member) \(\w+, \[(?P<stored_url>\S+)\]\)(?!.*(failed to resolve|len\())'
     - '^fatal: …(?P<error>(?P<unequal>member count is unequal)|(?P<unmatched>no match found for existing member|unmatched member)(?!.*failed to resolve))'
     - '^fatal: …(?P<error>--initial-cluster has \S+ but missing from \S+|error validating peerURLs)'
   already-running: ['listen tcp {address}: bind: address already in use', 'holds the file lock|db file is flocked|file already locked']

@@ -239,6 +239,10 @@ certificate-early:
   together: "{nodes} have certificates that are not valid before {date}."
   effect: *refuse
   steps: *tls-steps
+plain-http:
+  about: peer
+  headline: "{node} speaks plain HTTP, but {others} <others:expects|expect> TLS."
+  steps: {first: "{first} connects to {node} with TLS, and gets an answer without TLS.", start: *restarts, stop: *stops}
 trusts-nobody:
   symptom: true
   sign: tls-rejected
@@ -278,10 +282,6 @@ own-certificate:
   together: "{nodes} have certificates that other nodes refused."
   effect: "This begins at {time}. The reason is in the log file of {peer}."
   steps: {first: "{node} connects to {peer}, and gets `{error}`.", start: *restarts, stop: *stops}
-plain-http:
-  about: peer
-  headline: "{node} speaks plain HTTP, but {others} <others:expects|expect> TLS."
-  steps: {first: "{first} connects to {node} with TLS, and gets an answer without TLS.", start: *restarts, stop: *stops}
 expects-tls:
   sign: unreachable
   about: peer
@@ -345,12 +345,14 @@ dns:
   together: "{nodes} can't find `{host}` in DNS."
   steps: *error-steps
 wrong-flags:
-  when: [find_unused_id]
+  when: [find_unused_id, find_jwt_error]
   each: error
   headline: "{node} [can't|could not] start because of a setting: `{error}`."
   together: "{nodes} could not start because of a setting: `{error}`."
   effect: *start-fails
-  steps: *fatal-steps
+  steps:
+    <<: *fatal-steps
+    jwt: "{node} can't use its `--auth-token`: `{jwt.error}`."
 certificate-files:
   when: [find_unused_id]
   headline: "{node} [can't|could not] load a certificate or its key: `{error}`."
@@ -382,6 +384,7 @@ peer-url-mismatch:
   when: [find_unused_id, find_added_id]
   headline:
     - "{?unequal}{node} [can't|could not] join: its `--initial-cluster` lists more or fewer nodes than the cluster has."
+    - "{node} [can't|could not] join: its `--initial-cluster` lacks {stored_url}, an address that the cluster has stored."
     - "{?unmatched}{node} [can't|could not] join: an address in its `--initial-cluster` differs from the one that the cluster has stored."
     - "{node} [can't|could not] start: its flags don't match the list of the cluster's nodes."
   together: "{nodes} could not start: their flags don't match the list of the cluster's nodes."

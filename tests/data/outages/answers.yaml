@@ -126,10 +126,10 @@ syn-35:
 term2-34:
 - n1 and n3 were down, so the cluster of 3 nodes lost its majority.
 tls-35:
+- n3 speaks plain HTTP, but n1 expects TLS.
 - 'n1 and n2 refused n3''s certificate: `certificate signed by unknown authority`.'
 - 'n1 and n2 refused n3''s certificate: `certificate is valid for 10.99.0.77, not 10.99.0.3`.'
 - The certificate from 10.99.0.3 doesn't allow client authentication.
-- n3 speaks plain HTTP, but n1 expects TLS.
 - 'n3 could not start because of a setting: `open /var/lib/etcd.crt: no such file or directory`.'
 toolarge-35:
 - raftlab found no trouble in these files. They can't show every pause or failed request. n2 leads term 2. At the very end, n3 loses its connection to n1.
@@ -219,3 +219,7 @@ rbac-35:
 - etcd refused clients because of their login or their permissions.
 newca-35:
 - "n1 and n2 refused n3's certificate: `certificate signed by unknown authority`."
+tlsflags-34:
+- n3 speaks plain HTTP, but n1 expects TLS.
+- n3 refused the certificates of n1 and n2.
+- n2 had a higher term and made the leader step down.
