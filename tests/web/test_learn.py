@@ -146,3 +146,8 @@ def test_a_screen_reader_hears_of_ballots_in_paxos():
     learner = at("raft-and-paxos", Learner("raft-and-paxos").play.lesson.steps[1].id)
     assert "It has accepted milk in ballot 2." in learner.view.text
     assert "Its term" not in learner.view.text
+
+
+def test_the_timers_agree_with_the_text_of_the_task():
+    rows = at("split-votes", "own-range").host.page._show.tables()
+    assert rows[0][1].text.count(": 50 ms") == 5
