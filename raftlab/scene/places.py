@@ -84,10 +84,11 @@ def narrow(columns: int) -> Places:
     )  # fmt: skip
 
 
-def fitted(picture: Picture, *, is_narrow: bool, is_still: bool) -> Places:
+def fitted(picture: Picture, *, is_narrow: bool, is_still: bool, is_tall: bool = False) -> Places:
     """Return places that are only as large as a picture needs, with all its entries.
 
     A still picture keeps no room for messages, bars or entries that can come later.
+    A narrow picture that is tall has higher rows. Above them, it has room for only one bar or one client.
     """
     cells, columns = [cell for row in picture.rows for cell in row.log], len(picture.columns)
     only_terms = columns > WIDE.columns
@@ -99,13 +100,14 @@ def fitted(picture: Picture, *, is_narrow: bool, is_still: bool) -> Places:
         columns = max(WIDE.columns + 1 if only_terms else 3, sum(index <= last for index in picture.columns))
     if is_narrow:
         gap = 126 if is_still or only_terms else 250
+        places = replace(places, top=310) if is_tall else places
     else:
         gap, height = 290, 170 * max(3, len(picture.rows)) + GAP
         places = replace(places, bottom=min(places.bottom, places.top + height))
         if is_still:
             places = replace(places, forward_x=160)
     line_x = places.forward_x + gap
-    width = max(820, round(line_x + 92 + max(3, columns) * column + places.margin))
+    width = max(720 if is_tall else 820, round(line_x + 92 + max(3, columns) * column + places.margin))
     return replace(
         places, width=width, line_x=line_x, log_x=line_x + 92, column=column, columns=columns, fan=4,
         bar_width=width - 2 * places.margin if is_narrow else places.bar_width,

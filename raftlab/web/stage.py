@@ -70,6 +70,7 @@ class Stage:
         self.is_still = False  # True: a picture that fits keeps no room for what can come later
         self.is_wide = False  # True: even a phone gets the wide picture
         self.zooms = False  # True: a wide picture is larger while all logs are empty
+        self._was_crowded = False  # it stays True, so the rows don't jump up and down
         self._drawings: dict[tuple[bool, bool | Places], Drawing] = {}
 
     def view(
@@ -109,7 +110,9 @@ class Stage:
         theme, is_dark = self._browser.theme, self._browser.is_dark
         if self._fits:
             is_still = self.is_still and not (shown.bars or shown.client)
-            places = fitted(shown, is_narrow=is_narrow, is_still=is_still)
+            self._was_crowded |= len(shown.bars) + bool(shown.client) > 1
+            is_tall = is_narrow and not self._browser.is_phone and (is_still or not self._was_crowded)
+            places = fitted(shown, is_narrow=is_narrow, is_still=is_still, is_tall=is_tall)
             left, top = (0, 10) if is_narrow else (56, 190)
             top = int(places.top) - 70 if is_still else top
             drawing = self._drawings.setdefault((is_dark, places), Drawing(theme, lambda _: places))

@@ -55,6 +55,7 @@ class LessonPage(Page):
         self._acting.close()
         self._begun += 1
         self._has_moved = False
+        self._jumps = 0
 
     def _end(self) -> None:
         self._browser.go(f"#/learn/{self._following.name}" if self._following else "#/learn", ())
@@ -92,6 +93,8 @@ class LessonPage(Page):
             reply,
             play.index == 0 and play.is_repeated and tag("p.muted", tr("You have finished this lesson before.")),
             storage_warning(self._browser),
+            tabindex=-1,
+            data_focus=self._jumps or None,
         )
         self._has_moved |= self._show.telling
         tables = groupby(self._show.tables(headings=True), bool)  # an empty row is between two tables
@@ -102,7 +105,7 @@ class LessonPage(Page):
             tag("div.tables", (table(Sheet(rows=(*rows,)), self._browser) for _, rows in tables)),
             aria_label=tr("Picture"), tabindex=-1, data_focus=self._show.telling and len(play.boards),
         )  # fmt: skip
-        main = tag("main", text, card, task, tag("div.row.steering", self._buttons()))
+        main = tag("main", text, card, self._way_to_task(), task, tag("div.row.steering", self._buttons()))
         return tag("div.lesson", self._header(), main, id=f"lesson-{play.lesson.name}")
 
     # -- the text -----------------------------------------------------------------------------------------------------
@@ -125,6 +128,16 @@ class LessonPage(Page):
         hall = tag("a", tr("Present"), href=f"#/present/lesson/{play.lesson.name}?scene={play.index + 1}")
         links = tag("nav.muted", not self._browser.is_phone and hall, tag("a", tr("All lessons"), href="#/learn"))
         return header(tag("div.steps", title, tag("div", marks)), links)
+
+    def _way_to_task(self) -> Child:
+        """Return a button for a phone, where the task is below the picture."""
+
+        def jump() -> None:
+            self._jumps += 1
+
+        label = tr("Go to the question") if self.play.step.answer else tr("Go to the buttons")
+        is_needed = not (self._has_moved or self.play.passed or self.play.kind == "watch")
+        return self._browser.is_phone and tag("div.jump", is_needed and button(label, jump, main=True, id="to-task"))
 
     def _reply(self) -> Iterator[Child]:
         controls = self._controls
