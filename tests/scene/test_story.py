@@ -466,7 +466,7 @@ def test_nobody_sends_an_entry_before_leading() -> None:
     [
         (1, 1000, "", "n1 leads. It is the only voter."),
         (3, 1000, "", "n1 leads, and all 3 nodes have the same log."),
-        (3, 505, "", "n1 leads. n2 and n3 do not have the same log yet."),
+        (3, 505, "", "n1 leads. n2 and n3 do not have the leader's log yet."),
         (3, 505, "{at: 400ms, partition: [[n1, n2], [n3]]}", "n1 leads. It gets no answers from n3."),
         (3, 505, "{at: 400ms, crash: n3}", "n1 leads. n3 does not run."),
     ],
@@ -587,3 +587,17 @@ def test_a_story_says_why_a_removed_node_starts_an_election() -> None:
     story = told_with("", "1s, members: [n1, n2]")
 
     assert any(beat.reason.startswith("It doesn't know that it was removed. n3 needs") for beat in story.beats)
+
+
+def test_a_removed_voter_wins_without_its_own_vote() -> None:
+    text = """
+nodes: 3
+script:
+  - {at: 0s, timer: {node: n1, after: 10ms}}
+  - {at: 500ms, propose: "x=1"}
+  - {at: 700ms, members: {voters: [n2], learners: [n1, n3]}}
+"""
+    lane = Lane.begin(read_scenario(text, "removed", "removed.yaml"))
+    lane.move_to(1_100_000)
+
+    assert "1 of 1 votes are a majority." not in [beat.reason for beat in Show(lane.timeline).beats]

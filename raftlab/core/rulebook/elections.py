@@ -63,7 +63,8 @@ ELECTIONS: tuple[Rule, ...] = (
         "5.2",
         tr(
             "A node raises its term when it starts an election. It votes for itself and asks the other voters "
-            "for their votes."
+            "for their votes. A removed voter can still start an election until it knows that its removal is "
+            "committed."
         ),
         "Candidate Term",
         (

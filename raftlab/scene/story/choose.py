@@ -347,8 +347,8 @@ def status(cluster: Cluster) -> str:
         )
     if behind:
         return tr_count(
-            "{leader} leads. {nodes} does not have the same log yet.",
-            "{leader} leads. {nodes} do not have the same log yet.",
+            "{leader} leads. {nodes} does not have the leader's log yet.",
+            "{leader} leads. {nodes} do not have the leader's log yet.",
             len(behind),
             leader=leader.name,
             nodes=listed(behind),

@@ -351,7 +351,9 @@ class Elections:
                 votes = self._note("elect.votes", election.won - 1, election, **subject(yes[1:]), count=count)
                 if election.node not in voters_of(election.config):
                     votes.reason = tr("{node} isn't a voter, so its own vote doesn't count.", node=election.node)
-            self._note("elect.win", election.won, election, count=count, voters=yes)
+            win = self._note("elect.win", election.won, election, count=count, voters=yes)
+            if election.node not in voters_of(election.config):
+                win.reason = tr("{node} isn't a voter, so its own vote doesn't count.", node=election.node)
         elif not rivals and not no:
             self._lost(max(election.last_vote, election.position + 1), election)
         return start

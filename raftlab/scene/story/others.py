@@ -394,7 +394,7 @@ class Others:
             because = tr("A rule of Raft is off in this run.")
         elif event.invariant == "Linearizable Read" and cluster.parameters.read_mode == "lease":
             because = tr("A lease is safe only if all clocks run at about the same speed.")
-        self.walk.note("broken", node=event.node, text=shown(event.text), because=because)
+        self.walk.note("broken", node=event.node, text=tr("{sentence}.", sentence=shown(event.text)), because=because)
 
     def hold(self, event: e.MessageHeld) -> None:
         """A node saves an entry before it confirms it."""
