@@ -77,16 +77,6 @@ def note_a_single_file(case: Case) -> bool:
     return True
 
 
-def find_added_id(case: Case) -> bool:
-    """Always true. A new node that can't join never logs the id that the leader has just added for it."""
-    history = case.history
-    changes = changes_before(history, case.start_us, case.end_us)
-    added = {it.values["node"] for it in changes if it.sign.name == "voters"}.difference(history.files, history.gone())
-    if len(added) == 1 and case.node not in set(case.voters) - added:
-        case.values["unused_id"] = added.pop()
-    return True
-
-
 def name_all_who_stop(case: Case) -> bool:
     """Always true. Nodes that reach a forced new cluster learn that they were removed."""
     told = case.history.all("removed-still-running", "", case.start_us, case.end_us + OLD_NEWS)
@@ -115,7 +105,7 @@ def was_restored(case: Case) -> bool:
 
 
 def find_unused_id(case: Case) -> bool:
-    """Find the new ID of a node that was removed and added again, but fails before it logs that ID.
+    """Always true. Find the new ID of a node that was added, or added again, but fails before it logs that ID.
 
     This could be better, because it compares no addresses: the only new voter can be another machine.
     """
@@ -123,7 +113,11 @@ def find_unused_id(case: Case) -> bool:
     voters = set(history.voters(at_us=case.first.at_us))
     lists = (it.values["voters"] for it in reversed(history.all("voters", end_us=case.first.at_us)))
     new = voters.difference(next((it for it in lists if case.node in it), voters))
-    if len(new) == 1 and new.isdisjoint([*history.files, *(it.peer for it in history.all("connected"))]):
+    changes = changes_before(history, case.start_us, case.end_us)
+    added = {it.values["node"] for it in changes if it.sign.name == "voters"}.difference(history.files, history.gone())
+    if len(added) == 1 and case.node not in set(case.voters) - added:
+        case.values["unused_id"] = added.pop()
+    elif len(new) == 1 and new.isdisjoint([*history.files, *(it.peer for it in history.all("connected"))]):
         case.values["unused_id"] = new.pop()
     return True
 

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from bisect import bisect_left
 from collections.abc import Iterator, Sequence
 from itertools import zip_longest
 from typing import Final
@@ -9,8 +10,17 @@ from typing import Final
 from msgspec import Struct
 from msgspec.structs import replace
 
-from raftlab.diagnose.answer import Finding
-from raftlab.diagnose.history import MOMENT, History
+from raftlab.core.events import (
+    BecameFollower,
+    Event,
+    MessageReceived,
+    NodeCrashed,
+    NodeObserved,
+    NodePaused,
+    TermAdvanced,
+)
+from raftlab.diagnose.answer import Finding, Step
+from raftlab.diagnose.history import LOCK_WARNING, MOMENT, History
 from raftlab.diagnose.signs import SECOND, Sign
 from raftlab.trace import Timeline
 
@@ -35,14 +45,53 @@ def periods(history: History, findings: Sequence[Finding], end_us: int) -> list[
     """Return all periods of a trace that ends at `end_us`."""
     leads = _leads(history, end_us)
     cuts = _cut_links(history) if history.simulated else _cut_off(history, findings)
-    return [*leads, *_between(leads, history.end_us), *cuts, *_stops(history, end_us), *_lost(history.signs)]
+    between = list(_between(leads, history.end_us))
+    for lead in leads if any(it.kind == "all-ended" for it in findings) else ():
+        down = history.first("down", lead.node, lead.to_us, lead.to_us + MOMENT)
+        if down and "unseen" in down.values:  # Nobody knows how long it led after the last line.
+            lines = (history.last("line", it, lead.from_us, lead.to_us - MOMENT) for it in history.files)
+            lead.to_us = max((it.at_us for it in lines if it), default=lead.to_us)
+    return [*leads, *between, *cuts, *_stops(history, end_us), *_pauses(history, findings), *_lost(history.signs)]
+
+
+def shown_at(step: Step, history: History, timeline: Timeline) -> int:
+    """Return the event at which the picture shows a step. The line that proves the step can be earlier or later."""
+    event = timeline.event(step.event)
+    if step.at_us < event.at_us:
+        return _first_at(timeline, step.at_us)
+    for down in history.all("down", "", step.at_us, step.at_us):
+        if down.position == step.event and down.values["how"] == "signal":
+            return min(_end_of(history, down).position, len(timeline) - 1)
+    if isinstance(event, MessageReceived | TermAdvanced) or event.rule == "check_quorum":
+        for position in range(step.event, min(step.event + 4, len(timeline))):
+            later = timeline.event(position)
+            if isinstance(later, BecameFollower) and later.node == event.node:
+                return position
+    return step.event
+
+
+def _first_at(timeline: Timeline, at_us: int) -> int:
+    return bisect_left(range(len(timeline)), at_us, key=timeline.time_of)
+
+
+def _pauses(history: History, findings: Sequence[Finding]) -> Iterator[Period]:
+    for it in findings:
+        if it.kind == "paused":  # Some lines have only whole seconds, so the node can seem to go on earlier.
+            wakes = history.first("line", it.nodes[0], max(it.from_us + MOMENT, it.to_us - SECOND), it.to_us)
+            yield Period("paused", it.nodes[0], it.from_us, wakes.at_us if wakes else it.to_us)
+
+
+def _is_second_process(history: History, sign: Sign) -> bool:
+    """Whether a node only seems to end, because a second process writes to its file."""
+    locked = sign.name == "ended" and history.first("already-running", sign.node, sign.at_us, sign.at_us + LOCK_WARNING)
+    return bool(locked) and not history.period("down", sign.node, sign.at_us)
 
 
 def _leads(history: History, end_us: int) -> list[Period]:
     found: list[Period] = []
     leading: dict[str, Period] = {}
     new = {it.position for it in history.all("new-leader")}
-    for sign in history.signs:
+    for sign in (it for it in history.signs if not _is_second_process(history, it)):
         if sign.node in leading and sign.name in _NOT_A_LEADER and sign.peer != sign.node:
             ended = leading.pop(sign.node)
             ended.to_us = min(ended.to_us, sign.at_us)
@@ -79,14 +128,23 @@ def _lost(signs: list[Sign]) -> Iterator[Period]:
             asking[sign.node] = sign
 
 
-def down_ranges(history: History, timeline: Timeline) -> list[tuple[str, range]]:
-    """Return the events at which each real node is down. Often no event says so."""
-    found = []
+def down_ranges(history: History, timeline: Timeline, findings: Sequence[Finding] = ()) -> list[tuple[Event, range]]:
+    """Return where real nodes are down, are paused or only seem down: an event that says so, and where it holds."""
+    found: list[tuple[Event, range]] = []
+    for sign in (it for it in history.all("ended") if _is_second_process(history, it)):
+        if node := timeline.state(sign.position - 1).nodes.get(sign.node):
+            runs = NodeObserved(sign.at_us, sign.node, None, None, status=node.status, role=node.role)
+            back = history.first("restarted", sign.node, sign.at_us)
+            found.append((runs, range(sign.position, back.position if back else len(timeline))))
+    for pause in _pauses(history, findings):
+        positions = range(_first_at(timeline, pause.from_us), _first_at(timeline, pause.to_us))
+        found.append((NodePaused(pause.from_us, pause.node, None, None), positions))
     for _, end, back in () if history.simulated else _ends(history):
         # A node that was added again has another name in the trace than in the diagnosis.
         line = history.last("line", end.node, end_us=end.at_us - 1)
         name = timeline.event(line.position).node if line else None
-        found.append((name or end.node, range(end.position, back.position if back else len(timeline))))
+        crash = NodeCrashed(end.at_us, name or end.node, None, None)
+        found.append((crash, range(end.position, back.position if back else len(timeline))))
     return found
 
 

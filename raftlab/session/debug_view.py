@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING, Any, Final
 from msgspec import Struct
 
 from raftlab.core.errors import TraceError
-from raftlab.core.events import NodeCrashed
+from raftlab.core.events import NodeObserved
 from raftlab.core.log import UNKNOWN
 from raftlab.core.model import UP
 from raftlab.language import tr
@@ -102,16 +102,17 @@ def words_of(event: Event) -> str:
     return describe(event).replace("`", "")
 
 
-def with_ends(cluster: Cluster, position: int, down: Sequence[tuple[str, range]]) -> Cluster:
-    """Return the cluster at an event, with the ends that only the diagnosis knows. `down` is from `down_ranges`."""
-    for name, positions in down:
-        if position in positions and name in cluster.nodes and cluster.nodes[name].status in (UP, UNKNOWN):
+def with_ends(cluster: Cluster, position: int, down: Sequence[tuple[Event, range]]) -> Cluster:
+    """Return the cluster at an event, with what only the diagnosis knows. `down` is from `down_ranges`."""
+    for event, positions in down:
+        node = cluster.nodes.get(event.node or "") if position in positions else None
+        if node and (node.status in (UP, UNKNOWN)) != isinstance(event, NodeObserved):
             cluster = cluster.copy()
-            NodeCrashed(cluster.now_us, name, None, None).evolve(cluster)
+            event.evolve(cluster)
     return cluster
 
 
-def look(lane: Lane, scan: Scan, bench: Workbench, down: Sequence[tuple[str, range]] = (), **more: Any) -> View:
+def look(lane: Lane, scan: Scan, bench: Workbench, down: Sequence[tuple[Event, range]] = (), **more: Any) -> View:
     """Return the event that a lane stands on, with its causes. `more` are the fields that follow from no event."""
     timeline, position, cluster, event = lane.timeline, lane.position, lane.state(), lane.event()
     causes = {reason.position: reason.words for reason in explain(timeline, position)} if event is not None else {}

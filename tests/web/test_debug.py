@@ -219,6 +219,9 @@ def test_the_search_goes_on_at_the_start_and_a_stopped_node_has_not_crashed():
         ("killl-34", "n2 leads term 3.", {"statusdownupup", "rolecandidate leaderfollower"}),
         ("killall-34", "n1 restarts.", {"statusdown updowndown"}),
         ("removed-35", "n1 stops itself.", {"statusup downupup"}),
+        ("twice-34", "n2 logs", {"statusupupup"}),
+        ("frozen-35", "n2 is paused.", {"statusupup pausedup"}),
+        ("pause-34", "n3 sees the higher term", {"statusupupup", "roleleaderfollowerleader follower"}),
         ("oneway-35", "n3 ignores one more", {"log ends at8, term 2"}),
     ],
 )

@@ -41,7 +41,7 @@ old-id:
     stop: "{?stop.seen}{node} stops."
 wrong-id:
   about: peer
-  when: [has_another_id, find_added_id, note_a_single_file]
+  when: [has_another_id, find_unused_id, note_a_single_file]
   unless: [swapped, old-id]
   headline:
     - "{?single}{first} has the ID {owner}, but another node expects {node} at this address."
@@ -381,7 +381,7 @@ not-added:
     stop: *stops
     back: *works
 peer-url-mismatch:
-  when: [find_unused_id, find_added_id]
+  when: [find_unused_id]
   headline:
     - "{?unequal}{node} [can't|could not] join: its `--initial-cluster` lists more or fewer nodes than the cluster has."
     - "{node} [can't|could not] join: its `--initial-cluster` lacks {stored_url}, an address that the cluster has stored."
@@ -391,11 +391,14 @@ peer-url-mismatch:
   effect: *start-fails
   steps: *fatal-steps
 already-running:
-  headline: ["A start of {node} failed: another process uses {address}.", "{node} waits for its database file. Perhaps another process has locked it."]
+  headline:
+    - "A start of {node} failed: another process uses {address}."
+    - "{?first.fatal}A start of {node} failed: another process has locked one of its files."
+    - "{node} waits for its database file. Perhaps another process has locked it."
   together: "{nodes} could not start: another process uses {address}."
   steps: {<<: *line-steps, stop: *stops}
 version-skew:
-  when: [find_added_id]
+  when: [find_unused_id]
   headline: "{node}'s version of etcd doesn't fit the cluster."
   together: "{nodes} report versions of etcd that don't fit together."
   steps: {<<: *line-steps, stop: *stops}

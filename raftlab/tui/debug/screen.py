@@ -12,6 +12,7 @@ from textual.containers import Horizontal, Vertical
 from textual.screen import Screen
 
 from raftlab.core.errors import RaftlabError, TraceError
+from raftlab.core.events import Event
 from raftlab.diagnose import Diagnosis, diagnose
 from raftlab.diagnose.answer import history_of
 from raftlab.diagnose.periods import down_ranges
@@ -104,7 +105,7 @@ class DebugScreen(Screen[None]):
         self._opened, self._title = opened, title or session.lane.title
         self._follow = None if following is None else Follow(self, following)
         self._diagnosis: Diagnosis | None = None
-        self._down: list[tuple[str, range]] = []
+        self._down: list[tuple[Event, range]] = []
         self._asked: set[str] = set()
         self._listing: Listing | None = None
         self._level = 0

@@ -11,7 +11,8 @@ from msgspec.structs import replace
 
 from raftlab.core.commands import AnyCommand
 from raftlab.diagnose.answer import Finding, Step, diagnose, history_of
-from raftlab.diagnose.periods import down_ranges, periods
+from raftlab.diagnose.history import History
+from raftlab.diagnose.periods import down_ranges, periods, shown_at
 from raftlab.language import shown, tr
 from raftlab.session import Lane, Opened
 from raftlab.session.clock import short_time
@@ -66,13 +67,22 @@ class Run:
         if history.simulated:
             lanes = dict.fromkeys(self.stepper.nodes, True)
             found = replace(found, findings=tuple(map(_simulated, found.findings)))
+        self._proofs: dict[Step, int] = {}
+        found = replace(found, findings=tuple(self._as_shown(it, history) for it in found.findings))
         self._findings = Findings(found, self._proof, self._go)
         self.stepper.finding = lambda: self._findings.chosen
-        self.stepper.down = down_ranges(history, timeline)
+        self.stepper.down = down_ranges(history, timeline, found.findings)
         self._scale = TimeScale(self._browser, timeline, lanes, periods(history, found.findings, timeline.end_us))
 
+    def _as_shown(self, finding: Finding, history: History) -> Finding:
+        """Move each step to the event at which the picture shows it."""
+        moved = {it.event: shown_at(it, history, self.stepper.lane.timeline) for it in finding.steps}
+        proofs = {replace(it, event=moved[it.event]): it.event for it in finding.steps}
+        self._proofs |= proofs
+        return replace(finding, steps=tuple(proofs), main=moved.get(finding.main, finding.main))
+
     def _proof(self, step: Step) -> str:
-        return self.stepper.place(step.event)
+        return self.stepper.place(self._proofs[step])
 
     def _go(self, position: int) -> None:
         self.stepper.seek(position)

@@ -8,7 +8,7 @@ from functools import partial
 from math import inf
 from typing import Final
 
-from raftlab.core.events import ALARM, TURN
+from raftlab.core.events import ALARM, TURN, Event
 from raftlab.core.screen_text import screen_text
 from raftlab.diagnose.answer import Finding
 from raftlab.language import tr
@@ -49,7 +49,7 @@ class Stepper:
         self._second_search: Hunt | None = None  # it starts at the other end
         self._level = 0
         self._typed = {"find": "", "break": ""}
-        self.down: list[tuple[str, range]] = []
+        self.down: list[tuple[Event, range]] = []
         self.finding: Callable[[], Finding | None] = lambda: None
         self.front = "why"
         self.panels: dict[str, tuple[str, Callable[[], Child]]] = {
