@@ -130,7 +130,7 @@ def command(
     if gradescope and not interrupted:
         write_gradescope(gradescope, runs, strict)
     if html and runs:
-        write_pages(html, students or {"report": runs}, jobs or cores())
+        say(write_pages(html, students or {"report": runs}, jobs or cores()), err=True)
     wrong = {
         page: [it.text for it in porcupine.read_history(Source(page), None).moments if it.is_wrong] for page in pages
     }

@@ -106,14 +106,17 @@ def write_gradescope(path: Path, runs: list[Run], strict: bool, error: str = "")
         file.write(json.dumps(results | {"output_format": "text", "test_output_format": "text"}, indent=1).encode())
 
 
-def write_pages(path: Path, students: dict[str, list[Run]], jobs: int) -> None:
-    """Write a page for each student into a folder. If the path ends in .html, write one page for all runs."""
+def write_pages(path: Path, students: dict[str, list[Run]], jobs: int) -> str:
+    """Write a page for each student into a folder, or one page NAME.html. Return a sentence that says so."""
     if path.suffix == ".html":
         _write_page((path, path.stem, [it for runs in students.values() for it in runs]))
-        return
+        return tr("raftlab wrote the page {file}.", file=path)
     path.mkdir(parents=True, exist_ok=True)
     tasks = [(path / f"{name.strip('./').replace('/', '--')}.html", name, runs) for name, runs in students.items()]
     on_all_cores(_write_page, tasks, jobs)
+    if len(tasks) == 1:
+        return tr("raftlab wrote the page {file}.", file=tasks[0][0])
+    return tr("raftlab wrote {count} pages into the folder {folder}.", count=len(tasks), folder=path)
 
 
 def _write_page(task: tuple[Path, str, list[Run]]) -> None:

@@ -149,6 +149,16 @@ def _notes(recording: Recording, trace: Imported) -> tuple[str, ...]:
                 "(`--test`)."
             ),
         )
+    if recording.clusters > 1:
+        notes.append(
+            tr(
+                "The nodes start again with no state, so raftlab reads this file as {count} clusters. "
+                "The debugger shows the cluster from line {line}. "
+                "If your test has only one cluster, its nodes have lost their saved state.",
+                count=recording.clusters,
+                line=recording.states[0].line,
+            )
+        )
     if recording.has_clock and not recording.violations and (unrest := timers.find_unrest(trace.events)):
         notes += [sentences(timers.HEADLINE, unrest.effect), sentences(timers.LOOK_AT, timers.ADVICE)]
     return tuple(filter(None, (shown(recording.cut_short), *notes)))

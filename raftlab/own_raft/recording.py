@@ -21,6 +21,7 @@ from raftlab.importers.printable import printable
 from raftlab.importers.source import LINE_BYTES
 from raftlab.importers.stamps import LAST_S
 from raftlab.language import stored, tr
+from raftlab.own_raft.clusters import Lines, are_clusters, is_numbered, split
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
@@ -82,10 +83,14 @@ class Recording(Struct):
     texts: dict[str, list[bytes]]
     has_clock: bool
     cut_short: str
+    clusters: int = 1
 
 
 def read_recording(sources: Sequence[Source], progress: Progress | None = None) -> Recording:
-    """Read and check the files of one cluster. Raise TraceError if a line is wrong."""
+    """Read and check the files of one cluster. Raise TraceError if a line is wrong.
+
+    If a file has several clusters, return the first one that breaks a rule, or else the last one.
+    """
     texts = {it.name: [text for _, text in it.lines(progress)] for it in sources}
     reports = [FileReport(name, KIND, len(lines)) for name, lines in texts.items()]
     files = [_decode(texts[it.file], it) for it in reports]
@@ -104,7 +109,8 @@ def read_recording(sources: Sequence[Source], progress: Progress | None = None) 
     claims = set(Claim)
     if any(file[0][0].every == "timer" for file in files):
         claims.discard(Claim.EVERY_CHANGE)
-    if any(sorted(it[0].n for it in file) != list(range(1, len(file) + 1)) for file in files):
+    parts = split(lines) if len(files) == 1 else [lines]
+    if not all(map(is_numbered, files)) and not (parts[1:] and all(map(is_numbered, parts))):
         claims.discard(Claim.NUMBERED)
     if len(files) > 1:
         claims.discard(Claim.ORDER)
@@ -113,7 +119,6 @@ def read_recording(sources: Sequence[Source], progress: Progress | None = None) 
         claims.discard(Claim.VOTERS)
     if not any(str(it[0].vote) in names for it in lines):
         claims.discard(Claim.VOTES)
-    states = _states(lines, names, claims)
     cut_short = ""
     for source, file in zip(sources, files, strict=True):
         if source.cut_short or any(
@@ -122,15 +127,29 @@ def read_recording(sources: Sequence[Source], progress: Progress | None = None) 
             cut_short = stored(
                 "{file} is incomplete. raftlab has read it up to line {line}.", file=source.name, line=file[-1][2]
             )
-    violations = check_states(states, claims)
-    return Recording(states, tuple(sorted(names.values())), claims, violations, reports, texts, has_clock, cut_short)
+    clusters = parts if parts[1:] and are_clusters(parts) else [lines]
+    for cluster in clusters:
+        own_claims = set(claims)
+        states = _states(cluster, names, own_claims)
+        if violations := check_states(states, own_claims):
+            break
+    for _ in range(len(lines) - len(states)):
+        reports[0].skip(stored("from another cluster"))
+    if len(parts) > len(clusters):
+        violations = [_with_doubt(it, parts[1][0][2]) for it in violations]
+    nodes = tuple(sorted({it.node for it in states}))
+    return Recording(states, nodes, own_claims, violations, reports, texts, has_clock, cut_short, len(clusters))
 
 
-_Lines = list[tuple[Line, str, int]]
-"""Lines with their file and their number."""
+def _with_doubt(violation: Violation, start: int) -> Violation:
+    """Name both explanations for nodes that are empty from line `start` on."""
+    if violation.invariant != "Persistent State" or violation.state.line < start:
+        return violation
+    text = stored("Either a new cluster starts here, or the nodes forget everything when they restart.")
+    return msgspec.structs.replace(violation, text=text)
 
 
-def _decode(texts: list[bytes], report: FileReport) -> _Lines:
+def _decode(texts: list[bytes], report: FileReport) -> Lines:
     decode, file = msgspec.json.Decoder(Line).decode, report.file
     lines = []
     for number, text in enumerate(texts, 1):
@@ -169,7 +188,7 @@ def _mistake(error: Exception, text: bytes) -> str:
     )
 
 
-def _check_one_cluster(files: list[_Lines], has_clock: bool) -> None:
+def _check_one_cluster(files: list[Lines], has_clock: bool) -> None:
     seen: dict[str | int, str] = {}
     for lines in files:
         for line, file, number in lines:
@@ -191,7 +210,7 @@ def _role(text: str) -> Role | None:
     return None if word in _STOPPED else _ROLES[word]
 
 
-def _states(lines: _Lines, names: dict[str, str], claims: set[Claim]) -> list[State]:
+def _states(lines: Lines, names: dict[str, str], claims: set[Claim]) -> list[State]:
     states = []
     latest = {name: State(name, Log(), UNKNOWN) for name in names.values()}
     boots: dict[str, float] = {}

@@ -151,6 +151,7 @@ def test_each_student_gets_a_page_even_with_a_damaged_file() -> None:
 
     pages = {it.stem: it.read_text() for it in Path("pages").iterdir()}
     assert ran.exit_code == 1
+    assert "wrote 3 pages into the folder pages" in ran.stderr
     assert "<h1>S3 votes twice" in pages["ada"]
     assert "<b>.jsonl" not in pages["ada"]
     assert "not a recording" in pages["bob"]

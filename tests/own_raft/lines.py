@@ -6,6 +6,8 @@ ELECTED = "a term=1 role=candidate vote=a; b term=1 vote=a; a role=leader"
 STORED = f"{ELECTED}; a log=1; b log=1"
 SECOND = f"{STORED}; b term=2 role=candidate vote=b; c term=2 vote=b; b role=leader"
 DOUBLE_VOTE = "a term=1 role=candidate vote=a; b term=1 role=candidate vote=b; a role=follower vote=b"
+EMPTY = "boot=5 term=0 role=follower vote=none log="
+AGAIN = f"a {EMPTY}; b {EMPTY}; c {EMPTY}"
 
 
 def recording(changes):

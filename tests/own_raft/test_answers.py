@@ -13,7 +13,7 @@ from raftlab.own_raft.answer import check
 from raftlab.scene.moment import Moments
 from raftlab.scene.scene import Show
 from raftlab.session import open_traces
-from tests.own_raft.lines import DOUBLE_VOTE, SECOND, STORED, recording
+from tests.own_raft.lines import AGAIN, DOUBLE_VOTE, SECOND, STORED, recording
 from tests.own_raft.recordings import by_timer, from_engine, write
 
 
@@ -110,9 +110,10 @@ def test_a_story_does_not_call_too_few_recorded_votes_a_majority(path):
 
 
 def test_an_empty_restart_of_all_nodes_can_be_a_second_test(path):
-    path.write_text(recording(STORED) + recording(STORED).replace('"node"', '"boot": 2, "node"'))
+    path.write_text(recording(f"{STORED}; {AGAIN}"))
 
     assert "own file" in check(path).notes[0]
+    assert "Either a new cluster" in check(path).first.text
 
 
 @pytest.mark.parametrize("seed", range(4))

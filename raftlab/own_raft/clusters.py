@@ -1,0 +1,59 @@
+"""Find clusters that follow each other in one file.
+
+A new cluster looks like an old one whose nodes all lose their disks. So the file must show which of the two it is.
+"""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+if TYPE_CHECKING:
+    from raftlab.own_raft.recording import Line
+
+Lines = list[tuple["Line", str, int]]
+"""Lines with their file and their number."""
+
+
+def split(lines: Lines) -> list[Lines]:
+    """Begin a new part wherever all old processes have ended, and the nodes start empty."""
+    starts: dict[tuple[object, float], tuple[Line, int]] = {}
+    ends: dict[tuple[object, float], int] = {}
+    for line, _, number in lines:
+        process = line.node, line.boot
+        if process not in starts:
+            starts[process] = line, number
+        if line.term and not line.down:
+            ends[process] = number
+    firsts = [line for line, _ in starts.values()]
+    parts: list[Lines] = [[]]
+    part_of, nodes, end = {}, set[object](), 0
+    for at, (process, (line, number)) in enumerate(starts.items()):
+        count = min(3, len(nodes))  # The next cluster can be smaller.
+        empty = {it.node for it in firsts[at : at + count] if not it.term and not it.last}
+        if 0 < end < number and len(empty) == count > 1 and empty & nodes:
+            parts.append([])
+            nodes, end = set(), 0
+        if line.term and line.node not in nodes:
+            return [lines]  # This node remembers an earlier part.
+        nodes.add(line.node)
+        part_of[process], end = parts[-1], max(end, ends.get(process, 0))
+    if len(parts) == 1:
+        return [lines]
+    for it in lines:
+        part_of[it[0].node, it[0].boot].append(it)
+    return parts
+
+
+def are_clusters(parts: list[Lines]) -> bool:
+    """Return whether a restart shows that the disks work, or new nodes appear, or the test program starts again."""
+    first_terms = {(line.node, line.boot): line.term for part in parts for line, _, _ in reversed(part)}
+    return (
+        any(first_terms.values())
+        or not {node for node, _ in first_terms} <= {it[0].node for it in parts[0]}
+        or all(map(is_numbered, parts))
+    )
+
+
+def is_numbered(lines: Lines) -> bool:
+    """Return whether the field `n` counts all these lines from 1."""
+    return sorted(it[0].n for it in lines) == list(range(1, len(lines) + 1))
