@@ -119,3 +119,123 @@
 - file: raftlab/importers/source.py
   old: 'while len(head) < HEAD_BYTES and (piece := file.read1(HEAD_BYTES - len(head))):  # type: ignore[attr-defined]'
   new: 'if len(head) < HEAD_BYTES and (piece := file.read1(HEAD_BYTES - len(head))):  # type: ignore[attr-defined]'
+- file: raftlab/diagnose/chains.py
+  old: gap_us = case.start_us - before.end_us
+  new: gap_us = case.start_us - before.start_us
+- file: raftlab/diagnose/conditions.py
+  old: case.values["quiet"] = sorted(it for it in present if not history.period("down", it, case.end_us))
+  new: case.values["quiet"] = sorted(it for it in present if not history.period("down", it, case.start_us))
+- file: raftlab/diagnose/conditions.py
+  old: 'needed = min(downs, key=lambda it: it.end_us)'
+  new: 'needed = max(downs, key=lambda it: it.end_us)'
+- file: raftlab/diagnose/conditions.py
+  old: search = history.period("search", case.node, sign.at_us, 3 * SECOND)
+  new: search = history.period("search", case.node, sign.at_us)
+- file: raftlab/diagnose/playbook/__init__.py
+  old: own, general = (_system(file) for file in (name, "general"))
+  new: own, general = (_system(file) for file in (name, name))
+- file: raftlab/importers/etcd/clocks.py
+  old: 'if fact.form == "poll" and fact.payload.raft is not None:'
+  new: 'if fact.form == "poll":'
+- file: raftlab/importers/etcd/log/envelopes.py
+  old: 'if inner is None:'
+  new: 'if inner is None and not self._keys:'
+- file: raftlab/importers/etcd/log/envelopes.py
+  old: "found = _docker(line)\n    except (msgspec.DecodeError, UnicodeDecodeError, RecursionError):\n        return None"
+  new: "found = _docker(line)\n    except (msgspec.DecodeError, UnicodeDecodeError, RecursionError):\n        return line, wrapping"
+- file: raftlab/importers/etcd/log/file_facts.py
+  old: 'if "" in by_node and len(by_node) > 1:'
+  new: 'if "" in by_node and len(by_node) > 2:'
+- file: raftlab/importers/etcd/log/file_facts.py
+  old: runs = _runs(facts)
+  new: runs = _runs(facts)[:1]
+- file: raftlab/importers/etcd/log/shapes.py
+  old: return line[-2:] == b"}\n" and _TROUBLE.match(line, begin) is None
+  new: return _TROUBLE.match(line, begin) is None
+- file: raftlab/importers/etcd/log/text.py
+  old: return _capnslog(facts, number, line, head, wrapping)
+  new: return _capnslog(facts, number + 1, line, head, wrapping)
+- file: raftlab/importers/etcd/log/text.py
+  old: 'if wrapping.stamp:'
+  new: 'if False:'
+- file: raftlab/importers/etcd/log/text.py
+  old: found = form_of(text)
+  new: found = form_of(text[:120])
+- file: raftlab/importers/etcd/log/zap.py
+  old: return say(form, args, node)
+  new: return say(form, args)
+- file: raftlab/importers/etcd/log/zap.py
+  old: return say("note", (_with_fields(text, say.fields),))
+  new: return say("note", (text,))
+- file: raftlab/importers/etcd/ndjson/events.py
+  old: state = line.state
+  new: state = type(line.state)(term=line.state.term, vote=line.state.vote, commit=0)
+- file: raftlab/importers/etcd/ndjson/reader.py
+  old: trace.emit(NodeCrashed, line.node)
+  new: pass
+- file: raftlab/importers/etcd/roles.py
+  old: member.progress.clear()
+  new: pass
+- file: raftlab/importers/etcd/rotation.py
+  old: before.resolution_us = max(before.resolution_us, part.resolution_us)
+  new: before.resolution_us = min(before.resolution_us, part.resolution_us)
+- file: raftlab/importers/etcd/status/events.py
+  old: "news[field] = said\n    if news:\n        member.emit(e.NodeObserved, **news)"
+  new: "news[field] = said\n    if news:\n        member.emit(e.NodeObserved, **dict([news.popitem()]))"
+- file: raftlab/importers/etcd/votes.py
+  old: pre = kind_of_request(kind) == "MsgPreVote"
+  new: pre = kind_of_request(kind) != "MsgPreVote"
+- file: raftlab/importers/etcd/wal/frames.py
+  old: before, self._name, self._offset = sequence, path.name, 0
+  new: before, self._name, self._offset = sequence, path.name, self._offset
+- file: raftlab/importers/etcd/wal/placing.py
+  old: 'if not wals:'
+  new: 'if len(wals) < 2:'
+- file: raftlab/importers/etcd/wal/proto.py
+  old: 'if not number:'
+  new: 'if not key:'
+- file: raftlab/importers/etcd/wal/requests.py
+  old: text = value.decode("utf-8", "backslashreplace")
+  new: text = value.decode("utf-8")
+- file: raftlab/importers/etcd/wire/joining.py
+  old: 'if line.form == "vote_sent":'
+  new: 'if line.form == "vote_send":'
+- file: raftlab/importers/etcd/wire/replication.py
+  old: self.builder.lose_applied(member)
+  new: pass
+- file: raftlab/importers/etcd/wire/replication.py
+  old: 'if (held is not None and held.term != term) or (log.last_index is not UNKNOWN and log.last_index < index):'
+  new: 'if (held is not None and held.term != term) or (log.last_index is not UNKNOWN and log.last_index <= index):'
+- file: raftlab/importers/etcd/wire/roles.py
+  old: return member.emit(e.BecamePreCandidate, term=term)
+  new: return member.emit(e.BecamePreCandidate, term=term + 1)
+- file: raftlab/importers/etcd/wire/roles.py
+  old: "if state.voted_for == to.name:\n        return None"
+  new: "if state.voted_for == to.name:\n        pass"
+- file: raftlab/importers/etcd/wire/roles.py
+  old: 'if (member.id, term) not in observer.led:'
+  new: 'if role is not LEADER:'
+- file: raftlab/importers/imported.py
+  old: self.events.append(ClusterCreated(self.now_us, None, None, None))
+  new: self.events.append(ClusterCreated(self.now_us + 1, None, None, None))
+- file: raftlab/importers/known_node.py
+  old: 'elif self["role"] != FOLLOWER:'
+  new: 'elif self["role"] == LEADER:'
+- file: raftlab/importers/patterns/format_file.py
+  old: 'if group not in pattern.groupindex:'
+  new: 'if not pattern.groupindex:'
+- file: raftlab/importers/patterns/lines.py
+  old: 'if found["alias"] and found["alias"] not in aliases and found["name"]:'
+  new: 'if found["alias"] and found["name"]:'
+- file: raftlab/importers/printable.py
+  old: return tuple(field.name for field in fields(kind) if field.type not in _NUMBERS)
+  new: return tuple(field.name for field in fields(kind) if field.type is str)
+- file: raftlab/importers/regexes.py
+  old: 'if threading.current_thread() is not threading.main_thread() or not hasattr(signal, "setitimer"):'
+  new: 'if not hasattr(signal, "setitimer"):'
+- file: raftlab/importers/regexes.py
+  old: return re.compile(re.sub(r"\(\?<(?=[A-Za-z_])", "(?P<", text), flags)
+  new: return re.compile(re.sub(r"\(\?<", "(?P<", text), flags)
+- file: raftlab/importers/source.py
+  old: 'if not self._frame.eof:'
+  new: 'if False:'

@@ -87,7 +87,7 @@ def test_a_protocol_buffer_with_all_wire_types() -> None:
 
 
 @pytest.mark.parametrize(
-    "data", [b"\0\0", b"\x0b", b"\x12\x02a", b"\x08\x80", b"\x0a\0", b"\x08" + b"\xff" * 9 + b"\x02"]
+    "data", [b"\0\0", b"\x02\0", b"\x0b", b"\x12\x02a", b"\x08\x80", b"\x0a\0", b"\x08" + b"\xff" * 9 + b"\x02"]
 )
 def test_a_damaged_protocol_buffer_is_refused(data: bytes) -> None:
     with pytest.raises(ValueError, match=r"field|type|integer"):

@@ -59,7 +59,7 @@ def encoded(fields: dict[int, object]) -> bytes:
     return b"".join(
         number(key, it % 2**64)
         if isinstance(it, int)
-        else octets(key, encoded(it) if isinstance(it, dict) else it.encode())
+        else octets(key, encoded(it) if isinstance(it, dict) else it.encode(errors="surrogatepass"))
         for key, value in fields.items()
         for it in (value if isinstance(value, list) else [value])
     )
