@@ -100,6 +100,11 @@ def command(
         raise click.UsageError(tr("Name a recording, or write your command after `--`: raftlab check -n 20 -- go test"))
     for file in files:
         check_readable(file, TraceError)
+        if os.path.isfile(file) and b'"raftlab_trace"' in Source(file).head[:20]:
+            text = tr(
+                "this is a trace, not a recording of your own Raft. To check the rules in it, use `raftlab diagnose`"
+            )
+            raise TraceError(text, file=file)
     for report in (gradescope, html):
         refuse_input(report, [it for it in files if os.path.isfile(it)])
         if (

@@ -8,6 +8,8 @@ from msgspec import Struct
 
 OWN_RAFT: Final = "state-lines"
 """The format of a recording of somebody's own Raft."""
+LIVE_ETCD: Final = "etcd-live"
+"""The source of a trace of `raftlab etcd up`. Its log files are deleted with the cluster."""
 
 
 class Origin(Struct, frozen=True, gc=False):

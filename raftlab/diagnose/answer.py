@@ -10,7 +10,7 @@ from msgspec import Struct
 from msgspec.structs import replace
 
 from raftlab.core.model import UNKNOWN
-from raftlab.core.origin import OWN_RAFT
+from raftlab.core.origin import LIVE_ETCD, OWN_RAFT
 from raftlab.core.times import format_us
 from raftlab.diagnose.chains import find_cases
 from raftlab.diagnose.changes import changes_before
@@ -196,6 +196,7 @@ class _Writer:
 
     def __init__(self, timeline: Timeline, name: str, history: History, system: System) -> None:
         self.timeline, self.name, self.history, self.system = timeline, name, history, system
+        self.is_live = timeline.header.source == LIVE_ETCD
         leader = history.last("new-leader")
         voters = [] if history.simulated else history.voters(leader.node if leader else "")
         self.missing = [node for node in voters if node not in history.files]
@@ -280,7 +281,7 @@ class _Writer:
             said = [tr("These files can't tell if the cluster is healthy: they show no leader at the end.")]
             if error := history.last("error"):
                 said.append(fill(tr("{node} logs `{text}`."), {"node": error.node, **error.values}))
-            if not history.simulated:
+            if not history.simulated and not self.is_live:
                 said.append(tr("Collect the log files of all nodes, from before the last election until now."))
         elif error := history.last("error", start_us=leader.at_us):
             values = {"node": error.node, **error.values}
@@ -357,6 +358,7 @@ class _Writer:
             "tries": _times(case.values.get("tries", 0)), "length_us": case.end_us - case.start_us,
             "time": self._time(case.start_us), "end": self._time(case.end_us),
             "not_back": "back" not in case.marks, "belongs": case.node not in history.gone(),
+            "has_log_files": not self.is_live, "not_our_cut": not history.first("cut", end_us=case.end_us),
             "too_few": too_few, "enough": not too_few, "several": len(case.voters) != 1,
             "none_runs": bool(case.voters) and not running, "running": running,
             "no_leader_yet": not history.first("new-leader") and bool(start and start.values.get("term") == 0),
@@ -372,7 +374,7 @@ class _Writer:
     def step(self, text: str, sign: Sign, at_us: int) -> Step:
         """Return a step with the line that proves the sign."""
         proof = sign.values.get("proof", sign.position)
-        origin = self.timeline.origin(proof)
+        origin = None if self.is_live else self.timeline.origin(proof)
         file, line = (origin.file, origin.line) if origin else (self.name, sign.position + 2)
         return Step(text, proof if origin else sign.position, at_us, self._time(at_us), file, line)
 

@@ -14,7 +14,7 @@ from collections.abc import Callable, Sequence
 from contextlib import ExitStack
 from functools import partial
 from pathlib import Path
-from threading import Event, Lock, Thread
+from threading import Event, Lock, Thread, get_ident
 from typing import Any, Final, Self, TypeVar
 
 from msgspec.structs import replace
@@ -25,6 +25,7 @@ from raftlab.core.errors import CommandError
 from raftlab.core.log import UNKNOWN
 from raftlab.core.model import Cluster, LinkModel
 from raftlab.core.operations import Delete, Put, parse
+from raftlab.core.origin import LIVE_ETCD
 from raftlab.lab.cluster import EtcdCluster, wait_for
 from raftlab.lab.endpoint import EtcdError, encode
 from raftlab.lab.journal import Journal, now_us
@@ -65,7 +66,7 @@ class LiveEtcd:
 
     def __init__(self, nodes: int = 3, *, etcd: Path | None = None, flags: Sequence[str] = ()) -> None:
         self.cluster = EtcdCluster(nodes, etcd=etcd, flags=flags, proxy=True)
-        self.timeline = Timeline(TraceHeader(VERSION, source="etcd-live", unit="clock", knows=_KNOWS))
+        self.timeline = Timeline(TraceHeader(VERSION, source=LIVE_ETCD, unit="clock", knows=_KNOWS))
         self.recorder = Recorder(self.cluster)
         self.refusals: list[str] = []
         self._sequences: Counter[str] = Counter()
@@ -147,9 +148,10 @@ class LiveEtcd:
                     self._record(e.NodeCrashed(0, name, None, None))
 
     def _poll(self, name: str) -> bool:
-        node, before = self.cluster.nodes[name], self._journal.log_size(name)
+        node = self.cluster.nodes[name]
+        self._journal.write("asked", name, self._journal.log_size(name), get_ident())
         if node.running and (status := node.endpoint.status(timeout_s=0.5)) and status["id"] != "0":
-            self._journal.write("polled", name, self._journal.log_size(name), before, status)
+            self._journal.write("polled", name, self._journal.log_size(name), get_ident(), status)
             return True
         self._journal.write("logged", name, self._journal.log_size(name))
         return False

@@ -1,7 +1,7 @@
 """Turns the journal of a running cluster into events, with the handlers that also read the files of etcd.
 
 Roles, terms and votes come from the log files. Entries come from the messages, or from a WAL if no message has them.
-Polls add the commit index, and check the rest. The journal has the true order, so no clock must be corrected.
+Polls add the commit index. The journal has the true order, so no clock must be corrected.
 """
 
 from __future__ import annotations
@@ -17,7 +17,6 @@ from raftlab.core.log import UNKNOWN, Entry
 from raftlab.core.messages import AnyMessage, AppendEntries, Heartbeat, ReadIndex
 from raftlab.core.model import FOLLOWER, LEADER, PAUSED
 from raftlab.importers.etcd.cluster import Builder, Member
-from raftlab.importers.etcd.messages import ROLES
 from raftlab.importers.etcd.names import Names
 from raftlab.importers.etcd.status.events import poll
 from raftlab.importers.etcd.status.reader import Poll, RaftStatus
@@ -35,7 +34,10 @@ _REQUESTS: Final = {"MsgAppResp": AppendEntries, "MsgHeartbeatResp": Heartbeat, 
 
 
 class Recorder(Builder):
-    """The events so far. `problems` has unreadable messages, and each of the `polls` that contradicts the events."""
+    """The events so far. `problems` has unreadable messages.
+
+    Each of the `polls` has the node, the number of events at the request and at the answer, and the answer.
+    """
 
     observer: Observer
     leaders: dict[str, Fact | str]
@@ -45,7 +47,8 @@ class Recorder(Builder):
         self.observer = Observer(self, [])
         self.observer.is_wired = self.observer.is_polled = True
         self.problems: list[str] = []
-        self.polls = 0
+        self.polls: list[tuple[str, int, int, RaftStatus]] = []
+        self._requests: dict[int, tuple[int, int]] = {}  # by thread: the number of events, and the log file's size
         self._cluster = cluster
         self._files: dict[str, NodeFiles] = {}
         self._entries: dict[tuple[int, int], tuple[Entry, int]] = {}  # by index and term: see `new_entries`
@@ -145,20 +148,19 @@ class Recorder(Builder):
                 return  # Only its answer shows what the node does with these entries.
         self.observer.show_receipt(to, sender, wire, receipt)
 
-    def polled(self, at_us: int, name: str, size: int, size_before: int, answer: dict[str, Any]) -> None:
+    def asked(self, at_us: int, name: str, size: int, thread: int) -> None:
+        """A thread begins a poll."""
+        self.logged(at_us, name, size)
+        self._requests[thread] = len(self.trace.events), size
+
+    def polled(self, at_us: int, name: str, size: int, thread: int, answer: dict[str, Any]) -> None:
         """A node has answered /debug/vars. If it has written a line since the question, the answer can be old."""
         self.logged(at_us, name, size)
         member, status = self.member(self._files[name].id), msgspec.convert(answer, RaftStatus)
+        start, size_before = self._requests.pop(thread)
+        self.polls.append((name, start, len(self.trace.events), status))
         if not member.up or self._files[name].offset != size_before:
             return
-        state = self.observer.state(member)
-        vote = self.name(status.vote)
-        said = (status.term, ROLES[status.role], self.name(status.lead), vote)
-        shown = (state.current_term, state.role, state.leader, vote if state.voted_for is UNKNOWN else state.voted_for)
-        self.polls += 1
-        if said != shown:
-            event = len(self.trace.events) - 1
-            self.problems.append(f"{name} reports {said}, but event {event} has {shown}.")  # not for people
         if own := (status.progress or {}).get(member.id):
             self._extend_log(member, own.match, status.term)
         # A poll can be faster than the proxy. Then its commit index must wait for the entries.

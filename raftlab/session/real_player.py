@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Final
 
+from raftlab.core.commands import Propose
 from raftlab.language import tr
 from raftlab.scene.scene import Show
 from raftlab.session.lane import Lane
@@ -68,7 +69,11 @@ class RealPlayer(Player):
     def act(self, command: AnyCommand | None, most_events: int = 0) -> None:
         if command is not None:
             self.live.do(command)
-            self._action = self._action or self.live.timeline.postings("CommandGiven")[-1]
+            commands = self.live.timeline.postings("CommandGiven")
+            if isinstance(command, Propose) and len(commands) > 1:
+                self.playing = True  # First tell the effects of the earlier command, such as an election.
+            else:
+                self._action = self._action or commands[-1]
             self._news_ms = 0
 
     def tick(self, elapsed_ms: float) -> None:

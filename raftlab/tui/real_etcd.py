@@ -8,7 +8,7 @@ from raftlab.language import tr
 from raftlab.session import Lane, Opened, Session
 from raftlab.session.drafts import Membership
 from raftlab.session.following import Following
-from raftlab.session.menus import Menus, Question
+from raftlab.session.menus import Menus, Question, Writing
 from raftlab.session.real_player import RealPlayer
 from raftlab.tui.bars import TitleLine
 from raftlab.tui.columns import MembersScreen
@@ -65,6 +65,8 @@ class RealEtcdScreen(WatchScreen):
         return Menus(self, with_delays=True)
 
     def ask(self, question: Question) -> None:
+        if not isinstance(question, Writing):
+            self.action_end(-1)  # The question is about the present, so the picture must show it.
         if isinstance(question, Membership):
             MembersScreen(question, with_joint=False).ask(self, self.give)
         else:

@@ -22,6 +22,7 @@ from raftlab.lab.live import LiveEtcd
 from raftlab.lab.node_files import NodeFiles
 from raftlab.scene.scene import Show
 from raftlab.view.quorum import configuration
+from tests.lab.polls import check_polls
 
 FAST = ("--heartbeat-interval=50", "--election-timeout=400", "--strict-reconfig-check=false")
 
@@ -139,7 +140,6 @@ def check(live: LiveEtcd) -> str:
     """Check messages, polls, WALs and the rules of Raft. Return what was checked."""
     settle(live)
     assert live.recorder.problems == []
-    assert live.recorder.polls
     sent = [it for it in live.timeline if isinstance(it, e.MessageSent)]
     entries = {(it.node, entry) for it in sent if isinstance(it.message, AppendEntries) for entry in it.message.entries}
     nodes = live.cluster.nodes.values()
@@ -151,7 +151,7 @@ def check(live: LiveEtcd) -> str:
     for start in (0, *live.timeline.postings("CommandGiven")):
         show = Show(live.timeline, start=start, stop=start + 1_000)
         assert all(show.scene(beat, 0).sentence for beat in range(len(show.beats)))
-    return f"{len(sent)} messages decoded, {len(entries)} entries found in WALs, {live.recorder.polls} polls agree"
+    return f"{len(sent)} messages decoded, {len(entries)} entries found in WALs, {check_polls(live)}"
 
 
 QUICK = (cut_off_the_leader, crash_the_leader, pause_the_leader, read_over_slow_links)

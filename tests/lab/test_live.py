@@ -53,6 +53,9 @@ def test_the_timeline_agrees_with_etcd_through_faults(etcd: Path) -> None:
             fault(live)
 
         faults.check(live)
+        findings = diagnose(live.timeline).findings
+        assert {step.file for it in findings for step in it.steps} == {"trace"}
+        assert all("etcd up" in it.do_first[0].reason for it in findings if it.kind == "cut")
         impossible = (
             c.SetClock("n2", 5), c.SetLink("n2", "n3", loss_ppm=5), c.Propose("add x 1"), c.Restart("n2"),
             c.ChangeMembers(("n2",), ("n3",)), c.ChangeMembers(("n2", "../n5")),
@@ -101,6 +104,24 @@ def test_the_keys_of_the_window_act_on_a_real_node() -> None:
         assert presenter.player.scene().sentence == "There is no leader."
 
 
+async def test_writing_skips_no_beat_and_a_question_shows_the_present() -> None:
+    with LiveEtcd(1, etcd=etcd_of("3.5"), flags=faults.FAST) as live:
+        faults.write(live, "x")
+        screen = RealEtcdScreen(live)
+        first = screen.player.show.beats[0].position
+        screen.player.act(c.Propose("y=1"))
+        screen.player.tick(500)
+        assert screen.player.show.beats[0].position == first
+
+        faults.write(live, "z")
+        async with showing(lambda: screen, SMALL) as (app, pilot):
+            screen.action_crash()
+            assert screen.player.shows_now
+            await pilot.pause()
+            await pilot.press("escape", "d")
+            assert app.screen.key_words("app.go_back") == "back"
+
+
 def test_a_closed_terminal_leaves_the_trace(tmp_path: Path) -> None:
     ours, theirs = os.openpty()
     termios.tcsetwinsize(theirs, (24, 80))
@@ -127,6 +148,7 @@ def test_up_prints_events_and_leaves_a_trace(tmp_path: Path) -> None:
     result = CliRunner().invoke(main, ["etcd", "up", *options, "--", *faults.FAST])
 
     assert '"kind":"BecameLeader"' in result.stdout
+    assert "raftlab diagnose" in CliRunner().invoke(main, ["check", trace]).output
     assert open_traces([trace]).timeline.postings("BecameLeader")
 
 

@@ -126,9 +126,10 @@ advice:  # a list inside a list is a group of actions that several kinds share
     - text: Look at the state of all nodes.
       command: etcdctl endpoint status --cluster -w table
       reason: This changes nothing. It shows the leader, the terms and the alarms.
-    - text: Give raftlab the log files of all nodes for the same 5 minutes.
+    - text: "{?has_log_files}Give raftlab the log files of all nodes for the same 5 minutes."
   crashed: &on-purpose [{text: "Open this run with `raftlab debug`, and press `f` to go to the next fault.", reason: A command in `raftlab etcd up` caused this fault.}]
   pause: *on-purpose
+  cut: *on-purpose
   swapped:
     - text: "Stop {nodes}. Start each one with its own data directory and its own address."
       reason: Check the mounts and `--data-dir`. Don't remove a node, and don't delete any data.
@@ -404,7 +405,7 @@ advice:  # a list inside a list is a group of actions that several kinds share
       reason: >-
         Then a node that was cut off can't make a leader step down. The flag exists from etcd 3.4 on.
         Restart one node after the other, the leader last. Risk: one short election.
-    - text: "Find out why {node} heard no leader."
+    - text: "{?not_our_cut}Find out why {node} heard no leader."
   not-listening: [{text: "Compare {node}'s `--listen-peer-urls` with its address in this list.", command: etcdctl member list -w table, reason: "If they fit, look for a firewall or a proxy."}]
   snapshot-fails: &smaller
     - {text: "Check the bandwidth, and make the database smaller with `etcdctl compact` and `etcdctl defrag`.", reason: "Risk: a node doesn't answer during its `defrag`."}

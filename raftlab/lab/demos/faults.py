@@ -37,9 +37,19 @@ def majority(cluster: EtcdCluster) -> Generator[str]:
         if not node.running:
             cluster.start(node.name)
     cluster.wait_until_ready()
+    if client.values("shop") == ["4"]:
+        yield tr(
+            "Both nodes restart. The client reads `shop=4`: the new leader had this entry and committed it. "
+            "**After a timeout, a request can still succeed.**"
+        )
+    else:
+        yield tr(
+            "Both nodes restart. The client reads `shop=5`, so `shop=4` is lost this time. "
+            "**After a timeout, a request can succeed or be lost.**"
+        )
     client.put("shop", "6")
     _wait_for_value(cluster, "6")
-    yield tr("Both nodes restart. The client writes `shop=6`, and all three nodes have the same value again.")
+    yield tr("The client writes `shop=6`, and all three nodes have the same value again.")
 
 
 def outage(cluster: EtcdCluster) -> Generator[str]:

@@ -16,7 +16,7 @@ from raftlab.core.events import Event
 from raftlab.diagnose import Diagnosis, diagnose
 from raftlab.diagnose.answer import history_of
 from raftlab.diagnose.periods import down_ranges
-from raftlab.language import tr, tr_count
+from raftlab.language import tr, tr_as, tr_count
 from raftlab.scene.moment import Moments
 from raftlab.session.clock import short_time
 from raftlab.session.criteria import parse_criteria
@@ -147,6 +147,10 @@ class DebugScreen(Screen[None]):
     def on_screen_suspend(self) -> None:
         self.session.playing = False
         self.playing.follow()
+
+    def key_words(self, action: str) -> str:
+        """Say that `q` goes back, if another screen has opened the debugger."""
+        return tr_as("key", "back") if action == "app.go_back" and len(self.app.screen_stack) > 2 else ""
 
     def _load(self) -> None:
         """Load the rest of a large trace, and find out what went wrong in the files of a real cluster."""
