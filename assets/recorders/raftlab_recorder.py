@@ -8,9 +8,10 @@ It writes to the file that the environment variable RAFTLAB names. Without RAFTL
         return dict(
             node=self.name, term=self.current_term, vote=self.voted_for, commit=self.commit_index,
             role=self.role,  # "follower", "candidate" or "leader"
-            log=[(entry.term, entry.command) for entry in self.log],  # without a placeholder
+            log=[(entry.term, entry.command) for entry in self.log],  # pairs, without a placeholder
         )
 
+   If a command is a dict or an object, record a short text such as "x=7". It fits into the pictures.
    With a snapshot, add `first` (the index of log[0]) and `before` (the term of the entry before it).
    If a node still runs after the test has crashed it, add `down=True`.
 

@@ -153,7 +153,7 @@ def _notes(recording: Recording, trace: Imported) -> tuple[str, ...]:
         notes.append(
             tr(
                 "The nodes start again with no state, so raftlab reads this file as {count} clusters. "
-                "The debugger shows the cluster from line {line}. "
+                "If you open it in the debugger, you see the cluster from line {line}. "
                 "If your test has only one cluster, its nodes have lost their saved state.",
                 count=recording.clusters,
                 line=recording.states[0].line,

@@ -42,7 +42,10 @@ def find_tests(command: list[str], names: tuple[str, ...], scratch: Path) -> Tes
     elif "pytest" in start:
         tests = _pytest(command, start.index("pytest") + 1, scratch)
     else:
-        tests = {Path(command[-1]).stem if os.path.isfile(command[-1]) else start[0]: command}
+        program = start[-1] if start[1:2] == ["-m"] else start[0]
+        tests = {
+            next((Path(it).stem for it in reversed(command[1:] or command) if os.path.isfile(it)), program): command
+        }
     if not tests:
         raise RaftlabError(
             tr("`{command}` finds no test. Check the folder and the names of the tests", command=shlex.join(command))

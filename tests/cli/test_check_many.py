@@ -222,3 +222,13 @@ def test_the_answer_names_a_late_vote_and_a_snapshot_that_is_not_recorded(states
             print(json.dumps(line | {"n": n, "vote": "a", "log": [[1, 1, "x"]] * line["last"]}), file=file)
 
     assert words in raftlab("check a.jsonl").stdout
+
+
+@pytest.mark.parametrize(
+    ("command", "name"), [("python3 a.py --fast", "a"), ("python3 -m unittest", "unittest"), ("make test", "make")]
+)
+def test_an_unknown_command_has_the_name_of_what_it_runs(command, name, tmp_path, monkeypatch):
+    monkeypatch.chdir(tmp_path)
+    Path("a.py").touch()
+
+    assert list(find_tests(command.split(), (), tmp_path)) == [name]
