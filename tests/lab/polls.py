@@ -37,7 +37,9 @@ def moments_of(timeline: Timeline, name: str) -> Iterator[Moment]:
                 case e.NodeCrashed() | e.NodeRestarted():
                     lowest = 0
                     unanswered.clear()
-                case e.MessageReceived(message=m.Heartbeat() | m.AppendEntries() as message):
+                case e.MessageReceived(
+                    message=m.Heartbeat(leader_commit=int()) | m.AppendEntries(leader_commit=int()) as message
+                ):
                     highest = max(highest, message.leader_commit)
                     if isinstance(message, m.Heartbeat):
                         unanswered[message.term].append(message.leader_commit)
