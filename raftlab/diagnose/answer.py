@@ -13,7 +13,7 @@ from raftlab.core.model import UNKNOWN
 from raftlab.core.origin import LIVE_ETCD, OWN_RAFT
 from raftlab.core.times import format_us
 from raftlab.diagnose.chains import find_cases
-from raftlab.diagnose.changes import changes_before
+from raftlab.diagnose.changes import Change, changes_before
 from raftlab.diagnose.ending import LAST_LEADER, SENTENCES, state_at_the_end
 from raftlab.diagnose.history import MOMENT, UNNAMED, History
 from raftlab.diagnose.playbook import Action, Sentences, System, kinds, system_of
@@ -38,6 +38,9 @@ _ABOUT_REMOVALS: Final = (
     "majority-removed",
     "needed-voter-removed",
 )
+_NO_FAILED_STARTS: Final = ("down", "started", "leads")
+"""Kinds with these signs are about a stop or a restore. New flags are normal there."""
+_RIGHT_AFTER: Final = 60 * SECOND
 _COMMAND_SIGNS: Final = ("voters", "removed", "address-updated")
 _VALUE: Final = re.compile(r"\{(\??)([a-z_.]+)\}")
 _NO_PERIODS: Final = {
@@ -199,8 +202,10 @@ class _Writer:
         self.is_live = timeline.header.source == LIVE_ETCD
         leader = history.last("new-leader")
         voters = [] if history.simulated else history.voters(leader.node if leader else "")
+        self.voters = set(voters)
         self.missing = [node for node in voters if node not in history.files]
         self.ending = state_at_the_end(history)
+        self.repeats: set[int] = set()  # the events of steps that only count a fatal error
 
     def joined(self, groups: list[list[Case]]) -> Finding:
         """Describe the same trouble of several nodes once. Each group has the cases of one node."""
@@ -234,6 +239,12 @@ class _Writer:
             if sign and len(steps) < MOST_STEPS and (text := fill(choices, values)):
                 at_us = sign.start_us if mark.endswith("_begins") else sign.at_us
                 steps.setdefault(sign.position, self.step(text, sign, at_us))
+        if case.last is not case.first and case.last.values.get("fatal"):
+            self.repeats.add(case.last.position)
+        ranked = list(steps.values())
+        if sign := case.warning():
+            text = fill(tr("{node} logs `{text}`."), {**sign.values, "node": sign.node})
+            ranked.insert(1, self.step(text, sign, sign.at_us))
         effect = fill(kind.effect, values) or fill(tr("The first sign is at {time}."), values)
         if len(cases) > 1:
             again = tr("This happened {count:,} times, first at {time}.")
@@ -248,28 +259,55 @@ class _Writer:
         )
         return Finding(
             case.kind, fill(kind.headline, values), effect, tuple(case.nodes), case.start_us, case.end_us,
-            tuple(steps.values()), next((it.event for it in steps.values()), case.first.position), actions,
+            tuple(ranked), next((it.event for it in ranked), case.first.position), actions,
         )  # fmt: skip
 
     def with_changes(self, finding: Finding) -> Finding:
         """Add recent changes, and sort the steps by time. They come with the most important one first.
 
-        The nearest change always gets a step. For a mere symptom, the first advice is to check this change.
+        The nearest change always gets a step. If a change is suspect, the first advice is to check it.
         """
         main_us = self.timeline.time_of(finding.main)
         changes = changes_before(self.history, finding.from_us, main_us + MOMENT) if self.history.is_etcd else []
+        if finding.kind in ("overloaded", "heartbeat-late"):
+            changes = [it for it in changes if it.values.get("node") in finding.nodes]
         changes.sort(key=lambda it: it.values.get("node", it.sign.peer) not in finding.nodes)
         steps = [self.step(fill(it.text, it.values), it.sign, it.sign.at_us) for it in changes[:MOST_STEPS]]
-        if steps and kinds()[finding.kind].symptom:
-            text = tr("Check if this was a mistake: {change}", change=steps[0].text)
+        if suspects := [fill(it.text, it.values) for it in self._suspects(finding, changes)]:
+            text = tr("Check if this was a mistake: {change}", change=sentences(*suspects))
             reason = tr("The files don't prove that it is the cause.")
             finding = replace(finding, do_first=(Action(text, "", reason), *finding.do_first))
         # Each node logs a command, so a step can already have it from another file.
         events = {it.event for it in finding.steps}
         told = [it.at_us for name in _COMMAND_SIGNS for it in self.history.all(name) if it.position in events]
         new = [it for it in steps if all(abs(it.at_us - at_us) > MOMENT for at_us in told)]
-        kept = [*new[:1], *finding.steps, *new[1:]][:MOST_STEPS]
+        kept = [*new[:1], *finding.steps, *new[1:]]
+        kept = sorted(kept, key=lambda it: it.event in self.repeats)[:MOST_STEPS]
         return replace(finding, steps=tuple(sorted(kept, key=lambda it: (it.at_us, it.event))))
+
+    def _suspects(self, finding: Finding, changes: list[Change]) -> list[Change]:
+        """Return the flags that the node got right before its trouble. For a mere symptom, any change counts."""
+        kind, main = kinds()[finding.kind], self.timeline.event(finding.main)
+        nodes = finding.nodes or (() if kind.symptom else self.history.files)
+        own = [it for it in changes if it.is_new_flag and it.sign.node in nodes]
+        recent = [it for it in own if self._has_just_started(it.sign, main.at_us)]
+        if recent and kind.sign not in _NO_FAILED_STARTS and finding.kind != "rolling-restart":
+            return recent[:3]
+        # If the last added node has answered, the membership commands did what they should.
+        answered = {*self.history.files, *(it.peer for it in self.history.all("connected"))}
+        commands = [it for it in changes if it.sign.name == "voters"]
+        if last := max(commands, key=lambda it: it.sign.at_us, default=None):
+            members = {*last.sign.values["voters"], *last.sign.values.get("learners", ())}
+            if last.values["node"] in members & answered:
+                changes = [it for it in changes if it not in commands]
+        return changes[:1] if kind.symptom else []
+
+    def _has_just_started(self, start: Sign, at_us: int) -> bool:
+        """Whether the start is recent, and its process has logged no end before this time."""
+        if start.at_us < at_us - _RIGHT_AFTER:
+            return False
+        lines = self.history.all("line", start.node, start.at_us, at_us - MOMENT)
+        return not any(it.name == "signal" or it.values.get("fatal") for it in lines)
 
     def without_findings(self) -> Diagnosis:
         """Say in one line that all is well, or why the files can't tell. "Healthy" needs a leader at the end."""
@@ -326,6 +364,9 @@ class _Writer:
         # A node without a name, or with only an address, can be one of the missing voters.
         if any(it.startswith(UNNAMED) or (":" in it and it not in self.history.voters()) for it in self.history.files):
             return ()
+        # A file of a node that is no known voter can belong to a voter that has only an ID.
+        if not self.voters.issuperset(self.history.files):
+            return tuple(it for it in self.missing if not re.fullmatch("[0-9a-f]{8,}", it))
         return tuple(self.missing)
 
     def remarks(self) -> str:
@@ -350,8 +391,12 @@ class _Writer:
         too_few = self.ending["too_few"] or (bool(case.voters) and not case.is_majority(len(running)))
         is_only_one_down = down & {*case.voters} == {case.node} and not self.missing and not too_few
         has_name = case.node not in ("", known_id) and not case.node.startswith(UNNAMED)
+        place = flags or history.last("place", case.node, end_us=case.end_us)
+        is_old = not flags and any(it.peer == case.node for it in history.all("address-updated"))
         values = {
-            "directory": "DATA_DIR", "url": "PEER_URL", **(flags.values if flags else {}), **case.values,
+            "directory": place.values["directory"] if place else "DATA_DIR",
+            "peer_url": place.values["url"] if place and not is_old else "",
+            "url": "PEER_URL", **(flags.values if flags else {}), **case.values,
             "id": known_id or "ID", "name": case.node if has_name else "NAME",
             "node": case.node, "nodes": case.nodes, "others": case.others, "size": len(case.voters),
             "how_many": len(case.nodes), "count": len(case.signs), "times": _times(len(case.signs)),

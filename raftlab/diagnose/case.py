@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from typing import TYPE_CHECKING, Any, Final
 
 from raftlab.diagnose.history import MOMENT
@@ -12,6 +13,7 @@ if TYPE_CHECKING:
     from raftlab.diagnose.signs import Sign
 
 _AFTER_A_START: Final = 10 * SECOND
+_FAILED_AT_A_PLACE: Final = re.compile(r"(fail|cannot|could not|unable).*([\s\"]/\w|\w:\d{2,5}\b)")
 
 
 class Case:
@@ -61,6 +63,13 @@ class Case:
             self.mark("new_leader", new)
             self.mark("election", history.last("election", new.node, self.start_us, new.at_us))
             self.mark("step_down", history.first("higher-term", old, new.at_us - SECOND, self.end_us + 3 * SECOND))
+
+    def warning(self) -> Sign | None:
+        """Return the warning just before a fatal line, if it names a file or an address that the node can't use."""
+        if not self.first.values.get("fatal"):
+            return None
+        signs = self.history.all("error", self.first.node, self.first.at_us - SECOND, self.first.at_us)
+        return next((it for it in reversed(signs) if _FAILED_AT_A_PLACE.search(it.values["text"][:500])), None)
 
     def _mark_restart(self) -> None:
         """Mark the stop and the start just before the trouble. After a fatal error, mark the next good start."""

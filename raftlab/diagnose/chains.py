@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections import defaultdict
+from collections import Counter, defaultdict
 from typing import TYPE_CHECKING, Final
 
 from raftlab.diagnose import conditions
@@ -34,6 +34,13 @@ _TOGETHER: Final = {
     "connection-rejected": "connections-rejected",
 }
 _RESTARTS: Final = ("stopped", "killed", "rolling-restart")
+_INCLUDES: Final = {
+    "plain-http": "trusts-nobody",
+    "each-alone": "restored",
+    "restored-differently": "restored",
+    "new-voter-missing": "unreachable",
+}
+"""For a kind, another kind that says nothing new about the same nodes."""
 
 
 def find_cases(history: History) -> list[Case]:
@@ -52,7 +59,22 @@ def find_cases(history: History) -> list[Case]:
     unused = {it.values.get("unused_id"): it.end_us + _MINUTE for it in found}
     silent = ("unreachable", "learner-missing")
     found = [it for it in found if it.kind not in silent or it.start_us > unused.get(it.node, -EVER)]
-    return _urgent_first(_joined(found))
+    found = _urgent_first(_joined(found))
+    stops = Counter(it.node for it in found if it.kind == "stopped")
+    return found[:1] + [it for it in found[1:] if not _is_part_of(found[0], it, stops[it.node])]
+
+
+def _is_part_of(main: Case, case: Case, stops: int) -> bool:
+    """Whether a case only repeats the main case, or is its effect. `stops` counts the stops of its node."""
+    if case.kind == "majority-lost":  # the remarks say that nobody can write
+        return set(case.values["failed"]) >= set(case.nodes) and "back" not in case.marks
+    if main.marks.get("refusal") in case.signs:
+        return True
+    if not {*(main.nodes or [main.values.get("owner")]), *main.values.get("new", ())} >= set(case.nodes):
+        return False
+    if case.kind == "stopped" and stops == 1:  # the trouble began with this restart
+        return main.first.name != "down" and case.start_us <= main.first.at_us <= case.end_us + 2 * OLD_NEWS
+    return case.kind == _INCLUDES.get(main.kind) and abs(case.start_us - main.start_us) < _MINUTE
 
 
 def _urgent_first(cases: list[Case]) -> list[Case]:

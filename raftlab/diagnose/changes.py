@@ -47,6 +47,11 @@ class Change(NamedTuple):
     text: Sentences
     values: dict[str, Any]
 
+    @property
+    def is_new_flag(self) -> bool:
+        """Whether the node had another value for a flag at its start before."""
+        return self.text is _NEW_FLAG
+
 
 def changes_before(history: History, start_us: int, end_us: int) -> list[Change]:
     """Return the changes from ten minutes before `start_us` until `end_us`, the newest one first.
@@ -78,8 +83,9 @@ def _settings(history: History, end_us: int) -> dict[tuple[str, bool], dict[str,
     found: dict[tuple[str, bool], dict[str, list[Sign]]] = defaultdict(lambda: defaultdict(list))
     signs = history.all("setting", end_us=end_us)
     # A process with another node's data has that node's ID, but its own settings.
-    names = (it for it in signs if it.values["flag"] == "name")
+    names = [it for it in signs if it.values["flag"] == "name"]
     mixed_up = {it.node for it in names if it.values["value"] in {*history.files} - {it.node}}
+    mixed_up |= {it.node for it in history.all("wrong-id")} & {it.node for it in names}
     for sign in (it for it in signs if it.node not in mixed_up):
         value = re.sub(r"^(\d{4,9})ms$", lambda it: f"{int(it[1]) / 1000:g}s", sign.values["value"])
         starts = found[sign.values["flag"], "://" in value][sign.node]

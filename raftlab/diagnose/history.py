@@ -45,6 +45,7 @@ _NO_PROOF_OF_LIFE: Final = (
     "broken-rule",
     "poll",
     "setting",
+    "place",
     "short-timeout",
     "rare-heartbeats",
 )
@@ -335,7 +336,7 @@ def _shutdown(signs: list[Sign]) -> Sign | None:
     # A start can fail before Raft runs. Then only its flags or its error show that the signal was not the end.
     last = {it.node: it for it in signs if it.name in ("signal", "flags", *_STARTS) or it.values.get("fatal")}
     signals = sorted((it for it in last.values() if it.name == "signal"), key=attrgetter("position"), reverse=True)
-    last_us = {it.node: it.at_us for it in signs if it.node and it.name not in ("poll", "setting")}
+    last_us = {it.node: it.at_us for it in signs if it.node and it.name not in ("poll", "setting", "place")}
     together = signals[:1]
     for later, earlier in pairwise(signals):
         if later.at_us > last_us[earlier.node] + 2 * SECOND:

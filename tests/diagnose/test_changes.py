@@ -42,8 +42,8 @@ def test_only_real_and_recent_changes_are_named(outage: str, text: str, tmp_path
     assert " ".join(fill(it.text, it.values) for it in changes) == text
 
 
-@pytest.mark.parametrize(("error", "is_symptom"), [("boom", True), ("out of memory", False)])
-def test_a_finding_names_new_flags_but_no_secret(error: str, is_symptom: bool, tmp_path: Path) -> None:
+@pytest.mark.parametrize("error", ["boom", "out of memory"])
+def test_a_finding_names_new_flags_but_no_secret(error: str, tmp_path: Path) -> None:
     lines: list[dict[str, object]] = [
         {"msg": "Running: ", "args": ["etcd"]},
         {"msg": "starting an etcd server", "listen-peer-urls": ["http://x"]},
@@ -58,4 +58,49 @@ def test_a_finding_names_new_flags_but_no_secret(error: str, is_symptom: bool, t
 
     assert all(it in text for it in ("--auto-tls=true", "--max-txn-ops=5", "http://y instead of http://x.  (a.log:4)"))
     assert "secret" not in text
-    assert ("Do this first: Check if this was a mistake" in text) == is_symptom
+    assert "Do this first: Check if this was a mistake" in text
+
+
+MOVES = "5 c warns data dir = x; 9 c warns data dir = y"
+DAMAGED = "c fails wal: crc mismatch"
+PLACE = "2 a warns added member c [http://c:1] to cluster f; 9 c warns data dir = /d"
+BOTH_FAIL = "20 bc fails wal: crc mismatch"
+PLAIN = "20 a gets-error c HTTP response to HTTPS"
+
+
+@pytest.mark.parametrize(
+    ("outage", "words", "is_said"),
+    [
+        (f"{MOVES}; 10 {DAMAGED}", "first: Check if this was a mistake: c starts with `--data-dir`", True),
+        (f"{MOVES}; 99 {DAMAGED}", "mistake", False),
+        (f"{MOVES}; 10 b fails wal: crc mismatch", "mistake", False),
+        (f"{MOVES}; 10 c stops", "mistake", False),
+        (f"{MOVES}; 10 c stops; 11 c starts 2; 20 b stops; 21 b starts 2", "mistake", False),
+        (f"5 ab warns election = 2s; 5 c warns election = 3s; 10 {DAMAGED}", "mistake", False),
+        ("5 a voters 10 11 12 13; 10 c fails boom", "mistake", True),
+        ("5 a voters 10 11 12 13; 6 a connects d; 10 c fails boom", "mistake", False),
+        (f"10 c warns failed to open /x; 10 {DAMAGED}", "open /x", True),
+        (f"10 c warns failed to open it; 10 {DAMAGED}", "open it", False),
+        (f"5 c warns failed to open /x; 10 {DAMAGED}", "open /x", False),
+        (f"{PLACE}; 10 {DAMAGED}", "cp -a /d ", True),
+        (f"{PLACE}; 10 {DAMAGED}", "--peer-urls=http://c:1", True),
+        (f"{PLACE}; 9 a updates c x; 10 {DAMAGED}", "--peer-urls=PEER_URL", True),
+        (f"{MOVES}; 10 c stops; 15 {DAMAGED}", "mistake", False),
+        (f"{MOVES}; 10 c fails SIGABRT: x; 15 {DAMAGED}", "first: Copy", True),
+        (f"{MOVES}; 10 a warns database space exceeded", "mistake", True),
+        ("3 c stops; 4 c starts 2; 7 c stops; 9 c fails out of memory", "2 times", True),
+        (BOTH_FAIL, "lost its majority", False),
+        (f"10 b stops; 20 {DAMAGED}", "lost its majority", True),
+        (f"5 bc stops; 9 bc starts 2; {BOTH_FAIL}", "lost its majority", True),
+        ("5 c stops; 9 c fails out of memory", "with a signal", False),
+        ("5 c stops; 9 c starts 2; 50 c fails out of memory", "with a signal", True),
+        (f"{PLAIN}; 20 c gets-error a x509: bad; 20 c gets-error b x509: bad", "refused the cert", False),
+        (f"{PLAIN}; 99 c gets-error a x509: bad; 99 c gets-error b x509: bad", "refused the cert", True),
+        ("5 a voters 10 11 4294967295; 10 c fails boom", "no log lines", False),
+        ("5 a voters 10 11 12 4294967295; 10 c fails boom", "no log lines", True),
+    ],
+)
+def test_an_answer_says_only_what_helps(outage: str, words: str, is_said: bool, tmp_path: Path) -> None:
+    write_logs(f"healthy; {outage}; 120 a connects e", tmp_path / "logs")
+
+    assert (words in as_text(diagnosed(tmp_path / "logs"), 500)) == is_said

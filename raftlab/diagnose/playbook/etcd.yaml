@@ -4,6 +4,7 @@
 # `…` is any text, {name} is one word, and {name…} is the rest of the line.
 signs:
   setting: ['^(--|(?=etcd-version))(?P<flag>[\w-]+)=(?P<value>.*)']
+  place: ['^data-dir: {directory…}, first-known-peer-urls: (?P<url>.*)']
   auth-enabled: ['^enabled authentication']
   permission-revoked: ['^revoked a permission on range \(role-name: (?P<role>.+)\)']
   poll: ['^[\w ]*answers?( a)? polls?']
@@ -165,7 +166,7 @@ advice:  # a list inside a list is a group of actions that several kinds share
       - text: "{?enough}{?several}Remove {node}, then add it again with an empty directory."
         command: |-
           etcdctl member remove {id}
-          etcdctl member add {name} --peer-urls={url}
+          etcdctl member add {name} --peer-urls={peer_url}
         reason: >-
           First check that all other nodes are healthy, and save a snapshot. Move `{directory}` away, and start {node} with
           `--initial-cluster-state=existing`. Risk: until then, fewer failures are enough to stop the cluster.
@@ -254,10 +255,14 @@ advice:  # a list inside a list is a group of actions that several kinds share
     - text: Save a snapshot of the node with the best data. Stop all nodes, and restore this file on each one.
       command: *restore
       reason: "`--initial-cluster` must list all nodes. Risk: changes that only the other nodes have are lost."
+    - &watchers
+      text: If the cluster now uses restored data, restart all programs that watch keys, such as kube-apiserver.
+      reason: If the revision went back, they can miss changes. Next time, restore with `--bump-revision` and `--mark-compacted`.
   restored-differently:
     - text: Stop all nodes. Restore the same file on each one, with the same `--initial-cluster` and `--initial-cluster-token`.
       command: *restore
       reason: "Risk: all changes after the snapshot are lost. Keep the old directories."
+    - *watchers
   restored-too-few:
     - text: "If the whole cluster is lost, restore the same file on {rest}, too. Then start all nodes."
       command: *restore
@@ -332,7 +337,7 @@ advice:  # a list inside a list is a group of actions that several kinds share
   removed-still-running:
     - text: "If the removal was on purpose, turn off the service on {node}."
     - text: "To get {node} back, add it again. Start it with an empty directory and `--initial-cluster-state=existing`."
-      command: "etcdctl member add {name} --peer-urls={url}"
+      command: "etcdctl member add {name} --peer-urls={peer_url}"
       reason: If `etcdctl member list` already shows this address, skip this command.
   majority-removed:
     - text: "Keep the data of {nodes}, although etcd tells you to remove it."
@@ -354,7 +359,7 @@ advice:  # a list inside a list is a group of actions that several kinds share
   wrong-flags: [*is-back, {text: "Correct the setting that the error describes, and start {node}.", reason: The setting can also come from an environment variable (`ETCD_…`). Don't delete any data.}]
   not-added:
     - text: "Remove broken nodes first, and also {node} if the cluster still lists it. Then add {node}."
-      command: "etcdctl member add {name} --peer-urls={url}"
+      command: "etcdctl member add {name} --peer-urls={peer_url}"
       reason: Start it with the settings that this command prints. etcd can refuse the command while a voter is down or has just started.
   peer-url-mismatch:
     - text: Copy the names and addresses of this list to `--initial-cluster` and `--initial-advertise-peer-urls`.
@@ -382,10 +387,8 @@ advice:  # a list inside a list is a group of actions that several kinds share
     - text: "{?ends}If {node} is still down, start it with its old data."
     - {text: Find the client with the most connections., command: "ss -tn 'sport = :2379'"}
     - text: Raise the limit with `LimitNOFILE=65536` in the service.
-  restored: &watchers
-    - text: If the cluster now uses restored data, restart all programs that watch keys, such as kube-apiserver.
-      reason: If the revision went back, they can miss changes. Next time, restore with `--bump-revision` and `--mark-compacted`.
-  revision-back: *watchers
+  restored: [*watchers]
+  revision-back: [*watchers]
   slow-disk:
     - &fsync
       text: "Measure {node}'s disk."

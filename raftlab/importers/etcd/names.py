@@ -43,6 +43,10 @@ class Names:
         if identifier and urls:
             self._urls.setdefault(identifier, urls)
 
+    def urls(self, identifier: str) -> str:
+        """Return the first known peer URLs of an id, with commas between them. A URL with a user is left out."""
+        return ",".join(it for it in self._urls.get(identifier, ()) if "@" not in it)
+
     def initial_cluster(self, text: str) -> None:
         """etcd's --initial-cluster: `n1=http://a:1,n2=http://b:1`, a name perhaps with several URLs."""
         for part in text.split(","):

@@ -38,6 +38,10 @@ def settings(builder: Builder, member: Member, fact: Fact, first: int = 0) -> st
         values = (builder.names.settings.get((text[2:].partition("=")[0], it), ()) for it in ("", member.id))
         if not text.startswith("--") or max(map(len, values)) > 1:
             builder.trace.emit(e.SourceNoted, member.name, text=text.replace("--etcd-version", "etcd-version"))
+        # A repair needs the directory and the URL. Only the JSON logger has a line with both.
+        if member.introduced and fact.form == "settings" and text.startswith("--data-dir="):
+            place = f"data-dir: {text.partition('=')[2]}, first-known-peer-urls: {builder.names.urls(member.id)}"
+            builder.trace.emit(e.SourceNoted, member.name, text=place)
     return stored("a process starts (Raft reports its start in another line)")
 
 

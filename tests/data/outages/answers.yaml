@@ -136,7 +136,6 @@ toolarge-35:
 torn-35:
 - 'n2 can''t start: one of its data files is damaged or missing.'
 - 'n1 can''t start: its data is lost or in another place.'
-- n1 and n2 were down, so the cluster of 3 nodes lost its majority.
 - n1 ended suddenly. Its log file doesn't say why.
 upgrade-34:
 - 'n3 can''t start because of a setting: `flag provided but not defined: -log-package-levels`.'
@@ -156,11 +155,9 @@ swap-34:
 - n2 and n3 were down, so the cluster of 3 nodes lost its majority.
 waltwo-35:
 - 'n2 and n3 could not start: some of their data files are damaged or missing.'
-- n2 and n3 were down, so the cluster of 3 nodes lost its majority.
 - n2 was too busy to send a heartbeat on time.
 emptycert-34:
 - 'n1 and n2 could not load a certificate or its key: `tls: failed to find any PEM data in certificate input`.'
-- n1 and n2 were down, so the cluster of 3 nodes lost its majority.
 stopall-34:
 - n1, n2 and n3 were down, so the cluster of 3 nodes lost its majority.
 jwt-35:
@@ -187,10 +184,8 @@ silent-35:
 addstop-35:
 - Somebody added faba8cadbe63476e, but it didn't answer. Without n3, leader n1 then lost its majority.
 - n3 was stopped with a signal.
-- n1, n2 and n3 could not reach faba8cadbe63476e.
 porttwo-35:
 - 'n1 and n2 could not start: another process uses 127.0.0.1:27773.'
-- n1 and n2 were down, so the cluster of 3 nodes lost its majority.
 oldclient-35:
 - The client certificate from 127.0.0.1 expired on 2026-12-25.
 serveronly-35:
@@ -210,7 +205,6 @@ unpromoted-35:
 - n3 was stopped with a signal.
 update-35:
 - Somebody changed the address of n3 to http://127.0.0.1:28273. n1 and n2 could not reach it there.
-- n3 was stopped with a signal.
 rename-34:
 - 'n3 can''t start because of a setting: `couldn''t find local name "etcd-3" in the initial cluster configuration`.'
 count-35:
@@ -221,5 +215,4 @@ newca-35:
 - "n1 and n2 refused n3's certificate: `certificate signed by unknown authority`."
 tlsflags-34:
 - n3 speaks plain HTTP, but n1 expects TLS.
-- n3 refused the certificates of n1 and n2.
 - n2 had a higher term and made the leader step down.
