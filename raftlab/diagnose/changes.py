@@ -50,7 +50,7 @@ class Change(NamedTuple):
     @property
     def is_new_flag(self) -> bool:
         """Whether the node had another value for a flag at its start before."""
-        return self.text is _NEW_FLAG
+        return self.text is _NEW_FLAG and self.values["flag"] != "initial-corrupt-check"  # it only finds old damage
 
 
 def changes_before(history: History, start_us: int, end_us: int) -> list[Change]:
