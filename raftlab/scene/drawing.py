@@ -428,7 +428,7 @@ class Painting:
         if row.role == "leader":
             return [Circle(key, 1, x, y, radius + 9, "", theme.ring, 7), self._crown(row, x, y - radius - 16, radius)]
         if row.role == "old":
-            crown = replace(self._crown(row, x, y - radius - 18, radius), line=theme.muted, fill=theme.ground)
+            crown = self._crown(row, x, y - radius - 18, radius)
             return [Circle(key, 1, x, y, radius + 10, "", theme.muted, 7, DOTTED), crown]
         return []
 
@@ -436,9 +436,10 @@ class Painting:
         """Draw a crown that stands on (x, y). Below a neighbour that stands forward, there is little room for it."""
         if self._neighbours(row, above=True):
             y, radius = y + 6, radius * 0.55
-        crown = self.theme.crown
+        theme = self.theme
+        line, fill = (theme.muted, theme.ground) if row.role == "old" else (theme.crown, theme.crown)
         points = tuple((x, y)[place % 2] + value * (radius / 62) for place, value in enumerate(_CROWN))
-        return Path(f"{row.name} crown", 1, points, crown, 4, fill=crown)
+        return Path(f"{row.name} crown", 1, points, line, 4, fill=fill)
 
     def _badge(self, row: Row, x: float, y: float, radius: float) -> list[Shape]:
         """Draw what has happened to a node: a cross if it has crashed, two bars if it pauses."""
@@ -475,7 +476,7 @@ class Painting:
         found.append(_label(f"{key} name", left + 34, y + 13, short_name(row.name), 36, ink))
         number = theme.muted if crashed else ink if row.is_learner else "#FFFFFF"
         found.append(_label(f"{key} term", left + 90, y + 12, _number(row.term), 34, number))
-        if row.role == "leader":
+        if row.role in ("leader", "old"):
             found.append(self._crown(row, x, top - 12, 36))
         return found + self._badge(row, left + width, top, 16)
 

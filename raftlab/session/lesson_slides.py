@@ -15,6 +15,7 @@ from raftlab.scene.slides import Slide
 from raftlab.scene.story import status
 from raftlab.scene.story.beat import LETTERS, Question
 from raftlab.session.lesson_show import LessonShow
+from raftlab.view.markdown import spans
 
 if TYPE_CHECKING:
     from raftlab.session.lesson_play import LessonPlay
@@ -107,6 +108,8 @@ def paragraphs(text: str) -> tuple[str, ...]:
 
 
 def plain(text: str) -> str:
-    """Return a text in one line, without bold words and the keys of the terminal. Code keeps its backticks."""
-    line = _KEYS.sub("", _CHINESE_KEYS.sub("", " ".join(text.replace("**", "").split())))
+    """Return a text in one line, without emphasis and the keys of the terminal. Code keeps its backticks."""
+    parts = spans(" ".join(text.replace("**", "").split()))
+    line = "".join(f"`{words}`" if style == "code" else words for style, words in parts)
+    line = _KEYS.sub("", _CHINESE_KEYS.sub("", line))
     return _PRESS.sub(lambda it: it[1].upper(), _ABOUT_A_KEY.sub("", line)).strip()

@@ -112,3 +112,22 @@ def test_a_hall_hears_which_disks_become_slow() -> None:
 
 def test_a_chinese_slide_names_no_keys():
     assert plain("按 `p` 写入 `x=2`（`enter`）。按 `c` 让节点崩溃，按 `r` 重启。") == "写入 `x=2`。"
+
+
+def test_a_slide_has_no_marks_for_emphasis() -> None:
+    assert plain("*Each* **`x` counts**: `a*b*c`, 2 * 3 * 4.") == "Each `x` counts: `a*b*c`, 2 * 3 * 4."
+
+
+def test_a_small_old_leader_keeps_its_crown() -> None:
+    frame = Hall(DARK).frame(View(parts_of("elections")[4].open().show.scene(1, 0)))
+
+    assert sum(it.key.endswith("crown") for it in (*frame.still, *frame.moving)) == 2
+
+
+def test_the_next_leader_has_the_shortest_timer_during_the_question() -> None:
+    show = parts_of("elections")[2].open().show
+
+    timers = [it.text for it in texts(View(show.scene(1, 0))) if it.text.endswith(" ms")]
+
+    assert timers.index(min(timers)) == 2  # n1 has no timer, so this is n4.
+    assert "n4 becomes the leader of term 2." in [it.sentence for it in show.beats]
