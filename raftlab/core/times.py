@@ -43,3 +43,9 @@ def format_span(span_us: int) -> str:
     if span_us < 1_000_000:
         return f"{span_us / 1000:.0f} ms"
     return f"{span_us / 1_000_000:.1f} s"
+
+
+def format_clock(time_us: int) -> str:
+    """Return the time of day in UTC, such as 19:50:36.070."""
+    seconds, rest = divmod(time_us, 1_000_000)
+    return f"{seconds // 3600 % 24:02d}:{seconds // 60 % 60:02d}:{seconds % 60:02d}.{rest // 1000:03d}"

@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from raftlab.core.events import InvariantBroken
-from raftlab.core.times import format_us
+from raftlab.core.times import format_clock
 from raftlab.diagnose.answer import Diagnosis, Finding, Step
 from raftlab.diagnose.playbook import Action
 from raftlab.language import shown, tr
@@ -62,8 +62,6 @@ def _sentence(text: str) -> str:
 
 def _step(timeline: Timeline, name: str, position: int, text: str) -> Step:
     at_us, origin = timeline.time_of(position), timeline.origin(position)
-    when = (
-        format_us(at_us - timeline.time_of(0)) if timeline.header.unit == "clock" else tr("step {number}", number=at_us)
-    )
+    when = format_clock(at_us) if timeline.header.unit == "clock" else tr("step {number}", number=at_us)
     file, line = (origin.file, origin.line) if origin else (name, position + 2)
     return Step(shown(text), position, at_us, when, file, line)

@@ -46,7 +46,10 @@ _HINTS: Final = {
         "`last` must be the last index of the log: 0 or higher. If your first entry has index 0, add 1 to each index"
     ),
     "first": tr("`first` must be the first index after the snapshot: at most `last` + 1"),
-    "log": tr('`log` must list entries in their order, up to index `last`, such as [[8,3,"x=1"],[9,3,"x=2"]]'),
+    "log": tr(
+        '`log` must list entries in their order, up to index `last`, such as [[8,3,"x=1"],[9,3,"x=2"]]. '
+        "The Python recorder adds the index, so give it pairs: `(term, command)`"
+    ),
     "t": tr("`t` must be a number: the seconds since 1970"),
 }
 

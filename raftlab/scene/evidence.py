@@ -43,13 +43,18 @@ def evidence(stage: Stage, broken: e.InvariantBroken, position: int) -> Picture:
         have = tuple(it.name for it in cluster.nodes.values() if it.log.term_at(entry.index) == entry.term)
         bars.append(Bar(node, voters, have, entry.term, share_of(len(have), len(voters), "have", index=entry.index)))
     about = {timeline.event(at).node for at, _ in broken.proofs} | {it for bar in bars for it in bar.counted}
-    columns, rows = stage.columns(cluster, broken.index), []
+    falls = broken.invariant == "Monotonic Commit"
+    lit = timeline.state(broken.proofs[0][0]).nodes[node].commit_index if falls else broken.index
+    columns, rows = stage.columns(cluster, lit), []
     for row in stage.rows(cluster, position, columns):
-        role = row.role
+        role, log = row.role, row.log
+        if falls and row.name == node:  # Other nodes can still know that these entries are committed.
+            commit = cluster.nodes[node].commit_index
+            log = tuple(replace(it, state="waiting") if it.index > commit else it for it in log)
         if bars and role in ("follower", "candidate"):  # A bar needs its node next to it.
             role = "candidate" if any(bar.node == row.name for bar in bars) else "follower"
-        rows.append(replace(row, role=role, is_dim=row.name not in about))
-    return Picture(tuple(rows), tuple(bars), columns, broken.index, longest=stage.longest)
+        rows.append(replace(row, role=role, log=log, is_dim=row.name not in about))
+    return Picture(tuple(rows), tuple(bars), columns, lit, longest=stage.longest)
 
 
 def _votes(timeline: Timeline, position: int, term: int) -> dict[str, dict[str, None]]:

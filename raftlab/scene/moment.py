@@ -84,7 +84,11 @@ class Moments:
         is_recording = self.timeline.header.source == OWN_RAFT
         votes = _votes(cluster, event, given=is_recording)
         bars = votes or _confirmations(cluster, event)
-        columns = self._stage.columns(cluster)
+        columns, lit = self._stage.columns(cluster), _entry_of(event)
+        first = event.entries[0].index if isinstance(event, e.EntriesAppended) and lit else lit
+        if 0 < first < columns[-3]:  # A narrow screen has only the last 3 columns.
+            start = max(1, lit - len(columns) + 1)
+            columns = tuple(range(start, start + len(columns)))
         rows = tuple(
             replace(row, last=UNTOLD) if cluster.nodes[row.name].log.last_index is UNKNOWN else row
             for row in self._stage.rows(cluster, position, columns)
@@ -96,7 +100,7 @@ class Moments:
         rows = tuple(
             replace(row, role="candidate") if row.name in asking and row.role == "follower" else row for row in rows
         )
-        picture = Picture(rows, bars, columns, _entry_of(event), self._stage.cuts(cluster))
+        picture = Picture(rows, bars, columns, lit, self._stage.cuts(cluster))
         return Scene(sentence, reason, picture, picture, 1.0, _flying(event, picture), (), 0, 0)
 
     def _proven_by(self, position: int, event: Event) -> e.InvariantBroken | None:
@@ -181,6 +185,8 @@ def _entry_of(event: Event) -> int:
     """Return the index of the entry that an event is about, or 0."""
     if isinstance(event, e.EntryAppended):
         return event.entry.index
+    if isinstance(event, e.EntriesAppended) and event.entries:
+        return event.entries[-1].index
     return event.index if isinstance(event, e.CommitAdvanced | e.EntryApplied) else 0
 
 

@@ -15,6 +15,7 @@ from raftlab.core.log import UNKNOWN
 from raftlab.core.model import CANDIDATE, CRASHED, LEADER, PAUSED, UP, Config
 from raftlab.language import tr, tr_as
 from raftlab.scene.reach import config_of, members, runs, sides
+from raftlab.scene.short_commands import ShortCommands
 from raftlab.view.quorum import configuration, voters_of
 
 if TYPE_CHECKING:
@@ -169,8 +170,9 @@ class Stage:
         self.commits = commits
         self.end = timeline.state(len(timeline) - 1)
         self.order = order or _row_order(timeline, self.end)
-        self.longest = _longest(self.end)
-        self.width = _log_width(timeline.state(timeline.index_at(timeline.time_of(0))), self.end)
+        self._short = ShortCommands(timeline)
+        self.longest = _longest(self.end, self._short)
+        self.width = _log_width(timeline.state(timeline.index_at(timeline.time_of(0))), self.end, self.longest)
 
     def rows(self, cluster: Cluster, position: int, columns: tuple[int, ...]) -> tuple[Row, ...]:
         """Return all rows as they are after an event."""
@@ -202,8 +204,9 @@ class Stage:
             for entry in log.between(max(columns[0], log.snapshot_index + 1), columns[-1]):
                 starts = entry.index == columns[0] or log.term_at(entry.index - 1) != entry.term
                 state = "committed" if self.commits.has(entry.index, entry.term, position) else "waiting"
-                text = _change(cluster, node, entry) if entry.kind == "config" else shortened(_command(entry)) or "–"
-                cells.append(Cell(entry.index, entry.term, text, state, starts, _command(entry)))
+                command = self._short(_command(entry))
+                text = _change(cluster, node, entry) if entry.kind == "config" else shortened(command) or "–"
+                cells.append(Cell(entry.index, entry.term, text, state, starts, command))
         leaders = [config_of(cluster, leader.name) for leader in cluster.leaders()] or [configuration(cluster)]
         is_shown = cells or log.last_index in (UNKNOWN, 0) or (bool(columns) and log.snapshot_index >= columns[0])
         last = tr("{last_index} (term {last_term})", last_index=log.last_index, last_term=log.last_term)
@@ -234,20 +237,21 @@ def _last_index(cluster: Cluster) -> int:
     )
 
 
-def _log_width(start: Cluster, end: Cluster) -> int:
+def _log_width(start: Cluster, end: Cluster, longest: int) -> int:
     """Return how many entries the pictures of a run show. Long commands need wide cells."""
     only_terms = {it.text for node in start.nodes.values() for it in node.log.between(1, COLUMNS)} == {""}
     if (3 if only_terms else COLUMNS) < _last_index(start) <= MANY:  # 3 wide entries fit on every screen
         return MANY
-    longest = _longest(end)
     return min(COLUMNS if longest < 6 else 4 if longest == 6 else 3, max(3, _last_index(end) or COLUMNS))
 
 
-def _longest(cluster: Cluster) -> int:
+def _longest(cluster: Cluster, short: ShortCommands) -> int:
     """Return the length of the longest command among the last entries."""
     last = _last_index(cluster)
     logs = (node.log for node in cluster.nodes.values() if node.log.last_index == last)
-    return max((len(_command(it)) for log in logs for it in log.between(max(1, last - COLUMNS), last)), default=0)
+    return max(
+        (len(short(_command(it))) for log in logs for it in log.between(max(1, last - COLUMNS), last)), default=0
+    )
 
 
 def _command(entry: Entry) -> str:

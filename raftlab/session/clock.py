@@ -7,7 +7,7 @@ from datetime import UTC, datetime, timedelta
 from typing import TYPE_CHECKING, Final
 
 from raftlab.core.errors import RaftlabError
-from raftlab.core.times import format_us, parse_duration
+from raftlab.core.times import format_clock, format_us, parse_duration
 from raftlab.language import sentences, tr
 from raftlab.session.time_of_day import moment_us
 
@@ -24,7 +24,7 @@ STEPS_US: Final = tuple(
 def short_time(time_us: int, unit: str) -> str:
     """A time in at most 12 letters: 12.430 s, 19:50:36.070, step 412."""
     if unit == "clock":
-        return (_EPOCH + timedelta(microseconds=time_us)).strftime("%H:%M:%S.%f")[:-3]
+        return format_clock(time_us)
     if unit == "step":
         return tr("step {number}", number=time_us)
     seconds, rest = divmod(time_us, 1_000_000)

@@ -95,7 +95,9 @@ class Disks:
                 Proof(
                     old,
                     "vote",
-                    stored("{node} has voted for {vote} in term {term}.", node=node, vote=old.vote, term=old.term),
+                    stored("{node} has voted for itself in term {term}.", node=node, term=old.term)
+                    if old.vote == node
+                    else stored("{node} has voted for {vote} in term {term}.", node=node, vote=old.vote, term=old.term),
                 ),
                 Proof(state, "vote", stored("{node} restarts without this vote.", node=node)),
                 # Some nodes change their vote when they hear from the leader.

@@ -1,0 +1,44 @@
+"""Short texts for recorded commands that are dicts or structs. Their first letters are mostly the same."""
+
+from __future__ import annotations
+
+import re
+from typing import TYPE_CHECKING, Final
+
+from raftlab.core import events as e
+from raftlab.core.origin import OWN_RAFT
+
+if TYPE_CHECKING:
+    from raftlab.trace import Timeline
+
+_SAMPLES: Final = 200
+_STRUCT: Final = re.compile(r"&?[\w.]*(?: ?\{|[(\[])")
+_WORD: Final = re.compile(r"""("[^"]*"|'[^']*'|[^\s,:=(){}\[\]]+)([:=]?)""")
+
+
+class ShortCommands:
+    """Leaves out the names of fields, and the values that the first commands of a recording all share."""
+
+    def __init__(self, timeline: Timeline) -> None:
+        self._is_recording = timeline.header.source == OWN_RAFT
+        texts: set[str] = set()
+        for kind in ("EntryAppended", "EntriesAppended") if self._is_recording else ():
+            for event in map(timeline.event, timeline.postings(kind)[:_SAMPLES]):
+                if isinstance(event, e.EntryAppended):
+                    texts.add(event.entry.text)
+                elif isinstance(event, e.EntriesAppended):
+                    texts.update(it.text for it in event.entries[:_SAMPLES])
+        samples = [set(enumerate(it)) for it in map(_values, texts) if it]
+        self._shared = samples[0].intersection(*samples) if samples else set()
+
+    def __call__(self, text: str) -> str:
+        """Return "x 7" for "{'op': 'put', 'key': 'x', 'value': 7}". A plain command stays as it is."""
+        values = _values(text) if self._is_recording else []
+        own = [it for place, it in enumerate(values) if (place, it) not in self._shared]
+        return " ".join(own or values).strip() or text
+
+
+def _values(text: str) -> list[str]:
+    """Return the values in a dict or a struct, even if the recorder has cut off its end."""
+    words = _WORD.findall(text) if _STRUCT.match(text) else []
+    return [word.strip("'\"") for word, is_name in words if not is_name]

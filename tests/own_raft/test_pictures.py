@@ -1,0 +1,52 @@
+"""What the debugger shows of a recording."""
+
+import pytest
+
+from raftlab.core.errors import TraceError
+from raftlab.diagnose.own_raft import diagnose_recording
+from raftlab.scene.moment import Moments
+from raftlab.session.opening import open_traces
+from tests.own_raft.recordings import write
+
+LOG = [[it, 1, "x"] for it in range(1, 21)]
+
+
+def opened(folder, *changes):
+    start = {"node": "a", "term": 1, "role": "follower", "vote": "a", "commit": 0, "log": [], "t": 1798189717.5}
+    states = [{**start, "n": n, "last": len(it.get("log", ())), **it} for n, it in enumerate(changes, 1)]
+    return open_traces([str(write(folder / "run.jsonl", states))]).timeline
+
+
+def last_picture(timeline, kind):
+    return Moments(timeline).scene(timeline.postings(kind)[-1], "").after
+
+
+@pytest.mark.parametrize(
+    "form", ["{'op': 'put', 'key': '%s', 'value': %d}", "{Put %s %d}", "Put(key='%s', n=%d)", 'Op { k: "%s", v: %d']
+)
+def test_entries_show_the_values_that_differ(tmp_path, form):
+    timeline = opened(tmp_path, {"log": [[1, 1, form % ("x", 3)], [2, 1, form % ("y", 4)]]})
+    assert [it.text for it in last_picture(timeline, "EntriesAppended").rows[0].log] == ["x 3", "y 4"]
+
+
+def test_the_stored_entries_are_in_the_picture(tmp_path):
+    timeline = opened(tmp_path, {"log": LOG}, {"node": "b", "log": LOG[:5]}, {"node": "b", "log": LOG[:8]})
+    assert {6, 7, 8} <= set(last_picture(timeline, "EntriesAppended").columns)
+
+
+def test_a_commit_index_that_falls_is_in_the_picture(tmp_path):
+    lines = [{"node": node, "log": LOG, "commit": commit} for node, commit in (("b", 9), ("a", 9), ("a", 7))]
+    timeline = opened(tmp_path, lines[0], *({**it, "role": "leader"} for it in lines[1:]))
+    states = {it.index: it.state for it in last_picture(timeline, "InvariantBroken").row("a").log}
+    assert (states[7], states[9]) == ("committed", "waiting")
+
+
+def test_a_proof_has_the_time_of_day_and_says_itself(tmp_path):
+    timeline = opened(tmp_path, {"boot": 1}, {"node": "b"}, {"boot": 2, "vote": None})
+    step = diagnose_recording(timeline, "").findings[0].steps[0]
+    assert (step.when, step.text) == ("09:08:37.500", "a has voted for itself in term 1.")
+
+
+def test_a_wrong_log_names_the_pairs_of_the_python_recorder(tmp_path):
+    with pytest.raises(TraceError, match="pairs"):
+        opened(tmp_path, {"log": [[1, "term", "command"]]})
