@@ -353,6 +353,8 @@ def status(cluster: Cluster) -> str:
             leader=leader.name,
             nodes=listed(behind),
         )
+    if leader.log.last_index == 0:
+        return tr("{leader} leads.", leader=leader.name)
     # With all rules, the same last entry means the same log (5.3).
     if cluster.off and any(leader.log.entry(it.index) not in (None, it) for log in logs.values() for it in log):
         return tr("{leader} leads, but the logs have different entries.", leader=leader.name)
