@@ -18,6 +18,7 @@ from raftlab.core.model import LEADER
 from raftlab.explore.actions import Action, Change, Receive, TimeOut, possible
 from raftlab.explore.guarantees import GUARANTEES, Fact, Past, Used, remember
 from raftlab.explore.nodes import NodeStates, Reaction
+from raftlab.explore.search import Model
 from raftlab.explore.tables import Memo, Numbers, Originals
 
 if TYPE_CHECKING:
@@ -49,10 +50,8 @@ Moves = Memo[int, list[Move]]
 Counts = tuple[tuple[str, int], ...]
 
 
-class ClusterModel:
+class ClusterModel(Model):
     """All runs of a cluster within limits (see search.Model). With `reach`, a state that matches counts as broken."""
-
-    left_out = 0
 
     def __init__(
         self, off: tuple[str, ...], limits: Limits, guarantees: Collection[str] = GUARANTEES, reach: Query | None = None

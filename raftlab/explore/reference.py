@@ -25,12 +25,14 @@ LIMITS: Final = Limits(step="message", nodes=3, terms=2, commands=1, messages=1)
 """The limits of the known counts. Here `commands` is the length of a log, and the nodes start in term 1."""
 _USED: Final = ("nodes", "terms", "commands", "messages", "depth")
 
-Steps = tuple[int, tuple[int, ...]]
-"""The number of a node's steps that change nothing, and what each other step adds to the state."""
+Steps = tuple[int, tuple[tuple[int, bool], ...]]
+"""The number of a node's steps. For each step that changes the state: what it adds, and whether it needs a check."""
 
 
 class ReferenceModel:
     """All runs of the specification within limits (see search.Model)."""
+
+    _symmetric = False
 
     def __init__(self, limits: Limits) -> None:
         self._limits = limits
@@ -41,7 +43,6 @@ class ReferenceModel:
         self.start += sum(self._field(Node(name, (Peer(),) * limits.nodes)) for name in range(limits.nodes))
         self._steps: Memo[int, list[tuple[int, Memo[int, Steps]]]]
         self._steps = Memo(lambda network: [(it, Memo(partial(self._differences, network))) for it in self._shifts])
-        self.left_out = 0
         self._originals: Originals[Any] = Originals()
         self._arriving = Memo(self._messages_to)
         self._outcomes = Memo(self._steps_of)
@@ -52,15 +53,32 @@ class ReferenceModel:
 
     def successors(self, state: int) -> list[int]:
         """Return the state after each step that changes it. A step beyond the limits only counts, as in TLC."""
-        reached, left_out = [], 0
-        for shift, table in self._steps[state & FIELD]:
-            idle, differences = table[state >> shift & FIELD]
-            left_out += idle
-            if differences:
-                for difference in differences:
-                    reached.append(state + difference)
-        self.left_out += left_out
-        return reached
+        return [
+            self._lowest(state + difference)
+            for shift, table in self._steps[state & FIELD]
+            for difference, _ in table[state >> shift & FIELD][1]
+        ]
+
+    def expand(self, states: list[int], search: Search) -> None:
+        """Add the new states to the search. Check one only if its step has changed what the guarantees read."""
+        parents, following, tables, symmetric = search.parents, search.following, self._steps, self._symmetric
+        for state in states:
+            generated = 0
+            for shift, table in tables[state & FIELD]:
+                count, differences = table[state >> shift & FIELD]
+                generated += count
+                if not differences:
+                    continue
+                for difference, check in differences:
+                    new = self._lowest(state + difference) if symmetric else state + difference
+                    if new not in parents and search.found is None:
+                        parents[new] = state
+                        following.append(new)
+                        if check and self.broken(new):
+                            search.found = new
+            search.generated += generated
+            if search.found is not None:
+                return
 
     def broken(self, state: int) -> str | None:
         """Return a guarantee that the nodes break in this state."""
@@ -70,26 +88,39 @@ class ReferenceModel:
         verdict: str | None = table
         return verdict
 
+    def _lowest(self, state: int) -> int:
+        """Return the state that counts for this one."""
+        return state
+
     def _field(self, node: Node) -> int:
         return self._nodes[node] << self._shifts[node.name]
 
     def _differences(self, network: int, node: int) -> Steps:
         outcomes = self._outcomes[node, self._arriving[network, self._nodes.key[node].name]]
-        every = [0 if own is None or (more := changes[network]) is None else own + more for own, changes in outcomes]
-        found: Steps = self._originals[every.count(0), tuple([self._originals[it] for it in every if it])]
+        within = [
+            (own + more, check)
+            for own, check, changes in outcomes
+            if own is not None and (more := changes[network]) is not None
+        ]
+        found: Steps = self._originals[len(outcomes), tuple([self._originals[it] for it in within if it[0]])]
         return found
 
     def _messages_to(self, key: tuple[int, int]) -> tuple[Message, ...]:
         network, name = key
         return tuple(sorted([it for it in self._networks.key[network] if it.to == name], key=repr))
 
-    def _steps_of(self, key: tuple[int, tuple[Message, ...]]) -> list[tuple[int | None, Memo[int, int | None]]]:
-        """Return what each step adds to a state for the node, and for each network (None: beyond the limits)."""
+    def _steps_of(self, key: tuple[int, tuple[Message, ...]]) -> list[tuple[int | None, bool, Memo[int, int | None]]]:
+        """Return for each step: what it adds for the node, whether it needs a check, and what it adds for each network.
+
+        None means that the step is beyond the limits.
+        """
         old, outcomes = self._nodes.key[key[0]], []
         for new, sent, removed in steps(old, key[1]):
             within = new.term <= self._limits.terms and len(new.log) <= self._limits.commands
             difference = self._field(new) - self._field(old) if within else None
-            outcomes.append((difference, self._network_changes[sent, removed]))
+            outcomes.append(
+                (difference, _checked_part(new) != _checked_part(old), self._network_changes[sent, removed])
+            )
         return outcomes
 
     def _change_network(self, sent: Message | None, removed: Message | None, network: int) -> int | None:
@@ -100,9 +131,14 @@ class ReferenceModel:
 
     def _check(self, nodes: tuple[Node, ...]) -> Any:
         """Return the verdict about all nodes. If some are missing, return a table that takes the next node's number."""
-        if len(nodes) < self._limits.nodes:  # Votes and peers don't matter here, so many nodes share a table.
-            return Memo(lambda it: self._verdicts[*nodes, replace(self._nodes.key[it], peers=(), voted_for=None)])
+        if len(nodes) < self._limits.nodes:
+            return Memo(lambda it: self._verdicts[*nodes, _checked_part(self._nodes.key[it])])
         return next(filter(None, (broken_between(*pair) for pair in combinations(nodes, 2))), None)
+
+
+def _checked_part(node: Node) -> Node:
+    """Return a node without its vote and its peers, which no guarantee reads."""
+    return replace(node, peers=(), voted_for=None)
 
 
 class SymmetricModel(ReferenceModel):
@@ -111,14 +147,13 @@ class SymmetricModel(ReferenceModel):
     Among such states, the one with the lowest rank counts. A rank comes from the content, so all processes agree.
     """
 
+    _symmetric = True
+
     def __init__(self, limits: Limits) -> None:
         super().__init__(limits)
         self._orders = list(permutations(range(limits.nodes)))
         self._size = BITS * (limits.nodes + 1)
         self._renamed = [(shift, Memo(partial(self._rename, shift))) for shift in (0, *self._shifts)]
-
-    def successors(self, state: int) -> list[int]:
-        return [self._lowest(it) for it in super().successors(state)]
 
     def _lowest(self, state: int) -> int:
         fields = [renamed[state >> shift & FIELD] for shift, renamed in self._renamed]

@@ -12,14 +12,29 @@ class Model(Protocol):
     """States, and the steps between them. A state is an integer that only its model understands."""
 
     start: int
-    left_out: int
-    """The number of steps that `successors` has left out so far, because they change nothing."""
 
     def successors(self, state: int, /) -> Sequence[int]:
         """Return the state after each possible step, always in the same order."""
 
     def broken(self, state: int, /) -> str | None:
         """Return the name of a property that this state breaks, or None."""
+
+    def expand(self, states: list[int], search: Search) -> None:
+        """Count all steps from these states, and add the new states to the search. Stop at a broken one.
+
+        A model can replace this with a faster loop that adds the same states in the same order.
+        """
+        parents, following = search.parents, search.following
+        for state in states:
+            reached = self.successors(state)
+            search.generated += len(reached)
+            for new in reached:
+                if new is not state and new not in parents:
+                    parents[new] = state
+                    following.append(new)
+                    if self.broken(new):
+                        search.found = new
+                        return
 
 
 class Search:
@@ -76,22 +91,7 @@ class Search:
                     self.frontier = []
 
     def _expand(self, states: list[int]) -> None:
-        parents, keep = self.parents, self.following.append
-        successors, broken = self.model.successors, self.model.broken
-        generated = -self.model.left_out
-        try:
-            for state in states:
-                reached = successors(state)
-                generated += len(reached)
-                for new in reached:
-                    if new is not state and new not in parents:
-                        parents[new] = state
-                        keep(new)
-                        if broken(new):
-                            self.found = new
-                            return
-        finally:
-            self.generated += generated + self.model.left_out
+        self.model.expand(states, self)
 
     def path(self, state: int | None = None) -> list[int]:
         """Return the states from the start to a known state (None: to the broken one, if there is one)."""

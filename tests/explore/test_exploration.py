@@ -15,14 +15,15 @@ from raftlab.core.rulebook import VARIANT_IDS
 from raftlab.explore import AllRuns, Limits, Search, explore
 from raftlab.explore.defaults import LIMITS
 from raftlab.explore.random_runs import SETTINGS
+from raftlab.explore.search import Model
 from raftlab.scene.story import tell
 from raftlab.session.lane import Lane
 from tests.explore.companions import breaks, finished, smaller_limits_are_clean, true_rules_are_clean
 from tests.explore.walks import visible, walk
 
 
-class Doubling:
-    start, left_out = 1, 0
+class Doubling(Model):
+    start = 1
 
     def successors(self, state: int) -> list[int]:
         return [state + 1, state * 2]

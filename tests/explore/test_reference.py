@@ -6,6 +6,7 @@ import pytest
 
 from raftlab.explore import reference
 from raftlab.explore.reference import LIMITS, ReferenceRuns
+from raftlab.explore.search import Model
 from raftlab.explore.specification import Node, broken_between
 
 
@@ -48,6 +49,20 @@ def test_the_search_checks_the_last_node_too(monkeypatch: pytest.MonkeyPatch) ->
     runs.advance(1)
 
     assert runs.result().property == "X"
+
+
+@pytest.mark.parametrize("field", ["role", "term", "log", "commit_index"])
+def test_the_fast_loop_stops_where_the_plain_loop_stops(field: str, monkeypatch: pytest.MonkeyPatch) -> None:
+    wanted = getattr(Node(0, (), "leader", term=2, log=(2,), commit_index=1), field)
+    monkeypatch.setattr(reference, "broken_between", lambda _, it: "X" if getattr(it, field) == wanted else None)
+    fast, plain = (ReferenceRuns(LIMITS.changed(["nodes=2"])).search for _ in range(2))
+
+    fast.advance(10**9)
+    monkeypatch.setattr(reference.ReferenceModel, "expand", Model.expand)
+    plain.advance(10**9)
+
+    assert fast.found is not None
+    assert (fast.found, fast.parents) == (plain.found, plain.parents)
 
 
 if __name__ == "__main__":
