@@ -70,7 +70,7 @@ def _is_part_of(main: Case, case: Case, stops: int) -> bool:
         return set(case.values["failed"]) >= set(case.nodes) and "back" not in case.marks
     if main.marks.get("refusal") in case.signs:
         return True
-    if not {*(main.nodes or [main.values.get("owner")]), *main.values.get("new", ())} >= set(case.nodes):
+    if not {*(main.nodes or [main.values.get("owner", "")]), *main.values.get("new", ())} >= set(case.nodes):
         return False
     if case.kind == "stopped" and stops == 1:  # the trouble began with this restart
         return main.first.name != "down" and case.start_us <= main.first.at_us <= case.end_us + 2 * OLD_NEWS

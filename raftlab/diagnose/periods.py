@@ -177,8 +177,8 @@ def _stops(history: History, end_us: int) -> Iterator[Period]:
     for kind, end, back in _ends(history):
         yield Period(kind, end.node, end.at_us, back.at_us if back else end_us)
     for pause in history.all("pause"):
-        end = history.end_of_pause(pause)
-        yield Period("paused", pause.node, pause.at_us, end.at_us if end else end_us)
+        back = history.end_of_pause(pause)
+        yield Period("paused", pause.node, pause.at_us, back.at_us if back else end_us)
     if history.shutdown:
         last = {it.node: it.at_us for it in history.signs if it.name in ("signal", "ended")}
         yield from (Period("stopped", node, at_us, end_us) for node, at_us in last.items() if at_us >= history.end_us)

@@ -17,7 +17,7 @@ _NUMBERS: Final = (int, bool, float, int | None)
 
 def printable(value: Any) -> Any:
     """The same value, with no text in it that a terminal would obey; the very same one where there is none."""
-    kind = type(value)
+    kind: type = type(value)
     if kind is str:
         return value if value.isprintable() else "".join(it if it.isprintable() else repr(it)[1:-1] for it in value)
     if kind is tuple:

@@ -16,8 +16,8 @@ Lines = list[tuple["Line", str, int]]
 
 def split(lines: Lines) -> list[Lines]:
     """Begin a new part wherever all old processes have ended, and the nodes start empty."""
-    starts: dict[tuple[object, float], tuple[Line, int]] = {}
-    ends: dict[tuple[object, float], int] = {}
+    starts: dict[tuple[str | int, float], tuple[Line, int]] = {}
+    ends: dict[tuple[str | int, float], int] = {}
     for line, _, number in lines:
         process = line.node, line.boot
         if process not in starts:

@@ -113,7 +113,7 @@ class Elections:
 
     def hold(self, event: e.MessageHeld | e.HeldReleased) -> None:
         """A node's messages begin or stop to wait for its disk."""
-        election = self._running.get(event.node)
+        election = self._running.get(event.node or "")
         if election is not None and self.walk.cluster.nodes[event.node].role is CANDIDATE:
             was_held = election.is_held
             election.is_held = any(

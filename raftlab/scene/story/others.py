@@ -280,7 +280,7 @@ class Clients:
     def begin_term(self, event: e.EntryAppended) -> None:
         """A new leader needs a committed entry of its own term before it can answer a read (section 8)."""
         cause = event.cause if event.entry.kind == "noop" else None
-        if cause is None or is_quorum(config_of(self.walk.cluster, event.node), [event.node]):
+        if cause is None or not event.node or is_quorum(config_of(self.walk.cluster, event.node), [event.node]):
             return
         if isinstance(self.walk.timeline.event(cause), e.ReadStarted):
             self.walk.once("read.noop", node=event.node, index=event.entry.index, term=event.entry.term)
