@@ -12,7 +12,8 @@
 //     });
 //
 //    With a snapshot, also set s.first (the first index after it) and s.before (the term of its last entry).
-//    s.last and i also count the entries in the snapshot. If a node still runs after its crash, set s.down.
+//    s.last and i also count the entries in the snapshot.
+//    When the test crashes a node, set s.down from then on, and call record().
 //
 // 2. Add these lines, where the node has its lock:
 //
@@ -97,7 +98,8 @@ public final class Raftlab {
         StringJoiner log = new StringJoiner(",", "[", "]");
         for (int index = (int) first + same; index <= s.last; index++) {
             long term = s.termAt.applyAsLong(index);
-            String text = ADDRESS.matcher(Arrays.deepToString(new Object[] {s.commandAt.apply(index)})).replaceAll("");
+            Object[] command = {readable(s.commandAt.apply(index))};
+            String text = ADDRESS.matcher(Arrays.deepToString(command)).replaceAll("");
             text = quoted(text.substring(1, Math.min(61, text.length() - 1)));
             terms.add(term);
             log.add(join("[", index, ",", term, ",", text, "]"));
@@ -112,6 +114,13 @@ public final class Raftlab {
         } catch (IOException error) {
             throw new UncheckedIOException(error);
         }
+    }
+
+    /** Return bytes as a string if they are plain text. Other commands stay as they are. */
+    private static Object readable(Object command) {
+        if (!(command instanceof byte[])) return command;
+        for (byte b : (byte[]) command) if (b < ' ' || b > '~') return command;
+        return new String((byte[]) command, StandardCharsets.US_ASCII);
     }
 
     /** Join the parts. A long chain of `+` is slow at its first use, and could delay an election. */

@@ -13,7 +13,8 @@
 //!     }
 //!
 //!    With a snapshot, `first` is the first index after it, and `before` is the term of its last entry.
-//!    `last` and `i` also count the entries in the snapshot. If a node still runs after its crash, set `down`.
+//!    `last` and `i` also count the entries in the snapshot.
+//!    When the test crashes a node, set `down` from then on, and record the state.
 //!
 //! 2. Add these lines:
 //!

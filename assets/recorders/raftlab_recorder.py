@@ -13,7 +13,7 @@ It writes to the file that the environment variable RAFTLAB names. Without RAFTL
 
    If a command is a dict or an object, record a short text such as "x=7". It fits into the pictures.
    With a snapshot, add `first` (the index of log[0]) and `before` (the term of the entry before it).
-   If a node still runs after the test has crashed it, add `down=True`.
+   When the test crashes a node, add `down=True` from then on, and call `self.record()`.
 
 2. Write `from raftlab_recorder import Record`, and add three lines:
 

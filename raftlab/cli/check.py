@@ -11,7 +11,7 @@ import click
 
 from raftlab.cli.check_history import print_history
 from raftlab.cli.check_reports import print_groups, write_gradescope, write_pages
-from raftlab.cli.check_tests import NOTHING_RECORDED, print_failure, run_command
+from raftlab.cli.check_tests import FAILED_UNRECORDED, NOTHING_RECORDED, print_failure, run_command
 from raftlab.cli.check_text import offer_debugger, print_answer
 from raftlab.cli.errors import INTERRUPTED, MISTAKE
 from raftlab.cli.help import examples
@@ -147,7 +147,7 @@ def command(
     if interrupted:
         sys.exit(INTERRUPTED)
     if test_command and not any(it.answer or it.error for it in runs):
-        raise RaftlabError(NOTHING_RECORDED)
+        raise RaftlabError(FAILED_UNRECORDED if runs and all(it.failed for it in runs) else NOTHING_RECORDED)
     if any(it.first or it.failed for it in runs) or any(wrong.values()):
         sys.exit(1)
     if any(it.error for it in runs):

@@ -25,6 +25,11 @@ NOTHING_RECORDED: Final = tr(
     "  2. Start the recorder when a node starts. The first lines of its file show how.\n"
     "  3. If a script or a container starts your nodes, give them the environment variable RAFTLAB."
 )
+FAILED_UNRECORDED: Final = tr(
+    "the tests failed and recorded nothing, so no rule was checked.\n"
+    "  1. Run your command without raftlab, and check that it starts your nodes.\n"
+    "  2. If it does, check that each node starts the recorder. `raftlab adapter --help` shows how."
+)
 
 
 def run_command(

@@ -131,9 +131,12 @@ class _Trace:
         if state.log is not old.log:
             commit = self._log(state, commit)
         if state.commit > commit:
-            self.emit(e.CommitAdvanced, None, state.commit, rule=None if state.role is LEADER else "follow_commit")
+            self._commit(state, state.commit)
         elif state.commit < commit:
             self.emit(e.NodeObserved, None, commit=state.commit)
+
+    def _commit(self, state: State, index: int) -> None:
+        self.emit(e.CommitAdvanced, None, index, rule=None if state.role is LEADER else "follow_commit")
 
     def _election(self, state: State) -> None:
         old, term, role = state.previous, state.term, state.role
@@ -171,6 +174,9 @@ class _Trace:
             own = index <= state.previous.commit or (index <= state.commit and old.term_at(index) == log.snapshot_term)
             kept = log.entry(index + 1) is not None and log.entry(index + 1) is old.entry(index + 1)
             term = (old.term_at(index) if kept else None) or log.snapshot_term
+            if own and commit < index <= state.commit:  # A snapshot has only committed entries.
+                commit = min(state.commit, added[0].index - 1) if added else state.commit
+                self._commit(state, commit)
             self.emit(e.SnapshotTaken if own else e.SnapshotInstalled, None, index, term)
             commit = commit if own else index
         if added:

@@ -80,6 +80,11 @@ class Moments:
         broken = self._proven_by(position, event)
         if broken is not None:
             picture = evidence(self._stage, broken, position)
+            # `cluster` can have crashes that no event shows yet. They must not hide a node of the proof.
+            usual = self._stage.rows(cluster, position, picture.columns)
+            down = {row.name: replace(row, is_dim=True) for row in usual if row.status == "crashed"}
+            rows = tuple(down.get(row.name, row) if row.is_dim else row for row in picture.rows)
+            picture = replace(picture, rows=rows)
             return Scene(sentence, reason, picture, picture, 1.0, (), (), 0, 0)
         is_recording = self.timeline.header.source == OWN_RAFT
         votes = _votes(cluster, event, given=is_recording)

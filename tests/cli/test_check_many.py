@@ -232,3 +232,7 @@ def test_an_unknown_command_has_the_name_of_what_it_runs(command, name, tmp_path
     Path("a.py").touch()
 
     assert list(find_tests(command.split(), (), tmp_path)) == [name]
+
+
+def test_a_command_that_fails_before_it_records_gets_its_own_advice() -> None:
+    assert "without raftlab" in raftlab("check -- false").stderr

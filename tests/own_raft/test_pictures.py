@@ -3,6 +3,7 @@
 import pytest
 
 from raftlab.core.errors import TraceError
+from raftlab.core.model import CRASHED
 from raftlab.diagnose.own_raft import diagnose_recording
 from raftlab.scene.moment import Moments
 from raftlab.session.opening import open_traces
@@ -50,3 +51,17 @@ def test_a_proof_has_the_time_of_day_and_says_itself(tmp_path):
 def test_a_wrong_log_names_the_pairs_of_the_python_recorder(tmp_path):
     with pytest.raises(TraceError, match="pairs"):
         opened(tmp_path, {"log": [[1, "term", "command"]]})
+
+
+def test_a_node_commits_before_it_takes_the_snapshot(tmp_path):
+    timeline = opened(tmp_path, {"log": LOG}, {"commit": 9, "first": 9, "before": 1, "last": 20})
+    (commit,) = timeline.postings("CommitAdvanced")
+    assert commit < timeline.postings("SnapshotTaken")[0]
+
+
+def test_a_node_outside_the_proof_stays_crashed(tmp_path):
+    timeline = opened(tmp_path, {"boot": 1}, {"node": "b"}, {"boot": 2, "vote": None})
+    position = timeline.postings("InvariantBroken")[0]
+    cluster = timeline.state(position).copy()
+    cluster.nodes["b"].status = CRASHED
+    assert Moments(timeline).scene(position, "", cluster=cluster).after.row("b").status == "crashed"
