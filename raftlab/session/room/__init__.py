@@ -31,7 +31,8 @@ class Room:
         elif name in ("", "game"):
             self.trial = None
         else:
-            raise RaftlabError(tr("Break Raft has nothing with this name. Try `game` or `figure-8`."))
+            names = ", ".join(["game", *content().famous])
+            raise RaftlabError(tr("Break Raft has nothing with this name. Try one of these: {names}.", names=names))
         self.name = name
 
     def panel(self) -> Panel:
