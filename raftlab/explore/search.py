@@ -109,7 +109,7 @@ class Search:
         first, second, third, last = self.levels[-4:]
         growth = last / third
         slowing = (growth * first / second) ** 0.5
-        if slowing > 0.99 and growth >= 1:
+        if growth > 3 or (slowing > 0.99 and growth >= 1):  # an earlier guess can be 400 times too high
             return None
         total, size, depth = float(sum(self.levels)), float(last), len(self.levels) - 1
         while size >= 1 and depth != self.most_steps:

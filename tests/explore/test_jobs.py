@@ -19,7 +19,7 @@ from click.testing import CliRunner, Result
 from raftlab.cli import main
 from raftlab.cli.explore_work import progress_line
 from raftlab.core.errors import RaftlabError
-from raftlab.explore import Limits, Progress, Search, defaults
+from raftlab.explore import Limits, Progress, Search, default_limits, defaults, explore
 from raftlab.explore.reference import LIMITS
 from raftlab.exports.state_graph import state_graph
 from raftlab.jobs import checkpoint, shared
@@ -167,3 +167,10 @@ if __name__ == "__main__":  # `make soak` tries the limits of each variant
             with closing(shared.SharedSearch(asked.search(), asked, started)) as together:
                 assert finished(together) == finished(asked.search()), variant
             print(f"{variant}: the same {together.distinct:,} states with 3 processes", flush=True)
+
+
+def test_the_first_guess_is_near_the_number_of_all_states() -> None:
+    runs = explore((), default_limits(()))
+    while (guess := runs.progress().estimate) is None and not runs.done:
+        runs.advance(100)
+    assert 0.5 < (guess or 0) / 122_295 < 2
