@@ -23,7 +23,7 @@ from raftlab.core import commands as c
 from raftlab.core import events as e
 from raftlab.core.errors import CommandError
 from raftlab.core.log import UNKNOWN
-from raftlab.core.model import Cluster, LinkModel
+from raftlab.core.model import UP, Cluster, LinkModel
 from raftlab.core.operations import Delete, Put, parse
 from raftlab.core.origin import LIVE_ETCD
 from raftlab.lab.cluster import EtcdCluster, wait_for
@@ -203,9 +203,9 @@ class LiveEtcd:
         match command:
             case c.Propose(text) if _request(text) is None:
                 raise CommandError(tr("On a real etcd, write a command such as `x=1` or `del x`."))
-            case c.Propose(node=None) | c.Read(node=None) | c.TransferLeadership() | c.ChangeMembers() if (
-                not state.leader()
-            ):
+            case c.Propose(node=None) if not _node_to_ask(state):
+                raise CommandError(tr("No node can do that now."))
+            case c.Read(node=None) | c.TransferLeadership() | c.ChangeMembers() if not state.leader():
                 raise CommandError(tr("There is no leader now. Wait for the election, then try again."))
             case c.Restart(name) if self.cluster.nodes[name].running:
                 raise CommandError(tr("{name} is already starting.", name=name))
@@ -260,7 +260,7 @@ class LiveEtcd:
 
     def _ask(self, command: c.Propose | c.Read, state: Cluster) -> None:
         """Send a client's request. After an error, it has no answer: nobody knows if it takes effect."""
-        name, client = command.node or _leader(state), command.client
+        name, client = command.node or _node_to_ask(state), command.client
         self._sequences[client] += 1
         sequence, endpoint = self._sequences[client], self.cluster.nodes[name].endpoint
         text, reads = (command.key, command.consistency) if isinstance(command, c.Read) else (command.text, None)
@@ -320,6 +320,14 @@ def _leader(state: Cluster) -> str:
     leader = state.leader()
     assert leader is not None
     return leader.name
+
+
+def _node_to_ask(state: Cluster) -> str:
+    """Return the leader, or else the running node with the fewest cuts, which waits for a leader. Empty: none runs."""
+    if leader := state.leader():
+        return leader.name
+    running = (name for name, node in state.nodes.items() if node.status is UP)
+    return min(running, key=lambda name: sum(link.cut for link in state.links.get(name, {}).values()), default="")
 
 
 def _request(text: str) -> tuple[str, dict[str, str]] | None:

@@ -44,7 +44,7 @@ class KeyHelp(Modal[None]):
         self._owners = list(owners)
 
     def lines(self) -> list[Line]:
-        parts = [*self._keys(), _signs()]
+        parts = [*self._keys(), _signs(sign for owner in self._owners for sign in getattr(owner, "SIGNS", ()))]
         if self.app.size.width < _TWO_COLUMNS:
             return [line for part in parts for line in (*part, ())][:-1]
         return _side_by_side(parts)
@@ -69,7 +69,7 @@ class KeyHelp(Modal[None]):
         self.pane.scroll_lines(rows)
 
 
-def _signs() -> list[Line]:
+def _signs(of_screen: Iterable[tuple[str, str]]) -> list[Line]:
     """What the signs mean."""
     signs = [
         ("n1  2", tr("node n1, in term 2")),
@@ -78,6 +78,7 @@ def _signs() -> list[Line]:
         ("║", tr("paused")),
         ("┆n4  2┆", tr("a node without a vote")),
         ("3 x=5", tr("an entry from term 3")),
+        *of_screen,
         (tr("filled"), tr("a committed entry")),
         (tr("dashed"), tr("an entry that isn't committed yet")),
         ("● ✎ ⚑", tr("a breakpoint, a note, the mark")),

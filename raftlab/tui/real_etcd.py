@@ -33,10 +33,23 @@ class RealEtcdScreen(WatchScreen):
     """Has the keys of a simulation, except those that a real cluster can't obey."""
 
     UNUSED_KEYS: Final = ("e", "o", "u")
+    SIGNS: Final = (
+        ("–", tr("an empty entry")),
+        ("n1 up", tr("an entry with the address of n1")),  # not for people
+        ("v3.5", tr("an entry with the version of etcd")),
+    )
     player: RealPlayer
 
     def __init__(self, live: LiveEtcd) -> None:
         super().__init__(RealPlayer(live), tr("real etcd"))
+        self._was_playing = False
+
+    def on_screen_suspend(self) -> None:
+        self._was_playing = self.player.playing
+
+    def on_screen_resume(self) -> None:
+        """Go on with the replay, because the cluster has not waited."""
+        self.player.playing |= self._was_playing
 
     def on_mount(self) -> None:
         self.set_interval(0.5, self.update_views)
@@ -48,7 +61,7 @@ class RealEtcdScreen(WatchScreen):
             leader = live.timeline.state(len(live.timeline) - 1).leader()
             node = live.cluster.nodes.get(leader.name) if leader else None
             self.query_one(TitleLine).show(
-                tr("real etcd at {url}", url=node.endpoint.url) if node else self._title, "", note
+                tr("real etcd, leader at {url}", url=node.endpoint.url) if node else self._title, "", note
             )
             self.query_one(SceneView).follow()
             self.query_one(KeyLine).redraw()
@@ -61,11 +74,12 @@ class RealEtcdScreen(WatchScreen):
         super().action_end(beat)
 
     def menus(self) -> Menus:
-        self.hold()
         return Menus(self, with_delays=True)
 
     def ask(self, question: Question) -> None:
-        if not isinstance(question, Writing):
+        if isinstance(question, Writing):
+            question = Writing(question.value, self.give)  # etcd takes a request during an election, too.
+        else:
             self.action_end(-1)  # The question is about the present, so the picture must show it.
         if isinstance(question, Membership):
             MembersScreen(question, with_joint=False).ask(self, self.give)

@@ -18,7 +18,7 @@ from click.testing import CliRunner
 
 from raftlab.cli import main
 from raftlab.core import commands as c
-from raftlab.core.events import LinkChanged
+from raftlab.core.events import ClientAsked, LinkChanged
 from raftlab.diagnose.answer import diagnose
 from raftlab.lab.attach import tls_context
 from raftlab.lab.cluster import EtcdCluster, wait_for
@@ -120,6 +120,23 @@ async def test_writing_skips_no_beat_and_a_question_shows_the_present() -> None:
             await pilot.pause()
             await pilot.press("escape", "d")
             assert app.screen.key_words("app.go_back") == "back"
+
+
+async def test_the_replay_goes_on_after_a_question_and_writing_needs_no_leader(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(RealPlayer, "tick", lambda *_: None)
+    with LiveEtcd(2, etcd=etcd_of("3.5"), flags=faults.FAST) as live:
+        live.do(c.Crash("n1"))
+        live.wait_until(lambda state: not state.leader())
+        screen = RealEtcdScreen(live)
+        async with showing(lambda: screen, SMALL) as (_, pilot):
+            screen.player.playing = True
+            await pilot.press("p", "escape")
+            await pilot.pause()
+            plays = screen.player.playing
+            await pilot.press("p", "enter")
+            await pilot.pause()
+
+        assert (plays, [it.node for it in live.timeline if isinstance(it, ClientAsked)]) == (True, ["n2"])
 
 
 def test_a_closed_terminal_leaves_the_trace(tmp_path: Path) -> None:
