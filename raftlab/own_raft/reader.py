@@ -106,7 +106,7 @@ class _Trace:
         self._node, self._now_us = node, max(self._now_us, state.at_us)
         if (state.dead or state.restarted) and old.line and node not in self._down:
             self._down.add(node)
-            self.emit(e.NodeCrashed, None)
+            self.emit(e.NodeCrashed, None, earlier=not state.dead)
         if state.dead:
             return
         if not old.line:

@@ -7,6 +7,7 @@ from raftlab.core.model import CRASHED
 from raftlab.diagnose.own_raft import diagnose_recording
 from raftlab.scene.moment import Moments
 from raftlab.session.opening import open_traces
+from raftlab.view.describe import describe
 from tests.own_raft.recordings import write
 
 LOG = [[it, 1, "x"] for it in range(1, 21)]
@@ -65,3 +66,12 @@ def test_a_node_outside_the_proof_stays_crashed(tmp_path):
     cluster = timeline.state(position).copy()
     cluster.nodes["b"].status = CRASHED
     assert Moments(timeline).scene(position, "", cluster=cluster).after.row("b").status == "crashed"
+
+
+@pytest.mark.parametrize(
+    ("last", "words"), [({"boot": 2}, "doesn't show when"), ({"boot": 1, "down": True}, "crashes")]
+)
+def test_a_crash_has_a_time_only_if_the_recording_shows_it(last, words, tmp_path):
+    timeline = opened(tmp_path, {"boot": 1}, last)
+    (crash,) = timeline.postings("NodeCrashed")
+    assert words in describe(timeline.event(crash))

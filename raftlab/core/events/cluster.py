@@ -177,6 +177,7 @@ class NodeCrashed(Event, frozen=True, gc=False):
     on its disk. `torn`: the disk lost data after an fsync, so the node won't start again (see DiskFoundTorn).
     `never_ran`: this is no real crash, because nobody has started the node yet.
     `stopped`: this is no real crash either, because the process got a signal to stop.
+    `earlier`: only the restart shows the crash, so its real time is unknown.
     """
 
     weight = TURN
@@ -190,6 +191,7 @@ class NodeCrashed(Event, frozen=True, gc=False):
     torn: bool = False
     never_ran: bool = False
     stopped: bool = False
+    earlier: bool = False
 
     def evolve(self, cluster: Cluster) -> None:
         node = cluster.nodes[self.node]

@@ -135,6 +135,9 @@ class Faults:
                 said.append(_first_start(kind, new))
                 who = [name for name in who if name not in new]
                 self._unstarted -= hit if kind is e.NodeRestarted else set()
+            if kind is e.NodeCrashed:  # the story tells only the restart if the time of the crash is unknown
+                untimed = {it.node for it, _ in now if isinstance(it, e.NodeCrashed) and it.earlier}
+                who = [name for name in who if name not in untimed]
             if not who:
                 continue
             led = any(role is LEADER for event, role in now if isinstance(event, kind))

@@ -50,6 +50,8 @@ def _command(event: e.CommandGiven) -> str:
 def _crashed(event: e.NodeCrashed) -> str:
     if event.never_ran:
         return tr("{node} has not started yet", node=event.node)
+    if event.earlier:
+        return tr("{node} has crashed. The recording doesn't show when", node=event.node)
     if event.stopped:
         return tr("{node} has stopped after a signal", node=event.node)
     if event.torn and event.last_index == 0:
