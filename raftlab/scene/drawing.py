@@ -144,6 +144,8 @@ class Drawing:
             width, height, most = _WIDE_OPTION, _LINE - 16.0, 40.0
             corners = [(72 + place % 2 * (width + 16), lowest + place // 2 * _LINE) for place in range(count)]
             texts = [two_lines(it) if width_of(it, 36, bold=True) > width - 136 else [it] for it in question.options]
+            if any(len(lines) > 1 for lines in texts):
+                height, most = _LINE - 8.0, 36.0
         else:
             top, room = self.painting(scene.after).free_place()
             step = min(124.0, room / count)
@@ -477,7 +479,9 @@ class Painting:
         number = theme.muted if crashed else ink if row.is_learner else "#FFFFFF"
         found.append(_label(f"{key} term", left + 90, y + 12, _number(row.term), 34, number))
         if row.role in ("leader", "old"):
-            found.append(self._crown(row, x, top - 12, 36))
+            # Directly below another node, the crown stands at the side.
+            is_tight = any(0 < y - self.y[it.name] < 110 for it in self.picture.rows if it.role != "follower")
+            found.append(self._crown(row, *((x + width / 2 + 48, y - 14, 64) if is_tight else (x, top - 12, 36))))
         return found + self._badge(row, left + width, top, 16)
 
     # -- bars -----------------------------------------------------------------------------------------------------

@@ -200,10 +200,14 @@ class Stage:
             role = "candidate"
         status = "crashed" if node.status is CRASHED else "paused" if node.status is PAUSED else "up"
         log, cells = node.log, []
+        # With two leaders in one term, the same index and term can stand for two different entries.
+        has_rival = role == "leader" and sum(it.current_term == top for it in cluster.leaders()) > 1
         if columns and log.last_index is not UNKNOWN:
             for entry in log.between(max(columns[0], log.snapshot_index + 1), columns[-1]):
                 starts = entry.index == columns[0] or log.term_at(entry.index - 1) != entry.term
                 state = "committed" if self.commits.has(entry.index, entry.term, position) else "waiting"
+                if has_rival and entry.term == top and _is_beyond_commit(node, entry):
+                    state = "waiting"
                 command = self._short(_command(entry))
                 text = _change(cluster, node, entry) if entry.kind == "config" else shortened(command) or "–"
                 cells.append(Cell(entry.index, entry.term, text, state, starts, command))
@@ -229,6 +233,10 @@ class Stage:
         side = [side_of[name] for name in present]
         running = pairwise(place for place, name in enumerate(present) if runs(cluster, name))
         return tuple(side.index(side[below], above) for above, below in running if side[above] != side[below])
+
+
+def _is_beyond_commit(node: Node, entry: Entry) -> bool:
+    return node.commit_index is not UNKNOWN and entry.index > node.commit_index
 
 
 def _last_index(cluster: Cluster) -> int:

@@ -22,10 +22,11 @@ if TYPE_CHECKING:
 
 _KEY: Final = r"`(?:[a-z/]|enter|space)`"
 _KEYS: Final = re.compile(rf" with {_KEY}(?: and {_KEY})?| \((?:Press )?{_KEY}[^)]*\)| Press \d.*|`↑`.*|▸ ")
-_PRESS: Final = re.compile(rf"(?:Then press|Press) {_KEY},? (?:and |to )?(\w)")
+_PRESS: Final = re.compile(rf"(?:Then press|Press|Use) {_KEY},? (?:and |to )?(\w)")
 _ABOUT_A_KEY: Final = re.compile(
-    r"(?:^|(?<=[.?]) )(?:Keys: `|With `e`,|In its window, `|[^.?]*: press `"
-    r"|`e` starts an election|`m` hands|`c` crashes|`l` can cut|`p` sends a command)[^.]*\."
+    r"(?:^|(?<=[.?]) )(?:Keys: `|With `e`,|In its window, `|In that window, press `|[^.?]*: press `"
+    r"|The key `e` makes|`r` restarts|`/` cuts|`x` repairs|`p` writes|[^.?]*: `g` opens"
+    r"|`e` starts an election|`m` hands|`c` crashes|`l` can cut|`p` sends a)[^.]*\."
 )
 """A sentence that only explains keys. The verbs are part of it, because a key of the store can be called `c`, too."""
 _CHINESE_KEYS: Final = re.compile(

@@ -1,5 +1,6 @@
 """A lesson in a lecture hall: the situation, the question, what happens, and why."""
 
+import re
 from functools import cache
 from itertools import combinations
 
@@ -7,6 +8,7 @@ import pytest
 
 from raftlab.scene.colours import DARK
 from raftlab.scene.hall import Hall, View
+from raftlab.scene.scene import Scene
 from raftlab.scene.shapes import Text
 from raftlab.session.lesson_slides import paragraphs, plain
 from raftlab.session.parts import lesson_parts
@@ -20,6 +22,10 @@ parts_of = cache(lesson_parts)
 def texts(view: View) -> list[Text]:
     frame = Hall(DARK).frame(view)
     return [it for it in (*frame.still, *frame.moving) if isinstance(it, Text) and it.text.strip() and it.opacity > 0.2]
+
+
+def first_scene(lesson: str, step: str) -> Scene:
+    return next(it for it in parts_of(lesson) if it.name == step).open().show.scene(0, 0)
 
 
 def words_on(view: View) -> str:
@@ -131,3 +137,23 @@ def test_the_next_leader_has_the_shortest_timer_during_the_question() -> None:
 
     assert timers.index(min(timers)) == 2  # n1 has no timer, so this is n4.
     assert "n4 becomes the leader of term 2." in [it.sentence for it in show.beats]
+
+
+def test_the_first_picture_of_the_exam_shows_its_partition() -> None:
+    assert first_scene("final-exam", "two-leaders").after.cuts == (2,)
+
+
+def test_a_node_that_has_crashed_before_a_question_is_down_in_its_picture() -> None:
+    assert first_scene("split-votes", "exam-five-nodes").after.rows[4].status == "crashed"
+
+
+def test_the_commit_of_one_leader_does_not_fill_the_entry_of_a_second_leader_in_its_term() -> None:
+    rows = first_scene("disks", "one-entry-two-commands").after.rows
+
+    assert [it.log[0].state for it in rows] == ["waiting", "committed", "committed"]
+
+
+def test_no_slide_names_a_key_of_the_terminal() -> None:
+    steps = [it for name in lesson_names() for it in open_lesson(name)[1].steps.values()]
+
+    assert [it for step in steps for it in paragraphs(step.text) if re.search(r"`[acegmpr/]`|`x` repairs", it)] == []

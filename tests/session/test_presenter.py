@@ -541,3 +541,11 @@ def test_a_majority_must_be_on_one_side_of_the_cut() -> None:
     scene = it.view().scene
     assert scene is not None
     assert scene.reason == "n3, n4 and n5 reach each other. They are a majority."
+
+
+def test_a_new_entry_in_figure_8_also_commits_the_older_one() -> None:
+    it = presenter("figure-8")
+    it.player.go(next(number for number, beat in enumerate(it.player.show.beats) if beat.question))
+    it.player.act(Propose("z=3"))
+
+    assert "s1 commits an entry of term 4, and all entries before it." in [beat.reason for beat in it.player.show.beats]

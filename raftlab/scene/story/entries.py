@@ -161,7 +161,10 @@ class Entries:
                 because = sentences(itself, majority)
                 walk.note("entry.yes", walk.position - 1, **facts, **subject(others), because=because)
             because = safe
-            if not is_own:  # copies of an older entry don't count by themselves (5.4.2)
+            known = walk.timeline.state(walk.position - 1).nodes[leader.name].commit_index
+            older = () if known is UNKNOWN else leader.log.between(max(known + 1, entry.index - 1), entry.index)
+            with_older = any(it.term != entry.term for it in older)
+            if with_older or not is_own:  # copies of an older entry don't count by themselves (5.4.2)
                 because = tr(
                     "{leader} commits an entry of term {current_term}, and all entries before it.",
                     leader=leader.name,
