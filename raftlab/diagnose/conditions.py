@@ -97,6 +97,15 @@ def log_is_empty(case: Case) -> bool:
     return case.values.get("has") == "0" or bool(wiped and wiped.values.get("term") == 0)
 
 
+def find_new_directory(case: Case) -> bool:
+    """Find a flag that gave the node another directory at this start. The old data can still exist."""
+    for change in changes_before(case.history, case.start_us, case.first.at_us):
+        is_this_start = change.sign.node == case.node and change.sign.at_us >= case.first.at_us - 60 * SECOND
+        if is_this_start and change.values.get("flag") in ("data-dir", "wal-dir"):
+            case.values["directory_flag"] = change.values["flag"]
+    return True
+
+
 def was_restored(case: Case) -> bool:
     """The node's last start was from a restored snapshot."""
     start = case.history.last("started", case.node, end_us=case.first.at_us + SECOND)

@@ -63,6 +63,8 @@ def test_a_finding_names_new_flags_but_no_secret(error: str, tmp_path: Path) -> 
 
 MOVES = "5 c warns data dir = x; 9 c warns data dir = y"
 DAMAGED = "c fails wal: crc mismatch"
+EMPTY = "fails tocommit(9) is out of range [lastIndex(0)]"
+SHADOWED = "conflicting environment variable is shadowed by command-line flag (environment-variable: ETCD_NAME)"
 PLACE = "2 a warns added member c [http://c:1] to cluster f; 9 c warns data dir = /d"
 BOTH_FAIL = "20 bc fails wal: crc mismatch"
 PLAIN = "20 a gets-error c HTTP response to HTTPS"
@@ -72,6 +74,13 @@ PLAIN = "20 a gets-error c HTTP response to HTTPS"
     ("outage", "words", "is_said"),
     [
         (f"{MOVES}; 10 {DAMAGED}", "first: Check if this was a mistake: c starts with `--data-dir`", True),
+        (f"{MOVES}; 10 c {EMPTY}", "lost its data", False),
+        (f"{MOVES}; 10 c {EMPTY}", "undo the change of `--data-dir`", True),
+        (f"{MOVES}; 10 b {EMPTY}", "b lost its data", True),
+        (f"{MOVES}; 10 c fails member c has already been bootstrapped", "undo the change", True),
+        ("10 c fails write db: file too large", "LimitFSIZE", True),
+        ("10 c fails write db: no space left on device", "LimitFSIZE", False),
+        (f"10 c fails {SHADOWED}", "variable `ETCD_NAME`", True),
         (f"{MOVES}; 99 {DAMAGED}", "mistake", False),
         (f"{MOVES}; 10 b fails wal: crc mismatch", "mistake", False),
         (f"{MOVES}; 10 c stops", "mistake", False),

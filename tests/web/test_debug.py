@@ -118,6 +118,15 @@ def test_you_can_choose_one_of_two_clusters():
     assert texts(reader, "stepper")
 
 
+def test_a_whole_new_set_of_files_replaces_the_open_ones():
+    outages = Path(__file__).parents[1] / "data" / "outages"
+    reader = dropped(*sorted((outages / "wipenew-35").iterdir())[:2])
+
+    reader.use("Add a log file", "files", [str(it) for it in (outages / "wipe-34").iterdir()])
+
+    assert texts(reader, "h1") == ["n3 lost its data and can't start."]
+
+
 def test_you_can_add_a_missing_file():
     reader = dropped(*LOGS[:2])
     assert len(texts(reader, "no-file")) == 1

@@ -36,7 +36,7 @@ signs:
     - 'tocommit\({had}\) is out of range \[lastIndex\({has}\)'
     - 'state.commit {had} is out of range \[\d+, {has}\]'
   already-bootstrapped: ['has already been bootstrapped']
-  disk-error: ['no space left on device|read-only file system|input/output error|disk quota exceeded|file too large']
+  disk-error: ['no space left on device|read-only file system|input/output error|disk quota exceeded|(?P<size_limit>file too large)']
   file-limit: ['file descriptors are used|file descriptor limit|too many open files']
   no-memory: ['cannot allocate memory|out of memory']
   memory-fault: ['^fatal: fatal error: fault']
@@ -54,7 +54,7 @@ signs:
   wrong-flags:
     - '^fatal: (?P<error>(flag provided but not defined|flag needs an argument|invalid (boolean )?value ").*)'
     - '^fatal: (failed to verify flags \(error:|error verifying flags,) (?P<error>.+?)(\. See .etcd.*)?$'
-    - '^fatal: …(?P<error>couldn.t find local name.*|conflicting environment variable…command-line flag)'
+    - '^fatal: …(?P<error>couldn.t find local name.*|conflicting environment variable…command-line flag)(…(?P<variable>ETCD_\w+))?'
     - '^fatal: …(?P<error>(open|listen|mkdir) \S+( \S+)?: (permission denied|bind: cannot assign).*)'
     - '^fatal: …(?P<error>open \S+(crt|key|pem): no such file or directory)'
     - '^fatal: …(?P<error>(error (parsing Compaction|setting up(?!.*DNS))|unexpected TLS cipher|auth: invalid auth (options|signature)).*)'
@@ -154,6 +154,7 @@ advice:  # a list inside a list is a group of actions that several kinds share
     - text: Set `--initial-cluster-state=existing` on all nodes, so that this can't happen again.
   empty-disk: &lost-data
     - &is-back {text: "{?back}Check if {node} is healthy now. If it is, skip the next steps.", command: etcdctl endpoint health --cluster}
+    - text: &undo-directory "If {node}'s data is still in the old place, undo the change of `--{directory_flag}`. Start {node}, and skip the next steps."
     - &repair
       - text: "{?too_few}{?several}Get a majority back: start the nodes that still have good data."
         reason: "Without a majority, you can't remove or add a node."
@@ -222,6 +223,7 @@ advice:  # a list inside a list is a group of actions that several kinds share
     - *repair
   unknown-peer-removal: [*copy, *repair]
   already-bootstrapped:
+    - text: *undo-directory
     - text: "Look for {node}'s data. If it is there, correct `--data-dir` or the mount, and you are done."
       command: "ls -la {directory}/member/wal; findmnt -T {directory}"
       reason: "`--initial-cluster-state=existing` alone doesn't help: without its data, the node panics."
@@ -356,7 +358,11 @@ advice:  # a list inside a list is a group of actions that several kinds share
       reason: *from-copy
   discovery: [{text: Check that the discovery service answers., command: curl -s DISCOVERY_URL, reason: A token works for only one new cluster.}]
   dns: [{text: "Look up the name on {node}, in the same container.", command: "getent hosts {host}"}]
-  wrong-flags: [*is-back, {text: "Correct the setting that the error describes, and start {node}.", reason: The setting can also come from an environment variable (`ETCD_…`). Don't delete any data.}]
+  wrong-flags:
+    - *is-back
+    - text: "The variable `{variable}` and a flag set the same thing. Remove one of them."
+    - text: "Correct the setting that the error describes, and start {node}."
+      reason: The setting can also come from an environment variable (`ETCD_…`). Don't delete any data.
   not-added:
     - text: "Remove broken nodes first, and also {node} if the cluster still lists it. Then add {node}."
       command: "etcdctl member add {name} --peer-urls={peer_url}"

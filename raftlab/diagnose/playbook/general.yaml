@@ -20,6 +20,7 @@ advice:
       reason: raftlab doesn't know this error, so it can't name the cause.
     - text: "Copy {node}'s data before you change it. Don't restart the nodes that still work."
   disk-error:
+    - text: "{?size_limit}Check if {node}'s process has a limit for file sizes: `ulimit -f`, or `LimitFSIZE` in systemd."
     - {text: "Check {node}'s disk.", command: df -h; dmesg | tail, reason: Don't delete files in the data directory.}
     - text: "{?ends}{?not_back}When the disk works and has free space, start {node} with its old data."
   damaged-files:

@@ -66,17 +66,19 @@ empty-majority:
     before: "{before} leads the old cluster in term {before.term}."
 empty-disk:
   sign: entries-missing
-  when: [log_is_empty]
+  when: [log_is_empty, find_new_directory]
   unless: [swapped, wrong-id]
-  headline: "{node} lost its data and [can't|could not] start."
-  together: "{nodes} lost their data and could not start."
+  headline:
+    - &new-directory "{node} [can't|could not] start: after a change of `--{directory_flag}`, it didn't find its log."
+    - "{node} lost its data and [can't|could not] start."
+  together: "{nodes} found no data and could not start."
   effect: &start-fails
     - "{node} fails at {first.time}. It starts again at {back.time}."
     - "{?no_reserve}{node} fails at {first.time}. If one more node fails, nobody can write."
     - "{node} fails at {first.time}."
   steps:
     first: ["{node} had confirmed {had} entries. Now they are gone, and it stops.", "{node} finds no data."]
-    start: "{node} restarts, but its disk is empty."
+    start: ["{?directory_flag}{node} restarts with an empty log.", "{node} restarts, but its disk is empty."]
     stop: *stops
     back: &works "{node} starts without this error."
 old-data:
@@ -121,7 +123,8 @@ inconsistent-data:
   steps: *fatal-steps
 already-bootstrapped:
   unless: [node]
-  headline: "{node} [can't|could not] start: its data is lost or in another place."
+  when: [find_new_directory]
+  headline: [*new-directory, "{node} [can't|could not] start: its data is lost or in another place."]
   together: "{nodes} could not start: their data is lost or in another place."
   effect: *start-fails
   steps:
