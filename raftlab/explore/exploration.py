@@ -92,9 +92,21 @@ class AllRuns(SearchedRuns):
             shortest = tr("The run has only one step.")
         if self.reach is not None:
             assert self.reach.holds(timeline.state(len(timeline) - 1)), "the simulation doesn't reach the condition"
-            return timeline, [tr("A run reaches `{name}`.", name=name), shortest]
+            sentences = [tr("A run reaches `{name}`.", name=name), shortest]
+            nodes = timeline.state(len(timeline) - 1).nodes.values()
+            terms = [node.current_term for node in nodes if node.role is LEADER]
+            if len(set(terms)) == len(terms) > 1 and not self.off:
+                sentences.append(
+                    tr("The leaders are in different terms. This is safe: Raft allows one leader in each term.")
+                )
+            return timeline, sentences
         texts = [it.text for it in broken if it.invariant == name]
         assert texts, f"the checker doesn't confirm that the run breaks {name}"
+        if name == "Linearizable Read":  # the checker names revisions, but the run shows none
+            return timeline, [
+                tr("A run breaks {name}: a node answers a read with old data.", name=shown(name)),
+                shortest,
+            ]
         return timeline, [tr("A run breaks {name}: {text}.", name=shown(name), text=shown(texts[0])), shortest]
 
     def _not_found(self) -> Iterator[str]:

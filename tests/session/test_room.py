@@ -114,3 +114,11 @@ async def test_the_home_screen_leads_to_the_game() -> None:
         await pilot.press("b", "c", "enter", "7", "e", "1")
         await pilot.pause()
         assert "n1 starts an election" in words_on(app)
+
+
+def test_a_new_leader_does_not_commit_an_entry_a_second_time() -> None:
+    recipe = next(it for it in content().experiments if it.finds == "read-at-once")
+
+    run = SecretRun(recipe.finds, [command for _, command in moves_of(recipe)])
+
+    assert {"n1 commits `x=1`.", "n2 commits `x=2`."} <= {beat.sentence for beat in run.player.show.beats}

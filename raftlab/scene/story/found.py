@@ -317,13 +317,21 @@ def _results(step: NodeStep) -> Iterator[Beat]:
                 if nodes[it].durable_index < entry.index
             ]
         arrivals = [step.start] if step.all(e.MessageReceived) else []
-        yield step.beat(tr("{name} commits {entries}.", name=name, entries=_named(entries)), *notes, arrivals=arrivals)
+        yield step.beat(_commit_sentence(step, entries), *notes, arrivals=arrivals)
     for read in step.all(e.ReadAnswered):
         sentence = tr("{name} answers the client: `{key}={value}`.", name=name, key=read.key, value=read.value)
         yield step.beat(
             sentence if read.value else tr("{name} answers that there is no `{key}`.", name=name, key=read.key),
             kind="found.still",
         )
+
+
+def _commit_sentence(step: NodeStep, entries: Iterable[Entry]) -> str:
+    """Name the entries that a leader commits. Leave out those that another node has already committed."""
+    nodes = step.timeline.state(step.start - 1).nodes.values()
+    known = {entry for node in nodes for entry in node.log.between(node.log.snapshot_index + 1, node.commit_index)}
+    new = [entry for entry in entries if entry not in known]
+    return tr("{name} commits {entries}.", name=step.name, entries=_named(new or entries))
 
 
 def _mistake(steps: list[NodeStep], beats: list[Beat]) -> Iterator[Beat]:

@@ -390,11 +390,16 @@ class Others:
     def broken(self, event: e.InvariantBroken) -> None:
         """Note a broken invariant, and what makes this run unsafe."""
         cluster, because = self.walk.cluster, ""
-        if cluster.off:
+        text = tr("{sentence}.", sentence=shown(event.text))
+        if event.invariant == "Linearizable Read":  # the checker names revisions, but the picture shows none
+            text = tr("{node} answers a read with old data.", node=event.node)
+        if set(cluster.off) == {"no-pre-vote"}:
+            because = tr("PreVote, an extension of Raft, is off in this run.")
+        elif cluster.off:
             because = tr("A rule of Raft is off in this run.")
         elif event.invariant == "Linearizable Read" and cluster.parameters.read_mode == "lease":
             because = tr("A lease is safe only if all clocks run at about the same speed.")
-        self.walk.note("broken", node=event.node, text=tr("{sentence}.", sentence=shown(event.text)), because=because)
+        self.walk.note("broken", node=event.node, text=text, because=because)
 
     def hold(self, event: e.MessageHeld) -> None:
         """A node saves an entry before it confirms it."""

@@ -105,8 +105,6 @@ class Game:
             tr("**Hint 2 of 3:** Try experiment {number}.", number=number),
             tr("**Hint 3 of 3:** Watch the end of experiment {number}. {hint}", number=number, hint=recipe.hint),
         )
-        if self._results.get(recipe):  # the player already knows what the first hints say
-            self._hints = len(hints) - 1
         self._news, self._hints = hints[self._hints % len(hints)], self._hints + 1
 
     def _guess(self, variant: str) -> None:
