@@ -14,6 +14,7 @@ import sys
 from collections.abc import Iterable, Mapping, Sequence
 from contextlib import suppress
 from functools import cache, lru_cache
+from pathlib import Path
 from string import Formatter
 from typing import Final
 
@@ -111,9 +112,9 @@ def compiled(language: str) -> bytes:
         return source.with_suffix(".mo").read_bytes()
     from zlib import crc32
 
-    from platformdirs import user_cache_path
-
-    kept = user_cache_path("raftlab") / f"{language}-{crc32(source.read_bytes()):08x}.mo"
+    # Importing platformdirs would make each command start about 15 ms later.
+    folder = Path(os.environ.get("XDG_CACHE_HOME") or os.path.expanduser("~/.cache"), "raftlab")
+    kept = folder / f"{language}-{crc32(source.read_bytes()):08x}.mo"
     with suppress(OSError):
         if catalog := kept.read_bytes():  # after a power cut, the file can be empty
             return catalog

@@ -186,8 +186,8 @@ def test_help_and_clicks_own_errors_are_chinese_and_fit_the_terminal():
 
 
 def test_an_empty_file_in_the_cache_is_compiled_again(tmp_path, monkeypatch):
-    monkeypatch.setattr("platformdirs.user_cache_path", lambda _: tmp_path)
+    monkeypatch.setenv("XDG_CACHE_HOME", str(tmp_path))
     catalog = compiled("zh")
-    next(tmp_path.glob("*.mo")).write_bytes(b"")
+    next(tmp_path.rglob("*.mo")).write_bytes(b"")
 
     assert len(compiled("zh")) == len(catalog)

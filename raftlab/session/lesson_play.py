@@ -22,7 +22,7 @@ from raftlab.session.session import Session
 from raftlab.tutor.exam import result_sheet
 from raftlab.tutor.progress import FirstTry, StepRecord
 from raftlab.tutor.script import Script
-from raftlab.view.modified import modified_label, variants_of
+from raftlab.view.modified import variants_of
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Sequence
@@ -119,13 +119,13 @@ class LessonPlay:
 
     @property
     def label(self) -> str:
-        """Which rules are off in the step's clusters. An exam names them only after the answer."""
+        """The warning that a cluster of this step doesn't run Raft. The lesson's text says which rule is off."""
         passed = {played.step.id for played in self._played if played.passed}
         secret = {name for step in self.lesson.exam if step.id not in passed for name in step.show}
         labels = [
-            modified_label((tr("which rule?"),) if name in secret else off)
+            tr("modified Raft: which rule?") if name in secret else tr("modified Raft")
             for name, lane in zip(self.step.show, self.session.lanes, strict=True)
-            if (off := variants_of(lane.timeline, lane.state()))
+            if variants_of(lane.timeline, lane.state())
         ]
         return " · ".join(dict.fromkeys(labels))
 

@@ -45,7 +45,7 @@ class Columns(Modal[Result]):
 
     def rows(self) -> list[Line]:
         """Return the names of the columns, and the nodes."""
-        found: list[Line] = [(Said("     " + "".join(padded(it, _WIDTH) for it in self._columns), "muted"),)]
+        found: list[Line] = [(Said("     "), Said("".join(padded(it, _WIDTH) for it in self._columns), "muted"))]
         for number, (name, place) in enumerate(self.places.items()):
             here = number == self._current
             label = node_label(self._cluster, name) if name in self._cluster.nodes else tr("+ {name} new", name=name)

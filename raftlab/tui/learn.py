@@ -131,7 +131,7 @@ class LearnScreen(Acting):
             return
         self._show_text()
         self._show_clusters()
-        gap = " " if 4 * self.play.steps + 28 <= self.size.width else ""
+        gap = " " if 4 * self.play.steps + (60 if self.play.label else 28) <= self.size.width else ""
         marks = gap.join("■" if at <= self.play.index else "□" for at in range(self.play.steps))
         self.query_one(TitleLine).show(
             self.play.words.title,

@@ -11,6 +11,8 @@ from raftlab.language import tr, tr_as, tr_count
 from raftlab.view.clauses import (
     close_gaps,
     with_and,
+    with_commas,
+    with_detail,
     with_semicolons,
 )
 from raftlab.view.message_words import code
@@ -86,16 +88,16 @@ def clock_text(rate_ppm: int) -> str:
     )
 
 
-def disk_text(model: DiskModel | c.SetDisk) -> str:
-    """Return how a disk behaves: "needs 10 us to write an entry and 1 ms for an fsync"."""
-    if not (model.write_us or model.fsync_us or model.jitter_us):
-        return tr("needs no time")
-    write, fsync, most = (format_span(it) for it in (model.write_us, model.fsync_us, model.fsync_us + model.jitter_us))
+def disk_text(node: str, model: DiskModel | c.SetDisk) -> str:
+    """Return how a disk behaves: "n1's disk now needs 10 us to write an entry and 1 ms for an fsync"."""
     if model.jitter_us:
-        return tr(
-            "needs {write} to write an entry and {fsync} to {most} for an fsync", write=write, fsync=fsync, most=most
-        )
-    return tr("needs {write} to write an entry and {fsync} for an fsync", write=write, fsync=fsync)
+        words = tr("{node}'s disk now needs {write} to write an entry and {fsync} to {most} for an fsync")
+    elif model.write_us or model.fsync_us:
+        words = tr("{node}'s disk now needs {write} to write an entry and {fsync} for an fsync")
+    else:
+        words = tr("{node}'s disk now needs no time")
+    write, fsync, most = (format_span(it) for it in (model.write_us, model.fsync_us, model.fsync_us + model.jitter_us))
+    return words.format(node=node, write=write, fsync=fsync, most=most)
 
 
 def keys_text(key: str) -> str:
@@ -105,40 +107,37 @@ def keys_text(key: str) -> str:
 
 def _set_link(command: c.SetLink) -> str:
     changes = []
-    if command.cut is not UNKNOWN:
-        changes.append(tr_as("link", "is cut") if command.cut else tr_as("link", "works"))
     if command.latency_us is not UNKNOWN:
-        changes.append(tr("takes {latency}", latency=format_span(command.latency_us)))
+        changes.append(tr("a message takes {least}", least=format_span(command.latency_us)))
     if command.jitter_us is not UNKNOWN:
-        changes.append(tr("varies by {jitter}", jitter=format_span(command.jitter_us)))
+        changes.append(tr("the delay varies by {jitter}", jitter=format_span(command.jitter_us)))
     if command.loss_ppm is not UNKNOWN:
-        changes.append(tr("loses {loss:g}% of the messages", loss=command.loss_ppm / 10000))
+        changes.append(tr("{loss:g}% of the messages get lost", loss=command.loss_ppm / 10000))
     if command.duplicate_ppm is not UNKNOWN:
-        changes.append(tr("repeats {duplicate:g}% of the messages", duplicate=command.duplicate_ppm / 10000))
+        changes.append(tr("{duplicate:g}% of the messages arrive twice", duplicate=command.duplicate_ppm / 10000))
     if command.reorder is not UNKNOWN:
-        changes.append(tr("can reorder messages") if command.reorder else tr("keeps the order"))
+        changes.append(tr("messages can change their order") if command.reorder else tr("messages keep their order"))
     if command.distribution is not UNKNOWN:
-        changes.append(tr("varies at random ({distribution})", distribution=command.distribution))
+        changes.append(tr("the delay varies at random ({distribution})", distribution=command.distribution))
     if command.bandwidth is not UNKNOWN:
         changes.append(
-            tr("carries {bandwidth:,} bytes per second", bandwidth=command.bandwidth)
+            tr("the speed limit is {bandwidth:,} bytes per second", bandwidth=command.bandwidth)
             if command.bandwidth
-            else tr("has no speed limit")
+            else tr("there is no speed limit")
         )
-    behaviour = with_and(*changes) or tr("stays as it is")
-    if command.both:
-        return tr(
-            "the link between {source} and {target} {behaviour}",
-            source=command.source,
-            target=command.target,
-            behaviour=behaviour,
+    if command.cut is UNKNOWN:
+        both, one = (
+            tr("the link between {source} and {target} changes"),
+            tr("the link from {source} to {target} changes"),
         )
-    return tr(
-        "the link from {source} to {target} {behaviour}",
-        source=command.source,
-        target=command.target,
-        behaviour=behaviour,
-    )
+    elif command.cut:
+        both, one = tr("the link between {source} and {target} is cut"), tr("the link from {source} to {target} is cut")
+    else:
+        both, one = tr("the link between {source} and {target} works"), tr("the link from {source} to {target} works")
+    if command.cut is UNKNOWN and not changes:
+        return tr("change no link")
+    fact = (both if command.both else one).format(source=command.source, target=command.target)
+    return with_detail(fact, with_commas(*changes))
 
 
 def _set_parameter(name: str, value: Any) -> str:
@@ -232,7 +231,7 @@ _WORDS: dict[type[c.Command], Callable[[Any], str]] = {
     c.SetClock: lambda command: tr(
         "the clock of {node} runs {rate}", node=command.node, rate=clock_text(command.rate_ppm)
     ),
-    c.SetDisk: lambda command: tr("the disk of {node} {behaviour}", node=command.node, behaviour=disk_text(command)),
+    c.SetDisk: lambda command: disk_text(command.node, command),
     c.StallDisk: lambda command: tr(
         "the disk of {node} hangs for {time}", node=command.node, time=format_span(command.for_us)
     ),

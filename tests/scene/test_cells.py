@@ -381,3 +381,15 @@ def test_a_crown_stays_out_of_the_leader_above() -> None:
     lines = CellDrawing(80, 13, DARK).draw(still(picture)).lines()
 
     assert [y for y, line in enumerate(lines) if CROWN in line] == [first - 2, second - 1]
+
+
+@pytest.mark.parametrize("height", [5, 13, 15, 20])
+def test_the_line_of_a_cut_crosses_no_bar(height: int) -> None:
+    rows = tuple(Row(f"n{number}", "candidate" if number == 1 else "follower") for number in range(1, 6))
+    picture = Picture(rows, cuts=(2, 3), bars=(Bar("n1", ("n1", "n2", "n3"), ("n1",), label="1 vote"),) * 2)
+    canvas = Canvas(80, height, palette(DARK))
+
+    Painting(canvas, places(picture, 80, height), picture, palette(DARK)).paint()
+
+    starts = [{cell[0] for cell in row[:30]} for row in canvas.rows]
+    assert all(it == {"━", " "} for it in starts if "━" in it)

@@ -73,7 +73,7 @@ def test_the_broken_rule_has_no_name_until_the_right_answer() -> None:
     assert it.label == final_exam("two-leaders").label == "modified Raft: which rule?"
 
     it.answer("counted-twice")
-    assert it.label == "modified Raft: count-vote-twice"
+    assert it.label == "modified Raft"
 
 
 def test_each_wrong_order_has_words() -> None:

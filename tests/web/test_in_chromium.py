@@ -131,14 +131,17 @@ def test_the_keyboard_alone_plays_a_whole_lesson_on_a_phone(visit):
 
     def press(key):
         for one in key.split(","):  # these keys don't wait for an answer
-            page.keyboard.press(one)
+            if one.isascii():
+                page.keyboard.press(one)
+            else:
+                page.dispatch_event(":focus", "keydown", {"key": one})
         page.wait_for_selector("body:not([data-state=busy])")
         assert page.evaluate("document.activeElement != document.body && document.body.scrollWidth <= 390"), key
 
     while page.evaluate("document.activeElement.hash") != "#/learn/quorum-math":
         press("Tab")
     page.keyboard.press("Enter")
-    task = "/,1,2,Enter,c,3,p"
+    task = "、,1,2,Enter,c,3,p"  # a Chinese input method sends "、" for "/"
     for number, keys in enumerate(["", "2", "ArrowDown", task, "1", "6 Enter 7", "3"], 1):
         page.get_by_text(f"step {number} of 8").wait_for()
         for key in [*keys.split(), "Enter", "n"]:

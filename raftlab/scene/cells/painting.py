@@ -51,13 +51,13 @@ class Painting:
     def paint(self, without: Collection[str] = ()) -> None:
         """Paint everything but some nodes: those are on their way forward or back."""
         self._columns()
+        if len(self.picture.columns) <= COLUMNS:
+            Bars(self.canvas, self.places, self.picture, self.palette).paint()
         self._cuts()
         for row in self.picture.rows:
             self._log(row)
             if row.name not in without:
                 self.node(row, self.x(row))
-        if len(self.picture.columns) <= COLUMNS:
-            Bars(self.canvas, self.places, self.picture, self.palette).paint()
         if self.client is not None:
             self._client(self.client)
 
@@ -283,12 +283,13 @@ class Painting:
         canvas.text(start, y, "┈" * (self.x(self.rows[client.node]) - 1 - start), palette.muted)
 
     def _cuts(self) -> None:
-        """Draw a red line through a cut network, and say once what it means."""
-        width = self.places.width - 2 * MARGIN
+        """Draw a red line through a cut network, and say once what it means. The line leaves room for a bar."""
         for place, y in enumerate(self.places.cuts):
+            x = MARGIN if y >= self.places.height or self.canvas.is_free(MARGIN, y, BAR) else MARGIN + BAR + 4
+            width = self.places.width - MARGIN - x
             words = " " + tr("no connection") if place == 0 else ""
             line = ("━━━ " * width)[: width - cells(words)]
-            self.canvas.text(MARGIN, y, line + words, self.palette.bad)
+            self.canvas.text(x, y, line + words, self.palette.bad)
 
 
 def client_end(client: Client, *, high: bool) -> int:

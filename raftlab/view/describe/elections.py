@@ -42,9 +42,7 @@ def _follower(event: e.BecameFollower) -> str:
     reason = _STEPS_DOWN.get(event.rule or "") or shown(event.reason)
     if found := _HIGHER.fullmatch(event.reason):
         reason = tr("{sender} sent {message} with a higher term", sender=found[2], message=found[1])
-    return (
-        tr("{fact}, because {reason}", fact=fact, reason=reason) if reason and event.rule else with_detail(fact, reason)
-    )
+    return with_detail(fact, reason)
 
 
 _HIGHER: Final = re.compile(r"(\w+) of a higher term from (\S+)")

@@ -9,7 +9,7 @@ from raftlab.core.log import UNKNOWN
 from raftlab.core.times import format_span
 from raftlab.language import listed, tr
 from raftlab.view.clauses import (
-    with_and,
+    with_commas,
     with_detail,
 )
 from raftlab.view.command_words import disk_text, timer_name
@@ -68,35 +68,31 @@ def _link(event: e.LinkChanged) -> str:
         return tr("The link from {source} to {target} is cut", source=event.source, target=event.target)
     if event.model is None:
         return tr("The link from {source} to {target} works", source=event.source, target=event.target)
-    return tr(
-        "The link from {source} to {target} now {behaviour}",
-        source=event.source,
-        target=event.target,
-        behaviour=link_text(event.model),
-    )
+    fact = tr("The link from {source} to {target} changes", source=event.source, target=event.target)
+    return with_detail(fact, link_text(event.model))
 
 
 def link_text(model: LinkModel) -> str:
-    """Return how one direction of a link behaves: "delivers a message in 10 ms and loses 5% of the messages"."""
+    """Return how one direction of a link behaves: "a message takes 10 ms, 5% of the messages get lost"."""
     least, spread = format_span(model.latency_us), format_span(model.jitter_us)
     most = format_span(model.latency_us + model.jitter_us)
     takes = {
-        "uniform": tr("{least} to {most}", least=least, most=most),
-        "exponential": tr("{least} plus a random delay ({spread} on average)", least=least, spread=spread),
-        "normal": tr("about {least} (usually ± {spread})", least=least, spread=spread),
-        "pareto": tr("{least} plus a random delay (sometimes much more than {spread})", least=least, spread=spread),
+        "uniform": tr("a message takes {least} to {most}"),
+        "exponential": tr("a message takes {least} plus a random delay ({spread} on average)"),
+        "normal": tr("a message takes about {least} (usually ± {spread})"),
+        "pareto": tr("a message takes {least} plus a random delay (sometimes much more than {spread})"),
     }
-    time = takes[model.distribution] if model.jitter_us else least
-    parts = [tr("delivers a message in {time}", time=time)]
+    words = takes[model.distribution] if model.jitter_us else tr("a message takes {least}")
+    parts = [words.format(least=least, most=most, spread=spread)]
     if model.loss_ppm:
-        parts.append(tr("loses {loss:g}% of the messages", loss=model.loss_ppm / 10000))
+        parts.append(tr("{loss:g}% of the messages get lost", loss=model.loss_ppm / 10000))
     if model.duplicate_ppm:
-        parts.append(tr("repeats {duplicate:g}% of the messages", duplicate=model.duplicate_ppm / 10000))
+        parts.append(tr("{duplicate:g}% of the messages arrive twice", duplicate=model.duplicate_ppm / 10000))
     if model.reorder:
-        parts.append(tr("can reorder messages"))
+        parts.append(tr("messages can change their order"))
     if model.bandwidth:
-        parts.append(tr("carries {bandwidth:,} bytes per second", bandwidth=model.bandwidth))
-    return with_and(*parts)
+        parts.append(tr("the speed limit is {bandwidth:,} bytes per second", bandwidth=model.bandwidth))
+    return with_commas(*parts)
 
 
 def _timer_set(event: e.TimerSet) -> str:
@@ -136,7 +132,7 @@ def _disk_changed(event: e.DiskChanged) -> str:
         )
     if event.model is None:
         return tr("The disk of {node} works again", node=event.node)
-    return tr("The disk of {node} now {behaviour}", node=event.node, behaviour=disk_text(event.model))
+    return disk_text(event.node, event.model)
 
 
 WORDS: Words = {

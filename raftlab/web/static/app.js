@@ -248,11 +248,14 @@ function pressEarlyKeys() {
   showState();
 }
 
+// A Chinese input method sends other signs for some keys. A text field still gets the Chinese sign.
+const KEY_NAMES = { " ": "space", "？": "?", "、": "/", "：": ":", "，": ",", "。": ".", "【": "[", "】": "]" };
+
 addEventListener("keydown", (event) => {
   if (event.ctrlKey || event.metaKey || event.altKey || event.isComposing) return;
   if (isEarly(event)) return early.push(event.key), event.preventDefault();
   const { target } = event;
-  const key = event.key === " " ? "space" : event.key.length > 1 ? event.key.toLowerCase().replace("arrow", "") : event.key;
+  const key = KEY_NAMES[event.key] ?? (event.key.length > 1 ? event.key.toLowerCase().replace("arrow", "") : event.key);
   const isShortcut = key === "escape" || (target.inputMode === "numeric" && /^[a-z]$/.test(key));
   if (target.matches("input, textarea, select") && !isShortcut) {
     if (key === "enter") act(target, "on-enter", target.value);
