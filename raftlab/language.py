@@ -112,7 +112,7 @@ def compiled(language: str) -> bytes:
         return source.with_suffix(".mo").read_bytes()
     from zlib import crc32
 
-    # Importing platformdirs would make each command start about 15 ms later.
+    # Importing platformdirs would make each command start later.
     folder = Path(os.environ.get("XDG_CACHE_HOME") or os.path.expanduser("~/.cache"), "raftlab")
     kept = folder / f"{language}-{crc32(source.read_bytes()):08x}.mo"
     with suppress(OSError):

@@ -139,7 +139,8 @@ class Painting:
         for down, line in enumerate(lines):
             canvas.text(x + max(start, (width - max(map(cells, lines)) + 1) // 2), y + down, line, ink)
         if lost:
-            canvas.text(x + width - 1 - int(high), y - int(high), "×", palette.bad, style=BOLD)
+            is_full = cells(lines[0]) >= width - max(start, 1)  # then the cross stands in the gap after the entry
+            canvas.text(x + width - (2 if high else int(not is_full)), y - int(high), "×", palette.bad, style=BOLD)
 
     def _lines_at(self, y: int) -> int:
         """Return how many lines of text the entries of a row have room for."""
