@@ -21,7 +21,9 @@ if TYPE_CHECKING:
     from raftlab.session.lesson_play import LessonPlay
 
 _KEY: Final = r"`(?:[a-z/]|enter|space)`"
-_KEYS: Final = re.compile(rf" with {_KEY}(?: and {_KEY})?| \((?:Press )?{_KEY}[^)]*\)| Press \d.*|`↑`.*|▸ ")
+_KEYS: Final = re.compile(
+    rf" with {_KEY}(?: and {_KEY})?| \((?:Press )?{_KEY}[^)]*\)| Press \d.*|`↑`.*|▸ | with ← and →"
+)
 _PRESS: Final = re.compile(rf"(?:Then press|Press|Use) {_KEY},? (?:and |to )?(\w)")
 _ABOUT_A_KEY: Final = re.compile(
     r"(?:^|(?<=[.?]) )(?:Keys: `|With `e`,|In its window, `|In that window, press `|[^.?]*: press `"
@@ -30,7 +32,7 @@ _ABOUT_A_KEY: Final = re.compile(
 )
 """A sentence that only explains keys. The verbs are part of it, because a key of the store can be called `c`, too."""
 _CHINESE_KEYS: Final = re.compile(
-    rf"（(?:按 )?{_KEY}[^）]*）|按 (?:`↑`|\d).*| ?▸ ?"
+    rf"（(?:按 )?{_KEY}[^）]*）|按 (?:`↑`|\d).*| ?▸ ?|用 ← 和 → "
     r"|(?:^|(?<=[。？]))(?:按键：|在弹出的窗口里|按 `[el]` (?:可以|发起)|按 `m` 把领导权"
     r"|[^。？]*按 `b`|按 `.`[^。，]+，[按用] `)[^。]*。"
     rf"|按 {_KEY}[， ]"

@@ -157,3 +157,15 @@ def test_no_slide_names_a_key_of_the_terminal() -> None:
     steps = [it for name in lesson_names() for it in open_lesson(name)[1].steps.values()]
 
     assert [it for step in steps for it in paragraphs(step.text) if re.search(r"`[acegmpr/]`|`x` repairs", it)] == []
+
+
+def test_a_slide_names_no_arrow_keys() -> None:
+    assert plain("**Compare the files** with ← and →.") == "Compare the files."
+    assert plain("请用 ← 和 → **比较三个文件**。") == "请比较三个文件。"
+
+
+@pytest.mark.parametrize("name", lesson_names())
+def test_no_letter_has_more_than_60_percent_of_the_right_answers(name: str) -> None:
+    places = [it.options.index(it.answer) for it in open_lesson(name)[0].steps if it.options]
+
+    assert len(places) < 4 or max(map(places.count, places)) / len(places) <= 0.6
