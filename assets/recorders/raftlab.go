@@ -29,6 +29,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"os"
+	"reflect"
 	"regexp"
 	"sync"
 	"sync/atomic"
@@ -41,7 +42,7 @@ type RaftlabState struct {
 	First, Last        int         // the first entry after the snapshot, and the last entry
 	Before             int         // with a snapshot: the term of the entry before First
 	Role               interface{} // prints as follower, candidate or leader
-	Vote               interface{} // the number of a node, or -1 for nobody
+	Vote               interface{} // the number of a node, or a pointer to it; -1 or nil for nobody
 	Down               bool        // the test has crashed this node
 	Entry              func(index int) (term int, command interface{})
 }
@@ -75,6 +76,9 @@ var raftlabLines int64
 
 // The same command has a different address on each node.
 var raftlabAddress = regexp.MustCompile(`0x[0-9a-f]{6,}|<nil>`)
+
+// Bytes that match this are not plain text.
+var raftlabBinary = regexp.MustCompile(`[\pC\x{FFFD}]`)
 
 func raftlabOpen(name string) *os.File {
 	if name == "" {
@@ -113,6 +117,9 @@ func (m *RaftlabMutex) Unlock() {
 
 func (s RaftlabState) disk() raftlabDisk {
 	disk := raftlabDisk{s.Term, s.First, s.Last, 0, s.Vote}
+	if vote := reflect.ValueOf(s.Vote); vote.Kind() == reflect.Ptr && !vote.IsNil() {
+		disk.vote = vote.Elem().Interface()
+	}
 	if disk.first < 1 {
 		disk.first = 1
 	}
@@ -144,6 +151,9 @@ func (m *RaftlabMutex) write() {
 	entries := [][3]interface{}{}
 	for index := line.first + same; index <= s.Last; index++ {
 		term, command := s.Entry(index)
+		if data, ok := command.([]byte); ok && !raftlabBinary.Match(data) {
+			command = string(data)
+		}
 		text := raftlabAddress.ReplaceAllString(fmt.Sprintf("%.1000s", fmt.Sprint(command)), "_")
 		m.terms = append(m.terms, term)
 		entries = append(entries, [3]interface{}{index, term, fmt.Sprintf("%.60s", text)})
@@ -151,6 +161,6 @@ func (m *RaftlabMutex) write() {
 	log, _ := json.Marshal(entries)
 	fmt.Fprintf(raftlabFile, `{"t":%.6f,"n":%d,"node":"S%d","boot":%d,"term":%d,"role":"%v","vote":"S%v","commit":%d,`+
 		`"first":%d,"before":%d,"last":%d,"down":%t,"unsaved":%t,"log":%s}`+"\n",
-		float64(time.Now().UnixNano())/1e9, atomic.AddInt64(&raftlabLines, 1), s.Node, m.boot, s.Term, s.Role, s.Vote, s.Commit,
+		float64(time.Now().UnixNano())/1e9, atomic.AddInt64(&raftlabLines, 1), s.Node, m.boot, s.Term, s.Role, line.vote, s.Commit,
 		line.first, s.Before, s.Last, s.Down, line.unsaved, log)
 }

@@ -29,6 +29,9 @@ if TYPE_CHECKING:
     from raftlab.importers.source import Progress, Source
 
 KIND: Final = OWN_RAFT
+PERHAPS_NEW_CLUSTER: Final = stored(
+    "Either a new cluster starts here, or the nodes forget everything when they restart."
+)
 MOST_NODES: Final = 100
 _Number = Annotated[int, Meta(ge=0, le=1 << 53)]
 _ROLES: Final = {it.value.replace("_", ""): it for it in Role}
@@ -148,8 +151,7 @@ def _with_doubt(violation: Violation, start: int) -> Violation:
     """Name both explanations for nodes that are empty from line `start` on."""
     if violation.invariant != "Persistent State" or violation.state.line < start:
         return violation
-    text = stored("Either a new cluster starts here, or the nodes forget everything when they restart.")
-    return msgspec.structs.replace(violation, text=text)
+    return msgspec.structs.replace(violation, text=PERHAPS_NEW_CLUSTER)
 
 
 def _decode(texts: list[bytes], report: FileReport) -> Lines:

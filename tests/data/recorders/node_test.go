@@ -12,6 +12,9 @@ func TestSteps(t *testing.T) {
 	mu.Saved()
 	record()
 	terms[2] = 2
+	vote := 2
+	s.Vote = &vote
+	s.Entry = func(i int) (int, interface{}) { return terms[i], []byte(`x="é"!`) }
 	record()
 	s.First = 2
 	mu.Saved()
