@@ -6,7 +6,7 @@ import pytest
 from msgspec.structs import replace
 
 from raftlab.core.errors import ScenarioError
-from raftlab.core.events import ProgressChanged
+from raftlab.core.events import ProgressChanged, TimerSet
 from raftlab.core.log import UNKNOWN
 from raftlab.core.scenario import StoryLine
 from raftlab.documents.scenario import read_scenario
@@ -602,3 +602,12 @@ script:
     lane.move_to(1_100_000)
 
     assert "1 of 1 votes are a majority." not in [beat.reason for beat in Show(lane.timeline).beats]
+
+
+def test_a_recording_without_timers_says_that_a_voter_still_hears_its_leader() -> None:
+    source = show("tests/data/stories/lease-refusal.yaml").timeline
+    timeline = Timeline(source.header)
+    for event in source.events():
+        timeline.append(replace(event, drawn=False) if isinstance(event, TimerSet) else event)
+
+    assert "It heard from the leader a short time ago." in [beat.reason for beat in Show(timeline).beats]

@@ -561,7 +561,7 @@ pause:
   each: sign
   when: [until_resumed]
   headline: ["{node} was paused, so {new_leader} replaced it as the leader.", "{node} was paused."]
-  effect: ["This lasted from {time} to {crash.time}.", "This lasted from {time} to {back.time}.", "This lasts from {time} to the end."]
+  effect: ["The pause lasted from {time} to {crash.time}.", "The pause lasted from {time} to {back.time}.", "The pause lasts from {time} to the end."]
   steps: {first: "{node} is paused.", back: "{node} goes on.", crash: "{node} crashes.", <<: *takeover}
 paused:
   sign: heartbeat-late
@@ -603,7 +603,7 @@ crashed:
   when: [done_by_raftlab]
   unless: [majority-lost]
   headline: ["Leader {node} crashed, and {new_leader} replaced it.", "{node} crashed."]
-  effect: &lasts ["This lasted from {time} to {back.time}.", "This lasts from {time} to the end."]
+  effect: ["{node} was down from {time} to {back.time}.", "{node} is down from {time} to the end."]
   steps: {first: "{node} crashes.", new_leader: *leads, back: *restarts}
 killed:
   sign: down
@@ -694,7 +694,7 @@ cut:
   each: time
   when: [until_resumed]
   headline: ["The network was cut between {near} and {far}.", "The network was cut at {links}."]
-  effect: *lasts
+  effect: ["This lasted from {time} to {back.time}.", "This lasts from {time} to the end."]
   steps: {first: "The network is cut.", new_leader: *leads, back: "Messages pass again."}
 one-way-network:
   symptom: true

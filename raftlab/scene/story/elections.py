@@ -141,7 +141,7 @@ class Elections:
         if event.node not in [it.node for it in election.no]:
             voter, candidate = (self.walk.cluster.nodes[name] for name in (event.node, event.candidate))
             reason = event.reason
-            if reason == "lease" and (voter.role is LEADER or voter.heard_us is None):
+            if reason == "lease" and (voter.role is LEADER or (voter.heard_us is None and voter.leader is None)):
                 reason = "leads" if voter.role is LEADER else "restarted"
             logs = _compare(voter, candidate) if reason == "log" else ""
             election.no.append(Refusal(voter.name, reason, self.walk.position, logs))
