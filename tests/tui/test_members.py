@@ -189,4 +189,4 @@ async def test_a_lesson_about_a_broken_rule_is_labelled(monkeypatch: pytest.Monk
     lesson = play(at="crash-one")
     monkeypatch.setattr("raftlab.session.lesson_play.variants_of", lambda recording, cluster: ("commit_any_term",))
     async with showing(lambda: LearnScreen(lesson), SMALL) as (app, _):
-        assert LABEL in words_in(app, "#title")
+        assert " modified Raft " in words_in(app, "#title")
