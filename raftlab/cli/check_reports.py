@@ -31,8 +31,6 @@ def _test_words(runs: list[Run]) -> str:
 
 def _rule_words(runs: list[Run]) -> str:
     if first := min(runs, key=Run.rank).first:
-        if first.perhaps_new_cluster:
-            return tr("several clusters, or {rule} broken", rule=shown(first.invariant))
         rule, total = first.invariant, len(runs)
         count = sum(any(it.invariant == rule for it in run.answer.broken) for run in runs if run.answer)
         return (

@@ -15,7 +15,7 @@ from raftlab.importers.source import Source
 from raftlab.language import sentences, shown, tr
 from raftlab.own_raft import timers
 from raftlab.own_raft.reader import trace_of
-from raftlab.own_raft.recording import PERHAPS_NEW_CLUSTER, Recording, read_recording
+from raftlab.own_raft.recording import Recording, read_recording
 from raftlab.own_raft.rules import RULES, Rule
 
 if TYPE_CHECKING:
@@ -65,7 +65,6 @@ class Finding(Struct, frozen=True):
     rule: Rule
     steps: tuple[Step, ...]
     votes: dict[str, tuple[str, ...]] = {}
-    perhaps_new_cluster: bool = False
 
 
 class Answer(Struct, frozen=True):
@@ -174,16 +173,7 @@ def _finding(violation: Violation, position: int, event: InvariantBroken, record
         earlier = [it for it in takewhile(lambda it: it is not state, recording.states) if it.term == state.term]
         for vote in (it.state.vote for it in violation.proofs):
             votes[str(vote)] = tuple(dict.fromkeys(it.node for it in (*earlier, state) if it.vote == vote))
-    return Finding(
-        event.invariant,
-        position,
-        state.line,
-        shown(violation.text),
-        RULES[event.invariant],
-        steps,
-        votes,
-        violation.text == PERHAPS_NEW_CLUSTER,
-    )
+    return Finding(event.invariant, position, state.line, shown(violation.text), RULES[event.invariant], steps, votes)
 
 
 def _step(proof: Proof, event: int, index: int, recording: Recording) -> Step:

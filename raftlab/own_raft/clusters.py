@@ -1,6 +1,6 @@
 """Find clusters that follow each other in one file.
 
-A new cluster looks like an old one whose nodes all lose their disks. So the file must show which of the two it is.
+A new cluster looks like an old one whose nodes all lose their disks. So this proves no bug, and gets only a note.
 """
 
 from __future__ import annotations
@@ -42,16 +42,6 @@ def split(lines: Lines) -> list[Lines]:
     for it in lines:
         part_of[it[0].node, it[0].boot].append(it)
     return parts
-
-
-def are_clusters(parts: list[Lines]) -> bool:
-    """Return whether a restart shows that the disks work, or new nodes appear, or the test program starts again."""
-    first_terms = {(line.node, line.boot): line.term for part in parts for line, _, _ in reversed(part)}
-    return (
-        any(first_terms.values())
-        or not {node for node, _ in first_terms} <= {it[0].node for it in parts[0]}
-        or all(map(is_numbered, parts))
-    )
 
 
 def is_numbered(lines: Lines) -> bool:

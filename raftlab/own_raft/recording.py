@@ -21,7 +21,7 @@ from raftlab.importers.printable import printable
 from raftlab.importers.source import LINE_BYTES
 from raftlab.importers.stamps import LAST_S
 from raftlab.language import stored, tr
-from raftlab.own_raft.clusters import Lines, are_clusters, is_numbered, split
+from raftlab.own_raft.clusters import Lines, is_numbered, split
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
@@ -29,9 +29,6 @@ if TYPE_CHECKING:
     from raftlab.importers.source import Progress, Source
 
 KIND: Final = OWN_RAFT
-PERHAPS_NEW_CLUSTER: Final = stored(
-    "Either a new cluster starts here, or the nodes forget everything when they restart."
-)
 MOST_NODES: Final = 100
 _Number = Annotated[int, Meta(ge=0, le=1 << 53)]
 _ROLES: Final = {it.value.replace("_", ""): it for it in Role}
@@ -133,25 +130,15 @@ def read_recording(sources: Sequence[Source], progress: Progress | None = None) 
             cut_short = stored(
                 "{file} is incomplete. raftlab has read it up to line {line}.", file=source.name, line=file[-1][2]
             )
-    clusters = parts if parts[1:] and are_clusters(parts) else [lines]
-    for cluster in clusters:
+    for cluster in parts:
         own_claims = set(claims)
         states = _states(cluster, names, own_claims)
         if violations := check_states(states, own_claims):
             break
     for _ in range(len(lines) - len(states)):
         reports[0].skip(stored("from another cluster"))
-    if len(parts) > len(clusters):
-        violations = [_with_doubt(it, parts[1][0][2]) for it in violations]
     nodes = tuple(sorted({it.node for it in states}))
-    return Recording(states, nodes, own_claims, violations, reports, texts, has_clock, cut_short, len(clusters))
-
-
-def _with_doubt(violation: Violation, start: int) -> Violation:
-    """Name both explanations for nodes that are empty from line `start` on."""
-    if violation.invariant != "Persistent State" or violation.state.line < start:
-        return violation
-    return msgspec.structs.replace(violation, text=PERHAPS_NEW_CLUSTER)
+    return Recording(states, nodes, own_claims, violations, reports, texts, has_clock, cut_short, len(parts))
 
 
 def _decode(texts: list[bytes], report: FileReport) -> Lines:

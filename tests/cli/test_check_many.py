@@ -14,7 +14,6 @@ from click.testing import CliRunner
 from raftlab.cli import main
 from raftlab.own_raft.suites import can_run_together, find_tests
 from tests.cli.test_adapter import PROGRAMS
-from tests.own_raft.lines import AGAIN, STORED, recording
 
 START_S = 1_800_000_000
 
@@ -49,12 +48,6 @@ def test_the_example_breaks_a_rule_until_it_has_the_repair_from_the_docs() -> No
     ran = raftlab("check --test bug --test good --", sys.executable, "{}.py")
 
     assert "bug    passed   Vote Once broken\n  good   passed   no rule broken" in ran.stdout
-
-
-def test_the_table_does_not_blame_the_code_for_what_can_be_a_second_cluster() -> None:
-    Path("two").write_text(recording(f"{STORED}; {AGAIN}"))
-
-    assert "several clusters, or Persistent State broken" in raftlab("check -- sh -c", 'cp two "$RAFTLAB"').stdout
 
 
 def test_only_bad_runs_are_kept_the_shortest_first_and_older_ones_stay() -> None:

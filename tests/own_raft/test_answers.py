@@ -112,8 +112,8 @@ def test_a_story_does_not_call_too_few_recorded_votes_a_majority(path):
 def test_an_empty_restart_of_all_nodes_can_be_a_second_test(path):
     path.write_text(recording(f"{STORED}; {AGAIN}"))
 
-    assert "own file" in check(path).notes[0]
-    assert "Either a new cluster" in check(path).first.text
+    assert "lost their saved state" in check(path).notes[0]
+    assert check(path).first is None
 
 
 @pytest.mark.parametrize("seed", range(4))

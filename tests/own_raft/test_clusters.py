@@ -12,7 +12,7 @@ CASES = {
     "a new node": (recording(f"{STORED}; {AGAIN}; c node=4"), None),
     "a bug in the first": (recording(f"{DOUBLE_VOTE}; b boot=1 role=follower; {AGAIN}"), "Vote Once"),
     "a bug in the second": (recording(f"{RESTARTED}; {AGAIN}; {DOUBLE_VOTE}"), "Vote Once"),
-    "no disk ever works": (recording(f"{STORED}; {AGAIN}; {ELECTED}"), "Persistent State"),
+    "subtests without a restart": (recording(f"{STORED}; {AGAIN}; {ELECTED}"), None),
     "two nodes lose their disks": (recording(f"{RESTARTED}; a {EMPTY}; b {EMPTY}"), "Persistent State"),
 }
 
