@@ -123,7 +123,8 @@ def _lost(signs: list[Sign]) -> Iterator[Period]:
         if before := asking.pop(sign.node, None):
             won_pre_vote = "real" in sign.values and "real" not in before.values
             if sign.peer != sign.node and not won_pre_vote:
-                yield Period("lost", sign.node, before.at_us, before.at_us, before.values.get("term", 0))
+                term = before.values.get("term", 0) if "real" in before.values else 0  # A PreVote begins no term.
+                yield Period("lost", sign.node, before.at_us, before.at_us, term)
         if sign.name == "election":
             asking[sign.node] = sign
 

@@ -87,6 +87,7 @@ signs:
   unknown-peer-removal: ['unexpected removal of unknown']
   fatal: ['^fatal: (discovery failed \(error: )?{error…}']
   damaged-snapshot: ['corrupted snapshot file|snap file is corrupt|failed to read (a snap|empty snapshot)|unmarshal \w+pb.Snapshot|renamed to a broken snap']
+  certificate-revoked: ['certificate serial (?P<serial>\w+) revoked']
   name-not-allowed: ['client certificate authentication failed|CommonName authentication failed']
   certificate-expired: ['(-id:|for peer|of member|to dial) {peer}…(?P<error>certificate has expired)…is after (?P<date>[\d-]+)']
   certificate-early: ['(-id:|for peer|of member|to dial) {peer}…(?P<error>not yet valid)…is before (?P<date>[\d-]+)']
@@ -195,6 +196,11 @@ advice:  # a list inside a list is a group of actions that several kinds share
     - text: "Check that {node}'s flags name a certificate, its key and a CA file. Correct them, and start {node}."
       command: openssl x509 -noout -pubkey -in CERT; openssl pkey -pubout -in KEY
       reason: Both commands must print the same key. Don't delete any data.
+    - text: If `openssl` asks for a password, give etcd a copy of the key without a password.
+  certificate-revoked:
+    - text: Find the node or client that has the certificate with this serial number. Give it a new certificate.
+      command: openssl x509 -noout -serial -in CERT
+      reason: The list of revoked certificates is in `--peer-crl-file` or `--client-crl-file`.
   name-not-allowed:
     - text: "Compare {node}'s `--peer-cert-allowed-cn` and `--…-allowed-hostname` with the names in the refused certificates."
       command: openssl x509 -noout -subject -ext subjectAltName -in PEER.crt
@@ -261,7 +267,8 @@ advice:  # a list inside a list is a group of actions that several kinds share
       text: If the cluster now uses restored data, restart all programs that watch keys, such as kube-apiserver.
       reason: If the revision went back, they can miss changes. Next time, restore with `--bump-revision` and `--mark-compacted`.
   restored-differently:
-    - text: Stop all nodes. Restore the same file on each one, with the same `--initial-cluster` and `--initial-cluster-token`.
+    - text: If a majority has a leader and the right data, let it run. Remove each other node, and add it again with an empty directory.
+    - text: Otherwise stop all nodes. Restore the same file on each one, with the same `--initial-cluster` and `--initial-cluster-token`.
       command: *restore
       reason: "Risk: all changes after the snapshot are lost. Keep the old directories."
     - *watchers
@@ -320,7 +327,7 @@ advice:  # a list inside a list is a group of actions that several kinds share
     - *keep-all
     - text: "Compare `--initial-cluster` and `--initial-cluster-token` on all nodes."
       reason: "A new node that lists only itself starts its own cluster."
-    - text: "To look for other problems, run `raftlab diagnose` with the files of one cluster."
+    - text: "To look for other problems, give raftlab only the files of one cluster."
   expects-tls:
     - text: "Check that {node}'s peer address in this list begins with `https`."
       command: etcdctl member list -w table
@@ -362,7 +369,7 @@ advice:  # a list inside a list is a group of actions that several kinds share
     - *is-back
     - text: "The variable `{variable}` and a flag set the same thing. Remove one of them."
     - text: "Correct the setting that the error describes, and start {node}."
-      reason: The setting can also come from an environment variable (`ETCD_…`). Don't delete any data.
+      reason: The setting can also come from an environment variable that begins with `ETCD_`. Don't delete any data.
   not-added:
     - text: "Remove broken nodes first, and also {node} if the cluster still lists it. Then add {node}."
       command: "etcdctl member add {name} --peer-urls={peer_url}"

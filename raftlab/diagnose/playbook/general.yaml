@@ -62,7 +62,7 @@ advice:
     - text: If you planned these restarts, they need no repair.
       reason: "Otherwise find out who sent the signals: a person, an automatic update, or a liveness probe."
   paused: &paused
-    - text: "Find out what paused {node}'s process or machine at {time}."
+    - text: "Find out what paused {node}'s process or machine at {time} or earlier."
       command: journalctl -k
       reason: Look for a migration or a snapshot of the virtual machine, for swapping, and for the signal STOP.
   silent-leader: [{text: "Check that {node}'s machine and process run.", command: "ps -eo pid,stat,comm", reason: "The state `T` means paused, and `D` usually means waiting for a disk."}]

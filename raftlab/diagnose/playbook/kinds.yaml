@@ -273,6 +273,11 @@ key-usage:
     first: "{first} refuses the certificate: `incompatible key usage`."
     owner: "{owner} connects to {owner.peer}, and gets `{owner.error}`."
     last: "The nodes have logged this {times}."
+certificate-revoked:
+  headline: "{node} refused a revoked certificate."
+  together: "{nodes} refused revoked certificates."
+  effect: *refuse
+  steps: {first: "{first} refuses the certificate with the serial number {serial}.", last: "The nodes have logged this {times}."}
 name-not-allowed:
   headline: "{node} refused certificates whose name it doesn't allow."
   together: "{nodes} refused certificates whose name they don't allow."
@@ -280,7 +285,7 @@ name-not-allowed:
   steps: {<<: *line-steps, stop: *stops}
 own-certificate:
   symptom: true
-  unless: [certificate-expired, certificate-early, trusts-nobody, tls-rejected, key-usage, name-not-allowed]
+  unless: [certificate-expired, certificate-early, trusts-nobody, tls-rejected, key-usage, certificate-revoked, name-not-allowed]
   headline: "{others} refused {node}'s certificate."
   together: "{nodes} have certificates that other nodes refused."
   effect: "This begins at {time}. The reason is in the log file of {peer}."
@@ -902,7 +907,7 @@ snapshot-slow:
 client-expired:  # a port scan doesn't cause this line, so one is enough
   about: cluster
   each: address
-  unless: &tls-causes [certificate-expired, certificate-early, trusts-nobody, tls-rejected, key-usage, name-not-allowed, plain-http, expects-tls]
+  unless: &tls-causes [certificate-expired, certificate-early, trusts-nobody, tls-rejected, key-usage, certificate-revoked, name-not-allowed, plain-http, expects-tls]
   headline: "The client certificate from {address} expired on {date}."
   effect: *refuse
   steps: {first: "{first} refuses the certificate: `certificate has expired`.", last: "The nodes have logged this {times}."}

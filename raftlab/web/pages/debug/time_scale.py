@@ -30,7 +30,7 @@ _KINDS: Final = {
     "stopped": tr("stopped"),
     "crashed": tr("crashed"),
     "gap": tr("no leader"),
-    "lost": tr("lost an election"),
+    "lost": tr("got too few votes"),
 }
 """The kinds of periods in the order of drawing, and their words."""
 
@@ -167,6 +167,8 @@ class TimeScale:
             case "stopped" if begins:
                 shapes = line, tag("path.sign", d=f"M{x} {y - 8}v16")
         style = f"--fill:{term_colour(term)};--on:{text_on_term(term)};--line:{term_line(term, self._browser.theme)}"
+        if kind == "lost" and not term:
+            style = ""
         return tag(f"g.is-{kind}", tag("title", self._words[kind]), shapes, style=style)
 
     def _pins(self, steps: Sequence[Step], position: int, go: Callable[[int], None]) -> Iterator[Child]:
