@@ -289,3 +289,9 @@ def test_the_last_sentence_agrees_with_the_story(lesson: str, step: str, end: st
     show.answer(show.play.step.answer)
 
     assert told(show)[-1] == end
+
+
+def test_a_follower_with_a_longer_log_is_not_called_behind() -> None:
+    show = course_step("log-replication", "repair")
+
+    assert show.players[0].scene().sentence == "n1 leads, but the logs have different entries."

@@ -345,6 +345,8 @@ def status(cluster: Cluster) -> str:
             leader=leader.name,
             nodes=listed(down),
         )
+    if any(logs[name].last_index > leader.log.last_index for name in behind):
+        return tr("{leader} leads, but the logs have different entries.", leader=leader.name)
     if behind:
         return tr_count(
             "{leader} leads. {nodes} does not have the leader's log yet.",
