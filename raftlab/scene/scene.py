@@ -95,7 +95,7 @@ class Show:
             story = tell(timeline, topic, teaches, lines, start=start, stop=stop)
         self.timeline = timeline
         self._first_us = timeline.time_of(0)
-        self._hidden = tuple(hidden)
+        self.hidden = tuple(hidden)
         self.beats = list(beats) or story.beats
         self._director = Director(Stage(timeline, story.commits))
         self._acts: dict[int, Act] = {}
@@ -110,8 +110,8 @@ class Show:
         """Return what the beat of that number shows, from 0."""
         if number not in self._acts:
             act = self._whole_act(number)
-            if self._hidden:
-                act = Act(act.start.without(self._hidden), act.end.without(self._hidden), act.flights)
+            if self.hidden:
+                act = Act(act.start.without(self.hidden), act.end.without(self.hidden), act.flights)
             self._acts[number] = act
         return self._acts[number]
 
@@ -128,7 +128,7 @@ class Show:
             act = replace(act, end=replace(act.end, rows=tuple(rows)))
         if number and self._start_us(number) - self.beats[number - 1].at_us < SOON_US:
             # The beat before has shown what happens a moment later. The picture never goes back.
-            before = (self._whole_act if self._hidden else self.act)(number - 1).end
+            before = (self._whole_act if self.hidden else self.act)(number - 1).end
             act = Act(_not_before(act.start, before, act.end), _not_before(act.end, before, act.end), act.flights)
         return act
 

@@ -57,4 +57,4 @@ class SheetShow(Show):
         self.sheets = sheets
         self.beats = [Beat("sheet", 0, 0, {}, sentence=it.sentence, reason=it.reason) for it in sheets]
         self._acts = {number: it.act or Act(Picture(), Picture()) for number, it in enumerate(sheets)}
-        self._landings, self.terms, self._first_us = {}, (), 0
+        self._landings, self.terms, self.hidden, self._first_us = {}, (), (), 0

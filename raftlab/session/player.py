@@ -94,6 +94,8 @@ class Player:
     @property
     def can_act(self) -> bool:
         """Whether a person can do something to this cluster. A real cluster's log only shows what happened."""
+        if "members" in self.show.hidden:  # nobody could understand the result
+            return False
         return self.show.moment(self.beat) is not None and self.lane.can_fork
 
     def _result_ms(self) -> int:
@@ -165,13 +167,6 @@ class Player:
             return False
         self._begin(self.beat + 1, by_key=True)
         return True
-
-    def answer(self, option: int) -> None:
-        """Light an option of a question, from 0."""
-        question = self.show.beats[self.beat].question
-        if question is not None and option < len(question.options):
-            self.finish()
-            self._presses = option + 1
 
     def reveal(self) -> None:
         """Show the answer to a question at once, without a show of hands."""

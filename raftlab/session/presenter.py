@@ -136,7 +136,6 @@ class Presenter:
         player = self.player
         if self._last and key not in (*NEXT, *BACK, "home", "escape"):
             return  # the rules stay
-        question = player.show.beats[player.beat].question
         if key in NEXT:
             self._next()
         elif key in BACK:
@@ -153,10 +152,7 @@ class Presenter:
         elif key == "s":
             player.play()
         elif key.isascii() and key.isdecimal() and key != "0":
-            if question is not None:
-                player.answer(int(key) - 1)
-            else:
-                self._choose_node(key)
+            self._choose_node(key)
         elif key in ("w", "x", "u", "/"):
             self._act(key)
         elif key == "o" and self.part.without is not None:
@@ -187,7 +183,7 @@ class Presenter:
     def _back(self) -> None:
         if self._last:
             self._last = False
-        elif not self.player.back() and self.at:
+        elif not self.player.back() and not self.player.undo() and self.at:
             self.go(self.at - 1)
             self.player.go(len(self.player.show.beats) - 1)
 
@@ -249,9 +245,9 @@ class Presenter:
         return [row.name for row in self.player.scene().after.rows]
 
     def _refuse(self) -> None:
-        is_run = self.player.show.moment(self.player.beat) is not None
+        is_recording = self.player.show.moment(self.player.beat) is not None and not self.player.lane.can_fork
         self._message = (
-            tr("This is a recording. You can't change it.") if is_run else tr("You can't change this picture.")
+            tr("This is a recording. You can't change it.") if is_recording else tr("You can't change this picture.")
         )
 
     def _node_for(self, key: str) -> str | None:

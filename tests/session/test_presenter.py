@@ -175,7 +175,7 @@ def test_a_question_is_open_again_when_somebody_returns_to_it() -> None:
     player = presenter("figure-8").player
     place = next(number for number, beat in enumerate(player.show.beats) if beat.question is not None)
     player.go(place)
-    player.answer(0)
+    player.next()
     assert player.scene().lit == 0
 
     player.go(place)
@@ -216,10 +216,6 @@ TALKS = {
 pagedown: one 1
 n: one 1 lit 0
 space: one 1 lit 1
-2: one 1 lit 1
-1: one 1 lit 0
-3: one 1 lit 0
-enter: one 1 lit 1
 right: one 1 revealed
 down: one 2
 n: two 0
@@ -549,3 +545,30 @@ def test_a_new_entry_in_figure_8_also_commits_the_older_one() -> None:
     it.player.act(Propose("z=3"))
 
     assert "s1 commits an entry of term 4, and all entries before it." in [beat.reason for beat in it.player.show.beats]
+
+
+def at_step(scene: int, step: int) -> Presenter:
+    it = Presenter(lecture_parts(data_path("lessons", "lecture", "lecture.yaml")))
+    it.go(scene - 1)
+    it.player.go(step - 1)
+    return it
+
+
+def test_live_a_digit_chooses_a_node_during_a_question() -> None:
+    it = at_step(5, 5)
+    assert it.player.show.beats[it.player.beat].question
+    press(it, "3", "c")
+    assert given(it) == [Crash("n3")]
+
+
+def test_live_page_up_goes_to_the_picture_before_an_action() -> None:
+    it = at_step(3, 2)
+    before = it.view()
+    press(it, "1", "c", "pageup")
+    assert it.view() == before
+
+
+def test_live_a_picture_that_hides_its_voters_refuses_actions() -> None:
+    it = at_step(1, 2)
+    press(it, "w")
+    assert it.view().message == "You can't change this picture."
