@@ -132,7 +132,7 @@ def _disk_changed(event: e.DiskChanged) -> str:
         )
     if event.model is None:
         return tr("The disk of {node} works again", node=event.node)
-    return disk_text(event.node, event.model)
+    return disk_text(str(event.node), event.model)
 
 
 WORDS: Words = {
