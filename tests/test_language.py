@@ -50,6 +50,10 @@ def test_a_translation_has_the_values_of_its_source(catalog):
         assert one & many <= values(translation) <= one | many, source
 
 
+def test_a_diagnosis_keeps_its_words_for_a_problem_that_is_over(catalog):
+    assert [text for (_, source), text in catalog.items() if "[can't|could not]" in source and "|" not in text] == []
+
+
 def test_no_count_of_nodes_or_votes_looks_like_a_fraction(catalog):
     assert [text for text in catalog.values() if re.search(r"[\d}]/(\d+|\{\w+\}) [个张票]", text)] == []
 
