@@ -28,6 +28,20 @@ SENTENCES: Final = (
 LAST_LEADER: Final = tr("{?enough}The last known leader is {leader}.")
 
 
+def _has_rival(history: History, leader: str) -> bool:
+    """Return whether a node outside the cluster of this leader still leads, and sees another cluster ID."""
+    voters = history.voters(leader)
+    if not voters:
+        return False
+    leads = (history.last("leads", node) for node in history.files if node not in (leader, *voters))
+    return any(
+        it
+        and history.last("other-cluster", it.node, it.at_us)
+        and not any(history.first(name, it.node, it.at_us + 1) for name in _NO_LONGER_LEADS)
+        for it in leads
+    )
+
+
 def state_at_the_end(history: History) -> dict[str, Any]:
     """Return the values for the texts. `too_few` means that the voters without known trouble are no majority."""
     leader = history.last("new-leader")
@@ -43,7 +57,7 @@ def state_at_the_end(history: History) -> dict[str, Any]:
         owners, taken_for = ({getattr(it, key) for it in history.all("wrong-id")} for key in ("node", "peer"))
         if leader and (len(owners) > 1 or leader.node in owners | taken_for):
             leader = None
-    is_split = len(history.lone_leaders()) > 1
+    is_split = len(history.lone_leaders()) > 1 or (leader is not None and _has_rival(history, leader.node))
     too_few = bool(voters) and 2 * len(voters.difference(down, searching)) <= len(voters)
     name = leader.node if leader and (leader.node in history.files or not searching) else ""
     return {

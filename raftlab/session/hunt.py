@@ -5,6 +5,7 @@ from __future__ import annotations
 from time import perf_counter
 from typing import TYPE_CHECKING
 
+from raftlab.core.errors import TraceError
 from raftlab.language import tr
 from raftlab.trace.search import QueryMatcher, TextMatcher, sweep
 from raftlab.view.describe import describe
@@ -17,18 +18,34 @@ if TYPE_CHECKING:
     from raftlab.trace.search import Matcher
 
 
+def _lines_with(text: str, path: str) -> set[int]:
+    """Return the numbers of the lines with this lower-case text. A file that can't be read has none."""
+    from raftlab.importers.source import Source  # a trace of ours needs none of the importers
+
+    try:
+        source = Source(path)
+        lines = () if source.binary else source.lines()
+        return {number for number, line in lines if text in line.decode("utf-8", "replace").lower()}
+    except (TraceError, OSError):
+        return set()
+
+
 class Hunt:
     """Looks for the next position (way 1) or the previous one (-1) that matches a text, or a predicate.
 
     Of a predicate about the state it looks for where that comes to hold. `found` is the position once there is one;
     `over` says that the search has ended, with or without. Where the trace is still being loaded, it waits for more.
+    With `in_lines`, an event also matches if its line in the log file has the text.
     """
 
-    def __init__(self, timeline: Timeline, what: str, start: int, way: int, *, query: Query | None = None) -> None:
+    def __init__(
+        self, timeline: Timeline, what: str, start: int, way: int, *, query: Query | None = None, in_lines: bool = False
+    ) -> None:
         self.what, self.query, self.way = what, query, way
         self.found: int | None = None
         self.over = False
-        self._timeline = timeline
+        self._timeline, self._in_lines = timeline, in_lines
+        self._lines: dict[str, set[int]] = {}
         self._matcher: Matcher = (
             TextMatcher(what, timeline.sentences(describe)) if query is None else QueryMatcher(query, rising=True)
         )
@@ -58,12 +75,24 @@ class Hunt:
                     return
                 self.over = True
                 return
-            self._at, matches = block
+            end, matches = block
+            if self._in_lines:
+                in_lines = filter(self._line_matches, range(min(self._at, end), max(self._at, end)))
+                matches = sorted({*matches, *in_lines}, reverse=self.way < 0)
+            self._at = end
             if matches:
                 self.found, self.over = matches[0], True
                 return
             if perf_counter() >= until:
                 return
+
+    def _line_matches(self, position: int) -> bool:
+        origin = self._timeline.origin(position)
+        if origin is None:
+            return False
+        if origin.file not in self._lines:
+            self._lines[origin.file] = _lines_with(self.what.lower(), origin.file)
+        return origin.line in self._lines[origin.file]
 
     def _go_on(self) -> Iterator[tuple[int, list[int]]]:
         """Look through what hasn't been looked at, as far as it is there."""

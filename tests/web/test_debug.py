@@ -250,3 +250,16 @@ def test_a_restart_does_not_look_like_a_membership_change():
 
     assert "n1 is starting and doesn't know the voters yet" in reader.view.text
     assert "no voters" not in reader.view.text
+
+
+@pytest.mark.parametrize("text", ["Became leader", "28bea1ff78e2453f"])
+def test_the_search_finds_words_that_only_the_log_line_has(text):
+    reader = dropped(*sorted((Path(__file__).parents[1] / "data" / "outages" / "cid-35").glob("n*")))
+    reader.use("All events")
+    before = texts(reader, "raw")
+
+    reader.use("Find a text or a time", "enter", text)
+    reader.wait()
+
+    assert texts(reader, "raw") != before
+    assert text.lower() in texts(reader, "raw")[0]

@@ -293,7 +293,7 @@ advice:  # a list inside a list is a group of actions that several kinds share
       reason: Look at `cluster_id` and `revision`. Perhaps only the smaller side has the data that you need.
     - text: "{?no_leader_yet}If the cluster is new and has no data, give all nodes the same `--initial-cluster` and `--initial-cluster-token`."
       reason: Then start them with empty directories.
-    - text: Stop the wrong node and keep a copy of its data. If the others have a leader, remove it, and add it again with an empty directory.
+    - text: Stop the wrong node and keep a copy of its data. If the others have a leader, remove the wrong node, and add it again with an empty directory.
       reason: Start it with `--initial-cluster-state=existing`.
   stranger: *two-clusters
   forced-new-cluster:

@@ -127,7 +127,7 @@ class Stepper:
                 self._said = _WENT_ON[search.way]
         elif search.found is None and isinstance(search, Hunt):
             start = -1 if search.way > 0 else len(self.lane.timeline)
-            self._search = self._second_search = Hunt(self.lane.timeline, search.what, start, search.way)
+            self._search = self._second_search = self._hunt(search.what, start, search.way)
         elif search.found is None:
             self._said = tr("No later event matches.") if search.way > 0 else tr("No earlier event matches.")
         else:
@@ -139,7 +139,10 @@ class Stepper:
         if _TIME.fullmatch(text):
             self.seek(parse_place(text, self.lane.timeline))
         elif text:
-            self._search = Hunt(self.lane.timeline, text, self.lane.position, way)
+            self._search = self._hunt(text, self.lane.position, way)
+
+    def _hunt(self, text: str, start: int, way: int) -> Hunt:
+        return Hunt(self.lane.timeline, text, start, way, in_lines=self._has_lines)
 
     def _run(self, way: int) -> None:
         self._search = self._bench.breakpoints.search(self.lane.position, way)
