@@ -372,7 +372,7 @@ class _Writer:
     def remarks(self) -> str:
         """Return the sentences about missing files and corrected clocks."""
         missing = fill(tr("raftlab found no log lines from {nodes}."), {"nodes": list(self.surely_missing())})
-        return sentences(missing, *(tr("{text}.", text=it) for it in clock_sentences(self.timeline.header.clocks)))
+        return sentences(missing, *clock_sentences(self.timeline.header.clocks))
 
     def zone(self, findings: Sequence[Finding]) -> str:
         """Return a sentence about the time zone, if the lines of the steps don't use UTC."""

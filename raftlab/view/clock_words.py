@@ -17,9 +17,9 @@ def clock_sentences(clocks: Mapping[str, int]) -> list[str]:
     found = []
     for node, offset in clocks.items():
         if offset > 0:
-            sentence = tr("{node}'s clock is {time} ahead of the others. raftlab corrects the times of {node}")
+            sentence = tr("{node}'s clock is {time} ahead of the others. raftlab corrects the times of {node}.")
         else:
-            sentence = tr("{node}'s clock is {time} behind the others. raftlab corrects the times of {node}")
+            sentence = tr("{node}'s clock is {time} behind the others. raftlab corrects the times of {node}.")
         found.append(sentence.format(node=node, time=span(abs(offset))))
     return found
 

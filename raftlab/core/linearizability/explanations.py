@@ -75,7 +75,7 @@ def deed(operation: Operation) -> str:
                 value=value,
                 key=key,
             )
-        return _told(tr("{client} added {value} to {key}", client=client, value=value, key=key), operation)
+        return _addition(operation)
     if operation.kind == SWAP:
         text = {
             True: tr("{client} swapped {key} from {old} to {new}"),
@@ -84,12 +84,7 @@ def deed(operation: Operation) -> str:
         }[operation.succeeded]
         return text.format(client=client, key=key, old=_shown(operation.expected), new=_shown(value))
     assert operation.kind == TRANSACTION, operation.kind
-    text = {
-        True: tr("{client} asked `{text}` (the condition was true)"),
-        False: tr("{client} asked `{text}` (the condition was false)"),
-        None: tr("{client} asked `{text}`"),
-    }[operation.succeeded]
-    return _told(text.format(client=client, text=operation.text), operation)
+    return _transaction(operation)
 
 
 def agrees(keys: Sequence[str], count: int) -> str:
@@ -169,14 +164,32 @@ def _gave_way(found: Contradiction, when: When) -> Reason:
     )
 
 
-def _told(fact: str, operation: Operation) -> str:
-    if operation.output is None:
-        return tr("{fact} and got no value", fact=fact)
-    return (
-        fact
-        if operation.output is UNSET
-        else tr("{fact} and got the answer {output}", fact=fact, output=_shown(operation.output))
-    )
+def _addition(operation: Operation) -> str:
+    text = {
+        "unknown": tr("{client} added {value} to {key}"),
+        "empty": tr("{client} added {value} to {key} and got no value"),
+        "value": tr("{client} added {value} to {key} and got the answer {output}"),
+    }[_kind_of_output(operation)]
+    return text.format(client=operation.client, value=operation.value, key=operation.key, output=operation.output)
+
+
+def _transaction(operation: Operation) -> str:
+    text = {
+        (True, "unknown"): tr("{client} asked `{text}` (the condition was true)"),
+        (True, "empty"): tr("{client} asked `{text}` (the condition was true) and got no value"),
+        (True, "value"): tr("{client} asked `{text}` (the condition was true) and got the answer {output}"),
+        (False, "unknown"): tr("{client} asked `{text}` (the condition was false)"),
+        (False, "empty"): tr("{client} asked `{text}` (the condition was false) and got no value"),
+        (False, "value"): tr("{client} asked `{text}` (the condition was false) and got the answer {output}"),
+        (None, "unknown"): tr("{client} asked `{text}`"),
+        (None, "empty"): tr("{client} asked `{text}` and got no value"),
+        (None, "value"): tr("{client} asked `{text}` and got the answer {output}"),
+    }[operation.succeeded, _kind_of_output(operation)]
+    return text.format(client=operation.client, text=operation.text, output=operation.output)
+
+
+def _kind_of_output(operation: Operation) -> str:
+    return "unknown" if operation.output is UNSET else "empty" if operation.output is None else "value"
 
 
 def _equation(key: str, value: object) -> str:
