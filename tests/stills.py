@@ -1,7 +1,8 @@
-"""`python -m tests.stills FOLDER [NAME...]` draws the screens and dialogs of the terminal and the window as PNG files.
+"""`python -m tests.stills FOLDER [NAME...]` draws the screens of the terminal, the window and the site as PNG files.
 
-Each language and size gets a folder, and contact sheets beside it. Names such as `home` or `window` choose some stills.
+Each language and size gets a folder, and contact sheets beside it. Names such as `home` or `site` choose some stills.
 The letters of the terminal need Debian's `fonts-dejavu-core`. Without etcd, its screens are left out.
+Without Chromium, the site is left out.
 """
 
 from __future__ import annotations
@@ -13,11 +14,13 @@ import sys
 from concurrent.futures import ProcessPoolExecutor
 from contextlib import ExitStack
 from functools import cache
+from io import BytesIO
 from pathlib import Path
 from tempfile import TemporaryDirectory
 
 import pygame
 from PIL import Image, ImageDraw, ImageFont
+from playwright.sync_api import sync_playwright
 from rich.cells import cell_len
 
 from raftlab.content import data_path
@@ -28,13 +31,16 @@ from raftlab.session.lesson_play import LessonPlay
 from raftlab.session.parts import lecture_parts, lesson_parts
 from raftlab.session.presenter import Presenter
 from raftlab.session.room import Room
-from raftlab.tui.demo import DemoScreen
+from raftlab.tui.demo import DemoScreen, LiveScreen
 from raftlab.tui.home import HomeScreen
 from raftlab.tui.learn import LearnScreen
 from raftlab.tui.real_etcd import RealEtcdScreen
 from raftlab.tui.room import RoomScreen
 from raftlab.tutor.library import open_lesson
 from raftlab.tutor.progress import Progress
+from raftlab.web.build import build
+from raftlab.web.pages import PAGES
+from raftlab.web.serve import CHROMIUM, serving
 from raftlab.window.window import Window
 from tests.lab.conftest import installed_etcds
 from tests.tui.screens import SMALL, WIDE, debugger, press_at_once, showing, watching
@@ -55,6 +61,13 @@ def at_crash():
     return screen
 
 
+def waiting_for_etcd():
+    screen = LiveScreen()
+    screen._keep_cluster = lambda: None
+    screen.call_later(screen._show)
+    return screen
+
+
 # A walk is a list of keys. `=name` takes a still, `!wait` plays a lesson for 3 seconds, and `!name` starts a deed.
 TERMINAL = {
     "home": (HomeScreen, "=start question_mark =keys escape w =scenarios escape d =files escape ctrl+p =commands"),
@@ -72,6 +85,7 @@ TERMINAL = {
     "debug": (at_crash, "=start t =diagram b =break escape H =clients escape K =if"),
     "details": (at_crash, "shift+tab =line shift+tab =diff shift+tab =node shift+tab =why"),
     "diagnosis": (diagnosis, "=start question_mark =keys"),
+    "waiting": (waiting_for_etcd, "=for-etcd"),
     "etcd": (lambda: RealEtcdScreen(CLUSTERS.enter_context(LiveEtcd(1))), "=start"),
     "etcd-demo": (lambda: DemoScreen("one-node"), "=start"),
 }
@@ -82,6 +96,8 @@ WINDOW = {
     ),
     "lesson": (lambda: lesson_parts("joint-consensus")[1:], "=start right =2 right =3"),
 }
+SITE = [*PAGES, "learn/elections", "watch/figure-8?step=9", "present/lecture", "break/game", "debug/figure-8"]
+SITE_GRIDS = {(1280, 720): (2, 3), (390, 780): (6, 2)}
 
 
 @cache
@@ -161,6 +177,16 @@ def window_stills():
     return stills
 
 
+def site_stills(page, address):
+    stills = {}
+    for path in SITE:
+        page.goto(f"{address}#/{path}")
+        page.evaluate("new Promise(done => requestAnimationFrame(() => setTimeout(done)))")  # The page gets busy first.
+        page.wait_for_selector("body[data-state=still], body[data-state=moving]")
+        stills[path.partition("?")[0].replace("/", "-") or "home"] = Image.open(BytesIO(page.screenshot()))
+    return stills
+
+
 def save(stills, folder, columns, rows):
     """Write each still into the folder, and the contact sheets beside it."""
     folder.mkdir(parents=True, exist_ok=True)
@@ -184,10 +210,27 @@ def write(folder, names):
         save(window_stills(), folder / f"{LANGUAGE}-window", 3, 4)
 
 
+def write_site(folder):
+    """Build the site once, and write its stills in all languages."""
+    with TemporaryDirectory() as site:
+        build(Path(site))
+        with serving(Path(site)) as address, sync_playwright() as playwright:
+            for language in reversed(LANGUAGES):
+                with playwright.chromium.launch(executable_path=CHROMIUM) as browser:
+                    page = browser.new_page(reduced_motion="reduce")
+                    page.set_default_timeout(120_000)
+                    for (width, height), grid in SITE_GRIDS.items():
+                        page.set_viewport_size({"width": width, "height": height})
+                        stills = site_stills(page, f"{address}?lang={language}")
+                        save(stills, folder / f"{language}-site-{width}x{height}", *grid)
+
+
 if __name__ == "__main__":
-    known = [*TERMINAL, "window"]
+    known = [*TERMINAL, "window", "site"]
     if not sys.argv[1:] or sys.argv[1].startswith("-") or set(sys.argv[2:]) - set(known):
         sys.exit(f"{__doc__}Names: {' '.join(known)}")
+    if CHROMIUM and "site" in (sys.argv[2:] or known):
+        write_site(Path(sys.argv[1]))
     os.environ.update(SDL_VIDEODRIVER="dummy", TEXTUAL_COLOR_SYSTEM="truecolor", COLORTERM="truecolor", PYTHONUTF8="1")
     for language in reversed(LANGUAGES):  # a process has only one language
         with TemporaryDirectory() as state:
