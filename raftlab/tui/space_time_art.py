@@ -307,6 +307,7 @@ class Diagram:
             at, left = at + taken, left - taken
         bold = BOLD if words.level >= TURN or relation is Relation.HERE else 0
         if words.few:
+            left = _room_for(words.few, left)
             self.write(at, y, words_that_fit(words.few, left), left, ink, extra | bold)
 
     def measure(self, place: int) -> None:
@@ -315,7 +316,8 @@ class Diagram:
         if moment.lane in self.plan.columns:
             at, left = self.words_at(place)
             chip = 0 if term is None else len(str(term)) + 1 + 2 * self.mono
-            said = words_that_fit(self.words(moment).few, left - chip)
+            few = self.words(moment).few
+            said = words_that_fit(few, _room_for(few, left - chip))
             self.places.written[place] = range(self.plan.columns[moment.lane] - 1, at + chip + cell_len(said) + 1)
 
     def words_at(self, place: int) -> tuple[int, int]:
@@ -384,6 +386,11 @@ class Diagram:
 def is_line(letter: str) -> bool:
     """Whether a cell holds nothing but a piece of a line between lanes."""
     return letter == " " or "\u2800" <= letter <= "\u28ff"
+
+
+def _room_for(words: list[str], room: int) -> int:
+    """Return the room, with the blank before the next lane if the first word needs just that cell."""
+    return room + 1 if words and cell_len(words[0]) == room + 1 else room
 
 
 def words_that_fit(words: list[str], room: int) -> str:

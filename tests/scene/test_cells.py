@@ -393,3 +393,12 @@ def test_the_line_of_a_cut_crosses_no_bar(height: int) -> None:
 
     starts = [{cell[0] for cell in row[:30]} for row in canvas.rows]
     assert all(it == {"━", " "} for it in starts if "━" in it)
+
+
+@pytest.mark.parametrize("width", range(80, 121, 5))
+def test_a_joint_entry_keeps_the_right_edge_of_its_frame(width: int) -> None:
+    picture = Picture((Row("n1", log=(Cell(2, 1, JOINT, "waiting"),)),), columns=(1, 2, 3))
+
+    lines = CellDrawing(width, 26, DARK).draw(still(picture)).lines()
+
+    assert any(f"{word}┆" in line.replace(" ", "") for line in lines for word in ("old+new", "joint", "both")), lines

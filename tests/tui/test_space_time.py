@@ -301,3 +301,11 @@ def test_words_are_cut_where_they_must_be() -> None:
     assert words_that_fit(["leads", "vote yes"], 15) == "leads"
     assert words_that_fit(["leads"], 4) == "lea…"
     assert words_that_fit([], 4) == ""
+
+
+async def test_the_word_candidate_is_whole_in_80_columns() -> None:
+    timeline = recorded()
+    async with diagram(78, 20) as (pane, _):  # The screen has a margin at each side.
+        pane.show(timeline, timeline.postings("BecameCandidate")[-1])
+
+        assert "candidate" in row_with(pane, "candida")

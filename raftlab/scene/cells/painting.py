@@ -133,7 +133,8 @@ class Painting:
             canvas.block(x, y, width, palette.fills[term], high=high, lines=len(lines))
             canvas.block(x, y, len(tag), palette.ends[term], high=high, lines=len(lines))
         else:
-            canvas.frame(x, y, width, rim, high=high, dashed=True, lines=len(lines))
+            needs_gap = cell.text in SHORTER and cells(text) == width - start  # The right edge moves into the gap.
+            canvas.frame(x, y, width + needs_gap, rim, high=high, dashed=True, lines=len(lines))
         canvas.text(x, y, tag, palette.on_ends[term] if filled else rim, style=_style(cell.term))
         ink = palette.on_fills[term] if filled else palette.muted if lost else palette.ink
         for down, line in enumerate(lines):
