@@ -18,6 +18,7 @@ from typing import TYPE_CHECKING, Final
 
 from msgspec.structs import replace
 
+from raftlab.core.origin import OWN_RAFT
 from raftlab.diagnose.signs import SECOND, Sign
 from raftlab.language import stored
 
@@ -62,6 +63,7 @@ class History:
         self.simulated = simulated
         self.commanded = {at + 1 for at in timeline.postings("CommandGiven")}  # positions of the commands' effects
         self.is_etcd = "etcd" in timeline.header.source
+        self._is_recording = timeline.header.source == OWN_RAFT
         self._lists: dict[tuple[str, str], list[Sign]] = defaultdict(list)
         wiped = _wiped(signs)
         signs = sorted(_without_removed(signs) + wiped, key=attrgetter("position"))
@@ -210,7 +212,7 @@ class History:
         node, first = sign.node, self.first("line", sign.node) or sign
         if sign.name == "signal":
             return self._down(node, sign, "signal")
-        if sign.name == "ended" and sign.position in self.commanded:
+        if sign.name == "ended" and (self._is_recording or sign.position in self.commanded):
             return self._down(node, sign, "sudden")
         is_fatal = sign.values.get("fatal")
         if not (is_fatal or sign.name == "ended" or (sign is first and sign.name == "started")):

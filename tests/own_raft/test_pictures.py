@@ -4,7 +4,9 @@ import pytest
 
 from raftlab.core.errors import TraceError
 from raftlab.core.model import CRASHED
+from raftlab.diagnose.answer import history_of
 from raftlab.diagnose.own_raft import diagnose_recording
+from raftlab.diagnose.periods import down_ranges
 from raftlab.scene.moment import Moments
 from raftlab.session.opening import open_traces
 from raftlab.view.describe import describe
@@ -75,3 +77,11 @@ def test_a_crash_has_a_time_only_if_the_recording_shows_it(last, words, tmp_path
     timeline = opened(tmp_path, {"boot": 1}, last)
     (crash,) = timeline.postings("NodeCrashed")
     assert words in describe(timeline.event(crash))
+
+
+def test_a_node_is_not_down_before_its_own_crash(tmp_path):
+    timeline = opened(
+        tmp_path, {"boot": 1}, {"node": "b"}, {"boot": 1, "down": True}, {"node": "b", "down": True}, {"boot": 2}
+    )
+    ranges = down_ranges(history_of(timeline, ()), timeline)
+    assert [it.start for _, it in ranges] == list(timeline.postings("NodeCrashed"))
