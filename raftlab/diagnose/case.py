@@ -78,6 +78,8 @@ class Case:
         if stop:
             self.mark("stop", None if stop.values["how"] == "fatal" else stop)
             self.mark("start", history.last("started", self.node, stop.at_us, at_us))
+            # A start that fails early logs only its flags.
+            self.mark("attempt", self.marks.get("start") or history.last("flags", self.node, stop.at_us, at_us))
         for start in history.all("started", self.node, self.last.at_us + 1) if self.values.get("fatal") else ():
             end = history.first("down", self.node, start.at_us, start.at_us + _AFTER_A_START)
             if not end or end.values["how"] != "fatal":

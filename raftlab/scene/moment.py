@@ -98,6 +98,11 @@ class Moments:
             replace(row, last=UNTOLD) if cluster.nodes[row.name].log.last_index is UNKNOWN else row
             for row in self._stage.rows(cluster, position, columns)
         )
+        is_from_log_files = self.timeline.header.unit == "clock" and not is_recording
+        if is_from_log_files and not cluster.leaders():
+            # A node that starts logs its voters one by one, so a missing name proves nothing.
+            learners = {name for node in cluster.nodes for name in config_of(cluster, node).learners}
+            rows = tuple(replace(row, is_learner=row.is_learner and row.name in learners) for row in rows)
         about = {name for bar in bars for name in (bar.node, *bar.counted)} | _parties(event)
         if about:
             rows = tuple(replace(row, is_dim=row.name not in about) for row in rows)
@@ -105,7 +110,7 @@ class Moments:
         rows = tuple(
             replace(row, role="candidate") if row.name in asking and row.role == "follower" else row for row in rows
         )
-        picture = Picture(rows, bars, columns, lit, self._stage.cuts(cluster))
+        picture = Picture(rows, bars, columns, lit, self._stage.cuts(cluster), is_from_log_files=is_from_log_files)
         return Scene(sentence, reason, picture, picture, 1.0, _flying(event, picture), (), 0, 0)
 
     def _proven_by(self, position: int, event: Event) -> e.InvariantBroken | None:

@@ -124,6 +124,7 @@ class Picture(Struct, frozen=True):
     client: Client | None = None
     longest: int = 0
     joint: Config | None = None  # the old and new voters during a joint change
+    is_from_log_files: bool = False  # a node can be down before any line shows it
 
     def row(self, name: str) -> Row | None:
         """Return a node's row."""

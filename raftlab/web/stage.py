@@ -27,6 +27,7 @@ _STATES: Final = {
     "follower": tr("{name} is a follower."),
     "candidate": tr("{name} is a candidate."),
     "leader": tr("{name} is the leader."),
+    "last-leader": tr("{name} is the last known leader."),
     "old": tr("{name} is an old leader."),
     "learner": tr("{name} has no vote."),
     "crashed": tr("{name} is down."),  # a real node has this status after a clean stop, too
@@ -164,6 +165,8 @@ def description(shown: Picture) -> Element:
 
 def _row_in_words(row: Row, shown: Picture) -> Iterator[str]:
     role = "learner" if row.is_learner and row.role == "follower" else row.role
+    if role == "leader" and shown.is_from_log_files:
+        role = "last-leader"
     state = role if row.status == "up" else "new" if row.never_ran else row.status
     yield _STATES[state].format(name=row.name)
     if row.term is not None and not shown.without_terms:

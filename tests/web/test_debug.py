@@ -11,6 +11,7 @@ import pytest
 from raftlab.content import data_path
 from raftlab.diagnose.answer import history_of
 from raftlab.diagnose.periods import periods
+from raftlab.scene.moment import Moments
 from raftlab.session.opening import open_traces
 from raftlab.web.pages.debug import files
 from tests.web.reader import Reader
@@ -263,3 +264,17 @@ def test_the_search_finds_words_that_only_the_log_line_has(text):
 
     assert texts(reader, "raw") != before
     assert text.lower() in texts(reader, "raw")[0]
+
+
+def test_log_files_show_only_the_last_known_leader():
+    reader = Reader("#/debug/example")
+
+    reader.use("n2 leads term 8.")
+
+    assert "n2 is the last known leader." in reader.view.text
+
+
+def test_no_node_lacks_its_vote_while_a_new_cluster_lists_its_voters():
+    moments = Moments(open_traces(sorted(map(str, (OUTAGES / "cid-35").iterdir()))).timeline)
+
+    assert not any(row.is_learner for position in range(21) for row in moments.scene(position, "").after.rows)

@@ -110,11 +110,13 @@ damaged-files:
     - "{node} [can't|could not] start: one of its data files is damaged or missing."
   together: "{nodes} could not start: some of their data files are damaged or missing."
   effect: *start-fails
-  steps: &fatal-steps
-    first: ["{node} stops with `{error}`.", "{node} stops with `{text}`."]
-    stop: *stops
-    last: "{node} has logged this error in {count} lines."
-    back: *works
+  steps:
+    <<: &fatal-steps
+      first: ["{node} stops with `{error}`.", "{node} stops with `{text}`."]
+      stop: *stops
+      last: "{node} has logged this error in {count} lines."
+      back: *works
+    attempt: "{?stop.seen}{node} tries to restart."
 inconsistent-data:
   unless: [node]
   headline: "{node} stopped, because its stored data failed a check: `{error}`."

@@ -15,8 +15,8 @@ from raftlab.view.message_words import config_text
 
 _NAMES = {
     "status": tr_as("field", "status"), "role": tr_as("field", "role"), "term": tr_as("field", "term"),
-    "vote": tr_as("field", "vote"), "leader": tr_as("field", "leader"), "commit": tr_as("field", "commit"),
-    "applied": tr_as("field", "applied"), "last_index": tr("last index"), "last_term": tr("last term"),
+    "vote": tr_as("field", "vote"), "leader": tr_as("field", "leader"), "commit": tr_as("field", "commit index"),
+    "applied": tr_as("field", "last applied entry"), "last_index": tr("last index"), "last_term": tr("last term"),
     "config": tr_as("field", "config"),
 }  # fmt: skip
 _FIELDS = {
@@ -43,7 +43,7 @@ def _observed(event: e.NodeObserved) -> str:
         said.append(config_text(event.config))
     if event.unknown:
         fields = ", ".join(_NAMES.get(name, name) for name in event.unknown)
-        said.append(tr("unknown from now on: {fields}", fields=fields))
+        said.append(tr("raftlab no longer knows some values ({fields})", fields=fields))
     return with_detail(tr("Recorded state of {node}", node=event.node), with_commas(*said))
 
 
