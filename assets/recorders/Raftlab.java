@@ -1,7 +1,6 @@
 // This file records your Raft for `raftlab check`. Save it as Raftlab.java beside your code, in the same package.
-// It writes to the file that the environment variable RAFTLAB names. Without RAFTLAB, it records nothing.
 //
-// 1. When the node starts and has read its disk, say where your state is. Use the names of your own fields:
+// 1. Add the field `Raftlab raftlab;`. Set it when the node has read its disk. Use the names of your own fields:
 //
 //     raftlab = new Raftlab(s -> {
 //         s.node = id; s.term = currentTerm; s.vote = votedFor; s.commit = commitIndex;
@@ -11,16 +10,17 @@
 //         s.commandAt = i -> log.get(i - 1).command;
 //     });
 //
-//    With a snapshot, also set s.first (the first index after it) and s.before (the term of its last entry).
-//    s.last and i also count the entries in the snapshot.
-//    When the test crashes a node, set s.down from then on, and call record().
-//
 // 2. Add these lines, where the node has its lock:
 //
 //     raftlab.record();   before the node sends a message, and at the end of each handler
 //     raftlab.saved();    after the node has written to its disk
 //
 // 3. Run: raftlab check -n 20 --test testElection -- mvn test -Dtest=RaftTest#{}
+//
+// With a snapshot, also set s.first (the first index after it) and s.before (the term of its last entry).
+// s.last and i also count the entries in the snapshot.
+// When the test crashes a node, set s.down from then on, and call record().
+// The recorder writes to the file that the environment variable RAFTLAB names. Without RAFTLAB, it is off.
 
 import java.io.FileOutputStream;
 import java.io.IOException;

@@ -1,7 +1,6 @@
 package raft
 
 // This file records your Raft for `raftlab check`. Save it as raftlab.go beside your code.
-// It writes to the file that the environment variable RAFTLAB names. Without RAFTLAB, it records nothing.
 //
 // 1. Say where your state is. Use the names of your own fields:
 //
@@ -14,9 +13,6 @@ package raft
 //		}
 //	}
 //
-// With a snapshot, First is the first index after it, and Before is the term of its last entry.
-// Last and i also count the entries in the snapshot.
-//
 // 2. Change three lines:
 //
 //	mu RaftlabMutex            in your struct, in place of sync.Mutex
@@ -24,6 +20,10 @@ package raft
 //	rf.mu.Saved()              at the end of persist()
 //
 // 3. Run: raftlab check -n 20 -- go test -run 3A
+//
+// With a snapshot, First is the first index after it, and Before is the term of its last entry.
+// Last and i also count the entries in the snapshot.
+// The recorder writes to the file that the environment variable RAFTLAB names. Without RAFTLAB, it is off.
 
 import (
 	"encoding/json"

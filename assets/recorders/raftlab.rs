@@ -1,5 +1,5 @@
-//! This file records your Raft for `raftlab check`. Save it as src/raftlab.rs, and add `mod raftlab;`.
-//! It writes to the file that the environment variable RAFTLAB names. Without RAFTLAB, it records nothing.
+//! This file records your Raft for `raftlab check`.
+//! Save it as src/raftlab.rs, and add `mod raftlab;` to lib.rs or main.rs. Other files need `use crate::raftlab;`.
 //!
 //! ```text
 //! 1. Say where your state is. Use the names of your own fields:
@@ -12,10 +12,6 @@
 //!         }, |i| (self.log[i as usize - 1].term, &self.log[i as usize - 1].command));
 //!     }
 //!
-//!    With a snapshot, `first` is the first index after it, and `before` is the term of its last entry.
-//!    `last` and `i` also count the entries in the snapshot.
-//!    When the test crashes a node, set `down` from then on, and record the state.
-//!
 //! 2. Add these lines:
 //!
 //!     recorder: raftlab::Recorder           in your struct; use `Default::default()` at each start
@@ -23,6 +19,11 @@
 //!     self.recorder.saved(); self.record(); after the node has written to its disk
 //!
 //! 3. Run: raftlab check -n 20 -- cargo test
+//!
+//! With a snapshot, `first` is the first index after it, and `before` is the term of its last entry.
+//! `last` and `i` also count the entries in the snapshot.
+//! When the test crashes a node, set `down` from then on, and record the state.
+//! The recorder writes to the file that the environment variable RAFTLAB names. Without RAFTLAB, it is off.
 //! ```
 #![allow(dead_code)]
 

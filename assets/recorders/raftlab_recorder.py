@@ -1,7 +1,5 @@
 """This file records your Raft for `raftlab check`. Save it as raftlab_recorder.py beside your code.
 
-It writes to the file that the environment variable RAFTLAB names. Without RAFTLAB, it records nothing.
-
 1. Say where your state is. Use the names of your own fields:
 
     def raftlab(self):
@@ -10,10 +8,6 @@ It writes to the file that the environment variable RAFTLAB names. Without RAFTL
             role=self.role,  # "follower", "candidate" or "leader"
             log=[(entry.term, entry.command) for entry in self.log],  # pairs, without a placeholder
         )
-
-   If a command is a dict or an object, record a short text such as "x=7". It fits into the pictures.
-   With a snapshot, add `first` (the index of log[0]) and `before` (the term of the entry before it).
-   When the test crashes a node, add `down=True` from then on, and call `self.record()`.
 
 2. Write `from raftlab_recorder import Record`, and add three lines:
 
@@ -24,6 +18,11 @@ It writes to the file that the environment variable RAFTLAB names. Without RAFTL
    With threads, use `with self.record:` as your lock. It records before it unlocks.
 
 3. Run: raftlab check -n 20 -- pytest
+
+If a command is a dict or an object, record a short text such as "x=7". It fits into the pictures.
+With a snapshot, add `first` (the index of log[0]) and `before` (the term of the entry before it).
+When the test crashes a node, add `down=True` from then on, and call `self.record()`.
+The recorder writes to the file that the environment variable RAFTLAB names. Without RAFTLAB, it is off.
 """
 
 import itertools
