@@ -22,6 +22,10 @@ _EVENTS_BEFORE: Final = 60
 
 def _test_words(runs: list[Run]) -> str:
     failed, total = sum(it.failed for it in runs), len(runs)
+    if not failed and (skipped := sum(it.result == "skipped" for it in runs)):
+        if skipped == total:
+            return tr_as("test", "skipped")
+        return tr("skipped in {skipped} of {total} runs", skipped=skipped, total=total)
     if not failed:
         return tr_as("test", "passed") if runs[0].result else ""
     return (
@@ -97,7 +101,7 @@ def write_gradescope(path: Path, runs: list[Run], strict: bool, error: str = "")
     """Write Gradescope's results: one point for each test. `error` says why no test could run."""
     tests: list[dict[str, Any]] = []
     for name, each in by_test(runs).items():
-        lost = any(it.failed or (strict and (it.first or not it.answer)) for it in each)
+        lost = any(it.failed or it.result == "skipped" or (strict and (it.first or not it.answer)) for it in each)
         texts = [_test_words(each), _rule_words(each), *(text for _, text in _explanation(each[0]))]
         status, output = "failed" if lost else "passed", "\n\n".join(filter(None, texts))
         tests.append({"name": name, "score": int(not lost), "max_score": 1, "status": status, "output": output})

@@ -16,7 +16,7 @@ from msgspec import Struct
 from raftlab.core.errors import TraceError
 from raftlab.own_raft.answer import Answer, Finding, check
 from raftlab.own_raft.processes import Process, last_lines, without_signals
-from raftlab.own_raft.suites import Tests
+from raftlab.own_raft.suites import Tests, was_skipped
 
 RECORDING, OUTPUT, PORCUPINE = ".jsonl", ".txt", ".porcupine.html"
 _ENDINGS: Final = (RECORDING, OUTPUT, PORCUPINE)
@@ -28,7 +28,7 @@ class Run(Struct):
     test: str
     answer: Answer | None = None
     error: str = ""  # why the recording can't be read
-    result: str = ""  # "passed", "failed", "timeout", or "" if raftlab didn't run the test
+    result: str = ""  # "passed", "failed", "timeout", "skipped", or "" if raftlab didn't run the test
     output: str = ""  # the last lines that the test has printed
     stem: str = ""  # the path of the run's files, without their endings
 
@@ -95,6 +95,8 @@ def run_tests(tests: Tests, times: int, jobs: int, timeout_s: float, scratch: Pa
 
 def _finish(run: Run, result: str) -> Run:
     run.result, run.output = result, last_lines(Path(run.stem + OUTPUT))
+    if result == "passed" and was_skipped(run.test, last_lines(Path(run.stem + OUTPUT), 1000)):
+        run.result = "skipped"
     if (recording := Path(run.stem + RECORDING)).is_file() and recording.stat().st_size:
         run.read(str(recording))
     if not run.went_wrong:

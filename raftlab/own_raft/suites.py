@@ -22,6 +22,7 @@ _BUILD_TIMEOUT_S: Final = 600
 _PYTEST_OPTIONS_WITH_A_VALUE: Final = (
     "-c", "-k", "-m", "-p", "--ignore", "--deselect", "--rootdir", "--basetemp", "--junitxml", "--log-file", "--cov",
 )  # fmt: skip
+_PYTEST_SKIPPED: Final = re.compile(r"(?m)^(=+ )?\d+ skipped\b.* in [\d.]+s|^s+ +\[100%\]$")
 _PORTS_OR_FILES: Final = re.compile(
     rb'(?i:socket|localhost|sqlite|\bport\b)|127\.0\.0\.1|"net["/]|\b(net|fs)::|\bopen\(|write_(text|bytes)'
     rb"|os\.Create\(|OpenFile|WriteFile|\.Open\("
@@ -34,6 +35,8 @@ def find_tests(command: list[str], names: tuple[str, ...], scratch: Path) -> Tes
     if names:
         if not any("{}" in it for it in command):
             raise RaftlabError(tr("with --test, write {} in the command where the name of the test belongs"))
+        if start[:2] == ["go", "test"]:
+            command = [*command, "-test.v"]
         tests = {name: [it.replace("{}", name) for it in command] for name in names}
     elif start[:2] == ["go", "test"]:
         tests = _go(command, scratch)
@@ -51,6 +54,12 @@ def find_tests(command: list[str], names: tuple[str, ...], scratch: Path) -> Tes
             tr("`{command}` finds no test. Check the folder and the names of the tests", command=shlex.join(command))
         )
     return tests
+
+
+def was_skipped(name: str, output: str) -> bool:
+    """Return whether Go (only with `-test.v`) or pytest says that it skipped the test. Both then exit with code 0."""
+    plain = re.sub(r"\x1b\[[\d;]*m", "", output)
+    return f"--- SKIP: {name} (" in plain or bool(_PYTEST_SKIPPED.search(plain))
 
 
 def can_run_together(command: list[str]) -> bool:
@@ -78,11 +87,11 @@ def _go(command: list[str], scratch: Path) -> Tests:
     if set(others) <= {"-race", "-v", "-vet=off", "."}:  # Then one build is enough for all runs.
         start = [str(scratch / "tests")]
         _output([*command[:2], "-c", "-o", *start, *others], scratch)
-        others = ["-test.v"] if "-v" in others else []
+        others = []
         if not os.path.exists(start[0]):
             return {}
     names = re.findall(r"(?m)^Test\w*$", _output([*start, f"-test.list={pattern or '.'}", *others], scratch))
-    return {name: [*start, f"-test.run=^{name}${slash}{subtests}", *others] for name in names}
+    return {name: [*start, f"-test.run=^{name}${slash}{subtests}", "-test.v", *others] for name in names}
 
 
 def _cargo(command: list[str], scratch: Path) -> Tests:

@@ -236,3 +236,18 @@ def test_an_unknown_command_has_the_name_of_what_it_runs(command, name, tmp_path
 
 def test_a_command_that_fails_before_it_records_gets_its_own_advice() -> None:
     assert "without raftlab" in raftlab("check -- false").stderr
+
+
+@pytest.mark.parametrize("command", [["go", "test"], [sys.executable, "-m", "pytest", "-qq", "--color=yes"]])
+def test_a_skipped_test_has_not_passed_and_gets_no_point(command: list[str], monkeypatch) -> None:
+    if not shutil.which(command[0]):
+        pytest.skip("Go is not installed")
+    monkeypatch.setenv("PYTEST_DISABLE_PLUGIN_AUTOLOAD", "1")
+    Path("go.mod").write_text("module a")
+    Path("a_test.go").write_text('package a\nimport "testing"\nfunc TestA(t *testing.T) { t.Skip() }')
+    Path("test_a.py").write_text("import pytest\ndef test_a(): pytest.skip()")
+
+    ran = raftlab("check --gradescope points.json --", *command)
+
+    assert json.loads(Path("points.json").read_text())["score"] == 0
+    assert "   skipped   " in ran.stdout
