@@ -56,6 +56,9 @@ _LINES: Final = {
     Look.LEARNER: "│", Look.CRASHED: "·", Look.PAUSED: "┊", Look.REMOVED: " ", Look.UNKNOWN: "┆",
 }  # fmt: skip
 
+_WHOLE: Final = 14
+"""Words of at most so many cells can cover the next lane, so that they stay whole."""
+
 _STRONG: Final = (Relation.HERE, Relation.CAUSE, Relation.CONSEQUENCE)
 
 
@@ -318,12 +321,23 @@ class Diagram:
             chip = 0 if term is None else len(str(term)) + 1 + 2 * self.mono
             few = self.words(moment).few
             said = words_that_fit(few, _room_for(few, left - chip))
-            self.places.written[place] = range(self.plan.columns[moment.lane] - 1, at + chip + cell_len(said) + 1)
+            x = self.plan.columns[moment.lane]
+            self.places.written[place] = range(min(x, at) - 1, max(x + 2, at + chip + cell_len(said) + 1))
 
     def words_at(self, place: int) -> tuple[int, int]:
         """Where the words beside a mark begin, and how much room they have."""
         aside = 2 if place in self.aside else 0
-        return self.plan.columns[str(self.rows[place].moment.lane)] + 2 + aside, self.plan.room - 1 - aside
+        moment, term = self.rows[place].moment, self.new_term(place)
+        x, few = self.plan.columns[str(moment.lane)], self.words(moment).few
+        at, room = x + 2 + aside, self.plan.room - 1 - aside
+        length = cell_len(few[0]) if few else 0
+        needed = length + (0 if term is None else len(str(term)) + 1 + 2 * self.mono)
+        if needed > room and length <= _WHOLE:
+            if at + needed <= (self.plan.sentences or self.canvas.width + 1) - 1:
+                return at, needed
+            if x - 3 - needed > min(self.plan.columns.values()):
+                return x - 3 - needed, needed  # the head of an arrow needs the cells beside the mark
+        return at, room
 
     def new_term(self, place: int) -> int | None:
         """The term of the lane on which a row's mark stands, if it has just changed and there is room to say so."""

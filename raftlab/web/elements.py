@@ -48,6 +48,7 @@ def tag(name: str, /, *children: Child, **attributes: Any) -> Element:
         data_focus: the element gets the focus when it appears, and when this value changes.
         data_reveal: in the same way, the element scrolls into view.
         data_centre: the same for a row of a list. Only the list scrolls, not the page.
+        data_opens_in_place: the page doesn't scroll to the element when it first appears.
         data_clicker: a key that is held counts once, and the full screen ends with this page.
         data_copy, data_fullscreen, data_restart: a click copies this text, fills the screen, or stops a long task.
     """

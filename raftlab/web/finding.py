@@ -82,4 +82,4 @@ def _advice(first: Action, *later: Action) -> Element:
 
 
 def _words(text: str) -> Child:
-    return marked(screen_text(text))
+    return marked(re.sub(r"(?<=\d) (?=m?s\b)", "\N{NO-BREAK SPACE}", screen_text(text)))

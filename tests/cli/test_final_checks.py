@@ -33,7 +33,9 @@ def test_a_stale_answer_is_a_finding_at_its_event() -> None:
 
     assert set(found) == {"invariant", "event", "text"}
     assert found["event"] == 489
-    assert found["text"].startswith("reader read x = 1 (asked at 1.600 s, answered at 1.600 s). But before this read")
+    assert found["text"].startswith(
+        "reader read x = 1. The request ran from 1.600 s to 1.600 s. But another request ended before this read"
+    )
     said = run("stale-read", "--off", "read-at-once", code=1).stdout
     assert "client histories: NOT linearizable (key x)" in said
     assert f"BROKEN at event 489: Linearizability: {found['text']}" in said

@@ -154,8 +154,9 @@ def test_a_stale_read_in_words() -> None:
     verdict = only(wrote("1", 5, 9, "c0"), wrote("2", 12, 20), read("1", 40, 45), read("2", 50, 51))
 
     assert verdict.words == (
-        "c2 read x = 1 (asked at 40, answered at 45). But before this read, the cluster confirmed x = 2 to c1 "
-        "(asked at 12, answered at 20). Even earlier, c0 wrote x = 1 (answered at 9)"
+        "c2 read x = 1. The request ran from 40 to 45. But another request ended before this read. "
+        "The cluster confirmed x = 2 to c1. The request ran from 12 to 20. "
+        "A third request ended even earlier. c0 wrote x = 1. The answer came at 9"
     )
     assert verdict.offender == read("1", 40, 45)
     assert verdict.evidence == (wrote("2", 12, 20), wrote("1", 5, 9, "c0"))
@@ -165,7 +166,10 @@ def test_a_stale_read_in_words() -> None:
 def test_a_write_says_more_about_a_stale_read_than_a_later_read() -> None:
     verdict = only(wrote("1", 0, 1), wrote("2", 2, 3), read("2", 4, 5), read("1", 6, 7))
 
-    assert "But before this read, the cluster confirmed x = 2 to c1 (asked at 2, answered at 3)" in verdict.words
+    assert (
+        "But another request ended before this read. The cluster confirmed x = 2 to c1. The request ran from 2 to 3"
+        in verdict.words
+    )
 
 
 def test_a_value_of_nobody_in_words() -> None:
@@ -180,12 +184,14 @@ def test_readers_that_disagree_in_words() -> None:
     crossed = only(wrote("1", 0, 99), wrote("2", 0, 99, "c4"), read("1", 1, 2), read("2", 3, 4, "c3"), read("1", 5, 6))
 
     assert seen.words == (
-        "c2 read x = 1 (asked at 8, answered at 9). But before this read, c4 wrote x = 2 (asked at 5, answered "
-        "at 6). Even earlier, c3 read x = 1 (answered at 4)"
+        "c2 read x = 1. The request ran from 8 to 9. But another request ended before this read. "
+        "c4 wrote x = 2. The request ran from 5 to 6. "
+        "A third request ended even earlier. c3 read x = 1. The answer came at 4"
     )
     assert crossed.words == (
-        "c2 read x = 1 (asked at 5, answered at 6). But before this read, c3 read x = 2 (asked at 3, answered "
-        "at 4). Even earlier, c2 read x = 1 (answered at 2)"
+        "c2 read x = 1. The request ran from 5 to 6. But another request ended before this read. "
+        "c3 read x = 2. The request ran from 3 to 4. "
+        "A third request ended even earlier. c2 read x = 1. The answer came at 2"
     )
 
 
@@ -195,7 +201,7 @@ def test_values_that_were_possible_in_words() -> None:
     assert verdict.values == ("1", "2")
     assert (
         verdict.words
-        == "c3 added 1 to x and got the answer 9 (asked at 4, answered at 5). But x could only be 1 or 2 at that time"
+        == "c3 added 1 to x and got the answer 9. The request ran from 4 to 5. But x could only be 1 or 2 at that time"
     )
 
 
@@ -252,15 +258,15 @@ def test_a_search_that_gives_up_in_words() -> None:
     swaps = [swapped("5", str(number), None, 2, None) for number in range(9)]
 
     assert only(added(1, "1", 0, 1), *swaps, added(1, "2", 3, 4), steps=1).words == (
-        "x: no result after 1 steps. The first 0 answers fit one order. It is not known if the next one does: "
-        "c3 added 1 to x and got the answer 1 (asked at 0, answered at 1)"
+        "x: no result after 1 steps. The first 0 answers fit one order. It is not known if the next one does. "
+        "c3 added 1 to x and got the answer 1. The request ran from 0 to 1"
     )
 
 
 def test_moments_are_written_as_wished() -> None:
     verdict = only(wrote("1", 0, 1), read("7", 2, 3), when=lambda moment: f"{moment}.0 s")
 
-    assert "asked at 2.0 s, answered at 3.0 s" in verdict.words
+    assert "from 2.0 s to 3.0 s" in verdict.words
 
 
 def test_a_read_tells_how_stale_it_is() -> None:
@@ -425,7 +431,7 @@ def test_an_old_value_read_after_a_newer_one_was_acknowledged_is_found(name: str
 
         assert verdict.outcome is VIOLATED
         assert verdict.offender == stale[2]
-        assert "before this read, the cluster confirmed x = new to c1" in verdict.words
+        assert "before this read. The cluster confirmed x = new to c1" in verdict.words
 
 
 def test_a_budget_that_is_used_up_proves_nothing() -> None:

@@ -309,3 +309,11 @@ async def test_the_word_candidate_is_whole_in_80_columns() -> None:
         pane.show(timeline, timeline.postings("BecameCandidate")[-1])
 
         assert "candidate" in row_with(pane, "candida")
+
+
+@pytest.mark.parametrize("node", ["n1", "n5"])
+async def test_a_role_stays_whole_in_a_narrow_lane(node: str) -> None:
+    async with diagram(76) as (pane, _):
+        pane.show(story(e.BecamePreCandidate(1, node, None, None), nodes=("n1", "n2", "n3", "n4", "n5")), 1)
+
+        assert "pre-candidate" in "".join(rows(pane))

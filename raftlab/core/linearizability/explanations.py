@@ -51,9 +51,9 @@ def explain(
     fact, key = _timed(deed(offender), offender, when), offender.keys[0]
     if values:
         return Reason(
-            tr("{fact}. But {key} could only be {values} at that time", fact=fact, key=key, values=_either(values))
+            _joined(fact, tr("But {key} could only be {values} at that time", key=key, values=_either(values)))
         )
-    return Reason(tr("{fact}. But no order of the requests so far gives this answer", fact=fact))
+    return Reason(_joined(fact, tr("But no order of the requests so far gives this answer")))
 
 
 def deed(operation: Operation) -> str:
@@ -94,14 +94,14 @@ def agrees(keys: Sequence[str], count: int) -> str:
 
 def gave_up(keys: Sequence[str], steps: int, explained: int, place: Operation, when: When) -> str:
     """Return the sentence for a search that needed too many steps. `place` is the operation where it stopped."""
-    return tr(
+    result = tr(
         "{keys}: no result after {steps} steps. The first {explained} answers fit one order. It is not "
-        "known if the next one does: {place}",
+        "known if the next one does",
         keys=", ".join(keys),
         steps=steps,
         explained=explained,
-        place=_timed(deed(place), place, when),
     )
+    return _joined(result, _timed(deed(place), place, when))
 
 
 def _never_written(
@@ -112,14 +112,16 @@ def _never_written(
         return None
     fact = _timed(deed(read), read, when)
     if not sources:
-        return Reason(tr("{fact}. But no client wrote this value", fact=fact))
+        return Reason(_joined(fact, tr("But no client wrote this value")))
     source = min(sources, key=_asked)
     return Reason(
-        tr(
-            "{fact}. But {client} sent this value later, at {invoke}",
-            fact=fact,
-            client=source.client,
-            invoke=when(source.invoke),
+        _joined(
+            fact,
+            tr(
+                "But {client} sent this value later, at {invoke}",
+                client=source.client,
+                invoke=when(source.invoke),
+            ),
         ),
         (source,),
     )
@@ -131,15 +133,14 @@ def _too_old(found: Overwritten, when: When) -> Reason:
     said = deed(best)
     if best.kind != READ:
         said = tr(
-            "the cluster confirmed {equation} to {client}",
+            "The cluster confirmed {equation} to {client}",
             equation=_equation(read.key, held(best, read.key)),
             client=best.client,
         )
     fact = _but_before(read, _timed(said, best, when), when)
     if source is None:
         return Reason(fact, (best,))
-    earlier = _answered(source, when)
-    return Reason(tr("{fact}. Even earlier, {earlier}", fact=fact, earlier=earlier), (best, source))
+    return Reason(_joined(fact, tr("A third request ended even earlier"), _answered(source, when)), (best, source))
 
 
 def _gave_way(found: Contradiction, when: When) -> Reason:
@@ -147,21 +148,16 @@ def _gave_way(found: Contradiction, when: When) -> Reason:
     assert first is not None
     assert last is not None
     fact = _but_before(read, _timed(deed(first), first, when), when)
-    earlier = tr("the run began with {equation}", equation=_equation(read.key, read.output))
+    earlier = tr("The run began with {equation}", equation=_equation(read.key, read.output))
     if before is not None:
         earlier = _answered(before, when)
     if first is last:
-        return Reason(tr("{fact}. Even earlier, {earlier}", fact=fact, earlier=earlier), _present(first, before))
-    return Reason(
-        tr(
-            "{fact}. That value is newer. First {earlier}. Then {last} (asked at {invoke})",
-            fact=fact,
-            earlier=earlier,
-            last=deed(last),
-            invoke=when(last.invoke),
-        ),
-        _present(first, last, before),
+        order = "" if before is None else tr("A third request ended even earlier")
+        return Reason(_joined(fact, order, earlier), _present(first, before))
+    text = _joined(
+        fact, tr("That value is newer"), earlier, tr("The next request began later"), _timed(deed(last), last, when)
     )
+    return Reason(text, _present(first, last, before))
 
 
 def _addition(operation: Operation) -> str:
@@ -219,15 +215,20 @@ def _asked(operation: Operation) -> int:
 def _timed(fact: str, operation: Operation, when: When) -> str:
     asked = when(operation.invoke)
     if operation.complete is None:
-        return tr("{fact} (asked at {asked}, never answered)", fact=fact, asked=asked)
-    return tr(
-        "{fact} (asked at {asked}, answered at {complete})", fact=fact, asked=asked, complete=when(operation.complete)
+        return _joined(fact, tr("The request began at {asked} and got no answer", asked=asked))
+    return _joined(
+        fact, tr("The request ran from {asked} to {complete}", asked=asked, complete=when(operation.complete))
     )
 
 
 def _answered(operation: Operation, when: When) -> str:
-    return tr("{fact} (answered at {time})", fact=deed(operation), time=when(answered_at(operation)))
+    return _joined(deed(operation), tr("The answer came at {time}", time=when(answered_at(operation))))
 
 
 def _but_before(read: Operation, earlier: str, when: When) -> str:
-    return tr("{read}. But before this read, {earlier}", read=_timed(deed(read), read, when), earlier=earlier)
+    return _joined(_timed(deed(read), read, when), tr("But another request ended before this read"), earlier)
+
+
+def _joined(*sentences: str) -> str:
+    """Return whole sentences with full stops between them."""
+    return tr_as("between sentences", ". ").join(filter(None, sentences))

@@ -147,7 +147,14 @@ class ScenarioPage(Page):
         # On a phone, the buttons are below the card. After each action, the reader must see the picture again.
         run = not self._is_embedded and f"{self._run.setup()} {len(self._player.actions)}"
         return tag(
-            "div.card", label, caption(scene), picture, self._options(scene), self._controls(scene), data_reveal=run
+            "div.card",
+            label,
+            caption(scene),
+            picture,
+            self._options(scene),
+            self._controls(scene),
+            data_reveal=run,
+            data_opens_in_place=True,
         )
 
     def _options(self, scene: Scene) -> Element:
@@ -186,7 +193,7 @@ class ScenarioPage(Page):
             button("←", closing(self._back), data_keys="left pageup", aria_label=tr("Back")),
             button(
                 label, closing(self._next), main=True, id="next", data_keys="right pagedown enter",
-                data_focus=not self._is_embedded,
+                data_focus=not self._is_embedded, data_opens_in_place=True,
             ),
             button(tr("Stop") if player.playing else tr("Play"), closing(self._play), id="play", data_keys="space s"),
             self._is_embedded and self._undo(),

@@ -32,6 +32,7 @@ export function patch(parent, children) {
 
 function setAttributes(node, attributes) {
   const old = node.given ?? {};
+  const preventScroll = !node.given && "data-opens-in-place" in attributes;
   node.given = attributes;
   for (const name in old) if (!(name in attributes)) node.removeAttribute(name);
   if (node.localName === "input") node.checked = "checked" in attributes;
@@ -41,9 +42,9 @@ function setAttributes(node, attributes) {
     else node.setAttribute(name, value);
     // An answer can be older than the last letter that was typed.
     if (name === "value" && !(node === document.activeElement && attributes["on-input"])) node.value = value;
-    if (name === "data-focus") queueMicrotask(() => queueMicrotask(() => (node.focus(), node.select?.()))); // after all scrolling
+    if (name === "data-focus") queueMicrotask(() => queueMicrotask(() => (node.focus({ preventScroll }), node.select?.()))); // after all scrolling
     if (name === "data-centre") queueMicrotask(() => centre(node));
-    if (name === "data-reveal") queueMicrotask(() => node.scrollIntoView({ block: "nearest" }));
+    if (name === "data-reveal" && !preventScroll) queueMicrotask(() => node.scrollIntoView({ block: "nearest" }));
   }
 }
 

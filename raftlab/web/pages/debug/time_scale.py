@@ -90,7 +90,8 @@ class TimeScale:
 
         shown = self._shown()
         drawing = tag(
-            "svg", self._names(), self._times(), self._pins(steps, position, go), map(self._period, shown),
+            "svg", self._names(), self._times(), self._pins(steps, position, go),
+            map(self._period, shown, self._radii(shown)),
             tag("path.now", d=f"M{self._x(now_us)} {_TOP - 4}V{self._bottom + 2}"),
             viewBox=f"0 0 {self._width} {self._bottom + 22}", on_point=point, role="img", aria_label=tr('Time scale'),
         )  # fmt: skip
@@ -136,7 +137,15 @@ class TimeScale:
             if self._x(time_us) + cells(words) * _LETTER / 2 < self._width + 14:
                 yield tag("text.tick", words, x=self._x(time_us), y=self._bottom + 14)
 
-    def _period(self, period: Period) -> Element:
+    def _radii(self, periods: list[Period]) -> Iterator[int]:
+        """Yield the radius of each period's mark. Close marks in one lane get smaller."""
+        marks = [(it, self._x(it.from_us)) for it in periods if it.kind in ("lost", "crashed")]
+        for period in periods:
+            x = self._x(period.from_us)
+            halves = (abs(x - at) // 2 for it, at in marks if it.node == period.node and it is not period)
+            yield max(3, min([11, *halves]))
+
+    def _period(self, period: Period, radius: int) -> Element:
         kind, term = period.kind, period.term
         x, y = self._x(period.from_us), self._y.get(period.node, 0)
         width = max(2, self._x(period.to_us) - x)
@@ -160,10 +169,13 @@ class TimeScale:
                 shapes = bar, tag("text", words, x=x + 8, y=y)
             case "old":
                 shapes = bar
+            case "lost" | "crashed" if begins and radius < 9:
+                shapes = kind == "crashed" and line, tag("circle", cx=x, cy=y, r=radius)
             case "lost":
-                shapes = tag("circle", cx=x, cy=y, r=11), tag("text", str(term) if 0 < term < 100 else "", x=x, y=y)
+                shapes = tag("circle", cx=x, cy=y, r=radius), tag("text", str(term) if 0 < term < 100 else "", x=x, y=y)
             case "crashed" if begins:
-                shapes = line, tag("circle", cx=x, cy=y, r=10), tag("path.sign", d=f"M{x - 4} {y - 4}l8 8m0 -8l-8 8")
+                circle = tag("circle", cx=x, cy=y, r=min(10, radius))
+                shapes = line, circle, tag("path.sign", d=f"M{x - 4} {y - 4}l8 8m0 -8l-8 8")
             case "stopped" if begins:
                 shapes = line, tag("path.sign", d=f"M{x} {y - 8}v16")
         style = f"--fill:{term_colour(term)};--on:{text_on_term(term)};--line:{term_line(term, self._browser.theme)}"
