@@ -22,6 +22,7 @@ def command(traces: tuple[str, ...], kind: str | None, follow: bool) -> None:
     """Step through a trace of raftlab, or through the logs of a real cluster."""
     # Half of what the first screen waits for is importing: nothing of that is garbage, so nobody need look for any.
     gc.disable()
+    click.get_current_context().call_on_close(gc.enable)
     from raftlab.session.opening import open_traces, refuse_scenario
     from raftlab.tui.terminal import has_drawing, require_terminal, take_keys_from_terminal
 

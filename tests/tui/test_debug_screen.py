@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import os
+from itertools import count
 from pathlib import Path
 
 import pytest
@@ -199,7 +200,8 @@ async def test_a_nodes_pane_and_the_cause() -> None:
         assert app.screen.session.position == recorded().event(before).cause
 
 
-async def test_playing_moves_on_and_stops_its_clock() -> None:
+async def test_playing_moves_on_and_stops_its_clock(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr("raftlab.tui.playing.monotonic", count(step=0.05).__next__)
     async with showing(debugger) as (app, pilot):
         assert isinstance(app.screen, DebugScreen)
         await pilot.press("plus", "plus", "space")
