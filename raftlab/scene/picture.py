@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+from bisect import bisect_right
 from itertools import pairwise, permutations
 from typing import TYPE_CHECKING, Final, Protocol
 
@@ -180,6 +181,7 @@ class Stage:
         # A follower of a higher term shows that the others are old leaders, even after its own leader has crashed.
         known = (node for node in cluster.nodes.values() if node.leader is not None or node.role is LEADER)
         top = max((node.current_term for node in known if node.current_term is not UNKNOWN), default=0)
+        top = max(top, self._last_won_term(position))
         asking = (node for node in cluster.nodes.values() if node.role is CANDIDATE and node.status is UP)
         newest = max((node.current_term for node in asking if node.current_term is not UNKNOWN), default=0)
         present = [name for name in self.order if name in members(cluster)]
@@ -192,6 +194,13 @@ class Stage:
             return rows
         cut &= set(next(side for side in sides(cluster) if forward[0] in side))
         return tuple(replace(row, is_cut=row.name in cut and row.role == "follower") for row in rows)
+
+    def _last_won_term(self, position: int) -> int:
+        """Return the term of the last election that a node has won up to an event, or 0."""
+        wins = self.timeline.postings("BecameLeader")
+        count = bisect_right(wins, position)
+        event = self.timeline.event(wins[count - 1]) if count else None
+        return event.term if isinstance(event, e.BecameLeader) and event.term is not UNKNOWN else 0
 
     def _row(self, cluster: Cluster, node: Node, top: int, newest: int, position: int, columns: tuple[int, ...]) -> Row:
         role = "follower"
@@ -228,12 +237,13 @@ class Stage:
         return tuple(range(max(1, last - self.width + 1), last + 1))
 
     def cuts(self, cluster: Cluster) -> tuple[int, ...]:
-        """Return the rows above which the network is cut. A crashed node gets no line of its own."""
+        """Return the rows above which the network is cut. A single crashed node gets no line of its own."""
         side_of = {name: number for number, side in enumerate(sides(cluster)) for name in side}
         present = [name for name in self.order if name in side_of]
         side = [side_of[name] for name in present]
-        running = pairwise(place for place, name in enumerate(present) if runs(cluster, name))
-        return tuple(side.index(side[below], above) for above, below in running if side[above] != side[below])
+        down = {it for it in side if side.count(it) > 1} - {side_of[name] for name in present if runs(cluster, name)}
+        pairs = pairwise(place for place, name in enumerate(present) if runs(cluster, name) or side[place] in down)
+        return tuple(side.index(side[below], above) for above, below in pairs if side[above] != side[below])
 
 
 def _is_beyond_commit(node: Node, entry: Entry) -> bool:

@@ -572,3 +572,21 @@ def test_live_a_picture_that_hides_its_voters_refuses_actions() -> None:
     it = at_step(1, 2)
     press(it, "w")
     assert it.view().message == "You can't change this picture."
+
+
+def test_a_cut_stays_in_the_picture_when_all_nodes_of_one_side_crash() -> None:
+    it = presenter(str(data_path("lessons", "lecture", "scenarios", "two-leaders.yaml")))
+    for command in (Partition((("n1", "n2", "n3"), ("n4", "n5"))), Crash("n4"), Crash("n5")):
+        it.player.act(command)
+        it.player.finish()
+
+    assert it.view().scene.after.cuts == (3,)
+
+
+def test_an_old_leader_stays_old_when_nobody_follows_the_newer_one_any_more() -> None:
+    it = presenter(str(data_path("lessons", "lecture", "scenarios", "two-leaders.yaml")))
+    while it.view().scene.after.row("n4").role != "leader":
+        press(it, "pagedown")
+    press(it, "4", "c", "pagedown", "pagedown")
+
+    assert it.view().scene.after.row("n1").role == "old"
