@@ -170,7 +170,7 @@ def _print(groups: dict[str, list[Run]], pages: list[str]) -> None:
     if shown.answer:
         print_answer(shown.answer)
     files = shown.answer.files if shown.answer else ()
-    if only_failed and files:
+    if files and shown.went_wrong and not shown.first:
         say(tr("To see it: {command}", command=shlex.join(["raftlab", "debug", *files])))
     if shown.stem and os.path.isfile(page := shown.stem + PORCUPINE):
         say(tr("To see what the test did: {command}", command=shlex.join(["raftlab", "check", *files, page])))

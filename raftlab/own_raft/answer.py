@@ -76,6 +76,7 @@ class Answer(Struct, frozen=True):
     nodes: tuple[str, ...]
     broken: tuple[Finding, ...]
     notes: tuple[str, ...]
+    clusters: int = 1
 
     @property
     def file(self) -> str:
@@ -101,7 +102,8 @@ def check(*paths: Path | str) -> Answer:
     positions = ((at, it) for at, it in enumerate(trace.events) if type(it) is InvariantBroken)
     broken = tuple(_finding(it, *next(positions), recording) for it in recording.violations)
     lines = sum(it.lines for it in recording.files)
-    return Answer(tuple(recording.texts), lines, len(trace.events), recording.nodes, broken, _notes(recording, trace))
+    notes = _notes(recording, trace)
+    return Answer(tuple(recording.texts), lines, len(trace.events), recording.nodes, broken, notes, recording.clusters)
 
 
 def check_all(paths: Sequence[Path | str]) -> list[Answer]:

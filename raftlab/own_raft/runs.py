@@ -43,9 +43,14 @@ class Run(Struct):
         return self.result in ("failed", "timeout")
 
     @property
+    def restarts_empty(self) -> bool:
+        """Whether all nodes restart without state. Either a new cluster begins, or the nodes have lost their data."""
+        return self.answer is not None and self.answer.clusters > 1
+
+    @property
     def went_wrong(self) -> bool:
         """Whether the run is worth keeping."""
-        return bool(self.first or self.failed or self.error)
+        return bool(self.first or self.failed or self.error or self.restarts_empty)
 
     def rank(self) -> tuple[int, ...]:
         """Return a key that sorts the most helpful run first: a short one with a broken rule."""

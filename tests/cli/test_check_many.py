@@ -14,6 +14,7 @@ from click.testing import CliRunner
 from raftlab.cli import main
 from raftlab.own_raft.suites import can_run_together, find_tests
 from tests.cli.test_adapter import PROGRAMS
+from tests.own_raft.lines import AGAIN, STORED, recording
 
 START_S = 1_800_000_000
 
@@ -251,3 +252,14 @@ def test_a_skipped_test_has_not_passed_and_gets_no_point(command: list[str], mon
 
     assert json.loads(Path("points.json").read_text())["score"] == 0
     assert "   skipped   " in ran.stdout
+
+
+def test_a_run_in_which_all_nodes_restart_empty_is_kept() -> None:
+    Path("two").write_text(recording(f"{STORED}; {AGAIN}"))
+
+    ran = raftlab("check -- sh -c", 'cp two "$RAFTLAB"')
+
+    (kept,) = Path("raftlab-runs").rglob("*.jsonl")
+    assert "all nodes restarted empty" in ran.stdout
+    assert str(kept.parent) in ran.stdout
+    assert ran.exit_code == 0
