@@ -1,6 +1,7 @@
 """Find clusters that follow each other in one file.
 
-A new cluster looks like an old one whose nodes all lose their disks. So this proves no bug, and gets only a note.
+A new cluster looks like an old one whose nodes all lose their disks.
+The file can't show which of the two has happened, so raftlab reports no broken rule.
 """
 
 from __future__ import annotations
