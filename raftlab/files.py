@@ -134,6 +134,20 @@ def refuse_input(output: Path | str | None, inputs: Iterable[Path | str | None])
                 )
 
 
+def output_target(path: Path | str) -> Path:
+    """Return the file that an output name leads to. Raises OSError if no file can have this name."""
+    target = Path(os.path.realpath(path))
+    if target.is_symlink():
+        raise OSError(errno.ELOOP, tr("this link leads back to itself. Choose another name"), str(path))
+    if target.is_dir() or str(path).endswith("/"):
+        raise IsADirectoryError(errno.EISDIR, tr("this is a folder. Name a file to write to"), str(path))
+    if not target.parent.is_dir():
+        raise FileNotFoundError(
+            errno.ENOENT, tr("there is no folder {parent}. Create it first", parent=target.parent), str(path)
+        )
+    return target
+
+
 @contextmanager
 def whole_file(path: Path | str) -> Iterator[IO[bytes]]:
     """Hand out a file to write to. It takes its place when the block ends, and only if nothing went wrong.
@@ -148,15 +162,7 @@ def whole_file(path: Path | str) -> Iterator[IO[bytes]]:
         yield sys.stdout.buffer
         sys.stdout.buffer.flush()
         return
-    target = Path(os.path.realpath(path))
-    if target.is_symlink():
-        raise OSError(errno.ELOOP, tr("this link leads back to itself. Choose another name"), str(path))
-    if target.is_dir():
-        raise IsADirectoryError(errno.EISDIR, tr("this is a folder. Name a file to write to"), str(path))
-    if not target.parent.is_dir():
-        raise FileNotFoundError(
-            errno.ENOENT, tr("there is no folder {parent}. Create it first", parent=target.parent), str(path)
-        )
+    target = output_target(path)
     is_old = Path(path).exists()
     if is_old and not Path(path).is_file():
         with open(path, "wb") as file:

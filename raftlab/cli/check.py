@@ -10,7 +10,7 @@ from pathlib import Path
 import click
 
 from raftlab.cli.check_history import print_history
-from raftlab.cli.check_reports import print_groups, write_gradescope, write_pages
+from raftlab.cli.check_reports import print_groups, refuse_other_than_results, write_gradescope, write_pages
 from raftlab.cli.check_tests import FAILED_UNRECORDED, NOTHING_RECORDED, print_failure, run_command
 from raftlab.cli.check_text import offer_debugger, print_answer
 from raftlab.cli.errors import INTERRUPTED, MISTAKE
@@ -105,14 +105,7 @@ def command(
                 "this is a trace, not a recording of your own Raft. To check the rules in it, use `raftlab diagnose`"
             )
             raise TraceError(text, file=file)
-    for report in (gradescope, html):
-        refuse_input(report, [it for it in files if os.path.isfile(it)])
-        if (
-            report
-            and report.is_file()
-            and (report.suffix == RECORDING or porcupine.recognises(Source(str(report)).head))
-        ):
-            refuse_input(report, [report])  # `--gradescope *.jsonl` names a recording first
+    _check_report_names(gradescope, html, files)
     pages = [it for it in files if os.path.isfile(it) and porcupine.recognises(Source(it).head)]
     files = tuple(it for it in files if it not in pages)
     students, interrupted = None, False
@@ -132,10 +125,15 @@ def command(
         if gradescope:
             write_gradescope(gradescope, [], strict, str(error))
         raise
-    if gradescope and not interrupted:
-        write_gradescope(gradescope, runs, strict)
-    if html and runs:
-        say(write_pages(html, students or {"report": runs}, jobs or cores()), err=True)
+    try:
+        if gradescope and not interrupted:
+            write_gradescope(gradescope, runs, strict)
+        if html and runs:
+            say(write_pages(html, students or {"report": runs}, jobs or cores()), err=True)
+    except OSError:  # A full disk must not cost the answer of a long check.
+        if form != "json":
+            _print(students or by_test(runs), pages)
+        raise
     wrong = {
         page: [it.text for it in porcupine.read_history(Source(page), None).moments if it.is_wrong] for page in pages
     }
@@ -152,6 +150,21 @@ def command(
         sys.exit(1)
     if any(it.error for it in runs):
         sys.exit(MISTAKE)
+
+
+def _check_report_names(gradescope: Path | None, html: Path | None, files: tuple[str, ...]) -> None:
+    for report in (gradescope, html):
+        refuse_input(report, [it for it in files if os.path.isfile(it)])
+        if (
+            report
+            and report.is_file()
+            and (report.suffix == RECORDING or porcupine.recognises(Source(str(report)).head))
+        ):
+            refuse_input(report, [report])  # `--gradescope *.jsonl` names a recording first
+    if gradescope:
+        refuse_other_than_results(gradescope)
+        if html and os.path.realpath(html) == os.path.realpath(gradescope):
+            raise click.UsageError(tr("--gradescope and --html need different files"))
 
 
 def _print(groups: dict[str, list[Run]], pages: list[str]) -> None:

@@ -9,13 +9,16 @@ from pathlib import Path
 from typing import Any, Final
 
 from raftlab.cli.output import role_word, say, say_styled, styled
+from raftlab.core.errors import RaftlabError
 from raftlab.core.screen_text import screen_text
 from raftlab.core.widths import cells, padded
-from raftlab.files import whole_file
+from raftlab.files import STANDARD_OUTPUT, whole_file
 from raftlab.language import sentences, shown, tr, tr_as
 from raftlab.own_raft.folders import on_all_cores
 from raftlab.own_raft.runs import Run, by_test
 
+_RESULTS_START: Final = rb'\s*(\Z|\{\s*(\}|"(score|tests|\w*output\w*|\w*visibility|execution_time|leaderboard)"))'
+"""A teacher's script can write its own results first, in case the tests never end."""
 _EVENTS_BEFORE: Final = 60
 """A page shows this many events before the broken rule."""
 
@@ -99,6 +102,18 @@ def _explanation(run: Run) -> list[tuple[str, str]]:
     return [it for it in (*parts, ("pre", run.output if run.failed else "")) if it[1]]
 
 
+def refuse_other_than_results(path: Path) -> None:
+    """Refuse to write Gradescope's results over another kind of file: `--gradescope *.log` names a log first."""
+    if str(path) not in STANDARD_OUTPUT and path.is_file():
+        with path.open("rb") as old:
+            if not re.match(_RESULTS_START, old.read(500)):
+                text = tr(
+                    "{path}: this file has no Gradescope results, so raftlab doesn't replace it. Choose another name",
+                    path=path,
+                )
+                raise RaftlabError(text)
+
+
 def write_gradescope(path: Path, runs: list[Run], strict: bool, error: str = "") -> None:
     """Write Gradescope's results: one point for each test. `error` says why no test could run."""
     tests: list[dict[str, Any]] = []
@@ -114,11 +129,18 @@ def write_gradescope(path: Path, runs: list[Run], strict: bool, error: str = "")
 
 def write_pages(path: Path, students: dict[str, list[Run]], jobs: int) -> str:
     """Write a page for each student into a folder, or one page NAME.html. Return a sentence that says so."""
-    if path.suffix == ".html":
+    if path.suffix.lower() == ".html":
         _write_page((path, path.stem, [it for runs in students.values() for it in runs]))
         return tr("raftlab wrote the page {file}.", file=path)
     path.mkdir(parents=True, exist_ok=True)
-    tasks = [(path / f"{name.strip('./').replace('/', '--')}.html", name, runs) for name, runs in students.items()]
+    tasks = []
+    taken: set[str] = set()
+    for name, runs in students.items():
+        stem = name.strip("./").replace("/", "--")
+        while stem.lower() in taken:
+            stem += "_"
+        taken.add(stem.lower())
+        tasks.append((path / f"{stem}.html", name, runs))
     on_all_cores(_write_page, tasks, jobs)
     if len(tasks) == 1:
         return tr("raftlab wrote the page {file}.", file=tasks[0][0])

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import os
 import sys
+from pathlib import Path
 from typing import TYPE_CHECKING
 
 import click
@@ -12,6 +13,7 @@ from raftlab.cli.explore_work import Means, memory_limit, work
 from raftlab.cli.help import examples
 from raftlab.cli.options import Number, dask_option, format_option, off_option, trace_option
 from raftlab.cli.output import beside_trace, print_json, say
+from raftlab.files import output_target, refuse_input, whole_file
 from raftlab.language import sentences, tr
 
 if TYPE_CHECKING:
@@ -80,7 +82,7 @@ def command(
     """
     from raftlab.explore import AllRuns, default_limits, reference
     from raftlab.jobs.question import Question
-    from raftlab.trace.writer import TraceWriter
+    from raftlab.trace.writer import TraceWriter, keep_others
 
     off = tuple(dict.fromkeys(off))
     usual = default_limits(off) if model == "engine" else reference.LIMITS
@@ -94,6 +96,11 @@ def command(
     outputs = [os.path.realpath(path) for path in (trace, graph, checkpoint) if path]
     if len(set(outputs)) < len(outputs):
         raise click.UsageError(tr("--output, --graph and --checkpoint need different files"))
+    refuse_input(trace, ())
+    for path in filter(None, (trace, graph)):
+        output_target(path)  # A wrong name must fail now, not after an hour.
+    if trace:
+        keep_others(Path(trace))
     work(exploration, question, Means(max_seconds, max_memory, checkpoint, jobs, dask))
     result = exploration.result()
     written = None
@@ -114,7 +121,6 @@ def command(
 
 def _draw(runs: AllRuns, path: str) -> None:
     from raftlab.exports.state_graph import MOST_STATES, picture
-    from raftlab.files import whole_file
 
     if runs.search.distinct > MOST_STATES:
         say(

@@ -35,7 +35,7 @@ def is_ours(path: str) -> bool:
     return start == _BEGINNING
 
 
-def _keep_others(path: Path) -> None:
+def keep_others(path: Path) -> None:
     """Refuse to write a trace over another kind of file: `-o *.log` names a log first."""
     if path.is_file() and path.stat().st_size and not is_ours(str(path)):
         raise RaftlabError(
@@ -56,7 +56,7 @@ class TraceWriter:
     def __init__(self, path: Path | str, header: TraceHeader) -> None:
         self._header = header
         self._can_go_back = str(path) not in STANDARD_OUTPUT
-        _keep_others(Path(path))
+        keep_others(Path(path))
         self._whole = whole_file(path)
         self._raw = self._file = self._whole.__enter__()
         self._packed = Path(path).suffix == ".gz"

@@ -6,8 +6,10 @@ import pytest
 from click.testing import CliRunner
 
 from raftlab.cli import main
+from raftlab.cli.check_reports import write_pages
 from raftlab.cli.etcd_live import _recording
 from raftlab.core.errors import RaftlabError, ScenarioError
+from raftlab.own_raft.runs import Run
 from raftlab.session import Lane, Session, open_scenario
 from raftlab.session.notes import Notes
 from raftlab.tui import starting
@@ -28,7 +30,9 @@ def small_world(tmp_path, monkeypatch):
         ("run healthy-cluster --until 2s", 0, "events"),
         ("check --gradescope a.jsonl b.jsonl", 2, "input file"),
         (f"check -j {10**30} -- true", 2, "from 1 to"),
-        ("explore --reach len(leaders)==1 -o no/folder", 2, "A run reaches"),
+        ("explore --reach len(leaders)==1 -o /dev/full", 2, "A run reaches"),
+        ("check --gradescope no/folder -- false", 2, "failed"),
+        ("check --gradescope a.html --html a.html -- true", 2, "different files"),
     ],
 )
 def test_a_command_ends_with_an_answer_and_keeps_the_recording(line, code, words):
@@ -36,6 +40,25 @@ def test_a_command_ends_with_an_answer_and_keeps_the_recording(line, code, words
     result = CliRunner().invoke(main, line)
     assert (result.exit_code, Path("a.jsonl").read_text()) == (code, "{}")
     assert words in result.output
+
+
+@pytest.mark.parametrize(("old", "stays"), [("exit 0", True), ('{"node": 1}', True), ('{ "score": 0}', False)])
+def test_gradescope_results_replace_only_older_results(old, stays):
+    Path("old").write_text(old)
+    CliRunner().invoke(main, "check --gradescope old -- true")
+    assert (Path("old").read_text() == old) == stays
+
+
+@pytest.mark.parametrize("option", ["-o no/folder", "-o a.log", "-o ''", "-o new/", "--graph no/folder.svg"])
+def test_a_wrong_output_name_fails_before_the_search(option, monkeypatch):
+    Path("a.log").write_text("a line")
+    monkeypatch.setattr("raftlab.cli.explore.work", None)
+    assert CliRunner().invoke(main, f"explore {option}").exit_code == 2
+
+
+def test_students_with_similar_names_get_their_own_pages():
+    write_pages(Path("pages"), {name: [Run("test")] for name in ("ann", "ann.", "Ann")}, 1)
+    assert len({it.name.lower() for it in Path("pages").iterdir()}) == 3
 
 
 def test_a_live_cluster_has_a_limit():
