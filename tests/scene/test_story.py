@@ -611,3 +611,19 @@ def test_a_recording_without_timers_says_that_a_voter_still_hears_its_leader() -
         timeline.append(replace(event, drawn=False) if isinstance(event, TimerSet) else event)
 
     assert "It heard from the leader a short time ago." in [beat.reason for beat in Show(timeline).beats]
+
+
+def test_the_leader_refuses_a_forwarded_read_and_sends_its_entry_once() -> None:
+    cuts = [f"1s, link: {{from: n1, to: {name}, cut: true}}" for name in ("n2", "n3")]
+    parameters = "read-mode: log, forward-proposals: true, check-quorum: true"
+    beats = told_with(parameters, *cuts, "1010ms, read: {key: x, node: n2}").beats
+
+    assert [beat.sentence for beat in beats if beat.is_about("read.", "entry.wait")] == [
+        "A client asks n2 for `x`.", "n1 sends `get x`, but nobody can answer.", "n1 refuses the read.",
+    ]  # fmt: skip
+
+
+def test_a_joint_change_that_only_adds_a_learner_tells_of_no_new_voters() -> None:
+    beats = told_with("", "1s, members: {voters: [n1, n2, n3], learners: [n4]}").beats
+
+    assert [beat.sentence for beat in beats if beat.is_about("conf.")] == ["n4 joins as a learner."]

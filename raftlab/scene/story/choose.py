@@ -282,7 +282,8 @@ def _lift_causes(found: list[Beat]) -> None:
             faults = (it for it in earlier if it.kind == "fault")
             causes.append([it for it in faults if it.facts["network"] or nodes & set(it.facts["who"])])
         if beat.is_about("read.no", "read.answer"):
-            causes.append([it for it in earlier if it.kind == "read.ask" and it.facts["node"] == node])
+            asked = [it for it in earlier if it.kind == "read.ask" and it.facts["key"] == beat.facts["key"]]
+            causes.append([it for it in asked if it.facts["node"] == node] or asked)  # a follower can forward a read
         if beat.kind == "conf.yes":  # after "That isn't enough", the story must say when it is enough
             later = (it for it in found if it.kind == beat.kind and it.position > beat.position)
             causes.append([it for it in later if it.facts["index"] == beat.facts["index"]])

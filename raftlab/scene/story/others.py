@@ -50,7 +50,7 @@ class Members:
         if walk.before.role is not LEADER or not event.index:
             return
         n, need = len(config.voters), majority(len(config.voters))
-        if config.outgoing:
+        if _has_two_lists(config):
             old = config.outgoing
             # In etcd, the old voters have already committed this entry alone.
             kind = "conf.both" if walk.cluster.parameters.config_on == "apply" else "conf.joint"
@@ -64,7 +64,7 @@ class Members:
             more = [name for name in config.voters if name not in before]
             less = [name for name in before if name not in config.voters]
             self._voters, self._joint = config.voters, None
-            if not more and not less and not walk.before.config.outgoing:
+            if not more and not less and not _has_two_lists(walk.before.config):
                 if new := [name for name in config.learners if name not in walk.before.config.learners]:
                     walk.note("conf.learner", node=event.node, **subject(new))
                     walk.returned |= set(new)
@@ -200,6 +200,11 @@ class Members:
             self.walk.note("conf.end", node=event.node, because=because)
 
 
+def _has_two_lists(config: Config) -> bool:
+    """Return whether old and new voters differ. They are equal in a joint change of learners only."""
+    return bool(config.outgoing) and set(config.outgoing) != set(config.voters)
+
+
 def _confirming(who: list[str], *, too: bool = False) -> dict[str, Any]:
     """Return the facts of a beat in which nodes confirm a joint configuration."""
     text = tr_count("{nodes} confirms the new list.", "{nodes} confirm the new list.", len(who), nodes=listed(who))
@@ -274,7 +279,7 @@ class Clients:
     def store_read(self, event: e.RequestAccepted) -> None:
         """A leader puts a read in its log."""
         asked = self._asked.get((event.client, event.sequence))
-        if asked is not None and asked.reads:
+        if asked is not None and asked.reads and not self.walk.has("entry.wait", node=event.node, index=event.index):
             self.walk.once("read.log", node=event.node, index=event.index, key=asked.text)
 
     def begin_term(self, event: e.EntryAppended) -> None:
@@ -338,7 +343,7 @@ class Clients:
                 )
                 self._tell_answer(event, asked.text, event.answer, because)
             else:
-                self._refuse_read(asked.node or event.node, asked.text, event.outcome)
+                self._refuse_read(event.node or asked.node, asked.text, event.outcome)
         elif event.outcome == "ok" and event.answer and " " in asked.text:
             answer = event.answer if len(event.answer) <= 28 else f"{event.answer[:27]}…"
             text = tr("{node} answers the client: `{answer}`.", node=event.node, answer=answer)
