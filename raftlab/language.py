@@ -41,8 +41,8 @@ LANGUAGE: Final = WANTED if (getattr(sys.stdout, "encoding", None) or "utf").low
 
 def tr(text: str, /, **values: object) -> str:
     """Return a text in the reader's language. Without values, its `{names}` stay as they are."""
-    found = _catalog().gettext(text) if text else text
-    return found.format(**values) if values else found
+    found = _catalog().gettext(text) if LANGUAGE != "en" and text else text
+    return found.format_map(values) if values else found
 
 
 def tr_count(one: str, many: str, count: int, /, **values: object) -> str:

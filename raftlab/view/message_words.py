@@ -5,6 +5,7 @@ A label names the term if the message is about terms ("vote? 5"), else the index
 
 from __future__ import annotations
 
+from functools import lru_cache
 from typing import TYPE_CHECKING, Any
 
 from raftlab.core import messages as m
@@ -48,6 +49,7 @@ def message_label(message: m.Message | None) -> str:
     return "?" if message is None else _LABELS[type(message)](message)
 
 
+@lru_cache  # a message is sent and received, often by several nodes
 def message_parts(message: m.Message | None) -> tuple[str, str]:
     """Return what a message is and what it says: ("AppendEntries", "entry 7, to store after entry 6 of term 2").
 

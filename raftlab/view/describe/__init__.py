@@ -22,6 +22,7 @@ if TYPE_CHECKING:
     from raftlab.view.describe.phrases import Words
 
 __all__ = ["config_text", "describe", "section"]
+_FULL_STOP = tr("{sentence}.", sentence="")
 
 
 def describe(event: Event) -> str:
@@ -29,7 +30,7 @@ def describe(event: Event) -> str:
     sentence = close_gaps(_WORDS[type(event)](event))
     if len(event.node or "") == 1 and sentence.startswith(f"{event.node} "):
         sentence = tr("Node {sentence}", sentence=sentence)  # A node "a" looks like the word "a".
-    return tr("{sentence}.", sentence=sentence) if sentence[-1] not in ".?!。？！" else sentence
+    return sentence if sentence[-1] in ".?!。？！" else sentence + _FULL_STOP
 
 
 _WORDS: Words = {

@@ -5,6 +5,7 @@ A leader follows how far each node is.
 
 from __future__ import annotations
 
+from functools import lru_cache
 from typing import TYPE_CHECKING, Final
 
 from raftlab.core import events as e
@@ -21,8 +22,6 @@ from raftlab.view.describe.phrases import Words, result_text, short
 from raftlab.view.message_words import entry_words, indices
 
 if TYPE_CHECKING:
-    from collections.abc import Sequence
-
     from raftlab.core.log import Entry
     from raftlab.core.machine import Result
 
@@ -32,23 +31,27 @@ _MOST: Final = 4
 
 
 def _appended(event: e.EntryAppended) -> str:
-    return _stores(event.node, [event.entry])
+    return _stores(event.node, (event.entry,))
 
 
 def _batch_appended(event: e.EntriesAppended) -> str:
     return _stores(event.node, event.entries) if event.entries else tr("{node} stores nothing", node=event.node)
 
 
-def _stores(node: str | None, entries: Sequence[Entry]) -> str:
+def _stores(node: str | None, entries: tuple[Entry, ...]) -> str:
+    sentence, numbers, terms, contents = _stored_parts(entries)
+    return with_detail(sentence.format(node=node, entries=numbers, terms=terms), contents)
+
+
+@lru_cache  # all nodes store the same entries
+def _stored_parts(entries: tuple[Entry, ...]) -> tuple[str, str, str, str]:
     terms = sorted({entry.term for entry in entries if entry.term is not UNKNOWN})
     if len(terms) > 1:
         sentence = tr("{node} stores {entries} of terms {terms}")
     else:
         sentence = tr("{node} stores {entries} of term {terms}") if terms else tr("{node} stores {entries}")
-    fact = sentence.format(
-        node=node, entries=indices(entries[0].index, entries[-1].index), terms=listed(map(str, terms)) if terms else ""
-    )
-    return with_detail(fact, with_commas(*_some([entry_words(entry) for entry in entries])))
+    contents = with_commas(*_some([entry_words(entry) for entry in entries]))
+    return sentence, indices(entries[0].index, entries[-1].index), listed(map(str, terms)), contents
 
 
 def _some(words: list[str]) -> list[str]:
@@ -94,7 +97,7 @@ def _commit(event: e.CommitAdvanced) -> str:
 
 
 def _applied(event: e.EntryApplied) -> str:
-    outcome = "" if event.result is UNKNOWN else _outcome([event.result])
+    outcome = "" if event.result is UNKNOWN else _outcome((event.result,))
     return with_detail(tr("{node} applies entry {index}", node=event.node, index=event.index), outcome)
 
 
@@ -105,7 +108,8 @@ def _batch_applied(event: e.EntriesApplied) -> str:
     return with_detail(tr("{node} applies {entries}", node=event.node, entries=entries), _outcome(event.results))
 
 
-def _outcome(results: Sequence[Result]) -> str:
+@lru_cache
+def _outcome(results: tuple[Result, ...]) -> str:
     if all(result.outcome == "nothing" for result in results):
         return tr("no key changes")
     return with_semicolons(*_some([result_text(result) for result in results]))

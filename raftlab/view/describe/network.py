@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from functools import lru_cache
 from typing import TYPE_CHECKING, Final
 
 from raftlab.core import events as e
@@ -24,12 +25,16 @@ _FATES: Final = {"lose": tr("{fact} (this message will be lost)"), "cut": tr("{f
 
 
 def _sent(event: e.MessageSent) -> str:
-    message, said = message_parts(event.message)
-    if is_reply(event.message):
-        fact = tr("{node} answers {to}", node=event.node, to=event.to)
+    return _sent_text(event.node, event.to, event.fate, is_reply(event.message), *message_parts(event.message))
+
+
+@lru_cache  # A search describes a million events, and most of them repeat a recent sentence.
+def _sent_text(node: str, to: str, fate: str, is_answer: bool, message: str, said: str) -> str:
+    if is_answer:
+        fact = tr("{node} answers {to}", node=node, to=to)
     else:
-        fact = tr("{node} sends {message} to {to}", node=event.node, message=message, to=event.to)
-    return _FATES.get(event.fate, "{fact}").format(fact=with_detail(fact, said))
+        fact = tr("{node} sends {message} to {to}", node=node, message=message, to=to)
+    return _FATES.get(fate, "{fact}").format(fact=with_detail(fact, said))
 
 
 def _doubled(event: e.MessageDuplicated) -> str:
@@ -44,9 +49,12 @@ def _doubled(event: e.MessageDuplicated) -> str:
 
 
 def _received(event: e.MessageReceived) -> str:
-    message, said = message_parts(event.message)
-    fact = tr("{node} receives {message} from {sender}", node=event.node, message=message, sender=event.sender)
-    return with_detail(fact, said)
+    return _received_text(event.node, event.sender, *message_parts(event.message))
+
+
+@lru_cache
+def _received_text(node: str, sender: str, message: str, said: str) -> str:
+    return with_detail(tr("{node} receives {message} from {sender}", node=node, message=message, sender=sender), said)
 
 
 _LOSSES: Final = {"cut": tr("the link is cut"), "down": tr("{node} does not run"), "command": tr("a command drops it")}
@@ -96,10 +104,16 @@ def link_text(model: LinkModel) -> str:
 
 
 def _timer_set(event: e.TimerSet) -> str:
-    timer, time = timer_name(event.timer), format_span(max(0, event.due_us - event.at_us))
-    if event.drawn:
-        return tr("{node} sets its {timer} to {time}, a random time", node=event.node, timer=timer, time=time)
-    return tr("{node} sets its {timer} to {time}", node=event.node, timer=timer, time=time)
+    return _timer_text(
+        event.node, timer_name(event.timer), format_span(max(0, event.due_us - event.at_us)), event.drawn
+    )
+
+
+@lru_cache(maxsize=1024)
+def _timer_text(node: str, timer: str, time: str, drawn: bool) -> str:
+    if drawn:
+        return tr("{node} sets its {timer} to {time}, a random time", node=node, timer=timer, time=time)
+    return tr("{node} sets its {timer} to {time}", node=node, timer=timer, time=time)
 
 
 def _written(event: e.FsyncStarted | e.FsyncDone) -> str:
