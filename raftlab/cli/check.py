@@ -76,7 +76,11 @@ class _WithTestCommand(click.Command):
 @click.option(
     "--strict", is_flag=True, help=tr("In Gradescope, a test with a broken rule or no recording gets 0 points.")
 )
-@click.option("--html", type=_PATH, help=tr("Write a page for each student into this folder, or one page NAME.html."))
+@click.option(
+    "--html",
+    type=_PATH,
+    help=tr("Write a page for each student into this folder. If PATH ends in .html, write one page for all."),
+)
 @format_option
 def command(
     files: tuple[str, ...],

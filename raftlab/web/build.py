@@ -56,7 +56,7 @@ def build(out: Path) -> None:
     """
     old_versions = [it.parent for it in out.glob("[0-9a-f]" * 12 + "/pyodide.js")]
     if out.is_file() or (any(out.glob("*")) and not old_versions):
-        raise RaftlabError(f"{out} has other files. Name an empty folder.")
+        raise RaftlabError(f"{out} already exists and is not a raftlab site. Name an empty folder.")
     with tempfile.TemporaryDirectory() as folder:
         parts, library = Path(folder, "parts"), Path(folder, "library")
         _write_static(parts)

@@ -11,7 +11,7 @@ from raftlab.web import build
 def test_a_folder_with_other_files_is_not_replaced(tmp_path):
     (tmp_path / "thesis.tex").touch()
 
-    with pytest.raises(RaftlabError, match="has other files"):
+    with pytest.raises(RaftlabError, match="is not a raftlab site"):
         build.build(tmp_path)
 
 

@@ -1,7 +1,7 @@
 # Each node counts only itself: a cluster without agreement. The checker reports broken rules: that is the point.
 title: One seat, two owners
 topic: broken rules
-teaches: Two nodes without a rule sell one seat twice. One broken cable is enough.
+teaches: Without a majority rule, two nodes sell the same seat. One broken cable is enough.
 nodes: 2
 seed: 1
 until: 2s
