@@ -171,7 +171,7 @@ def count_round(step: Step, peer: str) -> None:
     if number == 0 or peer not in node.progress or node.progress[peer].match_index < up_to:
         return
     timeout_us = parameters.election_timeout_min_us
-    if step.now_us - since_us < timeout_us:
+    if step.clock_us - node.clock(since_us) < timeout_us:
         step.emit(CatchUpRound(*step.stamp, "catch_up", peer, 0, up_to))  # round 0: it is ready
         promote_if_ready(step)
     elif number >= parameters.catch_up_rounds:

@@ -147,6 +147,8 @@ def handle_install_snapshot_reply(step: Step, peer: str, reply: InstallSnapshotR
         if match > node.commit_index:
             step.rules.advance_commit(step)
         step.rules.count_round(step, peer)
+        if node.transfer_to == peer and match == node.log.last_index:
+            step.rules.let_take_over(step, peer)
         if node.role is LEADER and peer in node.progress:
             step.rules.replicate(step, peer, "record_progress")
     elif reply.clock_us >= progress.inflight[0]:

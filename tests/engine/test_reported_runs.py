@@ -163,3 +163,14 @@ def test_a_removed_candidate_does_not_count_its_own_vote() -> None:
 
     assert played.all(e.BecameCandidate, node="n2")
     assert not played.all(e.VoteCounted, node="n2", voter="n2")
+
+
+def test_a_transfer_succeeds_when_a_snapshot_has_all_missing_entries() -> None:
+    played = run("transfer-after-snapshot")
+
+    assert played.all(e.SnapshotInstalled, node="n3")
+    assert played.leaders() == ["n1", "n3"]
+
+
+def test_a_leader_measures_a_round_on_its_own_clock() -> None:
+    assert run("catch-up-slow-clocks").all(e.CatchUpEnded, outcome="done")
