@@ -27,6 +27,7 @@ STANDARD_OUTPUT: Final = ("-", "/dev/stdout", "/dev/fd/1", "/proc/self/fd/1")
 MOST_TEXT_BYTES: Final = 16 << 20
 """How long a text file may be that people write by hand, such as a scenario. Real ones have some kilobytes."""
 
+_MOST_SAVED_BYTES: Final = 256 << 20
 _MANY_UNPACKED: Final = 72 << 20
 _MOST_TIMES: Final = 200
 
@@ -67,6 +68,15 @@ def check_unpacked(unpacked: int, packed: int, file: str) -> None:
             ),
             file=file,
         )
+
+
+def read_saved_file(path: Path) -> bytes:
+    """Read a file that raftlab has saved. Raises OSError also for a pipe, a device or a huge file."""
+    if path.stat().st_size > _MOST_SAVED_BYTES:
+        raise OSError(errno.EFBIG, os.strerror(errno.EFBIG), str(path))
+    if not path.is_file() and not path.is_dir():
+        raise OSError(errno.EINVAL, tr("this is not a normal file"), str(path))
+    return path.read_bytes()
 
 
 def read_text_file(path: Path | str, error: type[Located]) -> str:
@@ -230,7 +240,7 @@ def change_file(path: Path, change: Callable[[bytes | None], bytes]) -> None:
     """
     path.parent.mkdir(parents=True, exist_ok=True)
     with locked(Path(os.path.realpath(path)).parent):
-        document = change(path.read_bytes() if path.is_file() else None)
+        document = change(read_saved_file(path) if path.exists() else None)
         with whole_file(path) as file:
             file.write(document)
 

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import os
 import re
 from html import escape
 from pathlib import Path
@@ -137,6 +138,7 @@ def write_pages(path: Path, students: dict[str, list[Run]], jobs: int) -> str:
     taken: set[str] = set()
     for name, runs in students.items():
         stem = name.strip("./").replace("/", "--")
+        stem = os.fsencode(stem)[-200:].decode(errors="ignore")  # The name of a file has at most 255 bytes.
         while stem.lower() in taken:
             stem += "_"
         taken.add(stem.lower())

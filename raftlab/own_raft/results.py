@@ -9,7 +9,7 @@ from typing import Final
 import msgspec
 from msgspec.structs import replace
 
-from raftlab.files import JSON_ERRORS, whole_file
+from raftlab.files import JSON_ERRORS, read_saved_file, whole_file
 from raftlab.language import tr
 from raftlab.own_raft.runs import RECORDING, Run
 
@@ -30,10 +30,12 @@ def with_results(place: Path, recorded: list[Run]) -> list[Run]:
     others, runs = {it.test: it for it in recorded}, list[Run]()
     for path in sorted(place.rglob(RESULTS)):
         try:
-            listed = msgspec.json.decode(path.read_bytes() if path.is_file() else b"", type=list[Run])
+            listed = msgspec.json.decode(read_saved_file(path), type=list[Run])
         except (OSError, ValueError, *JSON_ERRORS):
             listed = [Run(str(path), error=tr("raftlab can't read {path}. Run the tests again.", path=str(path)))]
         for run in listed:
+            if run.answer and (run.went_wrong or not run.answer.files):
+                run.answer = None  # raftlab never writes such an answer, and it could name any file.
             run.stem = run.stem and str(path.parent / run.stem)
             if kept := others.pop(run.stem + RECORDING, None):
                 run.answer, run.error = kept.answer, kept.error

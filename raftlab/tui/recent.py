@@ -14,7 +14,7 @@ import msgspec
 from msgspec import Struct
 from msgspec.structs import replace
 
-from raftlab.files import JSON_ERRORS, change_file
+from raftlab.files import JSON_ERRORS, change_file, read_saved_file
 
 _MOST: Final = 8
 
@@ -36,7 +36,7 @@ def state_file() -> Path:
 def remembered() -> Remembered:
     """What was kept."""
     try:
-        return _decoded(state_file().read_bytes())
+        return _decoded(read_saved_file(state_file()))
     except OSError:
         return Remembered()
 

@@ -16,7 +16,7 @@ from msgspec import Struct
 from msgspec.structs import replace
 
 from raftlab.core.errors import LessonError
-from raftlab.files import JSON_ERRORS, change_file, locked, read_text_file, set_aside, whole_file
+from raftlab.files import JSON_ERRORS, change_file, locked, read_saved_file, read_text_file, set_aside, whole_file
 from raftlab.language import tr
 from raftlab.tutor.library import own_course
 
@@ -111,7 +111,7 @@ class Progress:
         self._unsaved: list[tuple[str, Change]] = []
         if path is not None:
             try:
-                self._take(path, path.read_bytes())
+                self._take(path, read_saved_file(path))
             except FileNotFoundError:
                 pass
             except OSError as error:

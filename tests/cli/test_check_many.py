@@ -263,3 +263,15 @@ def test_a_run_in_which_all_nodes_restart_empty_is_kept() -> None:
     assert "all nodes restarted empty" in ran.stdout
     assert str(kept.parent) in ran.stdout
     assert ran.exit_code == 0
+
+
+@pytest.mark.parametrize(("result", "files"), [("failed", ["missing"]), ("passed", [])])
+def test_one_strange_student_does_not_stop_the_pages_of_a_class(result: str, files: list[str]) -> None:
+    answer = {"files": files, "lines": 1, "events": 1, "nodes": [], "broken": [], "notes": []}
+    for name in ("a" * 253, "a" * 254):
+        Path("class", name).mkdir(parents=True)
+        runs = [{"test": "T", "result": result, "answer": answer}]
+        Path("class", name, "raftlab-results.json").write_text(json.dumps(runs))
+
+    assert json.loads(raftlab("check class -j 1 --html pages --format json").stdout)
+    assert len(os.listdir("pages")) == 2

@@ -178,3 +178,9 @@ def test_import_and_reset_save_all_lessons_at_once(tmp_path: Path, monkeypatch: 
     progress.reset(["commit", "disks"])
 
     assert saved == [[True, True], [False, False]]
+
+
+def test_progress_is_not_read_from_a_device(tmp_path) -> None:
+    (tmp_path / "progress.json").symlink_to("/dev/null")
+
+    assert "not a normal file" in Progress(tmp_path / "progress.json").notice
