@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import shlex
 from pathlib import Path
 
 import click
@@ -14,6 +15,7 @@ from raftlab.files import STANDARD_OUTPUT
 from raftlab.language import tr
 from raftlab.tutor import Progress, open_lesson
 from raftlab.tutor.course import course
+from raftlab.tutor.library import course_option
 from raftlab.tutor.report import write_report
 
 
@@ -84,7 +86,7 @@ def reset(lessons: tuple[str, ...]) -> None:
         if lessons
         else tr("You can begin the course again.")
     )
-    say(tr("To undo this: raftlab progress import '{copy}'", copy=copy))
+    say(tr("To undo this: raftlab progress import {arguments}", arguments=course_option() + shlex.quote(str(copy))))
 
 
 def _checked(progress: Progress) -> Progress:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import shlex
 import sys
 import time
 from collections.abc import Iterator
@@ -141,7 +142,7 @@ def _print(run: Run, path: Path | None, shrink: bool) -> None:
     elif shrink:
         say("  " + tr("not shrunk: the failure did not happen again when raftlab replayed the run"))
     if path is not None:
-        say(f"  raftlab run {path}")  # not for people
+        say(f"  raftlab run {shlex.quote(str(path))}")  # not for people
 
 
 def _save(folder: Path, run: Run) -> Path:
@@ -170,8 +171,8 @@ def runs_of(
     starts = range(seed, seed + runs, _CHUNK)
     tasks = [Task(start, min(_CHUNK, seed + runs - start), off, shrink) for start in starts]
     if jobs == 1 and dask is None:
-        for task in tasks:
-            yield from play_seeds(task)
+        for one in range(seed, seed + runs):
+            yield from play_seeds(Task(one, 1, off, shrink))
         return
     from raftlab.jobs.workers import workers
 

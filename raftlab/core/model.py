@@ -21,6 +21,7 @@ from msgspec import Struct
 
 from raftlab.core.clients import Client, Request, Workload
 from raftlab.core.commands import AnyCommand
+from raftlab.core.errors import TraceError
 from raftlab.core.log import UNKNOWN, Entry, Log
 from raftlab.core.machine import Machine
 from raftlab.core.node_parts import (
@@ -38,6 +39,7 @@ from raftlab.core.node_parts import (
     Watch,
 )
 from raftlab.core.settings import DiskModel, LinkModel, Parameters
+from raftlab.language import tr
 
 if TYPE_CHECKING:
     from collections.abc import Iterable
@@ -217,8 +219,9 @@ class Nodes(dict[str, Node]):
         def __getitem__(self, name: str | None) -> Node:
             """Return the node of an event. (An event without a node never asks.)"""
 
-    def __missing__(self, name: str) -> Node:
-        assert name is not None, "an event without a node can't change one"
+    def __missing__(self, name: str | None) -> Node:
+        if name is None:
+            raise TraceError(tr("an event in this trace has no node. Use the original trace"))
         found = self[name] = Node.unseen(name)
         return found
 

@@ -168,7 +168,7 @@ def _write_mp4(frames: Iterator[pygame.Surface], file: IO[bytes], path: Path, si
     words = process.stderr.read().decode(errors="replace").strip()
     if code := process.wait():
         reason = (
-            words.splitlines()[-1]
+            words.splitlines()[0]
             if words
             else tr("it ended with code {code}. Check the free space on the disk", code=code)
         )

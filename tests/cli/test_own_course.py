@@ -90,7 +90,7 @@ def test_a_reset_takes_only_the_named_lessons_and_can_be_undone_after_a_second_o
 
     run("progress reset commit")
     assert [it.done for it in Progress.open().lessons.values()] == [False, True]
-    copy = run("progress reset").split("'")[1]
+    copy = run("progress reset").split()[-1]
     run(f"progress import {copy}")
 
     assert [it.done for it in Progress.open().lessons.values()] == [True, True]
@@ -159,3 +159,15 @@ def test_progress_on_standard_output_can_be_imported() -> None:
     Path("mine.json").write_text(run("progress export -"))
 
     run("progress import mine.json")
+
+
+def test_the_printed_command_undoes_a_reset_in_a_teachers_course(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setenv("RAFTLAB_STATE_DIR", "o'brien")
+    run("lessons --lessons mine --new first")
+    path = Path("o'brien/progress-mine.json")
+    Progress(path).finish_lesson("first")
+
+    undo = run("progress reset --lessons mine").split(": raftlab ")[1]
+    CliRunner().invoke(main, undo, env={"RAFTLAB_LESSONS": None})
+
+    assert Progress(path).lesson("first").done

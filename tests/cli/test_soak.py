@@ -7,6 +7,7 @@ import pickle
 from collections.abc import Callable
 from pathlib import Path
 from typing import Any
+from unittest.mock import Mock
 
 import pytest
 from click.testing import CliRunner, Result
@@ -15,6 +16,7 @@ from raftlab.cli import main
 from raftlab.cli.soak import Task, play_seeds
 from raftlab.core import rulebook
 from raftlab.engine.variants import VARIANTS
+from raftlab.sim.chaos import campaign
 
 VARIANT = "test-any-vote"
 SEED = "12"
@@ -125,3 +127,11 @@ def test_an_older_scenario_survives(tmp_path: Path) -> None:
     assert (tmp_path / "seed-12.yaml").read_text() == "old"
     assert VARIANT in (tmp_path / "seed-12-2.yaml").read_text()
     assert "seed-12-2.yaml" in result.stdout
+
+
+def test_a_failure_is_saved_before_the_next_run(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr("raftlab.sim.chaos.campaign", Mock(side_effect=[campaign(int(SEED)), KeyboardInterrupt]))
+
+    soak("--runs", "2", "--off", VARIANT, "--no-shrink", "--save", str(tmp_path), code=130)
+
+    assert (tmp_path / "seed-12.yaml").exists()

@@ -438,3 +438,8 @@ def test_a_store_has_nothing_behind_its_end(path: Path) -> None:
 
     assert [timeline.store.block(99), Timeline().store.block(1)] == [[], []]
     assert [timeline.origin(position) for position in (-1, len(EVENTS))] == [None, None]
+
+
+def test_an_event_that_lacks_its_node_is_refused() -> None:
+    with pytest.raises(TraceError, match="has no node"):
+        Cluster().fold([TermAdvanced(0, None, None, None, 1)])

@@ -79,7 +79,7 @@ def test_what_cannot_be_written_is_refused_at_once(name: str, says: str, tmp_pat
 
 def test_ffmpeg_says_why_a_film_fails(short: Show, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     program = tmp_path / "ffmpeg"
-    program.write_text("#!/bin/sh\necho 'no such codec' >&2\nexit 1\n")
+    program.write_text("#!/bin/sh\necho 'no such codec' >&2\necho 'giving up' >&2\nexit 1\n")
     program.chmod(0o755)
     monkeypatch.setattr(film, "_ffmpeg", lambda: str(program))
 
