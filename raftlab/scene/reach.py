@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Final
 
 from raftlab.core.log import UNKNOWN
-from raftlab.core.model import REMOVED, UP
+from raftlab.core.model import CRASHED, LEADER, REMOVED, UP
 from raftlab.language import tr_as
 from raftlab.view.quorum import configuration, is_quorum, majority
 
@@ -49,6 +49,12 @@ def runs(cluster: Cluster, name: str) -> bool:
     """Whether a node runs. A log that doesn't tell counts as yes."""
     node = cluster.nodes.get(name)
     return node is not None and (node.status is UP or node.status is UNKNOWN)
+
+
+def has_stopped_leading(cluster: Cluster, name: str) -> bool:
+    """Whether a node certainly isn't a leader now. Its followers learn of that later."""
+    node = cluster.nodes.get(name)
+    return node is not None and (node.status in (CRASHED, REMOVED) or node.role not in (LEADER, UNKNOWN))
 
 
 def config_of(cluster: Cluster, name: str) -> Config:

@@ -157,7 +157,7 @@ CLAIMS: dict[str, Callable[..., object]] = {
     r"only (.*) can answer": lambda m, who: names(who) <= m.can_answer() - m.hanging(),
     r"can't commit": lambda m: not m.is_majority(m.can_answer() - m.hanging()),
     r"(\d of .*) still runs?": lambda m, count: not m.node or m.counts(count, m.running),
-    r"nothing can be committed": lambda m: not m.node or not m.is_majority(m.running),
+    r"no new entry can be committed": lambda m: not m.node or not m.is_majority(m.running),
     r"(.*) reach each other\.": lambda m, who: (
         not any(m.cluster.is_cut(a, b) for a in names(who) for b in names(who) - {a}) and " " in who
     ),
@@ -189,7 +189,7 @@ CLAIMS: dict[str, Callable[..., object]] = {
     r"No voter runs": lambda m: not m.node or not m.voters() & m.running,
     r"of the new voters still run": lambda m: not m.node or m.is_majority(m.running),
     r"[Nn]o part of the network": lambda m: not m.node or not m.is_majority(m.can_answer() & m.running),
-    r"nothing can be|can't commit it": lambda m: not m.commits_soon(),
+    r"no new entry can be|can't commit it": lambda m: not m.commits_soon(),
     r"no other node has confirmed": lambda m: m.confirmed() <= {m.node.name},
     r"(n\d) is cut off": lambda m, who: all(m.cluster.is_cut(who, it) for it in m.running - {who}),
     r"(?:is in term|term stays|hears of term|leader of term) (\d+)": lambda m, term: m.node.current_term == int(term),

@@ -354,7 +354,7 @@ def test_a_leader_whose_disk_hangs_does_not_count_itself() -> None:
         (
             "joint-crash",
             "n4 and n5 crash.",
-            "1 of 3 new voters still runs. Without a majority, nothing can be committed.",
+            "1 of 3 new voters still runs. Without a majority, no new entry can be committed.",
         ),
         (
             "joint-crash",
@@ -370,7 +370,7 @@ def test_a_leader_whose_disk_hangs_does_not_count_itself() -> None:
         (
             "crash-after-removal",
             "n2 crashes.",
-            "1 of 2 voters still runs. Without a majority, nothing can be committed.",
+            "1 of 2 voters still runs. Without a majority, no new entry can be committed.",
         ),
         ("joint-growth", "A second entry lists only the new voters.", "3 of 5 voters are a majority now."),
         (

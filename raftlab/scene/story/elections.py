@@ -238,7 +238,7 @@ class Elections:
             elif rivals and not any(it.won for it in group):
                 if election is group[0]:
                     self._split(group)
-                    split = election.term
+                    split = election.term if terms[election.term][-1] is group[-1] else 0
             else:
                 if split and election.term == split + 1 and election is terms[election.term][0]:
                     election.cause = (
@@ -247,6 +247,8 @@ class Elections:
                         else tr("Its timeout has ended first.")
                     )
                 tries[election.node] = self._alone(election, rivals)
+                if election.won:
+                    del tries[election.node]  # its next election is a new try
 
     @property
     def _is_random(self) -> bool:

@@ -10,7 +10,7 @@ from raftlab.core.log import UNKNOWN
 from raftlab.core.model import LEADER
 from raftlab.core.origin import OWN_RAFT
 from raftlab.language import sentences, tr, tr_count
-from raftlab.scene.reach import config_of, enough, reached, runs, share_in_words, weakest
+from raftlab.scene.reach import config_of, enough, has_stopped_leading, reached, runs, share_in_words, weakest
 from raftlab.scene.story.words import entry_name, listed, subject
 from raftlab.view.quorum import count_words, is_quorum, need_words, voters_of
 
@@ -101,14 +101,18 @@ class Entries:
         leader = walk.cluster.leader()
         if leader is None or leader.log.last_index is UNKNOWN or walk.before.last_index is UNKNOWN:
             return
+        if node.leader not in (None, UNKNOWN, leader.name):  # these entries are from an old leader
+            self._missing.pop(node.name, None)
+            return
         self._missing.setdefault(node.name, (walk.before.last_index, walk.position - 1))
-        if node.log.last_index < leader.log.last_index - 1:
+        missed = min(walk.returned[node.name], leader.log.last_index)
+        if node.log.last_index < max(missed, leader.log.last_index - 1):
             return
         last_index, start = self._missing.pop(node.name)
         count = node.log.last_index - last_index
-        walk.returned.discard(node.name)
+        del walk.returned[node.name]
         replaced = [beat for beat in walk.noted("log.drop")[-4:] if node.name in beat.facts["nodes"]]
-        if count < 2 or any(walk.now_us - beat.at_us < 200_000 for beat in replaced):
+        if count < 2 or last_index >= missed or any(walk.now_us - beat.at_us < 200_000 for beat in replaced):
             return
         beats = [beat for beat in walk.beats[-3:] if beat.kind == "log.catchup" and beat.facts["node"] == leader.name]
         if beats:
@@ -182,6 +186,8 @@ class Entries:
             text = sentences(sends, confirm if others else tr("A majority confirms it."))
             walk.note("entry.can", **facts, nodes=others, text=text, because=because)
             self._told_in, self._more = walk.situation, None
+        elif not is_own:
+            return  # an entry of an older term isn't committed "in the same way" (5.4.2)
         elif self._more is not None:
             count = self._more.facts["count"] + 1
             self._more.facts.update(
@@ -270,8 +276,9 @@ class Entries:
             what = tr("{count} entries", count=len(deleted))
         else:
             what = listed([entry_name(it) for it in lost])
-        walk.returned.add(name)
+        walk.note_return(name)
         beats = [beat for beat in walk.beats[-4:] if beat.kind == "log.drop" and beat.facts["what"] == what]
+        beats = [beat for beat in beats if beat.position > max(walk.deeds[-1:], default=0)]
         if beats:
             _add_node(beats[0], name, walk.position)
             return
@@ -280,6 +287,8 @@ class Entries:
             was = tr_count("But a leader had committed it.", "But at least one of them was committed.", len(lost))
         leader = walk.cluster.nodes[name].leader or getattr(walk.cluster.leader(), "name", tr("the new leader"))
         because = sentences(was, tr("{leader} leads, and its log is different there.", leader=leader))
+        if has_stopped_leading(walk.cluster, leader):
+            because = was
         walk.note(
             "log.drop", who=name, nodes=[name], what=what, because=because, node=leader, start=walk.position,
             index=event.from_index, lost=[(entry.index, entry.term, entry.text) for entry in lost],

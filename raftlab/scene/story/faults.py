@@ -17,7 +17,7 @@ from raftlab.scene.story.words import listed
 from raftlab.view.quorum import configuration, count_words, is_quorum, majority, voters_of
 
 if TYPE_CHECKING:
-    from raftlab.core.model import Cluster, Role
+    from raftlab.core.model import Cluster, Link, Role
     from raftlab.core.settings import LinkModel
     from raftlab.scene.story.walk import Walk
 
@@ -79,7 +79,7 @@ class Faults:
         if isinstance(event, e.NodeCrashed) and event.never_ran:
             self._unstarted.add(str(event.node))
         if isinstance(event, _BACK):
-            self.walk.returned.add(str(event.node))  # at once: a node that was paused now reads old messages
+            self.walk.note_return(str(event.node))  # at once: a node that was paused now reads old messages
         self._now.append((event, self.walk.before.role))
 
     def parameter(self, event: e.ParameterSet) -> None:
@@ -128,7 +128,10 @@ class Faults:
     def _nodes(self, now: list[tuple[e.Event, Role | None]]) -> tuple[list[str], str]:
         """Say what happened to nodes, and what it means for the majority."""
         cluster, said, because = self.walk.cluster, [], ""
-        for kind in _DONE_TO_NODES:
+        kinds = list(_DONE_TO_NODES)
+        if any(isinstance(event, _BACK) and not runs(cluster, str(event.node)) for event, _ in now):
+            kinds.sort(key=lambda kind: kind not in _BACK)  # a node has stopped again at once
+        for kind in kinds:
             hit = {event.node for event, _ in now if isinstance(event, kind)}
             who = [name for name in cluster.nodes if name in hit]
             if kind in (e.NodeCrashed, e.NodeRestarted) and (new := [name for name in who if name in self._unstarted]):
@@ -180,9 +183,9 @@ class Faults:
     def _network(self, links: list[e.LinkChanged]) -> tuple[str, str]:
         """Say who still reaches whom."""
         cluster = self.walk.cluster
-        self.walk.returned |= {event.target for event in links if not event.cut}
+        self.walk.note_return(*(event.target for event in links if not event.cut))
         parts = sides(cluster)
-        if not any(link.cut for ways in cluster.links.values() for link in ways.values()):
+        if not any(_loses_all(link) for ways in cluster.links.values() for link in ways.values()):
             all_run = all(runs(cluster, name) for name in cluster.nodes)
             return tr("All nodes reach each other again.") if all_run else tr("The network works again."), ""
         if not any(event.cut for event in links):
@@ -190,7 +193,7 @@ class Faults:
         others = parts[-1]
         away = [name for name in members(cluster) if any(_cuts(event, name, others) for event in links)]
         if away and (len(parts) == 2 or all(len(part) == 1 for part in parts[:-1])):
-            return self._cut_off(away, others)
+            return self._cut_off(parts[0] if len(parts) == 2 else away, others)
         if len(parts) > 2:
             return tr("The network is in {count} parts.", count=len(parts)), ""
         return self._some_links(links)
@@ -229,7 +232,7 @@ class Faults:
         new = [(event.source, event.target) for event in links if event.cut]
         sources, targets = (list(dict.fromkeys(ends)) for ends in zip(*new, strict=True))
         if len(sources) == 1 or len(targets) == 1:
-            one_way = not any(cluster.is_cut(target, source) for source, target in new)
+            one_way = not any(_loses_all(cluster.link(target, source)) for source, target in new)
             reason = tr("The other direction still works.") if one_way else ""
             return tr("{nodes} can't reach {others} any more.", nodes=listed(sources), others=listed(targets)), reason
         live = [name for name in cluster.nodes if runs(cluster, name)]
@@ -348,6 +351,10 @@ def _on_links(links: list[tuple[str, str]], change: str, value: float = 0) -> st
     return text.format(sources=listed(sources), targets=listed(targets), count=len(links), value=value)
 
 
+def _loses_all(link: Link) -> bool:
+    return link.cut or (link.model is not None and link.model.loss_ppm >= 1_000_000)
+
+
 def _is_enough(enough: bool) -> str:
     return tr("That is a majority.") if enough else tr("That is not a majority.")
 
@@ -362,6 +369,7 @@ def _repaired(cluster: Cluster, links: list[e.LinkChanged]) -> str:
     """Say which node reaches others again, if it is one."""
     common = set.intersection(*({event.source, event.target} for event in links))
     name = next((event.source for event in links if event.source in common), None)
+    links = [event for event in links if not _loses_all(cluster.link(event.source, event.target))]
     targets = sorted({event.target for event in links if event.source == name and runs(cluster, event.target)})
     if name is None or not runs(cluster, name) or not targets:
         return tr("Some links work again.")
@@ -424,7 +432,7 @@ def _who_is_left(cluster: Cluster, config: Config, more: bool) -> str:
     if more:
         running = tr_count("{share} runs now.", "{share} run now.", left, share=share)
     if not is_quorum(config, live):
-        return sentences(running, tr("Without a majority, nothing can be committed."))
+        return sentences(running, tr("Without a majority, no new entry can be committed."))
     if not works and group:
         return tr("No part of the network has a majority of the old and of the new voters.")
     if not works:

@@ -9,7 +9,7 @@ from raftlab.core import messages as m
 from raftlab.core.log import UNKNOWN
 from raftlab.core.model import LEADER, Config
 from raftlab.language import sentences, shown, tr, tr_count
-from raftlab.scene.reach import config_of, groups, runs, share_in_words
+from raftlab.scene.reach import config_of, groups, has_stopped_leading, runs, share_in_words
 from raftlab.scene.story.words import CHANGE_REFUSED, entry_name, listed, subject
 from raftlab.view.quorum import is_quorum, majority, voters_of
 
@@ -67,7 +67,7 @@ class Members:
             if not more and not less and not _has_two_lists(walk.before.config):
                 if new := [name for name in config.learners if name not in walk.before.config.learners]:
                     walk.note("conf.learner", node=event.node, **subject(new))
-                    walk.returned |= set(new)
+                    walk.note_return(*new)
                 return
             text = tr("{node} counts only {nodes} now.", node=event.node, nodes=listed(config.voters))
             if not less:
@@ -184,7 +184,8 @@ class Members:
         ]
         if not new:
             return
-        self.walk.returned -= set(new)
+        for name in new:
+            self.walk.returned.pop(name, None)
         for beat in self.walk.noted("conf.learner")[-1:]:
             if beat.at_us == event.at_us:  # the leader has made them learners by itself
                 self.walk.forget("conf.learner", beat)
@@ -271,7 +272,7 @@ class Clients:
         cluster = self.walk.cluster
         node = cluster.nodes[str(event.node)]
         if node.role is not LEADER:
-            if node.leader:
+            if node.leader and not has_stopped_leading(cluster, node.leader):
                 self.walk.once("read.index", node=event.node, leader=node.leader)
         elif cluster.parameters.read_mode == "read_index" and not is_quorum(config_of(cluster, node.name), [node.name]):
             self.walk.once("read.proof", "situation", node=event.node, situation=self.walk.situation)
@@ -302,7 +303,7 @@ class Clients:
             )
         elif event.revision < revision:
             because = ""
-        if event.revision < revision and event.value != newest:
+        if event.revision < revision and newest not in (event.value, ""):
             because = (
                 tr("This value is old. The new one is `{newest}`.", newest=newest)
                 if newest
@@ -365,6 +366,8 @@ class Clients:
         because = tr("No leader has confirmed the value, so it could be old.") if node else ""
         if node is not None and not runs(self.walk.cluster, node.name):
             because = tr("{name} doesn't run now.", name=name)
+        elif outcome == "too large":  # not for people
+            because = tr("The request is longer than `max-request-bytes`.")
         elif outcome == "transferring":
             because = tr("This read needs an entry, but {name} adds none during a leadership transfer.", name=name)
         elif node is not None and node.role is LEADER:

@@ -75,7 +75,7 @@ class Walk:
 
     `cluster` is the state after the current event, `before` what the event has changed. `situation` counts the deeds
     and the new leaders: after each of them, the next commit is news again. `returned` are the nodes that may have
-    missed entries.
+    missed entries, each with the last index that it can have missed.
     """
 
     def __init__(self, timeline: Timeline, start: int = 0, stop: int | None = None) -> None:
@@ -88,7 +88,7 @@ class Walk:
         self.position = start
         self.now_us = 0
         self.situation = 0
-        self.returned: set[str] = set()
+        self.returned: dict[str, int] = {}
         self.deeds: list[int] = []
         self.commits = Commits()
         for node in self.cluster.nodes.values():
@@ -118,6 +118,11 @@ class Walk:
         """Take back a beat: it was a matter of a moment, so it is no story."""
         self.beats.remove(beat)
         self._kinds[kind].remove(beat)
+
+    def note_return(self, *names: str) -> None:
+        """Remember that these nodes can have missed the entries that exist now."""
+        ends = [node.log.last_index for node in self.cluster.nodes.values() if node.log.last_index is not UNKNOWN]
+        self.returned.update(dict.fromkeys(names, max(ends, default=0)))
 
     def noted(self, kind: str) -> list[Beat]:
         """Return all beats that were noted as this kind."""

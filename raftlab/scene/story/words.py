@@ -135,7 +135,7 @@ TEXTS: Final[dict[str, tuple[int, str, str]]] = {
     ),
     "read.log": (
         7,
-        tr("{node} stores the read as an entry and sends it."),
+        tr("{node} stores the read as an entry in its log."),
         tr("The client gets its answer after this entry is committed and applied."),
     ),
     "read.noop": (

@@ -1,0 +1,54 @@
+"""Captions stay true in unusual runs."""
+
+from __future__ import annotations
+
+import pytest
+
+from raftlab.documents.scenario import read_scenario
+from raftlab.scene.story import tell
+from raftlab.session import Lane
+
+FOUR = "110 propose: x=1|120 propose: x=2|130 propose: x=3|140 propose: x=4"
+LOSS = "100 link: {from: n1, to: n2, loss: 100%}|200 link: {from: n2, to: n1, cut: true}|300 heal:"
+APART = "partition: [[n1, n2], [n3]]"
+
+
+@pytest.mark.parametrize(
+    ("nodes", "parameters", "script", "true", "false"),
+    [
+        (3, "max-entries-per-message: 1", f"100 crash: n3|{FOUR}|400 restart: n3", "its 4 missing", "its 3 missing"),
+        (3, "", f"100 pause: n3|{FOUR}|200 transfer: n2|400 resume: n3", "n3 runs again", "n2 sends them"),
+        (3, "", f"100 {APART}|110 heal:" + "|600 propose: x=1" * 4, "n1 commits", "missing"),
+        (3, "", "100 crash: n2|200 restart: n2|200 crash: n2", "n2 restarts. n2 crashes.", "crashes. n2 restarts"),
+        (5, "", "100 partition: [[n1, n2, n3, n4]]|110 partition: [[n1, n2, n3], [n4, n5]]", "n5 are cut", "n4 is cut"),
+        (3, "", LOSS, "n2 can't reach n1", "still works"),
+        (3, "", LOSS, "n2 reaches n1 again", "All nodes reach"),
+        (3, "", "100 propose: x=1|118 crash: n2|118 crash: n3", "n1 commits", "nothing can"),
+        (3, "read-mode: log, max-request-bytes: 4", "100 read: x", "refuses the read", "can't prove"),
+        (3, "", "100 crash: n1|110 restart: n1|120 read: {key: x, node: n2}", "A client asks", "asks leader n1"),
+        (1, "read-mode: log", "100 read: x", "stores the read", "sends it"),
+        (
+            3, "", f"100 propose: x=1|200 {APART}|201 propose: x=|250 read: "
+            "{key: x, node: n3, consistency: serializable}", "can be old", "deleted",
+        ),
+        (
+            5, "", "100 partition: [[n1, n2], [n3, n4, n5]]|110 propose: x=1|150 pause: n2|150 crash: n1|151 heal:|"
+            "152 timer: {node: n3, after: 1ms}|200 propose: x=2|300 crash: n3|400 resume: n2", "deletes", "n3 leads",
+        ),
+        (
+            4, "", "100 crash: n1|100 crash: n4|110 timer: {node: n2, after: 1ms}|110 timer: {node: n3, after: 1ms}|"
+            "150 restart: n4", "n3 asks", "ended first",
+        ),
+        (2, "check-quorum: true", "100 link: {from: n2, to: n1, latency: 400ms}", "n1 steps down", "votes again"),
+    ],
+)  # fmt: skip
+def test_a_caption_says_only_what_happens(nodes: int, parameters: str, script: str, true: str, false: str) -> None:
+    lines = [line.split(" ", 1) for line in ("0 timer: {node: n1, after: 10ms}", *script.split("|"))]
+    steps = ", ".join(f"{{at: {at}ms, {command} }}" for at, command in lines)
+    lane = Lane.begin(read_scenario(f"nodes: {nodes}\nparameters: {{{parameters}}}\nscript: [{steps}]", "a", "a.yaml"))
+    lane.move_to(650_000)
+
+    told = " ".join(f"{beat.sentence} {beat.reason}" for beat in tell(lane.timeline, "elections", most=99).beats)
+
+    assert true in told
+    assert false not in told
