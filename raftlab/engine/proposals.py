@@ -30,7 +30,7 @@ def accept_proposal(step: Step, text: str, client: str, sequence: int, session: 
         return
     if node.transfer_to is not None:
         outcome = "transferring"  # dissertation 3.10: the next leader will take it
-    elif len(text) > parameters.max_request_bytes:
+    elif len(text.encode(errors="replace")) > parameters.max_request_bytes:
         outcome = "too large"  # not for people
     else:
         # Only the entry of a session names its request. The state machine remembers it.

@@ -64,7 +64,7 @@ def retry(simulation: Simulation, client: str, now_us: int, cause: int) -> None:
 
 def _another(cluster: Cluster, request: Request) -> str | None:
     """Return the next running node after the last one that was asked. The client doesn't know which node leads."""
-    running = [node.name for node in cluster.nodes.values() if node.status is UP]
+    running = sorted(node.name for node in cluster.nodes.values() if node.status is UP)
     if not running:
         return None
     after = [name for name in running if request.asked is not None and name > request.asked]

@@ -223,6 +223,11 @@ def refusal(cluster: Cluster, command: AnyCommand) -> str:
 
 def _why_useless(cluster: Cluster, command: AnyCommand) -> str:
     """Return why no node would act on a possible command, or "". A person can still try such a command."""
+    if isinstance(command, Propose) and command.retry_us is not None:
+        # A session remembers only its newest request. An older one would be confirmed and never applied.
+        client = cluster.clients.get(command.client)
+        if client is not None and any(it.retry_us is not None for it in client.outstanding):
+            return stored("this client still waits for an answer. Wait, or use another client")
     if isinstance(command, TakeSnapshot):
         owner = cluster.nodes[command.node]
         if owner.last_applied <= (owner.log.snapshot_index if owner.snapshot is None else owner.snapshot.index):

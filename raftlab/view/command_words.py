@@ -155,7 +155,7 @@ def _members(command: c.ChangeMembers) -> str:
     if command.mode == "single":
         sentence = tr("change the membership ({members}), one voter at a time")
     elif command.leave == "explicit":
-        sentence = tr("change the membership ({members}), and stay in the joint configuration")
+        sentence = tr("change the membership ({members}), and stay in the joint configuration if there is one")
     elif command.mode == "joint":
         sentence = tr("change the membership ({members}), with a joint configuration")
     else:

@@ -262,7 +262,7 @@ _PARTS: dict[type[m.Message], Callable[[Any], str | tuple[str, str]]] = {
     m.InstallSnapshotReply: _snapshot_answer,
     m.TimeoutNow: lambda message: ("TimeoutNow", tr("start an election now")),
     m.Heartbeat: lambda message: tr("a heartbeat"),
-    m.HeartbeatReply: lambda message: tr("ok to the heartbeat"),
+    m.HeartbeatReply: lambda message: tr("I got your heartbeat"),
     m.ReadIndex: lambda message: ("ReadIndex", tr("which entry must be applied before a read?")),
     m.ReadIndexReply: _read_answer,
     m.Proposal: lambda message: (tr("a client's request"), entry_words(message.entries[0]) if message.entries else ""),

@@ -343,3 +343,38 @@ def test_a_command_that_no_node_acts_on_says_why(before: str, command: str, reas
     script = f"[{{at: 0s, timer: {{node: n1, after: 1ms}}}}, {{at: 90ms, {before}}}, {{at: 90ms, {command}}}]"
     run = play(f"{{nodes: 3, learners: [n3], until: 100ms, script: {script}}}")
     assert reason in [it for it in run.events if isinstance(it, e.CommandGiven)][-1].refused
+
+
+def test_a_client_with_a_session_sends_one_request_at_a_time() -> None:
+    played = play("""
+until: 2s
+script:
+  - {at: 0s, crash: n3}
+  - {at: 1s, propose: {text: a=1, node: n3, retry: 500ms}}
+  - {at: 1100ms, propose: {text: b=1, retry: 500ms}}
+  - {at: 1700ms, propose: {text: c=1, retry: 500ms}}
+""")
+
+    assert played.cluster.nodes["n1"].machine.items() == [("a", "1"), ("c", "1")]
+
+
+def test_a_client_tries_other_nodes_whatever_their_names_are() -> None:
+    played = play("""
+nodes: [rome, paris, berlin]
+until: 2s
+script:
+  - {at: 0s, partition: [[paris, berlin]]}
+  - {at: 1s, propose: {text: x=1, node: rome, retry: 300ms}}
+""")
+
+    assert played.cluster.nodes["paris"].machine.value("x") == "1"
+
+
+def test_the_limit_for_a_request_counts_bytes() -> None:
+    played = play("""
+parameters: {max-request-bytes: 4}
+until: 2s
+script: [{at: 1s, propose: x=é}, {at: 1s, propose: y=éé}]
+""")
+
+    assert played.cluster.nodes["n1"].machine.items() == [("x", "é")]

@@ -11,6 +11,7 @@ from raftlab.view.clock_words import clock_note, clock_sentences, span
     ("time_us", "words"),
     [
         (40_000, "40 ms"),
+        (999_700, "1000 ms"),
         (3_240_000, "3.24 s"),
         (90_000_000, "1 min 30 s"),
         (3_600_000_000, "1 h"),
