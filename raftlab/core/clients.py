@@ -23,7 +23,7 @@ class Workload(Struct, frozen=True):
 
 
 class Request(Struct, frozen=True, gc=False):
-    """A request without an answer, and the node that got it last (`asked`).
+    """A request without an answer, and the node that the client chose last without a hint (`asked`).
 
     The client repeats it after `retry_us` (None: never).
     """

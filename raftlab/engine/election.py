@@ -190,8 +190,8 @@ def grant_vote(step: Step, candidate: str, request: RequestVote) -> None:
     elif not step.rules.compare_logs(step, request):
         refuse_older_log(step, candidate, pre=False)
         granted = False
-    elif step.node.leader is None and step.rules.keep_to_leader(step, candidate, request):
-        return  # we still keep to the leader of an older term: another message has told us of this term
+    elif step.rules.keep_to_leader(step, candidate, request):
+        return  # we still keep to a leader, of this term or of an older one
     else:
         step.because(step.emit(VoteGranted(*step.stamp, "grant_vote", candidate, term)))
         # 5.2: after a vote the node waits for a whole timeout before it starts an election itself.

@@ -185,7 +185,7 @@ def transfer_leadership(step: Step, target: str) -> None:
     """Dissertation 3.10: take no more requests, send the target all entries, then let it start an election at once."""
     node = step.node
     if target == node.name and node.transfer_to is not None:
-        step.rules.give_up_transfer(step)
+        step.rules.resume_leading(step)
     if node.role is not LEADER or target == node.name or target not in node.config.voters or node.transfer_to == target:
         return
     step.because(step.emit(TransferStarted(*step.stamp, "transfer_leadership", target)))
@@ -207,6 +207,17 @@ def give_up_transfer(step: Step) -> None:
     step.emit(TransferStarted(*step.stamp, "give_up_transfer", None))
     if "transfer" in step.node.timers:
         step.emit(TimerCancelled(*step.stamp, "give_up_transfer", "transfer"))
+
+
+def resume_leading(step: Step) -> None:
+    """Dissertation 3.10: give up the transfer, and append the entries that had to wait for its end."""
+    node, rules = step.node, step.rules
+    rules.give_up_transfer(step)
+    if node.reads and node.log.last_term != node.current_term:
+        rules.append_noop(step)
+        rules.send_out(step)
+    if node.config.outgoing or node.catch_up is not None:
+        rules.after_commit(step)
 
 
 def take_over(step: Step, leader: str, message: TimeoutNow) -> None:

@@ -182,13 +182,18 @@ def count_round(step: Step, peer: str) -> None:
 
 
 def give_up_catch_up(step: Step) -> None:
-    """Dissertation 4.2.1: give up the membership change if a new node doesn't answer."""
+    """Dissertation 4.2.1: give up the membership change if a new node doesn't answer, or its round never ends."""
     node = step.node
     assert node.catch_up is not None
     longest_us = SILENT_TIMEOUTS * step.cluster.parameters.election_timeout_min_us
-    for peer, (number, _, since_us) in node.catch_up.rounds.items():
+    for peer, (number, up_to, since_us) in node.catch_up.rounds.items():
         if number and step.clock_us - node.clock(max(since_us, node.active_us.get(peer, 0))) >= longest_us:
             step.emit(CatchUpEnded(*step.stamp, "catch_up", "silent", peer))
+            return
+        # Each new snapshot makes the leader send from the beginning again.
+        restarted = number and peer in node.progress and node.progress[peer].pending_snapshot > up_to
+        if restarted and step.clock_us - node.clock(since_us) >= step.cluster.parameters.catch_up_rounds * longest_us:
+            step.emit(CatchUpEnded(*step.stamp, "catch_up", "slow", peer))
             return
 
 
@@ -196,7 +201,7 @@ def promote_if_ready(step: Step) -> None:
     """Dissertation 4.2.1: give the new nodes their votes if all are up to date and no other change is pending."""
     node = step.node
     catch_up = node.catch_up
-    if catch_up is None or any(number for number, _, _ in catch_up.rounds.values()):
+    if catch_up is None or node.transfer_to is not None or any(number for number, _, _ in catch_up.rounds.values()):
         return
     if step.rules.one_change_pending(step) and (catch_up.target.outgoing or step.rules.commit_before_change(step)):
         step.because(step.emit(CatchUpEnded(*step.stamp, "catch_up", "done")))
@@ -214,7 +219,7 @@ def after_commit(step: Step) -> None:
     config = node.config
     applied = node.commit_index if parameters.config_on == "append" else node.last_applied
     if node.config_index <= applied:
-        if config.outgoing and config.auto_leave and step.rules.one_change_pending(step):
+        if config.outgoing and config.auto_leave and node.transfer_to is None and step.rules.one_change_pending(step):
             step.rules.leave_joint(step)
         elif not config.outgoing and node.name not in config.voters:
             if parameters.max_inflight or parameters.config_on == "apply":
@@ -242,7 +247,9 @@ def leave_on_request(step: Step) -> None:
     """6: end a joint configuration because a person asks for it (etcd's explicit transition)."""
     node = step.node
     ready = node.role is LEADER and node.config.outgoing and step.rules.one_change_pending(step)
-    if ready and node.config_index <= node.commit_index:
+    if node.transfer_to is not None:
+        step.emit(ConfigRefused(*step.stamp, "leave_joint", node.config, "transferring", None))
+    elif ready and node.config_index <= node.commit_index:
         step.rules.leave_joint(step)
     else:
         reason = "leader" if node.role is not LEADER else "pending" if node.config.outgoing else "same"

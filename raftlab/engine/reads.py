@@ -65,9 +65,12 @@ def start_read(step: Step, context: str, key: str, client: str, sequence: int, o
     if context in node.reads:
         return  # a copy of the follower's message
     index = node.commit_index if rules.read_after_own_commit(step) else UNKNOWN
-    started = ReadStarted(*step.stamp, "read_index", context, key, client, sequence, index, step.clock_us, origin)
+    since_us = step.clock_us
+    if node.clock(step.now_us - 2) == since_us and not (rules.lease_holds(step) or rules.is_quorum(step, [node.name])):
+        since_us += 1  # a very slow clock has shown this time before the read, so only a later time is a proof
+    started = ReadStarted(*step.stamp, "read_index", context, key, client, sequence, index, since_us, origin)
     step.because(step.emit(started))
-    if index is UNKNOWN and node.log.last_term != node.current_term:
+    if index is UNKNOWN and node.log.last_term != node.current_term and node.transfer_to is None:
         rules.append_noop(step)  # 6.4: before an entry of its term commits, a leader can't know the newest commit index
         rules.send_out(step)
     if rules.lease_holds(step) or rules.is_quorum(step, [node.name]):

@@ -70,6 +70,7 @@ class Rules:
     transfer_leadership = staticmethod(leadership.transfer_leadership)
     let_take_over = staticmethod(leadership.let_take_over)
     give_up_transfer = staticmethod(leadership.give_up_transfer)
+    resume_leading = staticmethod(leadership.resume_leading)
     take_over = staticmethod(leadership.take_over)
     accept_proposal = staticmethod(proposals.accept_proposal)
     accept_batch = staticmethod(proposals.accept_batch)
@@ -166,7 +167,7 @@ class Rules:
         self.timers: dict[str, Callable[..., None]] = {
             "heartbeat": self.send_heartbeat,
             "quorum": self.check_quorum,
-            "transfer": self.give_up_transfer,
+            "transfer": self.resume_leading,
             "batch": self.send_batch,
             "lease": self.expire_leases,
         }

@@ -63,7 +63,7 @@ def retry(simulation: Simulation, client: str, now_us: int, cause: int) -> None:
 
 
 def _another(cluster: Cluster, request: Request) -> str | None:
-    """Return the next running node after the last one that was asked. The client doesn't know which node leads."""
+    """Return the next running node after the last one that the client chose. Old hints can lead in a circle."""
     running = sorted(node.name for node in cluster.nodes.values() if node.status is UP)
     if not running:
         return None
@@ -87,9 +87,10 @@ def send_request(
     cluster, step = simulation.cluster, simulation.step
     leader = cluster.leader()
     target = name if name is not None else (None if leader is None else leader.name)
+    sent_by: str | None = None
     for _ in range(_MOST_HINTS):
         asked = simulation.emit(
-            ClientAsked(now_us, target, cause, None, client, sequence, text, next_us, reads, retry_us)
+            ClientAsked(now_us, target, cause, None, client, sequence, text, next_us, reads, retry_us, sent_by)
         )
         node = None if target is None else cluster.nodes.get(target)
         if node is None or node.status is not UP:
@@ -106,6 +107,7 @@ def send_request(
             break
         if cluster.parameters.forward_proposals or reads is not None or hint == target:
             break  # the node forwards the request itself
+        sent_by = sent_by or target
         target, cause, next_us = hint, asked, None
     if retry_us is not None and any(it.sequence == sequence for it in cluster.clients[client].outstanding):
         due_us = now_us + retry_us

@@ -174,3 +174,24 @@ def test_a_transfer_succeeds_when_a_snapshot_has_all_missing_entries() -> None:
 
 def test_a_leader_measures_a_round_on_its_own_clock() -> None:
     assert run("catch-up-slow-clocks").all(e.CatchUpEnded, outcome="done")
+
+
+@pytest.mark.parametrize("name", ["two-requests", "hint-loop", "retry-names"])
+def test_a_repeated_request_takes_effect(name: str) -> None:
+    assert run(name).cluster.nodes["n1"].machine.value("x") == "1"
+
+
+@pytest.mark.parametrize("name", ["transfer-read", "transfer-joint"])
+def test_a_leader_appends_nothing_until_its_transfer_ends(name: str) -> None:
+    assert run(name).leaders() == ["n1", "n2"]
+    for leader in (run(name).cluster.nodes["n2"], run(f"{name}-fails").cluster.nodes["n1"]):
+        assert not leader.reads
+        assert not leader.config.outgoing
+
+
+def test_a_leader_gives_up_a_round_that_new_snapshots_make_endless() -> None:
+    assert run("endless-catch-up").all(e.CatchUpEnded, outcome="slow")
+
+
+def test_a_node_that_hears_its_leader_gives_no_vote_in_the_same_term() -> None:
+    assert not run("same-term-vote").all(e.VoteGranted, node="n5")

@@ -352,7 +352,7 @@ def found_by(seed: int, rules: Rules, budget: int = 300) -> Shrunk:
     [
         ("vote_once", always, "Vote Once", 12),
         ("vote_once", always, "Vote Once", 27),
-        ("compare_logs", always, "Leader Completeness", 6),
+        ("compare_logs", always, "Leader Completeness", 9),
         ("compare_logs", always, "Leader Completeness", 16),
     ],
 )

@@ -12,7 +12,8 @@ class ClientAsked(Event, frozen=True, gc=False):
 
     `reads` is the consistency of a read ("linearizable" or "serializable"), or None for a command. A sequence number
     that was used before is a retry. `retry_us` is how long the client waits before it asks again, or None if it never
-    does. `next_due_us` is when its workload sends the next request.
+    does. `next_due_us` is when its workload sends the next request. `sent_by` is the node that the client chose
+    itself, if hints have led it from there to `node`.
     """
 
     weight = STEP
@@ -23,10 +24,11 @@ class ClientAsked(Event, frozen=True, gc=False):
     next_due_us: int | None = None
     reads: str | None = None
     retry_us: int | None = None
+    sent_by: str | None = None
 
     def evolve(self, cluster: Cluster) -> None:
         client = cluster.clients.get(self.client) or Client()
-        request = Request(self.sequence, self.text, self.reads, self.retry_us, self.node)
+        request = Request(self.sequence, self.text, self.reads, self.retry_us, self.sent_by or self.node)
         others = tuple(it for it in client.outstanding if it.sequence != self.sequence)
         cluster.clients[self.client] = Client(
             max(client.sequence, self.sequence),

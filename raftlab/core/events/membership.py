@@ -93,7 +93,7 @@ class CatchUpRound(Event, frozen=True, gc=False):
 
 
 class CatchUpEnded(Event, frozen=True, gc=False):
-    """All new nodes are up to date ("done"), or `new_node` needs too many rounds ("slow") or is "silent"."""
+    """All new nodes are up to date ("done"), or `new_node` needs too much time ("slow") or is "silent"."""
 
     weight = TURN
     section = "dissertation 4.2.1"
