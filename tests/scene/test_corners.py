@@ -10,6 +10,8 @@ from raftlab.session import Lane
 
 FOUR = "110 propose: x=1|120 propose: x=2|130 propose: x=3|140 propose: x=4"
 LOSS = "100 link: {from: n1, to: n2, loss: 100%}|200 link: {from: n2, to: n1, cut: true}|300 heal:"
+ONE_WAY = "100 link: {from: n1, to: n2, cut: true}"
+LEARNER = "50 members: {voters: [n1, n2, n3], learners: [n4]}"
 APART = "partition: [[n1, n2], [n3]]"
 
 
@@ -40,6 +42,34 @@ APART = "partition: [[n1, n2], [n3]]"
             "150 restart: n4", "n3 asks", "ended first",
         ),
         (2, "check-quorum: true", "100 link: {from: n2, to: n1, latency: 400ms}", "n1 steps down", "votes again"),
+        (
+            3, "max-entries-per-message: 1", f"100 crash: n3|{FOUR}|300 restart: n3|370 transfer: n2",
+            "n2 becomes", "4 missing entries. Leader n2",
+        ),
+        (3, "", f"{LEARNER}|200 propose: x=1|216 crash: n1", "on 3 of 3 voters", "3 of 3 nodes"),
+        (3, "", f"{LEARNER}|200 crash: n2|200 pause: n4", "2 of 3 voters still run", "stays the same"),
+        (2, "batch-delay: 200ms", "100 crash: n2|110 propose: x=1|120 crash: n1", "n1 stores", "n1 sends"),
+        (3, "read-mode: log", "100 partition: [[n2, n3]]|110 read: x|500 heal:", "can't answer", "refuses the read"),
+        (3, "", f"{ONE_WAY}|110 crash: n3", "2 of 3 nodes still run", "That is a majority"),
+        (3, "", f"{ONE_WAY}|110 {APART}|110 {ONE_WAY[4:]}", "2 of 3 voters run", "That is a majority"),
+        (
+            3, "", f"{ONE_WAY}|110 link: {{from: n1, to: n3, cut: true}}|110 link: {{from: n1, to: n3, cut: false}}",
+            "can't reach n2", "can't reach n3",
+        ),
+        (
+            5, "", "90 link: {from: n5, to: n1, loss: 100%}|100 link: {from: n1, to: n2, cut: true, both: true}|"
+            "100 link: {from: n3, to: n4, cut: true, both: true}", "only 3 others", "reaches all",
+        ),
+        (
+            4, "", "100 crash: n1|100 crash: n4|110 timer: {node: n2, after: 1ms}|110 timer: {node: n3, after: 1ms}|"
+            "150 restart: n4|150 set: {pre-vote: true}|160 link: {from: n2, to: n4, cut: true}|"
+            "200 timer: {node: n2, after: 1ms}|250 timer: {node: n3, after: 1ms}", "n3 becomes", "ended first",
+        ),
+        (
+            3, "", "100 crash: n3|110 propose: x=1|200 restart: n3|200 link: {from: n1, to: n3, cut: true}|"
+            "200 link: {from: n3, to: n2, latency: 400ms}|201 timer: {node: n3, after: 1ms}|210 heal:|"
+            "580 clock: {node: n2, rate: 1}", "does not vote", "is in a higher term",
+        ),
     ],
 )  # fmt: skip
 def test_a_caption_says_only_what_happens(nodes: int, parameters: str, script: str, true: str, false: str) -> None:

@@ -138,6 +138,8 @@ class Elections:
         election = self._running.get(event.candidate)
         if election is None or election.is_pre_vote != event.pre or election.won:
             return
+        if not event.pre and event.term not in (UNKNOWN, election.term):
+            return  # the request is from an earlier try
         if event.node not in [it.node for it in election.no]:
             voter, candidate = (self.walk.cluster.nodes[name] for name in (event.node, event.candidate))
             reason = event.reason
@@ -220,6 +222,7 @@ class Elections:
         for election in self._all:
             if election.is_pre_vote:
                 self._pre_vote(election, tries)
+                split = 0  # with PreVote, the first timeout doesn't always start the next election
                 continue
             if election.is_held:
                 last = tries.get(election.node)

@@ -42,7 +42,7 @@ class Entries:
         self._told_in = -1  # the situation in which the last commit was told
         self._more: Beat | None = None  # counts the commits that look like the one before
         self._stored: dict[str, tuple[int, int]] = {}  # where a follower last got entries, and in which term
-        self._missing: dict[str, tuple[int, int]] = {}  # nodes that catch up: their last entry, and since when
+        self._missing: dict[str, tuple[int, int, str]] = {}  # who catches up: its last entry, since when, from whom
         self.handlers: dict[type[e.Event], Any] = {
             e.EntryAppended: self.store,
             e.EntriesAppended: self.store,
@@ -77,14 +77,15 @@ class Entries:
         if is_quorum(config, near):
             return
         near = [it for it in near if it == name or walk.cluster.nodes[it].stalled_us <= walk.now_us]
+        is_batched = bool(walk.cluster.parameters.batch_delay_us)
         last = walk.beats[-1] if walk.beats else None
         if last is not None and last.kind == "entry.wait" and last.facts["node"] == name:
             last.facts["entries"].append(entry)
-            last.facts.update(_wait_words(name, last.facts["entries"], near, config))
+            last.facts.update(_wait_words(name, last.facts["entries"], near, config, is_batched=is_batched))
             last.position, last.at_us = walk.position, walk.now_us
         elif not walk.has("entry.wait", node=name, situation=walk.situation):
             others = [other for other in near if other != name]
-            words = _wait_words(name, [entry], near, config)
+            words = _wait_words(name, [entry], near, config, is_batched=is_batched)
             walk.note(
                 "entry.wait",
                 node=name,
@@ -104,13 +105,15 @@ class Entries:
         if node.leader not in (None, UNKNOWN, leader.name):  # these entries are from an old leader
             self._missing.pop(node.name, None)
             return
-        self._missing.setdefault(node.name, (walk.before.last_index, walk.position - 1))
+        self._missing.setdefault(node.name, (walk.before.last_index, walk.position - 1, leader.name))
         missed = min(walk.returned[node.name], leader.log.last_index)
         if node.log.last_index < max(missed, leader.log.last_index - 1):
             return
-        last_index, start = self._missing.pop(node.name)
+        last_index, start, sender = self._missing.pop(node.name)
         count = node.log.last_index - last_index
         del walk.returned[node.name]
+        if sender != leader.name:  # two leaders have sent them
+            return
         replaced = [beat for beat in walk.noted("log.drop")[-4:] if node.name in beat.facts["nodes"]]
         if count < 2 or last_index >= missed or any(walk.now_us - beat.at_us < 200_000 for beat in replaced):
             return
@@ -238,9 +241,13 @@ class Entries:
                     index=index,
                     term=entry.term,
                 )
+            copies = count_words(config, have)
+            text = tr("Entry {index} is on {copies} nodes. It is still not committed.")
+            if config.learners:
+                text = tr("Entry {index} is on {copies} voters. It is still not committed.")
             walk.note(
-                "entry.old", node=leader.name, index=index, copies=count_words(config, have), voters=have,
-                term=leader.current_term, old=entry.term, because=because,
+                "entry.old", node=leader.name, index=index, copies=copies, voters=have, term=leader.current_term,
+                old=entry.term, because=because, text=text.format(index=index, copies=copies),
             )  # fmt: skip
 
     def _can_be_replaced(self, entry: Entry, config: Config) -> bool:
@@ -312,11 +319,15 @@ class Entries:
         self.walk.note("snap.have", node=event.node, index=event.index)
 
 
-def _wait_words(leader: str, entries: list[Entry], near: list[str], config: Config) -> dict[str, Any]:
+def _wait_words(
+    leader: str, entries: list[Entry], near: list[str], config: Config, *, is_batched: bool
+) -> dict[str, Any]:
     """Say that a leader reaches too few nodes to commit its entries."""
     what = tr("{count} entries", count=len(entries)) if len(entries) > 2 else listed([entry_name(it) for it in entries])
     text = tr("{leader} sends {what}, but nobody can answer.", leader=leader, what=what)
-    if others := [name for name in near if name != leader]:
+    if is_batched:  # perhaps the leader never sends this batch
+        text = tr("{leader} stores {what}, but too few voters can answer.", leader=leader, what=what)
+    elif others := [name for name in near if name != leader]:
         text = tr("{leader} sends {what}, but only {nodes} can answer.", leader=leader, what=what, nodes=listed(others))
     count, n, group = weakest(config, near)
     share = share_in_words(count, n, group or ("voters" if config.learners else "nodes"))

@@ -107,6 +107,7 @@ class Faults:
         now, self._now = self._now, []
         said, because = self._nodes(now)
         links = [event for event, _ in now if isinstance(event, e.LinkChanged)]
+        links = [it for it in links if it.cut == self.walk.cluster.is_cut(it.source, it.target)]
         if links:
             text, reason = self._network(links)
             said.append(text)
@@ -166,7 +167,7 @@ class Faults:
             elif not set(who) & set(voters_of(self._config)) and set(who) & _future_voters(cluster):
                 because = tr("The membership change isn't finished yet.")
             elif kind is e.NodeRemoved or not set(who) & set(voters_of(self._config)):
-                because = tr_count(
+                because = because or tr_count(
                     "It has no vote, so the majority stays the same.",
                     "They have no vote, so the majority stays the same.",
                     len(who),
@@ -217,6 +218,8 @@ class Faults:
             return text, sentences(side, end)
         good = [name for name in voters if name in rest and runs(cluster, name)]
         end = _is_enough(len(good) >= majority(len(voters)))
+        if len(good) >= majority(len(voters)) and not _can_elect(cluster, Config(voters=voters), good):
+            end = ""
         joint = any(node.config is not UNKNOWN and node.config.outgoing for node in cluster.nodes.values())
         side = tr_count(
             "On the other side, {count} of {total} voters runs.",
@@ -236,7 +239,7 @@ class Faults:
             reason = tr("The other direction still works.") if one_way else ""
             return tr("{nodes} can't reach {others} any more.", nodes=listed(sources), others=listed(targets)), reason
         live = [name for name in cluster.nodes if runs(cluster, name)]
-        near = {name: [it for it in live if it != name and not cluster.is_cut(name, it)] for name in live}
+        near = {name: [it for it in live if it != name and not _loses_all(cluster.link(name, it))] for name in live}
         most, n = max(map(len, near.values()), default=0), len(members(cluster))
         best = [name for name in live if len(near[name]) == most]
         if len(best) == len(live) and 1 < most < len(live) - 1:
@@ -355,6 +358,12 @@ def _loses_all(link: Link) -> bool:
     return link.cut or (link.model is not None and link.model.loss_ppm >= 1_000_000)
 
 
+def _can_elect(cluster: Cluster, config: Config, names: list[str]) -> bool:
+    """Return whether one of these nodes can get answers from a majority."""
+    lost = [set(ends) for ends in permutations(names, 2) if _loses_all(cluster.link(*ends))]
+    return any(is_quorum(config, [it for it in names if {name, it} not in lost]) for name in names)
+
+
 def _is_enough(enough: bool) -> str:
     return tr("That is a majority.") if enough else tr("That is not a majority.")
 
@@ -444,4 +453,4 @@ def _who_is_left(cluster: Cluster, config: Config, more: bool) -> str:
         return tr(
             "{nodes} reach each other. They are a majority.", nodes=listed([name for name in side if name in live], 5)
         )
-    return sentences(running, _is_enough(True))
+    return sentences(running, _is_enough(True)) if _can_elect(cluster, config, live) else running

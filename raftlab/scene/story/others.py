@@ -377,6 +377,8 @@ class Clients:
         # The reason comes first: in the same step, the leader steps down.
         last = min(self.walk.position + 1, self.walk.stop - 1)
         text = tr("The client gets no answer.") if outcome == "nobody" else tr("{name} refuses the read.", name=name)
+        if outcome == "unknown":
+            text = tr("{name} can't answer the read.", name=name)
         self.walk.note("read.no", last, node=name, text=text, key=key, because=because)
 
     def notify(self, event: e.WatchNotified) -> None:

@@ -76,7 +76,7 @@ TEXTS: Final[dict[str, tuple[int, str, str]]] = {
     "entry.more": (2, "{text}", ""),
     "entry.wait": (9, "{text}", "{because}"),
     "entry.copy": (10, tr("{node} sends {what} to {to}."), ""),
-    "entry.old": (10, tr("Entry {index} is on {copies} nodes. It is still not committed."), "{because}"),
+    "entry.old": (10, "{text}", "{because}"),
     # Logs
     "log.refuse": (
         4,
