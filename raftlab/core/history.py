@@ -137,6 +137,7 @@ class History:
         """Add a result at the end. The caller must have the pen."""
         if result.changes:
             self._write_changes(result)
+        assert not result.revision or 0 <= result.revision - self.base < len(self.sizes), "a revision is missing"
         if result.client is not None:
             positions = self.sessions.get(result.client)
             if positions is None:

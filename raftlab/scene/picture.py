@@ -300,6 +300,8 @@ def shortened(text: str) -> str:
 
 def snapshot_text(last: int) -> str:
     """Return which entries a snapshot replaces: "1–15"."""
+    if last is UNKNOWN:
+        return "1–?"
     return f"1–{last}" if last > 1 else "1"
 
 

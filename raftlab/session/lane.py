@@ -9,21 +9,36 @@ The simulation and the checker are imported when a cluster lives: a recording th
 
 from __future__ import annotations
 
+from contextlib import contextmanager
 from typing import TYPE_CHECKING
 
 from raftlab.core.errors import CommandError
 from raftlab.core.origin import FOUND_RUN
 from raftlab.language import tr
 from raftlab.trace import Timeline, TraceHeader
+from raftlab.trace.checks import MISFITS
 from raftlab.trace.codec import VERSION
 
 if TYPE_CHECKING:
+    from collections.abc import Iterator
+
     from raftlab.core.commands import AnyCommand
     from raftlab.core.events import Event
     from raftlab.core.live import Live
     from raftlab.core.model import Cluster
     from raftlab.core.scenario import Scenario
     from raftlab.sim import Simulation
+
+
+@contextmanager
+def continuing(timeline: Timeline) -> Iterator[None]:
+    """Raise CommandError if the simulator fails on a state from a file. In other runs, the mistake is ours."""
+    try:
+        yield
+    except MISFITS as error:
+        if not timeline.is_from_file:
+            raise
+        raise CommandError(tr("raftlab can't continue this trace. Record the trace again")) from error
 
 
 class Simulated:
@@ -113,13 +128,15 @@ class Lane:
     def move_to(self, time_us: int) -> None:
         """Stand at a time; a live cluster at its end lives on until then."""
         if self.live is not None and time_us > self.timeline.end_us:
-            self.live.run(time_us)
+            with continuing(self.timeline):
+                self.live.run(time_us)
         self.position = self.timeline.index_at(time_us)
 
     def run_limited(self, until_us: int, most: int) -> None:
         """Simulate until a time. Raise ScenarioError if the run gets more than `most` events."""
         assert isinstance(self.live, Simulated)
-        self.live.run_limited(until_us, most)
+        with continuing(self.timeline):
+            self.live.run_limited(until_us, most)
 
     def forward(self) -> bool:
         """One event on; False when there is none."""
@@ -151,7 +168,8 @@ class Lane:
             self.fork()
         assert self.live is not None
         try:
-            self.live.do(command, at_us)
+            with continuing(self.timeline):
+                self.live.do(command, at_us)
         except CommandError:
             self.timeline, self.live, self.position = before
             raise
@@ -176,14 +194,15 @@ class Lane:
             start = next((it for it in range(start + 1, len(old)) if old.event(it).starts_step), len(old))
             self.position = start - 1
         done = old.events(start, self.position + 1)
-        checker = Checker()
-        for position, event in enumerate(old.events(0, start)):
-            checker.observe(position, event)
-        self.timeline = old.fork(self.position)
-        simulation = Simulation.resume(
-            old.state(start - 1), self.timeline.append, done=done, checker=checker, scripted=self.scripted
-        )
-        self.timeline.follow(simulation.cluster)
+        timeline, checker = old.fork(self.position), Checker()
+        with continuing(old):
+            for position, event in enumerate(old.events(0, start)):
+                checker.observe(position, event)
+            simulation = Simulation.resume(
+                old.state(start - 1), timeline.append, done=done, checker=checker, scripted=self.scripted
+            )
+        self.timeline = timeline
+        timeline.follow(simulation.cluster)
         self.live = Simulated(simulation)
         self.position = len(self.timeline) - 1
 

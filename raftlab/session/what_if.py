@@ -13,7 +13,7 @@ from msgspec import Struct
 from raftlab.core.errors import CommandError
 from raftlab.core.events import CommandGiven, CommandLeftOut
 from raftlab.language import tr, tr_as
-from raftlab.session.lane import Lane, Simulated
+from raftlab.session.lane import Lane, Simulated, continuing
 from raftlab.view.clock_words import span
 from raftlab.view.command_words import describe_command
 from raftlab.view.tape import TermTape
@@ -55,7 +55,8 @@ def without(lane: Lane, position: int) -> Lane:
         checker.observe(position, skipped)
         cluster.fold([skipped])
         timeline.append(skipped)
-    simulation = Simulation.resume(cluster, timeline.append, checker=checker)
+    with continuing(old):
+        simulation = Simulation.resume(cluster, timeline.append, checker=checker)
     timeline.follow(simulation.cluster)
     other = Lane(
         timeline, live=Simulated(simulation), title=tr("without: {command}", command=describe_command(given.command))

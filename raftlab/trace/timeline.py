@@ -22,6 +22,7 @@ from typing import TYPE_CHECKING
 from raftlab.core.errors import TraceError
 from raftlab.core.model import Cluster
 from raftlab.language import tr
+from raftlab.trace.checks import checked_fold
 from raftlab.trace.codec import BLOCK, VERSION, TraceHeader
 from raftlab.trace.postings import Postings
 from raftlab.trace.search import KeyMatcher, QueryMatcher, nearest
@@ -49,6 +50,7 @@ class Timeline:
         self.header = header or TraceHeader(VERSION)
         self.store: Store = MemoryStore() if store is None else store
         self.cut_short = ""
+        self.is_from_file = isinstance(store, FileStore)
         self._length = 0
         self._last_us = -(1 << 62)
         self._keyframes: list[Cluster] = [Cluster.empty()]  # before block b
@@ -130,12 +132,13 @@ class Timeline:
         while self._length < len(store):
             number, place = divmod(self._length, BLOCK)
             events = store.block(number)
+            state = checked_fold(self._keyframes[number], events, str(store.path))
+            self._check(events[place:], self._length)
             if place == 0:
                 self._starts.append(events[0].at_us)
-            self._check(events[place:], self._length)
             self._postings.extend(number * BLOCK, events)
             if len(events) == BLOCK:
-                self._keep(events)
+                self._keyframes.append(state)
             self._length = number * BLOCK + len(events)  # last: a screen may look at the new events at once
 
     def _check(self, events: Sequence[Event], first: int) -> None:
@@ -334,6 +337,7 @@ class Timeline:
         length = position + 1
         twin = Timeline(self.header, ForkStore(self.store, length))
         twin._length = length
+        twin.is_from_file = self.is_from_file
         twin._keyframes = self._keyframes[: length // BLOCK + 1]
         twin._starts = self._starts[: (length + BLOCK - 1) // BLOCK]
         twin._complete = True

@@ -11,7 +11,7 @@ import pytest
 from msgspec.structs import replace
 
 from raftlab.core.errors import TraceError
-from raftlab.core.events import BecameLeader, Event, ReadStarted, TermAdvanced
+from raftlab.core.events import BecameLeader, ReadStarted, TermAdvanced
 from raftlab.core.model import Cluster
 from raftlab.core.origin import Origin
 from raftlab.session import Lane, open_scenario
@@ -19,6 +19,7 @@ from raftlab.session.lane import header_of
 from raftlab.trace import Timeline, TraceHeader
 from raftlab.trace.codec import BLOCK
 from raftlab.trace.query import Query
+from raftlab.trace.store import FileStore
 from raftlab.trace.writer import TraceWriter
 from tests.runs import faulted, record
 
@@ -73,19 +74,18 @@ def test_first_events_are_there_before_the_rest(path: Path) -> None:
     assert timeline.state(before - 1) == state
 
 
-def test_while_a_file_is_loaded_every_event_that_is_there_has_its_state(
-    path: Path, monkeypatch: pytest.MonkeyPatch
-) -> None:
-    keep, seen = Timeline._keep, []
+def test_while_a_file_is_loaded_every_event_that_is_there_has_its_state(path: Path) -> None:
+    store, seen = FileStore(path), []
+    timeline = Timeline(store.header, store)
 
-    def look_first(timeline: Timeline, block: list[Event]) -> None:
-        """A screen can look at any time, also in the middle of a step."""
-        if len(timeline):
-            seen.append(timeline.state(len(timeline) - 1).position)
-        keep(timeline, block)
+    class Keyframes(list[Cluster]):
+        def append(self, state: Cluster) -> None:
+            """A screen can look at any time, also in the middle of a step."""
+            if len(timeline):
+                seen.append(timeline.state(len(timeline) - 1).position)
+            super().append(state)
 
-    monkeypatch.setattr(Timeline, "_keep", look_first)
-    timeline = Timeline.open(path)
+    timeline._keyframes = Keyframes(timeline._keyframes)
     timeline.load()
 
     assert len(seen) > 1

@@ -359,7 +359,7 @@ class Elections:
             win = self._note("elect.win", election.won, election, count=count, voters=yes)
             if election.node not in voters_of(election.config):
                 win.reason = tr("{node} isn't a voter, so its own vote doesn't count.", node=election.node)
-        elif not rivals and not no:
+        elif not rivals and not no and election.position + 1 < len(self.walk.timeline):
             self._lost(max(election.last_vote, election.position + 1), election)
         return start
 

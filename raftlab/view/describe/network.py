@@ -90,7 +90,8 @@ def link_text(model: LinkModel) -> str:
         "normal": tr("a message takes about {least} (usually ± {spread})"),
         "pareto": tr("a message takes {least} plus a random delay (sometimes much more than {spread})"),
     }
-    words = takes[model.distribution] if model.jitter_us else tr("a message takes {least}")
+    # The simulator also treats an unknown name as "pareto".
+    words = takes.get(model.distribution, takes["pareto"]) if model.jitter_us else tr("a message takes {least}")
     parts = [words.format(least=least, most=most, spread=spread)]
     if model.loss_ppm:
         parts.append(tr("{loss:g}% of the messages get lost", loss=model.loss_ppm / 10000))
