@@ -12,7 +12,7 @@ from raftlab.view.quorum import configuration, is_quorum, majority
 if TYPE_CHECKING:
     from collections.abc import Collection, Sequence
 
-    from raftlab.core.model import Cluster, Config
+    from raftlab.core.model import Cluster, Config, Link
 
 _SHARES: Final = {
     "": tr_as("share", "{count} of {total}"),
@@ -83,6 +83,11 @@ def enough(config: Config, names: Sequence[str]) -> list[str]:
 def members(cluster: Cluster) -> list[str]:
     """Return all nodes that haven't been removed."""
     return [name for name, node in cluster.nodes.items() if node.status is not REMOVED]
+
+
+def loses_all(link: Link) -> bool:
+    """Whether no message gets through a link."""
+    return link.cut or (link.model is not None and link.model.loss_ppm >= 1_000_000)
 
 
 def reached(cluster: Cluster, name: str) -> list[str]:

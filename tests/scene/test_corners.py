@@ -10,6 +10,7 @@ from raftlab.session import Lane
 
 FOUR = "110 propose: x=1|120 propose: x=2|130 propose: x=3|140 propose: x=4"
 LOSS = "100 link: {from: n1, to: n2, loss: 100%}|200 link: {from: n2, to: n1, cut: true}|300 heal:"
+ALL_LOST = "90 link: {from: n1, to: n2, both: true, loss: 100%}"
 ONE_WAY = "100 link: {from: n1, to: n2, cut: true}"
 LEARNER = "50 members: {voters: [n1, n2, n3], learners: [n4]}"
 APART = "partition: [[n1, n2], [n3]]"
@@ -23,6 +24,23 @@ APART = "partition: [[n1, n2], [n3]]"
         (3, "", f"100 {APART}|110 heal:" + "|600 propose: x=1" * 4, "n1 commits", "missing"),
         (3, "", "100 crash: n2|200 restart: n2|200 crash: n2", "n2 restarts. n2 crashes.", "crashes. n2 restarts"),
         (5, "", "100 partition: [[n1, n2, n3, n4]]|110 partition: [[n1, n2, n3], [n4, n5]]", "n5 are cut", "n4 is cut"),
+        (5, "", f"{ALL_LOST}|110 partition: [[n1, n2, n3]]|120 crash: n4", "n4 crashes", "reach each other"),
+        (5, "", f"{ALL_LOST}|110 {APART}|120 propose: x=1", "nobody can answer", "only n2 can"),
+        (3, "", f"{ALL_LOST}|{ONE_WAY}|120 heal:", "no longer cut", "work again"),
+        (3, "", "100 crash: n2|100 pause: n3|150 restart: n2|150 resume: n3", "n3 runs again", "It reads"),
+        (3, "", f"{LEARNER}|200 crash: n2|250 crash: n4|250 restart: n2", "n2 restarts", "It has no vote"),
+        (3, "", "100 set: {pre-vote: true}|100 set: {pre-vote: false}", "n1 leads", "uses PreVote"),
+        (3, "", "100 clock: {node: n2, rate: 1.000002}", "1.000002 times", "runs 1 times"),
+        (3, "", "100 disk: {node: n2, fsync: 1ms, jitter: 90ms}", "at least 1 ms", "takes 1 ms"),
+        (
+            3, "", "100 crash: n2|110 transfer: n2|111 timer: {node: n1, timer: transfer, after: 1ms}",
+            "no new leader in time", "within an election timeout",
+        ),
+        (
+            3, "read-mode: lease, check-quorum: true, noop-on-election: true", "100 propose: x=1|"
+            "200 clock: {node: n1, rate: 0.1}|200 partition: [[n2, n3]]|640 read: {key: x, node: n1}",
+            "n1 answers", "has applied all",
+        ),
         (3, "", LOSS, "n2 can't reach n1", "still works"),
         (3, "", LOSS, "n2 reaches n1 again", "All nodes reach"),
         (3, "", "100 propose: x=1|118 crash: n2|118 crash: n3", "n1 commits", "nothing can"),

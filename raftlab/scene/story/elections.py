@@ -205,7 +205,7 @@ class Elections:
         else:
             because = tr("{node} has given up the transfer.", node=event.node)
             if event.cause is not None and isinstance(self.walk.timeline.event(event.cause), e.TimerFired):
-                because = tr("{node} has heard of no new leader within an election timeout.", node=event.node)
+                because = tr("{node} has heard of no new leader in time.", node=event.node)
             self.walk.note("transfer.end", node=event.node, because=because)
 
     # -- at the end of the run ------------------------------------------------------------------------------------

@@ -10,7 +10,16 @@ from raftlab.core.log import UNKNOWN
 from raftlab.core.model import LEADER
 from raftlab.core.origin import OWN_RAFT
 from raftlab.language import sentences, tr, tr_count
-from raftlab.scene.reach import config_of, enough, has_stopped_leading, reached, runs, share_in_words, weakest
+from raftlab.scene.reach import (
+    config_of,
+    enough,
+    has_stopped_leading,
+    loses_all,
+    reached,
+    runs,
+    share_in_words,
+    weakest,
+)
 from raftlab.scene.story.words import entry_name, listed, subject
 from raftlab.view.quorum import count_words, is_quorum, need_words, voters_of
 
@@ -77,6 +86,8 @@ class Entries:
         if is_quorum(config, near):
             return
         near = [it for it in near if it == name or walk.cluster.nodes[it].stalled_us <= walk.now_us]
+        link = walk.cluster.link
+        near = [it for it in near if it == name or not (loses_all(link(name, it)) or loses_all(link(it, name)))]
         is_batched = bool(walk.cluster.parameters.batch_delay_us)
         last = walk.beats[-1] if walk.beats else None
         if last is not None and last.kind == "entry.wait" and last.facts["node"] == name:

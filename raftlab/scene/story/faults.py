@@ -12,12 +12,12 @@ from raftlab.core.model import LEADER, Config
 from raftlab.core.times import format_span
 from raftlab.core.widths import cells
 from raftlab.language import sentences, tr, tr_count
-from raftlab.scene.reach import config_of, members, reached, runs, share_in_words, sides, weakest
+from raftlab.scene.reach import config_of, loses_all, members, reached, runs, share_in_words, sides, weakest
 from raftlab.scene.story.words import listed
 from raftlab.view.quorum import configuration, count_words, is_quorum, majority, voters_of
 
 if TYPE_CHECKING:
-    from raftlab.core.model import Cluster, Link, Role
+    from raftlab.core.model import Cluster, Role
     from raftlab.core.settings import LinkModel
     from raftlab.scene.story.walk import Walk
 
@@ -129,6 +129,7 @@ class Faults:
     def _nodes(self, now: list[tuple[e.Event, Role | None]]) -> tuple[list[str], str]:
         """Say what happened to nodes, and what it means for the majority."""
         cluster, said, because = self.walk.cluster, [], ""
+        about_them = ""  # begins with "It" or "They", so it fits only the nodes of the last sentence
         kinds = list(_DONE_TO_NODES)
         if any(isinstance(event, _BACK) and not runs(cluster, str(event.node)) for event, _ in now):
             kinds.sort(key=lambda kind: kind not in _BACK)  # a node has stopped again at once
@@ -159,7 +160,7 @@ class Faults:
                         "Each reads its term and log from its disk, but not its vote.",
                         len(who),
                     )
-                because = because or (disk if kind is e.NodeRestarted else "")
+                about_them = disk if kind is e.NodeRestarted else ""
             elif kind is e.NodeRemoved and (needed := [name for name in who if self._still_votes(name)]):
                 because = tr_count(
                     "{nodes} is still a voter.", "{nodes} are still voters.", len(needed), nodes=listed(needed)
@@ -167,13 +168,14 @@ class Faults:
             elif not set(who) & set(voters_of(self._config)) and set(who) & _future_voters(cluster):
                 because = tr("The membership change isn't finished yet.")
             elif kind is e.NodeRemoved or not set(who) & set(voters_of(self._config)):
-                because = because or tr_count(
+                about_them = tr_count(
                     "It has no vote, so the majority stays the same.",
                     "They have no vote, so the majority stays the same.",
                     len(who),
                 )
             else:
                 because = _who_is_left(cluster, self._config, any(isinstance(event, _BACK) for event, _ in now))
+        because = because or about_them
         return said, _lost_entries([event for event, _ in now if isinstance(event, e.NodeCrashed)]) or because
 
     def _still_votes(self, name: str) -> bool:
@@ -186,7 +188,7 @@ class Faults:
         cluster = self.walk.cluster
         self.walk.note_return(*(event.target for event in links if not event.cut))
         parts = sides(cluster)
-        if not any(_loses_all(link) for ways in cluster.links.values() for link in ways.values()):
+        if not any(loses_all(link) for ways in cluster.links.values() for link in ways.values()):
             all_run = all(runs(cluster, name) for name in cluster.nodes)
             return tr("All nodes reach each other again.") if all_run else tr("The network works again."), ""
         if not any(event.cut for event in links):
@@ -235,11 +237,11 @@ class Faults:
         new = [(event.source, event.target) for event in links if event.cut]
         sources, targets = (list(dict.fromkeys(ends)) for ends in zip(*new, strict=True))
         if len(sources) == 1 or len(targets) == 1:
-            one_way = not any(_loses_all(cluster.link(target, source)) for source, target in new)
+            one_way = not any(loses_all(cluster.link(target, source)) for source, target in new)
             reason = tr("The other direction still works.") if one_way else ""
             return tr("{nodes} can't reach {others} any more.", nodes=listed(sources), others=listed(targets)), reason
         live = [name for name in cluster.nodes if runs(cluster, name)]
-        near = {name: [it for it in live if it != name and not _loses_all(cluster.link(name, it))] for name in live}
+        near = {name: [it for it in live if it != name and not loses_all(cluster.link(name, it))] for name in live}
         most, n = max(map(len, near.values()), default=0), len(members(cluster))
         best = [name for name in live if len(near[name]) == most]
         if len(best) == len(live) and 1 < most < len(live) - 1:
@@ -257,16 +259,22 @@ class Faults:
             if isinstance(event, e.DiskChanged) and event.model and event.model.fsync_us:
                 disks.setdefault(event.model.fsync_us, []).append(str(event.node))
         said = [
-            tr("An fsync takes {time} on {nodes} now.", time=format_span(us), nodes=listed(who))
+            tr("An fsync takes at least {time} on {nodes} now.", time=format_span(us), nodes=listed(who))
             for us, who in disks.items()
         ]
-        on = [_SETTINGS.get(it.name, it.name) for it, _ in now if isinstance(it, e.ParameterSet) and it.value is True]
+        parameters = self.walk.cluster.parameters
+        on = [it.name for it, _ in now if isinstance(it, e.ParameterSet) and it.value is True]
+        on = [_SETTINGS.get(name, name) for name in on if getattr(parameters, name, True)]
         for event, _ in now:
             if isinstance(event, e.ClockChanged) and event.rate_ppm == 1_000_000:
                 said.append(tr("{node}'s clock runs at normal speed.", node=event.node))
             elif isinstance(event, e.ClockChanged):
                 said.append(
-                    tr("{node}'s clock runs {rate:g} times as fast.", node=event.node, rate=event.rate_ppm / 1000000.0)
+                    tr(
+                        "{node}'s clock runs {rate:.9g} times as fast.",
+                        node=event.node,
+                        rate=event.rate_ppm / 1000000.0,
+                    )
                 )
             elif isinstance(event, e.DiskChanged) and event.stalled_us > event.at_us:
                 said.append(
@@ -277,7 +285,6 @@ class Faults:
                     )
                 )
             elif isinstance(event, e.ParameterSet) and event.name.startswith("election_timeout"):
-                parameters = self.walk.cluster.parameters
                 shortest = format_span(parameters.election_timeout_min_us)
                 longest = format_span(parameters.election_timeout_max_us)
                 text = tr("The election timeout is {shortest} now.", shortest=shortest)
@@ -354,13 +361,9 @@ def _on_links(links: list[tuple[str, str]], change: str, value: float = 0) -> st
     return text.format(sources=listed(sources), targets=listed(targets), count=len(links), value=value)
 
 
-def _loses_all(link: Link) -> bool:
-    return link.cut or (link.model is not None and link.model.loss_ppm >= 1_000_000)
-
-
 def _can_elect(cluster: Cluster, config: Config, names: list[str]) -> bool:
     """Return whether one of these nodes can get answers from a majority."""
-    lost = [set(ends) for ends in permutations(names, 2) if _loses_all(cluster.link(*ends))]
+    lost = [set(ends) for ends in permutations(names, 2) if loses_all(cluster.link(*ends))]
     return any(is_quorum(config, [it for it in names if {name, it} not in lost]) for name in names)
 
 
@@ -378,7 +381,9 @@ def _repaired(cluster: Cluster, links: list[e.LinkChanged]) -> str:
     """Say which node reaches others again, if it is one."""
     common = set.intersection(*({event.source, event.target} for event in links))
     name = next((event.source for event in links if event.source in common), None)
-    links = [event for event in links if not _loses_all(cluster.link(event.source, event.target))]
+    links = [event for event in links if not loses_all(cluster.link(event.source, event.target))]
+    if not links:
+        return tr("Some links are no longer cut.")
     targets = sorted({event.target for event in links if event.source == name and runs(cluster, event.target)})
     if name is None or not runs(cluster, name) or not targets:
         return tr("Some links work again.")
@@ -449,7 +454,7 @@ def _who_is_left(cluster: Cluster, config: Config, more: bool) -> str:
     if group:
         return tr("A majority of the old voters and a majority of the new voters still run.")
     side = next(part for part in parts if is_quorum(config, part))
-    if len(parts) > 1 and n > 1 and not any(cluster.is_cut(*link) for link in permutations(side, 2)):
+    if len(parts) > 1 and n > 1 and not any(loses_all(cluster.link(*ends)) for ends in permutations(side, 2)):
         return tr(
             "{nodes} reach each other. They are a majority.", nodes=listed([name for name in side if name in live], 5)
         )

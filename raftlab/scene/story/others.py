@@ -301,7 +301,7 @@ class Clients:
             because = tr(
                 "For this serializable read, {node} asks no other node. So the value can be old.", node=event.node
             )
-        elif event.revision < revision:
+        elif event.revision < revision or self._may_miss_commits(str(event.node)):
             because = ""
         if event.revision < revision and newest not in (event.value, ""):
             because = (
@@ -310,6 +310,12 @@ class Clients:
                 else tr("The key is already deleted.")
             )
         self._tell_answer(event, event.key, event.value, because)
+
+    def _may_miss_commits(self, name: str) -> bool:
+        """With a lease and a slow clock, a node can answer after a new leader has committed entries."""
+        cluster = self.walk.cluster
+        applied = cluster.nodes[name].last_applied
+        return cluster.parameters.read_mode == "lease" and (applied is UNKNOWN or applied < self.walk.commits.highest)
 
     def _tell_answer(self, event: e.Event, key: str, value: str | None, because: str) -> None:
         text, answer = (

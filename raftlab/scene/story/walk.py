@@ -47,9 +47,14 @@ class Commits:
         self._terms: dict[int, int] = {}
         self._second: dict[tuple[int, int], int] = {}  # a second entry of the same index, if a rule of Raft is off
 
+    @property
+    def highest(self) -> int:
+        """The index of the newest committed entry."""
+        return self._indices[-1] if self._indices else 0
+
     def add(self, position: int, log: Log, index: int) -> None:
         """A node's commit index rises."""
-        highest = self._indices[-1] if self._indices else 0
+        highest = self.highest
         at = min(index, highest)
         while at and (term := log.term_at(at)) and self._terms.get(at, term) != term:
             self._second.setdefault((at, term), position)
