@@ -115,8 +115,8 @@ def resolve(cluster: Cluster, command: AnyCommand) -> AnyCommand:
     return replace(command, **changed) if changed else command
 
 
-def check(cluster: Cluster, command: AnyCommand) -> None:
-    """Check that a command is possible now.
+def check(cluster: Cluster, command: AnyCommand, now_us: int = 0) -> None:
+    """Check that a command is possible now. `now_us` can be later than the last event of the cluster.
 
     Raises:
         CommandError: it isn't. The text says why, and what to do.
@@ -146,7 +146,7 @@ def check(cluster: Cluster, command: AnyCommand) -> None:
     if isinstance(command, SetClock) and not 1 <= command.rate_ppm <= 100_000_000:
         raise CommandError(stored("raftlab can't simulate this clock speed. Choose a speed from 0.0001% to 10000%"))
     if isinstance(command, SetTimer):
-        _check_timer(cluster, command)
+        _check_timer(cluster, command, max(now_us, cluster.now_us))
     if isinstance(command, KeepAlive):
         _check_lease(cluster, command.lease)
     if type(command) not in _HANDLERS:
@@ -165,7 +165,7 @@ def _check_lease(cluster: Cluster, lease: str) -> None:
         )
 
 
-def _check_timer(cluster: Cluster, command: SetTimer) -> None:
+def _check_timer(cluster: Cluster, command: SetTimer, now_us: int) -> None:
     node = cluster.nodes[command.node]
     if command.timer not in node.timers:
         raise CommandError(
@@ -176,7 +176,7 @@ def _check_timer(cluster: Cluster, command: SetTimer) -> None:
             )
         )
     if command.timer == "election" and cluster.parameters.read_mode == "lease":
-        left_us = promised_us(cluster, node, cluster.now_us)
+        left_us = promised_us(cluster, node, now_us)
         if command.after_us < left_us:
             raise CommandError(
                 stored(
@@ -212,10 +212,10 @@ def can(cluster: Cluster, command: AnyCommand) -> bool:
     return not refusal(cluster, command)
 
 
-def refusal(cluster: Cluster, command: AnyCommand) -> str:
+def refusal(cluster: Cluster, command: AnyCommand, now_us: int = 0) -> str:
     """Return why a command isn't possible now, or "" if it is."""
     try:
-        check(cluster, command)
+        check(cluster, command, now_us)
     except CommandError as error:
         return str(error.args[0])
     return ""
@@ -263,7 +263,7 @@ def _names(command: AnyCommand) -> list[str]:
 
 def carry_out(simulation: Simulation, command: AnyCommand, now_us: int, *, scripted: bool) -> None:
     """Record a command, and carry it out if it is possible."""
-    node, refused = getattr(command, "node", None), refusal(simulation.cluster, command)
+    node, refused = getattr(command, "node", None), refusal(simulation.cluster, command, now_us)
     refused = refused or _why_useless(simulation.cluster, command)
     cause = simulation.emit(CommandGiven(now_us, node, None, None, command, scripted, refused))
     if not refused:
@@ -415,6 +415,7 @@ def _snapshot(simulation: Simulation, command: TakeSnapshot, now_us: int, cause:
 
 def _clock(simulation: Simulation, command: SetClock, now_us: int, cause: int) -> None:
     simulation.emit(ClockChanged(now_us, command.node, cause, None, command.rate_ppm))
+    simulation.reschedule()  # the running timers follow the clock
 
 
 def _disk(simulation: Simulation, command: SetDisk, now_us: int, cause: int) -> None:
@@ -425,6 +426,7 @@ def _disk(simulation: Simulation, command: SetDisk, now_us: int, cause: int) -> 
 
 def _stall(simulation: Simulation, command: StallDisk, now_us: int, cause: int) -> None:
     simulation.emit(DiskChanged(now_us, command.node, cause, None, None, now_us + command.for_us))
+    simulation.reschedule()  # a waiting fsync can end earlier now
 
 
 def _watch(simulation: Simulation, command: Watch, now_us: int, cause: int) -> None:

@@ -284,7 +284,7 @@ class Simulation:
         """
         self.run(at_us)
         command = commands.resolve(self.cluster, command)
-        commands.check(self.cluster, command)
+        commands.check(self.cluster, command, at_us)
         self._carry_out(command, max(at_us, self.cluster.now_us), scripted=False)
 
     def take_next(self) -> None:

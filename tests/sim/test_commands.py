@@ -378,3 +378,38 @@ script: [{at: 1s, propose: x=é}, {at: 1s, propose: y=éé}]
 """)
 
     assert played.cluster.nodes["n1"].machine.items() == [("x", "é")]
+
+
+def test_running_timers_follow_a_new_clock_speed() -> None:
+    played = play("""
+nodes: 1
+until: 2s
+script: [{at: 0s, timer: {node: n1, after: 1s}}, {at: 500ms, clock: {node: n1, rate: 5}}]
+""")
+
+    assert [it.at_us for it in played.all(e.BecameLeader)] == [600_000]
+
+
+def test_a_shorter_stall_ends_a_waiting_fsync_earlier() -> None:
+    played = play("""
+nodes: 1
+disk: {fsync: 1ms}
+until: 2s
+script: [{at: 0s, stall: {node: n1, for: 1500ms}}, {at: 1s, stall: {node: n1, for: 0s}}]
+""")
+
+    assert played.all(e.FsyncDone)[0].at_us == 1_001_000
+
+
+def test_a_read_lease_ends_while_nothing_happens() -> None:
+    played = play("""
+nodes: 3
+parameters: {read-mode: lease, election-timeout: 150ms-3s}
+until: 1300ms
+script:
+  - {at: 0s, timer: {node: n1, after: 151ms}}
+  - {at: 1s, crash: n1}
+  - {at: 1200ms, timer: {node: n2, after: 0s}}
+""")
+
+    assert [it.node for it in played.all(e.BecameLeader)] == ["n1", "n2"]

@@ -5,6 +5,7 @@ from __future__ import annotations
 from typing import Any
 
 from msgspec import Struct
+from msgspec.structs import replace
 
 from raftlab.core.commands import AnyCommand
 from raftlab.core.events.base import NOISE, STEP, TURN, Event, name_of
@@ -277,6 +278,10 @@ class ClockChanged(Event, frozen=True, gc=False):
     def evolve(self, cluster: Cluster) -> None:
         node = cluster.nodes[self.node]
         node.clock_us, node.clock_set_us = node.clock(self.at_us), self.at_us
+        for name, timer in node.timers.items():
+            if timer.due_us > self.at_us:
+                left_us = (timer.due_us - self.at_us) * node.clock_rate_ppm // self.rate_ppm
+                node.timers[name] = replace(timer, due_us=self.at_us + left_us)
         node.clock_rate_ppm = self.rate_ppm
 
 

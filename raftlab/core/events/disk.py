@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from msgspec.structs import replace
+
 from raftlab.core.events.base import NOISE, STEP, TURN, Event
 from raftlab.core.log import UNKNOWN
 from raftlab.core.messages import AnyMessage
@@ -99,5 +101,12 @@ class DiskChanged(Event, frozen=True, gc=False):
         node = cluster.nodes[self.node]
         if self.model is not None:
             node.disk_model = self.model
+        disk = node.disk
+        if self.stalled_us < node.stalled_us and disk is not None and disk.pending is not None:
+            # The disk works again earlier. From then on, the waiting fsync takes at most its normal time.
+            model = cluster.disk_model(node) or DiskModel()
+            longest_us = max(1, disk.pending.up_to - disk.index) * model.write_us + model.fsync_us + model.jitter_us
+            due_us = min(disk.pending.due_us, self.stalled_us + longest_us)
+            node.disk = replace(disk, pending=replace(disk.pending, due_us=due_us))
         node.stalled_us = self.stalled_us
         cluster.spin_up(node)
