@@ -130,7 +130,7 @@ class Faults:
         """Say what happened to nodes, and what it means for the majority."""
         cluster, said, because = self.walk.cluster, [], ""
         about_them = ""  # begins with "It" or "They", so it fits only the nodes of the last sentence
-        kinds = list(_DONE_TO_NODES)
+        kinds: list[type[e.Event]] = list(_DONE_TO_NODES)
         if any(isinstance(event, _BACK) and not runs(cluster, str(event.node)) for event, _ in now):
             kinds.sort(key=lambda kind: kind not in _BACK)  # a node has stopped again at once
         for kind in kinds:
