@@ -201,6 +201,16 @@ def count_both_sides(case: Case) -> bool:
     return not any(case.others == [it.peer] for it in own)
 
 
+def find_start_with_defaults(case: Case) -> bool:
+    """Mark a process that starts without a data directory while the node is down, and then leads alone."""
+    history = case.history
+    if down := history.period("down", case.node, case.first.at_us):
+        alone = {it.node for it in history.lone_leaders() if history.first("stranger", it.node)}
+        starts = history.all("default-directory", "", down.at_us, case.first.at_us)
+        case.mark("defaults", next((it for it in starts if it.node in alone), None))
+    return True
+
+
 def find_jwt_error(case: Case) -> bool:
     """Mark the line that says what is wrong with `--auth-token`. The fatal line after it doesn't."""
     case.mark("jwt", case.history.first("jwt-options", case.node, case.first.at_us - SECOND, case.first.at_us))

@@ -57,6 +57,9 @@ def test_all_names_in_the_playbook_exist(source: str) -> None:
         ("C | etcdmain: cannot fetch cluster info from peer urls", "nobody-to-join"),
         ("E | snap: corrupted snapshot file a.snap: unexpected EOF", "damaged-snapshot"),
         ("C | etcdmain: something new", "fatal"),
+        (f"E | rafthttp: failed to dial {B} on stream (tls: private key does not match)", "certificate-reload"),
+        (f"E | rafthttp: failed to dial {B} on stream (open a.key: permission denied)", "certificate-reload"),
+        (f"E | rafthttp: failed to dial {B} on stream (remote error: tls: internal error)", "tls-internal"),
         ("W | etcdserver: something new", "error"),
         ("W | etcdserver: 80% of the file descriptor limit is used [used = 900, limit = 1024]", "file-limit"),
         ("W | etcdserver: not healthy for reconfigure, rejecting member add x", "member-change-refused"),
@@ -79,6 +82,17 @@ def test_a_line_of_trouble_is_enough(line: str, kind: str, tmp_path: Path) -> No
     assert finding.kind == kind
     assert finding.headline
     assert finding.steps[0].line == 1
+
+
+@pytest.mark.parametrize(
+    ("line", "words"),
+    [
+        (f"rafthttp: failed to dial {B} on stream (x509: certificate signed by unknown authority)", "intermediate CA"),
+        ("etcdserver: invalid authentication request to user app was issued", "the user `app`"),
+    ],
+)
+def test_the_answer_uses_the_details_of_an_error(line: str, words: str, tmp_path: Path) -> None:
+    assert words in as_markdown(of_lines(tmp_path, *[f"E | {line}"] * 3))
 
 
 def test_a_higher_term_that_has_a_leader_is_no_cause(tmp_path: Path) -> None:

@@ -5,6 +5,7 @@
 signs:
   setting: ['^(--|(?=etcd-version))(?P<flag>[\w-]+)=(?P<value>.*)']
   place: ['^data-dir: {directory…}, first-known-peer-urls: (?P<url>.*)']
+  default-directory: ['data-dir. was empty; using default|no data-dir provided']
   auth-enabled: ['^enabled authentication']
   permission-revoked: ['^revoked a permission on range \(role-name: (?P<role>.+)\)']
   poll: ['^[\w ]*answers?( a)? polls?']
@@ -87,11 +88,15 @@ signs:
   unknown-peer-removal: ['unexpected removal of unknown']
   fatal: ['^fatal: (discovery failed \(error: )?{error…}']
   damaged-snapshot: ['corrupted snapshot file|snap file is corrupt|failed to read (a snap|empty snapshot)|unmarshal \w+pb.Snapshot|renamed to a broken snap']
+  certificate-reload:
+    - '(rejected connection|to dial|unhealthy status|health check)…(?P<error>tls: (private key|found a certificate|failed to (find|parse private))[\w ]*)'
+    - '(rejected connection|to dial|unhealthy status|health check)…(?P<error>open \S+: (no such file or directory|permission denied))'
+  tls-internal: ['(-id:|for peer|of member|to dial) {peer}…remote error: (?P<error>tls: internal error)']
   certificate-revoked: ['certificate serial (?P<serial>\w+) revoked']
   name-not-allowed: ['client certificate authentication failed|CommonName authentication failed']
   certificate-expired: ['(-id:|for peer|of member|to dial) {peer}…(?P<error>certificate has expired)…is after (?P<date>[\d-]+)']
   certificate-early: ['(-id:|for peer|of member|to dial) {peer}…(?P<error>not yet valid)…is before (?P<date>[\d-]+)']
-  tls-rejected: ['(-id:|for peer|of member|to dial) {peer}…x509: (?P<error>[^()]*[^() ])']
+  tls-rejected: ['(-id:|for peer|of member|to dial) {peer}…x509: (?P<error>(?P<unknown_ca>certificate signed by unknown)?[^()]*[^() ])']
   own-certificate: ['(-id:|for peer|of member|to dial) {peer}…remote error: (?P<error>tls: [\w ]+)']
   plain-http: ['(-id:|for peer|of member|to dial) {peer}…(HTTP response to HTTPS|not look like a TLS)']
   key-usage: ['rejected connection…(addr: |from "){address}:\d+…incompatible key usage']
@@ -111,6 +116,7 @@ signs:
   revision-back: ['(?P<error>required revision is a future revision)']
   access-denied:
     - '(?P<error>auth: (permission denied|user name is empty|authentication failed|revision in header is old))'
+    - '(?P<error>invalid authentication)…\buser:? {user}'
     - '(?P<error>invalid (auth|JWT) token|invalid authentication|failed to parse a JWT token)'
   request-failed: ['failed to apply request…(error:|err is) {error…}']
   cleanup-fails: ['failed (auto \w+ )?compaction|compaction encountered error|failed to defragment']
@@ -293,6 +299,8 @@ advice:  # a list inside a list is a group of actions that several kinds share
       reason: Look at `cluster_id` and `revision`. Perhaps only the smaller side has the data that you need.
     - text: "{?no_leader_yet}If the cluster is new and has no data, give all nodes the same `--initial-cluster` and `--initial-cluster-token`."
       reason: Then start them with empty directories.
+    - text: "{?defaults}If {node} has only lost its settings, stop `{defaults}`. Start {node} with its old settings and data, and skip the next step."
+      reason: With `--config-file`, etcd ignores all other flags and all `ETCD_` variables.
     - text: Stop the wrong node and keep a copy of its data. If the others have a leader, remove the wrong node, and add it again with an empty directory.
       reason: Start it with `--initial-cluster-state=existing`.
   stranger: *two-clusters
@@ -306,10 +314,21 @@ advice:  # a list inside a list is a group of actions that several kinds share
     - text: Check the certificate, the CA file and the clock of every node.
       command: openssl x509 -noout -dates -issuer -ext subjectAltName,extendedKeyUsage -in PEER.crt
       reason: A certificate needs the node's address, and both server and client authentication.
+    - text: "{?unknown_ca}If an intermediate CA signed the certificate, add that CA's certificate to the end of the certificate file."
     - text: If you are changing the CA, put both CAs into the CA file of every node. Restart one node after the other.
     - text: If a certificate is wrong or has expired, replace it and restart its node.
       reason: With kubeadm, run `kubeadm certs renew all`.
-  certificate-early: *certificates
+  certificate-early:
+    - text: "Check {first}'s clock. If it is right, give {node} a certificate that is valid now."
+      command: date -u; openssl x509 -noout -dates -in PEER.crt
+      reason: Check the dates of the CA file, too, and the clock of the machine that made the certificate.
+  certificate-reload: &key-pair
+    - text: "Check that {node} can read its certificate and its key, and that they belong together."
+      command: openssl x509 -noout -pubkey -in CERT; openssl pkey -pubout -in KEY
+      reason: Both commands must print the same key. Don't delete any data.
+    - text: Correct these files before you restart any node.
+      reason: etcd reads them again for each new connection. A restart closes the connections that still work.
+  tls-internal: *key-pair
   trusts-nobody: *certificates
   tls-rejected: *certificates
   key-usage:

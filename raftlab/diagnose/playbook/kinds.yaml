@@ -208,14 +208,15 @@ new-instead-of-join:
 cluster-id-mismatch:
   sign: other-cluster
   about: odd-one
-  when: [count_both_sides]
+  when: [count_both_sides, find_start_with_defaults]
   unless: [restored-differently, restore-mistake, new-instead-of-join]
   headline:
+    - "After {node} stopped, etcd started as `{defaults}` without a `--data-dir` setting, and made a cluster of its own."
     - "{?unsure}{first} and {peer} have different cluster IDs. raftlab can't tell which one is wrong."
     - "{node} has a different cluster ID from the nodes that it talks to."
   together: "{nodes} talk to nodes that have a different cluster ID."
   effect: *mismatch
-  steps: {<<: *mismatch-steps, start: *restarts}
+  steps: {<<: *mismatch-steps, defaults: "`{defaults}` starts with the default data directory.", start: *restarts}
 stranger:
   unless: [restored-differently, restore-mistake, new-instead-of-join, cluster-id-mismatch]
   headline: "{node} and another node have different cluster IDs."
@@ -244,6 +245,17 @@ certificate-early:
   together: "{nodes} have certificates that are not valid before {date}."
   effect: *refuse
   steps: *tls-steps
+certificate-reload:
+  headline: "{node} could not load its certificate or its key while it ran: `{error}`."
+  together: "{nodes} could not load a certificate or its key: `{error}`."
+  effect: *refuse
+  steps: *line-steps
+tls-internal:
+  about: peer
+  unless: [certificate-reload]
+  headline: "{node} could not accept TLS connections. Its own log file can show the reason."
+  effect: *refuse
+  steps: {first: "{first} connects to {node}, and gets `{error}`.", last: "The nodes have logged this {times}."}
 plain-http:
   about: peer
   headline: "{node} speaks plain HTTP, but {others} <others:expects|expect> TLS."
@@ -880,6 +892,7 @@ access-denied:
   about: cluster
   least: 3
   headline: "etcd refused clients because of their login or their permissions."
+  effect: "The first failed login is at {time}, for the user `{user}`."
   steps: &refusals {first: ["{first} refuses a request: `{error}`.", *logs], last: ["{last} refuses another one: `{last.error}`.", *again]}
 request-failed:
   symptom: true
@@ -909,7 +922,7 @@ snapshot-slow:
 client-expired:  # a port scan doesn't cause this line, so one is enough
   about: cluster
   each: address
-  unless: &tls-causes [certificate-expired, certificate-early, trusts-nobody, tls-rejected, key-usage, certificate-revoked, name-not-allowed, plain-http, expects-tls]
+  unless: &tls-causes [certificate-reload, tls-internal, certificate-expired, certificate-early, trusts-nobody, tls-rejected, key-usage, certificate-revoked, name-not-allowed, plain-http, expects-tls]
   headline: "The client certificate from {address} expired on {date}."
   effect: *refuse
   steps: {first: "{first} refuses the certificate: `certificate has expired`.", last: "The nodes have logged this {times}."}

@@ -216,3 +216,5 @@ newca-35:
 tlsflags-34:
 - n3 speaks plain HTTP, but n1 expects TLS.
 - n2 had a higher term and made the leader step down.
+configfile-35:  # n3 got `--config-file`, so etcd ignored its name and its data directory
+  - After n3 stopped, etcd started as `default` without a `--data-dir` setting, and made a cluster of its own.
