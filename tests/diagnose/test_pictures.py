@@ -1,0 +1,56 @@
+"""What the pictures show of made-up outages. test_short_outages.py explains the lines of outage-pictures.txt."""
+
+from __future__ import annotations
+
+from pathlib import Path
+from tempfile import mkdtemp
+
+import pytest
+
+from raftlab.diagnose import diagnose
+from raftlab.diagnose.answer import history_of
+from raftlab.diagnose.changes import changes_before
+from raftlab.diagnose.conditions import _sides_or_links
+from raftlab.diagnose.ending import state_at_the_end
+from raftlab.diagnose.periods import down_ranges, periods, shown_at
+from raftlab.session import open_traces
+from raftlab.trace import Timeline
+from tests.diagnose.test_short_outages import write_logs
+from tests.expected import check_table
+
+
+def second(at_us: int) -> str:
+    return f"{at_us % 3_600_000_000 / 1_000_000:g}"
+
+
+def picture(timeline: Timeline) -> list[str]:
+    history = history_of(timeline)
+    findings = diagnose(timeline, "trace", (), history).findings
+    times, ranges = periods(history, findings, timeline.end_us), down_ranges(history, timeline, findings)
+    steps = {step.event: shown_at(step, history, timeline) for it in findings for step in it.steps}
+    changes = changes_before(history, history.end_us, history.end_us)
+    rows = {
+        "findings": [f"{it.kind} {'+'.join(it.nodes)} {second(it.from_us)}-{second(it.to_us)}" for it in findings],
+        "periods": [f"{it.node} {it.kind}{it.term or ''} {second(it.from_us)}-{second(it.to_us)}" for it in times],
+        "down": [f"{it.node} {type(it).__name__} {where}" for it, where in ranges],
+        "steps": [f"{event} at {shown}" for event, shown in steps.items() if event != shown],
+        "changes": [f"{second(it.sign.at_us)} {it.values}" for it in changes],
+        "end": [f"{key}={value}" for key, value in state_at_the_end(history).items() if value],
+    }
+    return [f"{name}: {', '.join(map(str.strip, parts))}" for name, parts in rows.items() if parts]
+
+
+def test_each_outage_gets_the_picture_below_it(tmp_path: Path) -> None:
+    def result(outage: str) -> list[str]:
+        write_logs(outage, folder := Path(mkdtemp(dir=tmp_path)) / "logs")
+        return picture(open_traces([str(folder)]).timeline)
+
+    check_table("outage-pictures", result)
+
+
+@pytest.mark.parametrize(
+    ("links", "names"),
+    [("ab ba ac ca", {"near": "a", "far": "b+c"}), ("ab ba ca", {"links": "a↔b, c→a"}), ("ab", {"links": "a→b"})],
+)
+def test_cut_links_have_two_sides_only_in_a_partition(links: str, names: dict[str, str]) -> None:
+    assert _sides_or_links({(it[0], it[1]) for it in links.split()}) == names
