@@ -30,6 +30,7 @@ _AFTER_EFFECTS: Final = {
 _TOGETHER: Final = {
     "stopped": "rolling-restart",
     "killed": "leaders-killed",
+    "slow-disk": "slow-disks",
     "other-address": "other-addresses",
     "connection-rejected": "connections-rejected",
 }
@@ -131,6 +132,9 @@ def _continues(row: list[Case], case: Case) -> bool:
     if case.kind == "connection-rejected":
         is_same = all(case.values.get(key) == before.values.get(key) for key in ("address", "error"))
         return is_same and (len(row) > 1 or case.node != before.node)
+    if case.kind == "slow-disk":
+        overlap = max(case.first.start_us, row[0].first.start_us) < min(case.first.at_us, row[0].first.at_us)
+        return overlap and not any("new_leader" in it.marks for it in (before, case))
     are_back = "back" in before.marks and "back" in case.marks
     if case.kind == "killed":
         leader = before.marks.get("new_leader")
@@ -142,7 +146,8 @@ def _continues(row: list[Case], case: Case) -> bool:
 def _as_one(row: list[Case]) -> Case:
     case = Case(_TOGETHER[row[0].kind], "", [it.marks["first"] for it in row], row[0].history)
     case.nodes = sorted({it.node for it in row})
-    if row[0].kind == "connection-rejected":
+    if row[0].kind in ("connection-rejected", "slow-disk"):
+        case.values["took_us"] = max(it.values["took_us"] for it in row)
         case.marks["last"] = max((it.last for it in row), key=lambda it: it.at_us)
         case.end_us = case.marks["last"].at_us
     case.mark("second", case.signs[1])

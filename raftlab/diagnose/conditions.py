@@ -398,6 +398,9 @@ def misses_a_step_down(case: Case) -> bool:
     requests = case.history.all(case.first.name, case.node, case.start_us, case.start_us + MOMENT)
     if not leader or leader.peer != case.first.peer or sum(it.peer == leader.peer for it in requests) < 3:
         return False
+    earlier = case.history.all(case.first.name, case.node, case.start_us - MOMENT, case.start_us)
+    if any(it.peer == leader.peer and it.position < case.first.position for it in earlier):
+        return False  # these requests belong to one pause
     if search := case.history.period("search", leader.peer, case.start_us):
         case.marks["asks"], case.start_us = search, search.at_us
     return not case.history.first("election", case.node, leader.at_us, case.first.at_us - MOMENT)
@@ -806,6 +809,8 @@ def should_answer(case: Case) -> bool:
     case.marks["first"] = next((it for it in signs[:4] if it.values.get("error")), signs[0])
     case.values["error"] = case.marks["first"].values.get("error", "")
     case.values["refused"] = "refused" in case.values["error"]
+    case.values["was_open"] = bool(re.match("read tcp .*timeout", case.values["error"]))
+    case.values["no_answer"] = case.values["was_open"] or not case.values["error"]
     case.values["tls"] = bool(re.search("tls: |x509: ", case.values["error"]))
     broke = history.all("connection-broke", "", case.start_us - 10 * SECOND, case.start_us)
     if broken := next((it for it in broke if it.peer == case.node), None):
@@ -910,6 +915,33 @@ def others_go_on(case: Case) -> bool:
     case.start_us -= OLD_NEWS
     case.mark_new_leader(case.node)
     return "new_leader" in case.marks and not case.history.period("down", case.node, case.first.at_us, OLD_NEWS)
+
+
+def reconnects_at_once(case: Case) -> bool:
+    """An open connection between two running nodes fails at least 3 times, and each time it is back within 1 s."""
+    links: dict[tuple[str, str], list[tuple[Sign, Sign]]] = {}
+    for sign in case.signs:
+        after = case.history.all("connected", sign.node, sign.at_us, sign.at_us + SECOND)
+        back = next((it for it in after if it.peer == sign.peer), None)
+        if back and "failed to read" in sign.values.get("text", ""):
+            breaks = links.setdefault((sign.node, sign.peer), [])
+            if not breaks or sign.at_us > breaks[-1][1].at_us:
+                breaks.append((sign, back))
+    case.nodes = sorted({node for link, breaks in links.items() if len(breaks) >= 3 for node in link})
+    if not case.nodes:
+        return False
+    breaks = max(links.values(), key=len)
+    (first, connected), (last, _) = breaks[0], breaks[-1]
+    case.marks |= {"first": first, "connected": connected, "last": last}
+    case.start_us, case.end_us = first.at_us, last.at_us
+    case.values["interval_us"] = (last.at_us - first.at_us) // (len(breaks) - 1)
+    return not any(case.history.first("started", it, case.start_us, case.end_us) for it in case.nodes)
+
+
+def note_waiting_reads(case: Case) -> bool:
+    """Always true. Reads that wait for ReadIndex are slow before they touch any key."""
+    case.values["reads_wait"] = sum("waiting for ReadIndex" in it.values.get("text", "") for it in case.signs) >= 3
+    return True
 
 
 def is_not_the_end(case: Case) -> bool:

@@ -258,3 +258,34 @@ def test_one_heartbeat_that_is_a_little_late_is_no_trouble(
 )
 def test_a_fatal_error_can_come_without_a_time(line: str, kind: str, tmp_path: Path) -> None:
     assert [it.kind for it in of_lines(tmp_path, f"{LEADS}\n{line}").findings] == [kind]
+
+
+@pytest.mark.parametrize(
+    ("error", "kind"), [("unexpected EOF", "connections-close"), ("read tcp b:1: i/o timeout", "connections-hang")]
+)
+@pytest.mark.parametrize("count", [2, 3])
+def test_a_connection_that_returns_at_once_3_times_is_unstable(
+    error: str, kind: str, count: int, tmp_path: Path
+) -> None:
+    lines = [f"E | rafthttp: failed to read {B} on stream MsgApp v2 ({error})", f"I | rafthttp: peer {B} became active"]
+
+    (finding,) = of_lines(tmp_path, LEADS, *[*QUIET, *lines] * count).findings
+
+    assert (finding.kind == kind) == (count == 3)
+
+
+@pytest.mark.parametrize(("second", "expected"), [(1, ["slow-disks"]), (9, ["slow-disk"] * 2)])
+def test_disks_that_are_slow_at_the_same_time_are_one_finding(second: int, expected: list[str], tmp_path: Path) -> None:
+    (tmp_path / "b.log").write_text(
+        f"2026-03-09 02:14:00.100000 I | raft: raft.node: {B} elected leader {A} at term 2\n"
+        f"2026-03-09 02:14:0{second}.000000 {SLOW}\n"
+    )
+    of_lines(tmp_path, LEADS, SLOW)
+
+    assert [it.kind for it in diagnosed(tmp_path).findings] == expected
+
+
+def test_reads_that_wait_for_a_majority_point_to_the_network(tmp_path: Path) -> None:
+    line = "W | etcdserver: waiting for ReadIndex response took too long, retrying (retry-timeout: 500ms)"
+
+    assert of_lines(tmp_path, LEADS, line, line, line).findings[0].do_first[0].command == "ping ADDRESS"

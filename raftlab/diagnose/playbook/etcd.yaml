@@ -21,7 +21,7 @@ signs:
     - 'discovery token (is )?ignored|failed to get file descriptor (limit|usage)(?!.*too many)'
   slow-disk: ['^slow fdatasync \(took: {took}']
   heartbeat-late: ['^leader failed to send out heartbeat…exceeded-duration: {took}']
-  slow-requests: ['^apply \w+ took too long \(took: {took}', '^waiting for ReadIndex', '^timed out waiting for read index']
+  slow-requests: ['^apply \w+ took too long \(took: {took}', '^(warning: )?waiting for ReadIndex', '^timed out waiting for read index']
   clock-difference: ['^prober found high clock drift \(remote-peer-id: {peer}']
   defragmentation: ['^starting defragment']
   defragmented: ['^finished defragment']
@@ -427,12 +427,19 @@ advice:  # a list inside a list is a group of actions that several kinds share
       command: curl -s http://127.0.0.1:2379/metrics | grep wal_fsync_duration
       reason: 99 % of the writes must take less than 10 ms.
     - text: Move other programs off this disk, or give etcd its own SSD.
+  slow-disks:
+    - text: "Check what these nodes share: a disk, a storage system, or a job such as a backup."
+      command: iostat -x 1 5
+    - text: Check if clients wrote much more than usual at this time.
   overloaded: &load
     - {text: "Check if {node} gets enough CPU time.", command: vmstat 1 5; cat /sys/fs/cgroup/cpu.stat, reason: Look at `st` and `nr_throttled`.}
     - *fsync
   heartbeat-late: *load
   too-many-requests: *load
-  slow-requests: [{text: "Compare the keys in these lines. If they are always the same, one client asks for too much."}, *fsync]
+  slow-requests:
+    - {text: "{?reads_wait}Measure the network delay between the nodes.", command: ping ADDRESS}
+    - text: "Compare the keys in these lines. If they are always the same, one client asks for too much."
+    - *fsync
   defragmentation: [{text: "Let the defragmentation finish. Defragment only one node at a time, the leader last."}]
   returning-node:
     - text: Turn on PreVote on all nodes.

@@ -83,7 +83,15 @@ advice:
     - text: "{?tls}Compare the certificates and the TLS settings of both nodes."
     - text: "Check that {node} runs, and read the end of its log file."
     - *network
+    - text: "{?no_answer}If {node} runs but doesn't answer, compare its open files with its limit."
+      command: ls /proc/PID/fd | wc -l; grep 'open files' /proc/PID/limits
   connection-broke: *unreachable
+  connections-close: [&proxy {text: "Check the timeouts of each proxy, load balancer and firewall between these nodes."}]
+  connections-hang:
+    - text: Test if large packets pass between these nodes.
+      command: ping -M do -s 1472 ADDRESS
+      reason: This tests an MTU of 1500 bytes. With a wrong MTU, heartbeats arrive but large entries don't.
+    - *proxy
   log-behind:
     - {text: "If there is no leader, start the nodes that are down.", reason: "Don't delete the data of {others}: it can be the only copy of some entries."}
     - text: "Find out why {node} got no entries."

@@ -564,6 +564,13 @@ slow-disk:
       election: "{election} hears no leader and starts an election."
       step_down: "{node} sees the higher term and steps down."
     last: "Another slow write ends."
+slow-disks:  # chains.py makes it from several cases of `slow-disk`
+  headline: "The disks of {nodes} became slow at the same time."
+  effect: "This lasts from {time} to {end}. The slowest write took {took}."
+  steps:
+    first: "{first} logs a slow write to disk."
+    second: "{second} logs a slow write to disk."
+    last: "Another slow write ends."
 disk-stalled:
   headline: "{node}'s disk stopped working for a while."
   steps: {first: "{node}'s disk hangs.", new_leader: *leads}
@@ -615,7 +622,7 @@ not-listening:
   headline: "{node} runs, but its address refuses connections."
   together: "{nodes} run, but their addresses refuse connections."
   effect: "From {first.time} on, {others} can't connect to {node}."
-  steps: {first: &no-connection ["{first} can't connect to {node}: `{error}`.", "{first} gets no answer from {node}."], runs: "{node} still writes to its log file.", connected: "{connected} has a connection with {node}, and logs no end of it.", stop: *stops}
+  steps: {first: &no-connection ["{?was_open}{first} gets no data from {node}: `{error}`.", "{first} can't connect to {node}: `{error}`.", "{first} gets no answer from {node}."], runs: "{node} still writes to its log file.", connected: "{connected} has a connection with {node}, and logs no end of it.", stop: *stops}
 crashed:
   sign: down
   each: sign
@@ -846,6 +853,23 @@ learner-missing:
   headline: "Somebody added {node} as a learner, but it didn't answer."
   effect: "This begins at {time}. A learner doesn't count for the majority. You can't promote it before it has caught up."
   steps: {first: *no-connection}
+connections-hang:
+  sign: unreachable
+  <<: &unstable
+    symptom: true
+    about: cluster
+    when: [reconnects_at_once]
+    unless: [any]
+    effect: "From {time} to {end}, this repeats every {interval} on average. A new connection opens at once."
+    steps:
+      first: "{first}'s connection to {first.peer} breaks."
+      connected: "{connected} is connected to {connected.peer} again."
+      last: "{last}'s connection to {last.peer} breaks."
+  headline: "Open connections between {nodes} stopped carrying data again and again."
+connections-close:
+  sign: connection-broke
+  <<: *unstable
+  headline: "Something closed the connections between {nodes} again and again."
 unreachable:
   symptom: true
   about: peer
@@ -991,9 +1015,10 @@ slow-requests:
   minor: true
   least: 3
   unless: [any]
-  headline: "{node} answered slowly: it logs {count} slow requests."
+  when: [note_waiting_reads]
+  headline: ["{?reads_wait}{node} answered slowly.", "{node} answered slowly: it logs {count} slow requests."]
   together: "{nodes} answered slowly."
-  effect: "This lasts from {time} to {end}. The lines don't show the reason."
+  effect: ["{?reads_wait}From {time} to {end}, requests are slow. Reads wait until a majority confirms the leader.", "This lasts from {time} to {end}. The lines don't show the reason."]
   steps: {worst: "The slowest request takes {took}.", first: "{node} logs the first slow request.", last: "{node} logs the last slow request."}
 clock-difference:
   minor: true
