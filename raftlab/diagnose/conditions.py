@@ -79,6 +79,12 @@ def note_a_single_file(case: Case) -> bool:
 
 def name_all_who_stop(case: Case) -> bool:
     """Always true. Nodes that reach a forced new cluster learn that they were removed."""
+    for sign in case.signs[1:]:  # the cluster can grow again while the flag is still set
+        grown = case.history.last("voters", case.node, case.start_us, sign.at_us - 1)
+        if grown and len(grown.values["voters"]) > 1:
+            case.first = case.marks["first"] = sign
+            case.start_us = sign.at_us
+            case.marks.pop("stop", None)
     told = case.history.all("removed-still-running", "", case.start_us, case.end_us + OLD_NEWS)
     case.values["gone"] = sorted({it.node for it in told})
     case.mark("told", told[0] if told else None)
@@ -252,6 +258,32 @@ def some_were_restored(case: Case) -> bool:
     return bool(restored)
 
 
+def revisions_differ(case: Case) -> bool:
+    """The last restores of these nodes gave them databases with different revisions."""
+    starts = {it.node: it.at_us for it in case.signs if it.values.get("restored")}
+    opened = (case.history.first("database-opened", node, at_us, at_us + 60 * SECOND) for node, at_us in starts.items())
+    found = {int(it.values["revision"]): it for it in opened if it}
+    return len(found) > 1 and case.mark("older", found[min(found)]) and case.mark("newer", found[max(found)])
+
+
+def meets_old_data(case: Case) -> bool:
+    """A majority was restored. Another node keeps its data from before, and one side follows the other."""
+    history = case.history
+    roles = (history.last(it, case.marks["first"].node, end_us=case.start_us - 1) for it in ("follows", "leads"))
+    before = max(filter(None, roles), key=lambda it: it.at_us, default=None)
+    if not (before and case.is_majority(len(case.nodes))):
+        return False
+    for sign in history.all("follows", "", case.start_us, case.end_us + 3600 * SECOND):
+        new, old = (sign.node, sign.peer) if sign.node in case.nodes else (sign.peer, sign.node)
+        start = history.last("started", new, case.start_us, sign.at_us)
+        if not (start and start.values["restored"] and history.first("line", old, end_us=case.start_us)):
+            continue
+        starts = history.all("started", old, before.at_us, sign.at_us)
+        if old not in case.nodes and starts and all(it.values["term"] > 1 for it in starts):
+            return case.mark("old", starts[-1]) and case.mark("meets", sign)
+    return False
+
+
 def is_the_writer(case: Case) -> bool:
     """The node complains about the others, and none of them complains about it."""
     return all(it.node == case.node for it in case.signs)
@@ -296,7 +328,11 @@ def starts_after_removal(case: Case) -> bool:
     start = case.history.last("started", case.node, case.last.at_us - 3 * SECOND, case.last.at_us)
     case.mark("refused", case.last)
     case.mark("start", start)
-    return start is not None and not case.history.first("follows", case.node, start.at_us, case.end_us)
+    if not start:
+        return False
+    # A node that was removed before its start can still get a message for its new ID, and so learn who leads.
+    is_out = bool(case.history.first("wrong-id", case.node, start.at_us, case.end_us + SECOND))
+    return is_out or not case.history.first("follows", case.node, start.at_us, case.end_us)
 
 
 def nobody_saw_a_removal(case: Case) -> bool:
@@ -403,6 +439,8 @@ def misses_a_step_down(case: Case) -> bool:
         return False  # these requests belong to one pause
     if search := case.history.period("search", leader.peer, case.start_us):
         case.marks["asks"], case.start_us = search, search.at_us
+    if case.history.first("started", case.node, case.start_us, case.first.at_us):  # the requests waited for its start
+        return False
     return not case.history.first("election", case.node, leader.at_us, case.first.at_us - MOMENT)
 
 

@@ -66,6 +66,7 @@ LINES = {
     "lacks-entries": "C | raft: tocommit(9) is out of range [lastIndex({0})]",
     "rejects": 'I | embed: rejected connection from "{0}:1" (error "tls: does not look like a TLS handshake")',
     "hears-bad-certificate": 'I | embed: rejected connection from "x:1" (error "remote error: tls: bad certificate")',
+    "forces": "I | etcdserver: forcing restart of member {node} in cluster f at commit index 9",
     "boots": "I | etcdserver: name = {node}",
     "warns": "W | etcdserver: {all}",
     "fails": "C | etcdmain: {all}",
@@ -156,3 +157,14 @@ def test_an_observed_node_shows_a_leader_only_if_it_is_one_or_names_one() -> Non
     signs = read_signs(timeline, system_of("etcd-log"), ())[1:]
 
     assert [(it.node, it.name, it.peer) for it in signs] == [("a", "follows", "a"), ("c", "follows", "a")]
+
+
+@pytest.mark.parametrize(("revision", "kind"), [(17, "restored"), (2, "different-snapshots")])
+def test_restored_nodes_need_the_same_revision(revision: int, kind: str, tmp_path: Path) -> None:
+    write_logs("0 ab restores", logs := tmp_path / "logs")
+    for node, number in ("a", 17), ("b", revision):
+        line = f'{{"level":"info","ts":"2026-03-09T02:00:01.000Z","msg":"kvstore restored","current-rev":{number}}}\n'
+        with (logs / f"{node}.log").open("a", encoding="utf-8") as file:
+            file.write(line)
+
+    assert [it.kind for it in diagnose(open_traces([str(logs)]).timeline).findings] == [kind]

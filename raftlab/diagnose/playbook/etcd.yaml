@@ -25,6 +25,7 @@ signs:
   clock-difference: ['^prober found high clock drift \(remote-peer-id: {peer}']
   defragmentation: ['^starting defragment']
   defragmented: ['^finished defragment']
+  database-opened: ['^kvstore restored \(current-rev: (?P<revision>\d{1,19})']
   forced-new-cluster: ['^forcing restart']
   other-cluster:
     - 'request sent was ignored…cluster ID mismatch \(…remote-peer-id: {peer}'
@@ -278,6 +279,14 @@ advice:  # a list inside a list is a group of actions that several kinds share
       command: *restore
       reason: "Risk: all changes after the snapshot are lost. Keep the old directories."
     - *watchers
+  different-snapshots:
+    - &save-each {text: "Stop the clients, and save a snapshot of each node.", command: etcdctl --endpoints=ONE_NODE snapshot save FILE}
+    - &restore-again
+      text: Stop all nodes. Restore the same file on each one, with a new `--initial-cluster-token`.
+      command: *restore
+      reason: "Risk: all changes after the snapshot are lost. Keep the old directories."
+    - *watchers
+  not-restored: [*save-each, *restore-again, *watchers]
   restored-too-few:
     - text: "If the whole cluster is lost, restore the same file on {rest}, too. Then start all nodes."
       command: *restore
@@ -448,7 +457,7 @@ advice:  # a list inside a list is a group of actions that several kinds share
         Then a node that was cut off can't make a leader step down. The flag exists from etcd 3.4 on.
         Restart one node after the other, the leader last. Risk: one short election.
     - text: "{?not_our_cut}Find out why {node} heard no leader."
-  not-listening: [{text: "Compare {node}'s `--listen-peer-urls` with its address in this list.", command: etcdctl member list -w table, reason: "If they fit, look for a firewall or a proxy."}]
+  not-listening: [{text: "Compare {node}'s `--listen-peer-urls` with its address in this list.", command: etcdctl member list -w table, reason: "If the node has moved, run `etcdctl member update`. If the addresses fit, look for a firewall or a proxy."}]
   snapshot-fails: &smaller
     - {text: "Check the bandwidth, and make the database smaller with `etcdctl compact` and `etcdctl defrag`.", reason: "Risk: a node doesn't answer during its `defrag`."}
   snapshot-slow: *smaller

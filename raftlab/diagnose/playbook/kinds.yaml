@@ -482,6 +482,25 @@ wiped:
   unless: [node]
   headline: "{node} lost its data: it restarted with an empty log."
   steps: {first: "{node} starts without its data.", stop: *stops}
+different-snapshots:
+  sign: started
+  about: cluster
+  when: [some_were_restored, revisions_differ, no_cluster_id_differs]
+  headline: "{older} and {newer} were restored from different snapshots, so their data differs."
+  effect: "Raft doesn't repair this. The nodes can look healthy, but give clients different values."
+  steps:
+    older: "{older} starts with revision {older.revision}."
+    newer: "{newer} starts with revision {newer.revision}."
+not-restored:
+  sign: started
+  about: cluster
+  when: [some_were_restored, meets_old_data]
+  headline: "{nodes} started from a restored snapshot, but {old} joined them with its old data."
+  effect: "The cluster ID is still the same, so etcd accepts this. The nodes can give clients different values."
+  steps:
+    old: "{old} restarts with its old data."
+    first: "{first} starts with the data of the snapshot."
+    meets: "{meets} follows {meets.peer}."
 restored-too-few:
   sign: started
   about: cluster
@@ -490,7 +509,7 @@ restored-too-few:
   effect: "The first start is at {time}. The restored cluster has {size} voters."
   steps: {first: "{first} starts with the data of the snapshot.", asks: "{asks} asks for votes."}
 restored:
-  unless: [restored-too-few]
+  unless: [different-snapshots, not-restored, restored-too-few]
   sign: started
   about: cluster
   when: [some_were_restored]

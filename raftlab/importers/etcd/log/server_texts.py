@@ -29,6 +29,7 @@ ZAP_NOTES: Final[dict[str, tuple[str, ...]]] = {
     "finished defragment": (),
     "db file is flocked by another process, or taking too long": ("path",),
     "updated member": ("updated-remote-peer-id", "updated-remote-peer-urls"),
+    "kvstore restored": ("current-rev",),
     "forcing restart member": (),
     "enabled authentication": (),
     "revoked a permission on range": ("role-name",),
