@@ -106,7 +106,7 @@ def answer(timeline: Timeline, broken: Sequence[Broken] = ()) -> list[str]:
     return [row for row in rows if row]
 
 
-@pytest.mark.parametrize("name", ["short-outages", "borderline-outages", "rare-outages"])
+@pytest.mark.parametrize("name", ["short-outages", "borderline-outages", "rare-outages", "varied-outages"])
 def test_each_outage_gets_the_answer_below_it(name: str, tmp_path: Path) -> None:
     def result(outage: str) -> list[str]:
         write_logs(outage, folder := Path(mkdtemp(dir=tmp_path)) / "logs")
