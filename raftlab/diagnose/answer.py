@@ -246,6 +246,7 @@ class _Writer:
             text = fill(tr("{node} logs `{text}`."), {**sign.values, "node": sign.node})
             ranked.insert(1, self.step(text, sign, sign.at_us))
         effect = fill(kind.effect, values) or fill(tr("The first sign is at {time}."), values)
+        effect = sentences(effect, fill(tr("{alone} found no majority for {alone_for}."), values))
         if len(cases) > 1:
             again = tr("This happened {count:,} times, first at {time}.")
             first_us = min(it.start_us for it in cases)

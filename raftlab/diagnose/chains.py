@@ -27,7 +27,10 @@ _AFTER_EFFECTS: Final = {
 }
 """So long after its cause a sign can still come. For other signs it is 3 s."""
 
+_PAUSES: Final = ("paused", "paused-leader", "paused-follower", "paused-voter")
 _TOGETHER: Final = {
+    "paused-follower": "paused-together",
+    "paused-voter": "paused-together",
     "stopped": "rolling-restart",
     "killed": "leaders-killed",
     "slow-disk": "slow-disks",
@@ -60,9 +63,35 @@ def find_cases(history: History) -> list[Case]:
     unused = {it.values.get("unused_id"): it.end_us + _MINUTE for it in found}
     silent = ("unreachable", "learner-missing")
     found = [it for it in found if it.kind not in silent or it.start_us > unused.get(it.node, -EVER)]
-    found = _urgent_first(_joined(found))
+    stalls = [it for it in found if it.kind in (*_PAUSES, "slow-disk")]
+    found = _urgent_first(_joined([it for it in found if not _add_to_stalls(it, stalls)]))
     stops = Counter(it.node for it in found if it.kind == "stopped")
     return found[:1] + [it for it in found[1:] if not _is_part_of(found[0], it, stops[it.node])]
+
+
+def _add_to_stalls(search: Case, stalls: list[Case]) -> bool:
+    """If pauses or slow disks of other nodes left a node without a majority, note this in their cases."""
+    if search.kind not in ("cut-off", "no-majority") or not search.voters:
+        return False
+    causes = [it for it in stalls if it.node != search.node and _covers(it, search)]
+    stalled = {node for it in causes for node in (it.node, *it.values.get("quiet", ()))}
+    if search.is_majority(len(set(search.voters) - stalled)):
+        return False
+    for cause in causes:
+        if search.end_us - search.start_us >= cause.values.get("alone_for_us", 0):
+            cause.marks["alone"], cause.values["alone_for_us"] = search.first, search.end_us - search.start_us
+    return True
+
+
+def _covers(stall: Case, search: Case) -> bool:
+    """Whether a node stands still when the search for a leader begins, and its trouble lasts about as long."""
+    if "back" not in search.marks or search.end_us > stall.end_us + 5 * SECOND:
+        return False
+    if stall.kind == "slow-disk":
+        times = search.start_us, (search.start_us + search.end_us) // 2
+        return all(any(it.start_us - SECOND <= at <= it.end_us + SECOND for it in stall.signs) for at in times)
+    late_us = OLD_NEWS if stall.kind == "paused-follower" else SECOND  # only a timeout shows this pause
+    return stall.start_us - late_us <= search.start_us <= stall.end_us
 
 
 def _is_part_of(main: Case, case: Case, stops: int) -> bool:
@@ -127,8 +156,10 @@ def _joined(cases: list[Case]) -> list[Case]:
 def _continues(row: list[Case], case: Case) -> bool:
     before = row[-1]
     gap_us = case.start_us - before.end_us
-    if case.kind != before.kind or case.kind not in _TOGETHER or gap_us > 10 * _MINUTE:
+    if case.kind not in _TOGETHER or _TOGETHER[case.kind] != _TOGETHER.get(before.kind) or gap_us > 10 * _MINUTE:
         return False
+    if case.kind in _PAUSES:
+        return all(it.node != case.node and abs(it.end_us - case.end_us) < 2 * SECOND for it in row)
     if case.kind == "connection-rejected":
         is_same = all(case.values.get(key) == before.values.get(key) for key in ("address", "error"))
         return is_same and (len(row) > 1 or case.node != before.node)
@@ -150,6 +181,13 @@ def _as_one(row: list[Case]) -> Case:
         case.values["took_us"] = max(it.values["took_us"] for it in row)
         case.marks["last"] = max((it.last for it in row), key=lambda it: it.at_us)
         case.end_us = case.marks["last"].at_us
+    if row[0].kind in _PAUSES:
+        case.start_us, case.end_us = min(it.start_us for it in row), max(it.end_us for it in row)
+        for name, pause in zip(("wakes", "also_wakes"), row, strict=False):
+            case.mark(name, pause.first if pause.kind == "paused-voter" else pause.marks.get("wakes"))
+    if case.mark("alone", row[0].marks.get("alone")):
+        case.values["alone_for_us"] = row[0].values.get("alone_for_us", 0)
+        case.start_us = min(case.start_us, case.marks["alone"].at_us)
     case.mark("second", case.signs[1])
     case.mark("flags", row[0].marks.get("flags"))
     case.mark("back", row[-1].marks.get("back"))

@@ -446,10 +446,10 @@ def misses_a_step_down(case: Case) -> bool:
 
 def note_if_all_sleep(case: Case) -> bool:
     """Always true. In a long pause of the leader, followers that run start an election."""
-    history = case.history
-    election = history.first("election", "", case.start_us, case.end_us - SECOND)
-    if case.end_us - case.start_us > 5 * SECOND and not election:
-        present = set(case.voters).intersection(history.files) - {case.node}
+    history, period = case.history, (case.start_us + MOMENT, case.end_us - SECOND)
+    if case.end_us - case.start_us > 5 * SECOND and "new_leader" not in case.marks:
+        present = {it for it in case.voters if it in history.files and it != case.node}
+        present -= {it for it in present if history.first("line", it, *period)}
         case.values["quiet"] = sorted(it for it in present if not history.period("down", it, case.end_us))
     return True
 
@@ -795,6 +795,16 @@ def name_all_who_search(case: Case) -> bool:
     """Always true. Nodes that look for a leader at the same time are one case."""
     case.nodes = sorted({it.node for it in case.history.all("search", "", case.start_us, case.end_us)})
     return True
+
+
+def all_are_alone(case: Case) -> bool:
+    """Whether each voter asks for votes again and again in this time, and none hears another one."""
+    history, period = case.history, (case.start_us + SECOND, case.end_us - 2 * SECOND)
+    if not history.is_etcd or len(case.voters) < 2:  # other systems don't log each answer
+        return False
+    if any(history.first(name, "", *period) for name in ("yes", "no", "higher-term", "down", "started")):
+        return False
+    return all(len(history.all("election", it, *period)) > 2 for it in case.voters)
 
 
 def is_refused(case: Case) -> bool:

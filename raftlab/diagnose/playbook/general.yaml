@@ -68,12 +68,19 @@ advice:
   silent-leader: [{text: "Check that {node}'s machine and process run.", command: "ps -eo pid,stat,comm", reason: "The state `T` means paused, and `D` usually means waiting for a disk."}]
   paused-leader: *paused
   paused-follower: *paused
+  paused-together:
+    - text: "Find out what {nodes} share, such as a host, and what paused it at {time} or earlier."
+      command: journalctl -k
+      reason: Look for a migration or a snapshot of the virtual machine, for swapping, and for the signal STOP.
   paused-voter: *paused
   returning-node: [{text: "Read {node}'s log file: why did it hear no leader?"}, {text: "Turn on PreVote, if your system has it."}]
   one-way-network: [{text: "Test the connection from the leader to {node}.", command: &connect nc -vz ADDRESS PORT, reason: Run this on the leader. Also check its routes and its firewall.}]
   cut-off:
     - &network {text: "Test the connections between {node} and the other nodes, in both directions.", command: *connect}
     - text: "Look for changes of the firewall or the network at {time}."
+  all-cut-off:
+    - text: "Check what all nodes share: a switch, a firewall or a proxy. Look for changes at {time}."
+    - *network
   broken-link: [*network]
   mute-leader: [*network]
   no-majority:

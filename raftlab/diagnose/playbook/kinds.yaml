@@ -717,6 +717,14 @@ paused-voter:
   steps:
     first: "{node} reads several vote requests of {peer} at once. It still thinks that {peer} leads."
     asks: "{asks} finds no majority."
+paused-together:  # chains.py makes it from several pauses that end together
+  headline: "{nodes} were probably paused at the same time."
+  effect: "From {time} to {end}, these nodes didn't answer."
+  steps:
+    wakes: "{wakes} logs a line again."
+    also_wakes: "{also_wakes} logs a line again."
+    alone: "{alone} finds no majority."
+    first: "{?error}{first} gets no answer from {peer}."
 returning-node:
   sign: higher-term
   about: peer
@@ -797,6 +805,15 @@ new-voter-missing:
     gave_up: *gives-up
     failed: "{node} can't connect to {failed.peer}: `{failed.error}`."
     back: *follows
+all-cut-off:
+  symptom: true
+  sign: search
+  each: sign
+  when: [few_answer, all_are_alone, name_all_who_search]
+  unless: [node, all-cut-off, majority-lost, all-ended, cut, pause]
+  headline: "All {size} nodes ran, but they got no answers from each other."
+  effect: *no-leader
+  steps: *search-steps
 no-majority:
   symptom: true
   sign: search

@@ -98,9 +98,15 @@ oneway-35:
 pause-34:
 - n3 was paused for 4.8 s, so n1 replaced it as the leader.
 pause2-34:
-- 'n1 was probably paused: it didn''t answer, and it started no election.'
-- 'n2 was probably paused: it didn''t answer, and it started no election.'
-- 'Leader n3 lost its majority: n1 and n2 didn''t answer.'
+- n1 and n2 were probably paused at the same time.
+pause2-35:
+- n1 and n2 were probably paused at the same time.
+hostpause-34:
+- n1 was paused for 11.9 s. n2 logged no election, and was perhaps paused, too.
+slowfollowers-35:
+- The disks of n2 and n3 became slow at the same time.
+switch-35:
+- All 3 nodes ran, but they got no answers from each other.
 pausef-34:
 - 'n1 was probably paused: it didn''t answer, and it started no election.'
 perm-34:
