@@ -240,7 +240,15 @@ def is_rejected_often(case: Case) -> bool:
     near = case.history.all(case.first.name, "", case.start_us - OLD_NEWS, case.end_us + OLD_NEWS)
     same = [it for it in near if all(it.values.get(key) == case.values.get(key) for key in ("address", "error"))]
     # A port scan also visits all nodes, but it shows no certificate.
-    return len(case.signs) >= 3 or (len(same) >= 3 and "x509" in case.values.get("error", ""))
+    is_repeated = any(sum(it.node == node for it in same) >= 3 for node in case.history.files)
+    return len(case.signs) >= 3 or is_repeated or (len(same) >= 3 and "x509" in case.values.get("error", ""))
+
+
+def find_refusing_client(case: Case) -> bool:
+    """Mark a client that refuses the node's certificate. etcd uses the same one when it connects to itself."""
+    near = case.history.all("connection-rejected", case.first.node, case.start_us - OLD_NEWS, case.end_us + OLD_NEWS)
+    case.mark("refusal", next((it for it in near if "refused" in it.values and "local" in case.values), None))
+    return True
 
 
 def adds_a_reason(case: Case) -> bool:

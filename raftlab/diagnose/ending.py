@@ -21,6 +21,7 @@ SENTENCES: Final = (
     tr("{?too_few}At the end of these files, nobody can write: {searching} <searching:has|have> no leader."),
     tr("{?shutdown}Before the shutdown at the end, {searching} <searching:has|have> no leader."),
     tr("At the end of these files, {searching} <searching:has|have> no leader."),
+    tr("At the end of these files, a node of another cluster answers at {replaced}'s address."),
     tr("{?shutdown}Before the shutdown at the end, {down} <down:is|are> down."),
     tr("At the end of these files, {down} <down:is|are> down."),
     tr("{?no_leader}These files don't show if the cluster has a leader at the end."),
@@ -40,6 +41,13 @@ def _has_rival(history: History, leader: str) -> bool:
         and not any(history.first(name, it.node, it.at_us + 1) for name in _NO_LONGER_LEADS)
         for it in leads
     )
+
+
+def _is_replaced(history: History, node: str) -> bool:
+    """Return whether another cluster answers at the address of a stopped node in the last seconds."""
+    stop = history.last("down", node)
+    answers = history.all("other-cluster", "", history.end_us - 3 * SECOND)
+    return any(stop and it.peer == node and it.at_us > stop.at_us + SECOND for it in answers)
 
 
 def state_at_the_end(history: History) -> dict[str, Any]:
@@ -65,6 +73,7 @@ def state_at_the_end(history: History) -> dict[str, Any]:
         "too_few": too_few,
         "enough": not too_few,
         "down": [] if too_few and 2 * len(voters.difference(down)) > len(voters) else down,
+        "replaced": down[0] if len(down) == 1 and not history.shutdown and _is_replaced(history, down[0]) else "",
         "searching": searching,
         "leader": "" if is_split else name,
         "no_leader": not name,

@@ -75,6 +75,7 @@ class Checker:
             NodeRestarted: self._restarted,
             NodeRemoved: self._follows,
             NodeObserved: self._observed,
+            ConfigChanged: elections.config_changed,
             TermAdvanced: elections.term_advanced,
             BecameFollower: self._follows,
             BecameCandidate: elections.became_candidate,

@@ -9,7 +9,15 @@ from raftlab.core.log import UNKNOWN
 from raftlab.language import stored
 
 if TYPE_CHECKING:
-    from raftlab.core.events import BecameCandidate, BecameLeader, NodeCrashed, TermAdvanced, VoteCounted, VoteGranted
+    from raftlab.core.events import (
+        BecameCandidate,
+        BecameLeader,
+        ConfigChanged,
+        NodeCrashed,
+        TermAdvanced,
+        VoteCounted,
+        VoteGranted,
+    )
     from raftlab.core.invariants.branches import Forest
     from raftlab.core.invariants.broken import Report
     from raftlab.core.invariants.mirror import Mirror, Mirrors
@@ -23,8 +31,17 @@ class Elections:
         self._nodes = nodes
         self._forest = forest
         self._report = report
-        self._leaders: dict[int, str] = {}  # term -> its first leader
+        self._leaders: dict[int, list[str]] = {}  # term -> its first leader in each cluster
+        self._known_voters: dict[str | None, set[str]] = {}
         self._votes_are_told = False
+
+    def config_changed(self, event: ConfigChanged) -> None:
+        """Remember all voters that a node has ever known. Log files can come from more than one cluster."""
+        self._known_voters.setdefault(event.node, set()).update(event.config.voters, event.config.outgoing)
+
+    def _can_share_a_cluster(self, first: str, second: str) -> bool:
+        ours, theirs = self._known_voters.get(first, set()), self._known_voters.get(second, set())
+        return first not in ours or second not in theirs or not ours.isdisjoint(theirs)
 
     def term_advanced(self, event: TermAdvanced) -> None:
         """Check a new term. If it were lower, the node could vote again in a term."""
@@ -73,7 +90,8 @@ class Elections:
         mirror.leads = True
         mirror.term = term
         mirror.match = {}
-        first = self._leaders.get(term)
+        leaders = self._leaders.setdefault(term, [])
+        first = next((it for it in leaders if self._can_share_a_cluster(it, mirror.name)), None)
         if first is not None:
             if first != mirror.name:
                 self._report(
@@ -82,7 +100,7 @@ class Elections:
                 )
                 return False
             return True
-        self._leaders[term] = mirror.name
+        leaders.append(mirror.name)
         if self.whole:
             if self._forest.has_term(term):
                 self._report(
@@ -169,7 +187,7 @@ class Elections:
         """Return whether a vote is on disk, or was counted."""
         saved_term, saved_vote = mirror.saved
         saved = term < saved_term or (term == saved_term and vote == saved_vote)
-        return saved or mirror.counted_by.get(term) == vote or self._leaders.get(term) == mirror.name
+        return saved or mirror.counted_by.get(term) == vote or mirror.name in self._leaders.get(term, ())
 
     def _twice(self, voter: str, first: str, second: str, term: int) -> None:
         self._report(

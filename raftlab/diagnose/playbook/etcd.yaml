@@ -51,7 +51,7 @@ signs:
     - 'found different hash values|found hash mismatch|revision from follower must be less'
     - '''s hash \d+ != '
   certificate-files:
-    - '^fatal: …(?P<error>(tls: (failed to (find|parse)|private key|found a certificate)|x509: malformed|asn1: ).*)'
+    - '^fatal: …(?P<error>(tls: (failed to (find(?P<no_pem> any PEM)?|parse)|private key|found a certificate)|x509: malformed|asn1: ).*)'
     - '^fatal: …(?P<error>(KeyFile and CertFile|TLS key/cert|could not get certs|failed to get…self-signed).*)'
   wrong-flags:
     - '^fatal: (?P<error>(flag provided but not defined|flag needs an argument|invalid (boolean )?value ").*)'
@@ -101,8 +101,8 @@ signs:
   own-certificate: ['(-id:|for peer|of member|to dial) {peer}…remote error: (?P<error>tls: [\w ]+)']
   plain-http: ['(-id:|for peer|of member|to dial) {peer}…(HTTP response to HTTPS|not look like a TLS)']
   key-usage: ['rejected connection…(addr: |from "){address}:\d+…incompatible key usage']
-  client-expired: ['rejected connection…(addr: |from "){address}:\d+…certificate has expired…is after (?P<date>[\d-]+)']
-  connection-rejected: ['rejected connection…(addr: |from "){address}:\d+…(?P<error>(x509|tls): [^"()]+)']
+  client-expired: ['rejected connection…(addr: |from ")(?=(?P<local>127\.|\[::1\])?){address}:\d+…certificate has expired…is after (?P<date>[\d-]+)']
+  connection-rejected: ['rejected connection…(addr: |from "){address}:\d+…(?P<refused>remote error: (?=tls: (bad|expired|unknown) cert))?(?P<error>(x509|tls): ((?P<plain_client>first record)|(?P<no_certificate>client didn))?[^"()]+)']
   removed-still-running: ['data-dir used by this member must be removed']
   member-change-refused: ['rejecting (member(?P<add> add)?|remove member)|unhealthy cluster|not enough started members']
   learner-not-ready: ['(member-id: {peer}…)?(?P<error>can only promote a learner.*)', 'learner is not ready|not supported for learner|too many learner']
@@ -200,6 +200,7 @@ advice:  # a list inside a list is a group of actions that several kinds share
     - {text: "Check that {node} is healthy.", command: etcdctl endpoint health --cluster, reason: etcd tries an older snapshot or its log instead.}
     - text: Find out what changed the files in `member/snap`, and check the disk.
   certificate-files:
+    - text: "{?no_pem}Check that the certificate and the key are PEM files, with a line `-----BEGIN`. If not, convert or replace them."
     - text: "Check that {node}'s flags name a certificate, its key and a CA file. Correct them, and start {node}."
       command: openssl x509 -noout -pubkey -in CERT; openssl pkey -pubout -in KEY
       reason: Both commands must print the same key. Don't delete any data.
@@ -345,11 +346,17 @@ advice:  # a list inside a list is a group of actions that several kinds share
       command: openssl x509 -noout -ext extendedKeyUsage -in CERT
       reason: A node also connects to other nodes, so it needs both `serverAuth` and `clientAuth`.
   client-expired:
+    - text: "{?refusal}Check the dates of `--cert-file` on each node. If it has expired, renew it and skip the next step."
+      reason: etcd also uses this certificate as a client, when it connects to itself.
     - text: "Check {first}'s clock. If it is right, renew the certificate of the program at {address}."
       command: openssl x509 -noout -subject -dates -in CERT
       reason: Check the dates of the CA file, too. With kubeadm, `kubeadm certs check-expiration` shows all dates.
   own-certificate: *certificates
-  connection-rejected: &find-client [{text: "Find the client or node at {address}. Check its certificate, its CA file, and that it uses `https`."}]
+  connection-rejected: &find-client
+    - text: "{?refused}The other side refuses {first}'s certificate. Check its dates, its addresses and its CA."
+    - text: "{?plain_client}The other side doesn't use TLS. If it is your client, change its endpoints to `https://`."
+    - text: "{?no_certificate}If this is your client, give it a certificate and a key. `etcdctl` has `--cert` and `--key`."
+    - text: "Find the client or node at {address}. Check its certificate, its CA file, and that it uses `https`."
   connections-rejected: *find-client
   several-clusters:
     - *keep-all

@@ -983,9 +983,12 @@ client-expired:  # a port scan doesn't cause this line, so one is enough
   about: cluster
   each: address
   unless: &tls-causes [certificate-reload, tls-internal, certificate-expired, certificate-early, trusts-nobody, tls-rejected, key-usage, certificate-revoked, name-not-allowed, plain-http, expects-tls]
-  headline: "The client certificate from {address} expired on {date}."
+  when: [find_refusing_client]
+  headline:
+    - "{?refusal}A certificate expired on {date}. It is probably in {first}'s own `--cert-file`."
+    - "The client certificate from {address} expired on {date}."
   effect: *refuse
-  steps: {first: "{first} refuses the certificate: `certificate has expired`.", last: "The nodes have logged this {times}."}
+  steps: {first: "{first} refuses the certificate: `certificate has expired`.", refusal: "A client refuses {refusal}'s certificate.", last: "The nodes have logged this {times}."}
 connection-rejected:
   symptom: true
   when: [is_rejected_often, adds_a_reason]
