@@ -217,7 +217,8 @@ class _Writer:
         steps.sort(key=lambda it: (it.at_us, it.event))
         values = {**groups[0][-1].values, "nodes": nodes, "node": groups[0][-1].node}
         values["rest"] = [it for it in nodes if it not in first.nodes]
-        names_one = any(node.removeprefix(UNNAMED) in it.text for it in first.do_first for node in first.nodes)
+        names = [rf"(?a)(?<!\w){re.escape(node.removeprefix(UNNAMED))}(?!\w)" for node in first.nodes]
+        names_one = any(re.search(name, it.text) for it in first.do_first for name in names)
         more = [Action(fill(tr("For {rest}, repeat only the steps that name {node}."), values))] if names_one else []
         effect = fill(tr("The first sign is at {time}."), {"time": steps[0].when})
         return replace(
@@ -294,12 +295,13 @@ class _Writer:
         recent = [it for it in own if self._has_just_started(it.sign, main.at_us)]
         if recent and kind.sign not in _NO_FAILED_STARTS and finding.kind != "rolling-restart":
             return recent[:3]
-        # If the last added node has answered, the membership commands did what they should.
+        # If the last added node has answered or replaces this node, the membership commands did what they should.
         answered = {*self.history.files, *(it.peer for it in self.history.all("connected"))}
         commands = [it for it in changes if it.sign.name == "voters"]
         if last := max(commands, key=lambda it: it.sign.at_us, default=None):
             members = {*last.sign.values["voters"], *last.sign.values.get("learners", ())}
-            if last.values["node"] in members & answered:
+            is_replaced = any(it.values["node"] in set(finding.nodes) - members for it in commands)
+            if last.values["node"] in (members if is_replaced else members & answered):
                 changes = [it for it in changes if it not in commands]
         return changes[:1] if kind.symptom else []
 
@@ -407,6 +409,7 @@ class _Writer:
             "has_log_files": not self.is_live, "not_our_cut": not history.first("cut", end_us=case.end_us),
             "too_few": too_few, "enough": not too_few, "several": len(case.voters) != 1,
             "none_runs": bool(case.voters) and not running, "running": running,
+            "still_searches": any("back" not in it.marks for it in history.all("search", case.node)[-1:]),
             "no_leader_yet": not history.first("new-leader") and bool(start and start.values.get("term") == 0),
             "no_reserve": len(case.voters) in (3, 4) and is_only_one_down and history.gone().isdisjoint(running),
         }  # fmt: skip

@@ -7,6 +7,7 @@ from typing import TYPE_CHECKING, Final
 
 from raftlab.diagnose import conditions
 from raftlab.diagnose.case import Case
+from raftlab.diagnose.changes import version_change
 from raftlab.diagnose.history import EVER, OLD_NEWS
 from raftlab.diagnose.playbook import Kind, kinds
 from raftlab.diagnose.signs import SECOND, Sign
@@ -41,6 +42,8 @@ _RESTARTS: Final = ("stopped", "killed", "rolling-restart")
 _INCLUDES: Final = {
     "plain-http": "trusts-nobody",
     "each-alone": "restored",
+    "old-data": "restored",
+    "restore-mistake": "restored",
     "restored-differently": "restored",
     "new-voter-missing": "unreachable",
 }
@@ -133,6 +136,8 @@ def _matters_more(other: Case, case: Case) -> bool:
     """Whether `case` is only a part of the other case, a finished restart, or too early to be its cause."""
     if case.kind in _RESTARTS and case.node in other.values.get("also", ()):
         return True
+    if case.kind in ("restored", "all-ended") and other.kind in ("not-listening", "other-address", "other-addresses"):
+        return other.start_us > case.start_us and "back" not in other.marks
     if "back" not in case.marks and "took" not in case.values:
         return False
     if _lasts(other) and (case.kind in _RESTARTS or ("ends" in case.marks and "ends" in other.marks)):
@@ -188,6 +193,8 @@ def _as_one(row: list[Case]) -> Case:
     if case.mark("alone", row[0].marks.get("alone")):
         case.values["alone_for_us"] = row[0].values.get("alone_for_us", 0)
         case.start_us = min(case.start_us, case.marks["alone"].at_us)
+    if case.kind == "rolling-restart":
+        case.values |= version_change(case.history, case.start_us, row[-1].end_us)
     case.mark("second", case.signs[1])
     case.mark("flags", row[0].marks.get("flags"))
     case.mark("back", row[-1].marks.get("back"))

@@ -64,6 +64,17 @@ def changes_before(history: History, start_us: int, end_us: int) -> list[Change]
     return sorted(found, key=lambda it: -it.sign.at_us)
 
 
+def version_change(history: History, start_us: int, end_us: int) -> dict[str, Any]:
+    """Return the version that nodes got in this time, these nodes, and the voters that still have the old one."""
+    found = [it.values for it in _of_settings(history, start_us, end_us) if it.text is _NEW_VERSION]
+    if len({it["new"] for it in found}) != 1:
+        return {}
+    changed = sorted(it["node"] for it in found)
+    last = {it.node: it.values["value"] for it in history.all("setting") if it.values["flag"] == "etcd-version"}
+    unchanged = [it for it in history.voters() if it not in changed and last.get(it) == found[0]["old"]]
+    return {"version": found[0]["new"], "changed": changed, "unchanged": unchanged}
+
+
 def _of_settings(history: History, since_us: int, end_us: int) -> Iterator[Change]:
     for (flag, _), nodes in _settings(history, end_us).items():
         changed, odd = (_NEW_VERSION, _ODD_VERSION) if flag == "etcd-version" else (_NEW_FLAG, _ODD_FLAG)
@@ -85,7 +96,11 @@ def _settings(history: History, end_us: int) -> dict[tuple[str, bool], dict[str,
     # A process with another node's data has that node's ID, but its own settings.
     names = [it for it in signs if it.values["flag"] == "name"]
     mixed_up = {it.node for it in names if it.values["value"] in {*history.files} - {it.node}}
-    mixed_up |= {it.node for it in history.all("wrong-id")} & {it.node for it in names}
+    wrong = history.all("wrong-id")
+    mixed_up |= {it.node for it in wrong} & {
+        *(it.node for it in names),
+        *(it.peer for it in wrong if it.peer != it.node),
+    }
     for sign in (it for it in signs if it.node not in mixed_up):
         value = re.sub(r"^(\d{4,9})ms$", lambda it: f"{int(it[1]) / 1000:g}s", sign.values["value"])
         starts = found[sign.values["flag"], "://" in value][sign.node]

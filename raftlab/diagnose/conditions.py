@@ -87,6 +87,8 @@ def name_all_who_stop(case: Case) -> bool:
             case.marks.pop("stop", None)
     told = case.history.all("removed-still-running", "", case.start_us, case.end_us + OLD_NEWS)
     case.values["gone"] = sorted({it.node for it in told})
+    forced = {it.node for it in case.history.all("forced-new-cluster")}
+    case.values["only_one" if len(forced) == 1 else "several_forced"] = True
     case.mark("told", told[0] if told else None)
     return True
 
@@ -553,9 +555,20 @@ def too_few_run(case: Case) -> bool:
     case.values["learners"] = config and config.values.get("learners")
     case.values["signalled"] = sorted({it.node for it in downs + later if it.values["how"] == "signal"})
     case.values["ended"] = sorted({it.node for it in downs + later if it.values["how"] != "signal"})
-    case.mark("removed", history.last("removed", "", case.start_us - 600 * SECOND, case.start_us))
+    case.mark("removed", _recent_removal(case))
     case.nodes, case.end_us = sorted({it.node for it in downs + later}), needed.end_us
     return case.end_us - case.start_us > (0 if history.simulated else SECOND // 2)
+
+
+def _recent_removal(case: Case) -> Sign | None:
+    """Return the last removal by a command. A forced start logs removals too, and a new node repeats old ones."""
+    history = case.history
+    sign = history.last("removed", "", case.start_us - 600 * SECOND, case.start_us)
+    if not sign or history.first("forced-new-cluster", "", sign.at_us - OLD_NEWS, case.start_us):
+        return None
+    leader = history.leaders_around(sign)[0]
+    before = leader and history.last("voters", leader.node, end_us=sign.at_us - OLD_NEWS)
+    return None if before and sign.node not in before.values["voters"] else sign
 
 
 def removal_costs_the_majority(case: Case) -> bool:

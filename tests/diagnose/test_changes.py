@@ -13,6 +13,10 @@ from tests.diagnose.test_outages import diagnosed
 from tests.diagnose.test_short_outages import write_logs
 
 LISTENS = "c warns listening for peers on"
+UPGRADE = (
+    "2 abc warns etcd Version: 3.4.2; 10 b stops; 11 b warns etcd Version: 3.5.1; 11 b starts 2; "
+    "20 a stops; 21 a warns etcd Version: 3.5.1; 21 a starts 2"
+)
 CHANGES = {
     "5 c warns data dir = x; 9 c warns data dir = y; 12 c warns data dir = y": (
         "c starts with `--data-dir` y instead of x."
@@ -78,6 +82,14 @@ PLAIN = "20 a gets-error c HTTP response to HTTPS"
         (f"{MOVES}; 10 c {EMPTY}", "undo the change of `--data-dir`", True),
         (f"{MOVES}; 10 b {EMPTY}", "b lost its data", True),
         (f"{MOVES}; 10 c fails member c has already been bootstrapped", "undo the change", True),
+        ("5 c stops; 9 c restores; 10 c lacks-entries 3", "kube-apiserver", False),
+        ("5 ab voters 10 11; 30 b removes c; 40 b stops", "c was removed and", False),
+        ("30 ab voters 10 11; 30 b removes c; 40 b stops", "c was removed and", True),
+        ("5 a voters 10 11; 7 a voters 10 11 13; 10 c fails cannot fetch cluster info", "mistake", False),
+        ("10 abc forces", "repeat only", False),
+        (f"{MOVES}; 10 c is-taken-for b; 10 b is-taken-for c", "instead of", False),
+        (UPGRADE, "a and b changed to etcd 3.5.1, but c did not", True),
+        (f"{UPGRADE}; 30 c stops; 31 c warns etcd Version: 3.5.1; 31 c starts 2", "did not", False),
         ("10 c fails write db: file too large", "LimitFSIZE", True),
         ("10 c fails write db: no space left on device", "LimitFSIZE", False),
         (f"10 c fails {SHADOWED}", "variable `ETCD_NAME`", True),
@@ -113,3 +125,10 @@ def test_an_answer_says_only_what_helps(outage: str, words: str, is_said: bool, 
     write_logs(f"healthy; {outage}; 120 a connects e", tmp_path / "logs")
 
     assert (words in as_text(diagnosed(tmp_path / "logs"), 500)) == is_said
+
+
+def test_the_reason_why_a_restore_fails_comes_first(tmp_path: Path) -> None:
+    outage = "0 abc restores; 0 abc voters 10 11 12; 5 abc asks 2; 15 a is-refused b; 20 a is-refused b; 22 abc asks 3"
+    write_logs(outage, tmp_path / "logs")
+
+    assert diagnosed(tmp_path / "logs").findings[0].kind == "not-listening"

@@ -315,9 +315,11 @@ advice:  # a list inside a list is a group of actions that several kinds share
       reason: Start it with `--initial-cluster-state=existing`.
   stranger: *two-clusters
   forced-new-cluster:
-    - text: "{?gone}Keep the data of {gone}, although etcd tells you to remove it."
+    - text: "{?several_forced}Stop the clients, and keep the data of all nodes. Remove the flag everywhere."
+      reason: "Each cluster can have keys that the others don't have."
+    - text: "{?only_one}{?gone}Keep the data of {gone}, although etcd tells you to remove it."
       reason: "It can have changes that {node} lacks."
-    - text: "Remove the flag. If the other nodes still run, stop {node} at once."
+    - text: "{?only_one}Remove the flag. If the other nodes still run, stop {node} at once."
       reason: Otherwise two clusters take requests, and their data differs more and more.
     - text: Choose the side whose data you keep. Add the other nodes to it with empty directories.
   certificate-expired: &certificates
@@ -464,7 +466,12 @@ advice:  # a list inside a list is a group of actions that several kinds share
         Then a node that was cut off can't make a leader step down. The flag exists from etcd 3.4 on.
         Restart one node after the other, the leader last. Risk: one short election.
     - text: "{?not_our_cut}Find out why {node} heard no leader."
-  not-listening: [{text: "Compare {node}'s `--listen-peer-urls` with its address in this list.", command: etcdctl member list -w table, reason: "If the node has moved, run `etcdctl member update`. If the addresses fit, look for a firewall or a proxy."}]
+  rolling-restart:
+    - text: "If you want etcd {version}, install it on {unchanged}, too."
+      reason: The cluster uses only the features of its oldest version.
+    - text: If you planned these restarts, they need no repair.
+      reason: "Otherwise find out who sent the signals: a person, an automatic update, or a liveness probe."
+  not-listening: [{text: "Compare {node}'s `--listen-peer-urls` with its address in this list.", command: etcdctl member list -w table, reason: "If the node has moved, run `etcdctl member update`. If the addresses fit, look for a firewall or a proxy."}, {text: "{?still_searches}If no node leads, `member update` fails. Then use the old addresses, or restore all nodes with the new ones."}]
   snapshot-fails: &smaller
     - {text: "Check the bandwidth, and make the database smaller with `etcdctl compact` and `etcdctl defrag`.", reason: "Risk: a node doesn't answer during its `defrag`."}
   snapshot-slow: *smaller

@@ -681,7 +681,9 @@ stopped:
   effect: *down
   steps: {first: "{node} gets a signal and shuts down.", new_leader: *leads, back: *restarts}
 rolling-restart:  # chains.py makes it from several cases of `stopped`
-  headline: "{nodes} were restarted, one after the other."
+  headline:
+    - "{nodes} were restarted. {changed} changed to etcd {version}, but {unchanged} did not."
+    - "{nodes} were restarted, one after the other."
   effect: "This lasted from {time} to {end}. The longest of these restarts took {longest}."
   steps:
     first: "{first} gets a signal and shuts down."

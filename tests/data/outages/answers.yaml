@@ -199,7 +199,6 @@ serveronly-35:
 - c was stopped with a signal.
 restoreone-35:
 - c was restored from a snapshot in a running cluster, and can't start.
-- c started from a restored snapshot.
 dblock-35:
 - c waits for its database file. Perhaps another process has locked it.
 readd-35:
