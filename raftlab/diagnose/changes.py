@@ -71,7 +71,9 @@ def version_change(history: History, start_us: int, end_us: int) -> dict[str, An
         return {}
     changed = sorted(it["node"] for it in found)
     last = {it.node: it.values["value"] for it in history.all("setting") if it.values["flag"] == "etcd-version"}
-    unchanged = [it for it in history.voters() if it not in changed and last.get(it) == found[0]["old"]]
+    # A start can fail before it logs its version.
+    running = [it for it in history.voters() if not history.period("down", it, history.end_us)]
+    unchanged = [it for it in running if it not in changed and last.get(it) == found[0]["old"]]
     return {"version": found[0]["new"], "changed": changed, "unchanged": unchanged}
 
 
