@@ -58,11 +58,13 @@ class Log:
     def add(self, source: int, lines: Iterable[tuple[int, bytes]]) -> None:
         """Keep the lines of one file that matter, and count the others."""
         report, words, new_run = self.reports[source], self.format.words, self.format.new_run
-        run, others = "", 0
+        run, others, first = "", 0, len(self.lines)
         for number, raw in lines:
             report.lines += 1
             text = raw[:_LONGEST].decode("utf-8", "replace")
             if new_run and new_run.search(text.rstrip("\r\n")):
+                for earlier in () if run else self.lines[first:]:  # the file can begin in the middle of a run
+                    earlier.group = earlier.group or stored("the run from line {number}", number=1)
                 run = stored("the run from line {number}", number=number)
             for word in words:
                 if word in text:
@@ -151,7 +153,7 @@ class Log:
         reason = stored("not from {chosen}, the group with the most lines", chosen=chosen)
         notable, kept = self.format.other_groups, []
         for line in self.lines:
-            if line.group in (chosen, ""):
+            if not chosen or line.group in (chosen, ""):
                 kept.append(line)
             elif line.trouble or (notable and notable.search(line.text)):
                 line.text = stored("in another group ({group}): {text}", group=line.group, text=line.text)
