@@ -315,7 +315,7 @@ class _Writer:
     def without_findings(self) -> Diagnosis:
         """Say in one line that all is well, or why the files can't tell. "Healthy" needs a leader at the end."""
         history = self.history
-        leader = history.last("new-leader")
+        leader = None if self.ending["no_leader"] else history.last("new-leader")
         searches = history.all("search", start_us=leader.at_us) if leader else []
         healthy = None
         if not leader or any("back" not in it.marks and not history.first("removed", it.node) for it in searches):
@@ -337,7 +337,7 @@ class _Writer:
             said.append(
                 fill((tr("{node} leads term {term}."), tr("{node} leads.")), {**leader.values, "node": leader.node})
             )
-        removed = sorted({it.node for it in history.all("removed")})
+        removed = sorted({it.node for it in history.all("removed") + history.all("removed-still-running")})
         said.append(fill(tr("Somebody removed {nodes}."), {"nodes": removed}))
         restarted = sorted({it.node for it in history.all("started") if it.values.get("term")})
         said.append(fill(tr("The files don't show why {nodes} restarted."), {"nodes": restarted}))

@@ -532,6 +532,7 @@ def all_end_together(case: Case) -> bool:
         if down.at_us > min(case.start_us + MOMENT, back.at_us) and "unseen" not in down.values:
             return False
     case.nodes, case.end_us = case.voters, max(it.end_us for it in downs if it)
+    case.marks.pop("stop", None)  # an earlier end of this node is a case of its own
     case.mark("leader_again", history.first("new-leader", start_us=back.at_us))
     return True
 
@@ -750,7 +751,9 @@ def few_answer(case: Case) -> bool:
     failed = case.history.all("unreachable", case.node, case.start_us - OLD_NEWS, end_us)
     case.mark("failed", next((it for it in reversed(failed) if it.values.get("error")), None))
     if case.history.is_etcd:  # other systems don't log each answer
-        case.values["silent"] = [name for name in case.voters if name not in {case.node, *answered}]
+        # With more than 3 voters, a leader can step down although some nodes answer. Only an election shows which.
+        if len(case.voters) <= 3 or case.history.first("election", case.node, case.start_us, end_us):
+            case.values["silent"] = [name for name in case.voters if name not in {case.node, *answered}]
     elif "gave_up" not in case.marks and not failed:
         return False
     if answered and not case.voters and "gave_up" not in case.marks:  # these answers can be a majority
@@ -921,6 +924,8 @@ def only_one_link_fails(case: Case) -> bool:
     case.nodes = sorted({case.node, first.node})
     near = history.all("unreachable", "", first.at_us - OLD_NEWS, first.at_us + OLD_NEWS)
     if {(it.node, it.peer) for it in near} != {(first.node, case.node), (case.node, first.node)}:
+        return False
+    if case.marks.get("broke", first).node not in case.nodes:
         return False
     case.marks["other"] = other = next(it for it in near if it.node == case.node)
     case.end_us = max(case.end_us, case.marks.get("back", other).at_us)

@@ -10,7 +10,7 @@ from raftlab.language import tr
 if TYPE_CHECKING:
     from raftlab.diagnose.history import History
 
-_NO_LONGER_LEADS: Final = ("down", "search", "follower", "removed")
+_NO_LONGER_LEADS: Final = ("down", "search", "follower", "removed", "removed-still-running")
 SENTENCES: Final = (
     tr("{?too_few}{?shutdown}Before the shutdown at the end, nobody can write: {down} <down:is|are> down."),
     tr("{?too_few}At the end of these files, nobody can write: {down} <down:is|are> down."),
