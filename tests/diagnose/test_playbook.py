@@ -289,3 +289,15 @@ def test_reads_that_wait_for_a_majority_point_to_the_network(tmp_path: Path) -> 
     line = "W | etcdserver: waiting for ReadIndex response took too long, retrying (retry-timeout: 500ms)"
 
     assert of_lines(tmp_path, LEADS, line, line, line).findings[0].do_first[0].command == "ping ADDRESS"
+
+
+@pytest.mark.parametrize(
+    ("call", "took", "findings"), [("KV/Put", "4s", 1), ("KV/Put", "400ms", 0), ("Lock/Lock", "4s", 0)]
+)
+def test_requests_for_keys_that_take_seconds_are_slow(call: str, took: str, findings: int, tmp_path: Path) -> None:
+    line = {"level": "warn", "ts": "2026-03-09T02:14:05.120Z", "msg": f"{A} became leader at term 2"}
+    slow = line | {"msg": "request stats", "time spent": took, "response type": f"/etcdserverpb.{call}"}
+    lines = [line, *(slow | {"ts": f"2026-03-09T02:14:1{it}.120Z"} for it in range(3))]
+    (tmp_path / "n1.log").write_text("".join(json.dumps(it, separators=(",", ":")) + "\n" for it in lines), "utf-8")
+
+    assert [it.kind for it in diagnosed(tmp_path).findings] == ["slow-requests"] * findings

@@ -21,7 +21,7 @@ signs:
     - 'discovery token (is )?ignored|failed to get file descriptor (limit|usage)(?!.*too many)'
   slow-disk: ['^slow fdatasync \(took: {took}']
   heartbeat-late: ['^leader failed to send out heartbeat…exceeded-duration: {took}']
-  slow-requests: ['^apply \w+ took too long \(took: {took}', '^(warning: )?waiting for ReadIndex', '^timed out waiting for read index']
+  slow-requests: ['^request stats \(time spent: {took}', '^apply \w+ took too long \(took: {took}', '^(warning: )?waiting for ReadIndex', '^timed out waiting for read index']
   clock-difference: ['^prober found high clock drift \(remote-peer-id: {peer}']
   defragmentation: ['^starting defragment']
   defragmented: ['^finished defragment']
@@ -458,6 +458,7 @@ advice:  # a list inside a list is a group of actions that several kinds share
     - {text: "{?reads_wait}Measure the network delay between the nodes.", command: ping ADDRESS}
     - text: "Compare the keys in these lines. If they are always the same, one client asks for too much."
     - *fsync
+    - text: If the disks are fast, measure the bandwidth between the nodes.
   defragmentation: [{text: "Let the defragmentation finish. Defragment only one node at a time, the leader last."}]
   returning-node:
     - text: Turn on PreVote on all nodes.

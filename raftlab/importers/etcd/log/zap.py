@@ -112,6 +112,9 @@ def _server(say: _ZapLine, text: str) -> str | None:
             return say(form, (str(index),)) if type(index) is int else NOT_RAFT
         case "server error" if _LEFT in say.text("error"):
             return say("removed_itself", ())
+        case "request stats" if re.search("KV/(Put|Txn|Delete)", say.text("response type")):
+            took = say.text("time spent")  # less than 1 s is common in a healthy cluster
+            return say("note", (f"request stats (time spent: {took})",)) if re.search(r"\ds$", took) else NOT_RAFT
         case _ if text in ZAP_NOTES:
             return say("note", (_with_fields(text, say.fields),))
         case _ if say.text("level") in ("warn", "error") and not NOISE.match(text):
