@@ -250,7 +250,7 @@ class _Writer:
         effect = sentences(effect, fill(tr("{alone} found no majority for {alone_for}."), values))
         if len(cases) > 1:
             again = tr("This happened {count:,} times, first at {time}.")
-            first_us = min(it.start_us for it in cases)
+            first_us = min(it.first.at_us if kind.sign == "higher-term" else it.start_us for it in cases)
             effect = sentences(effect, again.format(count=len(cases), time=self._time(first_us)))
         # A command is copied into a shell, so it gets only harmless words from the log file.
         words = {key: it if re.fullmatch(r"[\w./:@-]+", str(it)) else key.upper() for key, it in values.items()}

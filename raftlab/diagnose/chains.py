@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Final
 from raftlab.diagnose import conditions
 from raftlab.diagnose.case import Case
 from raftlab.diagnose.changes import version_change
-from raftlab.diagnose.history import EVER, OLD_NEWS
+from raftlab.diagnose.history import EVER, OLD_NEWS, UNNAMED
 from raftlab.diagnose.playbook import Kind, kinds
 from raftlab.diagnose.signs import SECOND, Sign
 
@@ -225,7 +225,10 @@ def _repeats(before: Case, kind: str, sign: Sign) -> bool:
 def _explains(cause: Case, kind: Kind, node: str, sign: Sign) -> bool:
     if sign.name == "unreachable" and node and node == cause.values.get("unused_id") and "back" not in cause.marks:
         return True
-    is_about = node in cause.nodes or (sign.name == "unreachable" and sign.node in cause.nodes)
+    is_over = cause.kind in ("killed", "stopped") and cause.history.first(
+        "follows", sign.node, cause.end_us, sign.at_us
+    )
+    is_about = node in cause.nodes or (sign.name == "unreachable" and sign.node in cause.nodes and not is_over)
     if not ("any" in kind.unless or cause.kind in kind.unless or is_about):
         return False
     if _is_minor(cause) and not (is_about or kind.minor):
@@ -249,7 +252,11 @@ def _subjects(kind: Kind, signs: list[Sign], history: History) -> list[str]:
     for sign in signs:
         peers[sign.node].add(sign.peer)
     size = max(3, len(history.voters()))
-    return [it.node if 2 * len(peers[it.node]) > size else it.peer for it in signs]
+    subjects = [it.node if 2 * len(peers[it.node]) > size else it.peer for it in signs]
+    odd = sorted(set(subjects), key=lambda it: it in history.files)
+    if len(odd) == 2 and odd[0] not in history.files and odd[1].startswith(UNNAMED):
+        return [odd[1]] * len(signs)  # the others know this node only by an ID that its file doesn't show
+    return subjects
 
 
 def _groups(kind: Kind, signs: Iterable[tuple[str, Sign]]) -> list[tuple[str, list[Sign]]]:

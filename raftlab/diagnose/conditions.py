@@ -24,8 +24,10 @@ def empty_nodes_elect(case: Case) -> bool:
     history = case.history
     case.nodes = sorted({it.node for it in case.signs})
     case.voters = history.voters(at_us=case.start_us - 1) or history.voters()
-    case.values["rest"] = [name for name in case.voters if name not in case.nodes]
     new = history.first("new-leader", start_us=case.start_us)
+    case.values["seen"], case.values["unseen"] = case.nodes, _empty_without_a_file(case, new) if new else []
+    case.nodes = sorted(case.nodes + case.values["unseen"])
+    case.values["rest"] = [name for name in case.voters if name not in case.nodes]
     changes = changes_before(history, case.start_us, case.end_us)
     case.values["moved"] = {it.sign.node for it in changes if it.values.get("flag") == "data-dir"} >= set(case.nodes)
     case.mark("before", history.last("new-leader", end_us=case.start_us))
@@ -35,6 +37,16 @@ def empty_nodes_elect(case: Case) -> bool:
         case.mark("joins", history.first("follows", name, new.at_us))
     case.end_us = history.end_us
     return case.mark("new_leader", new)
+
+
+def _empty_without_a_file(case: Case, new: Sign) -> list[str]:
+    """Return the nodes without a log file that win or vote in a term which already had a leader."""
+    history = case.history
+    old = history.last("new-leader", end_us=case.start_us)
+    if not old or new.values.get("term", EVER) > old.values.get("term", 0):
+        return []
+    votes = history.all("yes", new.node, case.start_us, new.at_us)
+    return sorted({new.node, *(it.peer for it in votes)}.difference(history.files))
 
 
 def several_lead_alone(case: Case) -> bool:

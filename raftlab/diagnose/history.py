@@ -158,11 +158,17 @@ class History:
             term, before = sign.values.get("term"), found[-1] if found else None
             if sign.name == "follows":
                 is_old = before and (before.node == sign.peer if term is None else term <= before.values.get("term", 0))
-                if is_old or (sign.peer, term) in elected:
+                if (is_old and not self._is_elected_after_wipe(sign, found[-1])) or (sign.peer, term) in elected:
                     continue
             old = before.node if before else self._leader_before(sign)
             found.append(replace(sign, name="new-leader", node=sign.peer, values=sign.values | {"peer": old}))
         return found
+
+    def _is_elected_after_wipe(self, follows: Sign, before: Sign) -> bool:
+        """Whether the follower lost its data and then voted for this leader. Then the terms can begin again."""
+        wiped = self.last("wiped", follows.node, before.at_us + 1, follows.at_us)
+        vote = self.last("voted", follows.node, wiped.at_us, follows.at_us) if wiped else None
+        return bool(vote and (vote.peer, vote.values.get("term")) == (follows.peer, follows.values.get("term")))
 
     def _leader_before(self, first: Sign) -> str:
         """Return the node that led when the files begin, or ""."""

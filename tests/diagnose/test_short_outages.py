@@ -35,6 +35,7 @@ LINES = {
     "leads": RAFT + "became leader at term {0}",
     "asks": RAFT + "became candidate at term {0}",
     "pre-asks": RAFT + "became pre-candidate at term {0}",
+    "hears-yes": RAFT + "received MsgVoteResp from {0} at term {1}",
     "hears-no": RAFT + "received MsgVoteResp rejection from {0} at term {1}",
     "refuses": RAFT + "[logterm: 2, index: 9, vote: 0] rejected MsgVote from {0} [logterm: 2, index: 5] at term {1}",
     "gives-up": RAFT + "stepped down to follower since quorum is not active\n" + RAFT + "became follower at term {0}",

@@ -57,10 +57,11 @@ empty-majority:
   when: [empty_nodes_elect]
   headline:
     - "{nodes} started with another data directory than before, and formed a new, empty cluster.{?moved}"
+    - "{nodes} probably lost their data and formed a new, empty cluster.{?unseen}"
     - "{nodes} lost <nodes:its|their> data and formed a new, empty cluster."
   effect: ["From {time} on, the cluster lacks the old keys. {rest} can still have them.", "From {time} on, the cluster lacks the old keys."]
   steps:
-    first: "{nodes} <nodes:starts|start> without data."
+    first: "{seen} <seen:starts|start> without data."
     new_leader: "{new_leader} leads the empty cluster in term {new_leader.term}."
     joins: "{joins} follows this leader. New entries can now mix with its old data."
     before: "{before} leads the old cluster in term {before.term}."
