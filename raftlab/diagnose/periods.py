@@ -145,7 +145,11 @@ def down_ranges(history: History, timeline: Timeline, findings: Sequence[Finding
         line = history.last("line", end.node, end_us=end.at_us - 1)
         name = timeline.event(line.position).node if line else None
         crash = NodeCrashed(end.at_us, name or end.node, None, None)
-        found.append((crash, range(end.position, back.position if back else len(timeline))))
+        stop = back.position if back else len(timeline)
+        if back and timeline.event(stop).node == f"{crash.node}+":  # A node with a new id has started instead.
+            starts = (it for it in timeline.postings("NodeRestarted") if it > stop)
+            stop = next((it for it in starts if timeline.event(it).node == crash.node), len(timeline))
+        found.append((crash, range(end.position, stop)))
     return found
 
 
@@ -167,11 +171,28 @@ def _end_of(history: History, down: Sign) -> Sign:
         if ended and "back" in down.marks and ended.at_us > down.end_us - MOMENT:
             ended = None  # Only the next start shows this end.
         return ended if ended and ended.at_us < last.at_us + 2 * SECOND else replace(last, position=last.position + 1)
-    if "unseen" in down.values:  # Silent nodes that restart together were down together.
+    if "unseen" in down.values:
+        if start := _missed_start(history, down):
+            return replace(start, node=down.node)
+        # Silent nodes that restart together were down together.
         first = history.first("down", start_us=down.at_us - MOMENT)
         if first and "unseen" in first.values and not history.first("line", down.node, first.at_us, down.at_us - 1):
             return replace(first, node=down.node)
     return down
+
+
+def _missed_start(history: History, down: Sign) -> Sign | None:
+    """Return where other nodes start and elect a leader, while this node logs nothing until its own restart.
+
+    A running node logs that, so this node was probably down already.
+    """
+    last = history.last("line", down.node, end_us=down.at_us - 1)
+    won = last and history.first("leads", "", last.at_us + MOMENT, down.at_us - SECOND)
+    if last is None or won is None:
+        return None
+    since_us = max(last.at_us + MOMENT, won.at_us - 10 * SECOND)
+    starts = (history.first(name, "", since_us, won.at_us) for name in ("ended", "started", "restarted"))
+    return min(filter(None, starts), key=lambda it: it.position, default=None)
 
 
 def _stops(history: History, end_us: int) -> Iterator[Period]:

@@ -99,9 +99,12 @@ class Moments:
             for row in self._stage.rows(cluster, position, columns)
         )
         is_from_log_files = self.timeline.header.unit == "clock" and not is_recording
-        if is_from_log_files and not cluster.leaders():
+        if is_from_log_files:
             # A node that starts logs its voters one by one, so a missing name proves nothing.
             learners = {name for node in cluster.nodes for name in config_of(cluster, node).learners}
+            if cluster.leaders():  # The leader can belong to another cluster, so the node's own list must agree.
+                known = (node for node in cluster.nodes.values() if node.config is not UNKNOWN)
+                learners |= {node.name for node in known if node.name not in voters_of(node.config)}
             rows = tuple(replace(row, is_learner=row.is_learner and row.name in learners) for row in rows)
         about = {name for bar in bars for name in (bar.node, *bar.counted)} | _parties(event)
         if about:

@@ -278,3 +278,21 @@ def test_no_node_lacks_its_vote_while_a_new_cluster_lists_its_voters():
     moments = Moments(open_traces(sorted(map(str, (OUTAGES / "cid-35").iterdir()))).timeline)
 
     assert not any(row.is_learner for position in range(21) for row in moments.scene(position, "").after.rows)
+
+
+@pytest.mark.parametrize(
+    ("outage", "time", "words"),
+    [
+        ("emptyrepair-35", "07:30:54.5", "n2 is down."),
+        ("emptyrepair-35", "07:31:05", "n1 is down."),
+        ("emptyrepair-35", "07:31:05", "n1+ is a follower."),
+        ("cid-35", "07:23:44", "n3 is a follower."),
+    ],
+)
+def test_the_picture_is_true_after_nodes_form_another_cluster(outage, time, words):
+    reader = dropped(*(OUTAGES / outage).iterdir())
+    reader.use("All events")
+
+    reader.use("Find a text or a time", "enter", time)
+
+    assert any(it.startswith(words) for it in texts(reader, "li"))
