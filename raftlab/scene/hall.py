@@ -40,6 +40,7 @@ class View(Struct, frozen=True):
     titles: tuple[str, ...] = ()
     pictures: tuple[Scene, ...] = ()
     first: int = 0
+    total: int = 0
     chosen: int = 0
     typed: str = ""
     node: str | None = None
@@ -139,6 +140,9 @@ class Hall:
         found: list[Shape] = [Text("sentence", 1, 72, 114, title, 60, theme.ink, bold=True)]
         if not view.titles:
             found.append(Text("reason", 1, 72, 172, tr("No scene has these letters."), 38, theme.muted))
+        if view.total > PLACES:
+            page = tr("page {number} of {count}", number=view.first // PLACES + 1, count=(view.total - 1) // PLACES + 1)
+            found.append(Text("page", 1, 1600, 114, page, 38, theme.muted))
         for place, (name, scene) in enumerate(zip(view.titles, view.pictures, strict=True)):
             x, y = scene_corner(place)
             lit = view.first + place == view.chosen

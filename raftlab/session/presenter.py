@@ -224,13 +224,19 @@ class Presenter:
             self._chosen = min(self._chosen + 1, max(0, len(found) - 1))
         elif key in ("left", "up"):
             self._chosen = max(0, self._chosen - 1)
-        elif key in ("enter", "pagedown", "pageup"):  # a clicker has no other key to leave the list
-            self._open(found, self._chosen)
+        elif key in ("enter", "pagedown", "pageup") or (key == "space" and not self._typed):
+            self._open(found, self._chosen)  # a clicker has no other key to leave the list
         elif key in "123456" and self._chosen // PLACES * PLACES + int(key) <= len(found):
             self._open(found, self._chosen // PLACES * PLACES + int(key) - 1)
         elif len(key) == 1 or key == "space":
             self._typed += " " if key == "space" else key
             self._chosen = 0
+
+    def turn_page(self, pages: int) -> None:
+        """Show later or earlier scenes in the list."""
+        first = (self._chosen // PLACES + pages) * PLACES
+        if 0 <= first < len(self._listed()):
+            self._chosen = first
 
     def _open(self, found: list[Part], number: int) -> None:
         self._listing, self._typed = False, ""
@@ -238,6 +244,7 @@ class Presenter:
             if found[number] not in self.parts:
                 self.parts.insert(self.at + 1, found[number])
             self.go(self.parts.index(found[number]))
+            self.player.start()
 
     # -- acting ---------------------------------------------------------------------------------------------------
 
@@ -357,7 +364,9 @@ class Presenter:
             shown = found[first : first + PLACES]
             pictures = tuple(part.begin().show.best_scene() for part in shown)
             titles = tuple(part.title for part in shown)
-            return View(titles=titles, pictures=pictures, first=first, chosen=self._chosen, typed=self._typed)
+            return View(
+                titles=titles, pictures=pictures, first=first, total=len(found), chosen=self._chosen, typed=self._typed
+            )
         if self._last:
             return View(rules=self._rules, scene=self.player.scene())
         scene = self.player.scene()

@@ -213,3 +213,20 @@ def test_a_link_to_this_computer_comes_with_a_warning(page, label, host):
     reader = Reader(f"#/{page}/figure-8", site=f"http://{host}:8000/")
     reader.use(label)
     assert ("only on this computer" in reader.view.text) == (host == "127.0.0.1")
+
+
+def test_the_mouse_reaches_the_second_page_of_scenes():
+    reader = Reader("#/present/lecture?scene=6")
+    for label in ("Scenes", "Next →", "Next →"):
+        reader.use(label)
+    assert "page 2 of 2" in str(reader.now)
+    reader.send({"key": "space"})
+    assert "scene=7" in reader.now["address"]
+
+
+def test_a_scene_from_a_link_or_the_list_shows_what_its_sentence_says():
+    assert "no connection" in str(Reader("#/present/lecture?scene=6").now)
+    reader = Reader("#/present/lecture")
+    for label in ("Scenes", "Two leaders"):
+        reader.use(label)
+    assert reader.now["moving"]

@@ -55,6 +55,8 @@ class Lecture(Page):
         self._presenter = Presenter(parts, act=act_within_limits)
         self._hall = Hall(LIGHT if address.options.get("light") else DARK)
         self._presenter.go(max(1, min(len(parts), number_in(address.options, "scene", 1))) - 1)
+        if "scene" in address.options:
+            self._presenter.player.finish()
         self._replay = Replay(self._presenter.player, address.options)
         self._is_embedded = "embed" in address.options
         self.title = self._presenter.part.title
@@ -92,7 +94,9 @@ class Lecture(Page):
     def _click(self, key: str = "") -> None:
         """Give the focus back to the picture. Otherwise the space bar would press the same button again."""
         self._clicks += 1
-        if key:
+        if key in ("pageup", "pagedown") and self._presenter.view().titles:
+            self._presenter.turn_page(1 if key == "pagedown" else -1)
+        elif key:
             self.press(key)
 
     def _change_colours(self) -> None:
