@@ -26,6 +26,7 @@ from raftlab.tutor.report import report_page
 from raftlab.web.acting import Acting
 from raftlab.web.answers import answers_of
 from raftlab.web.elements import Child, Element, button, header, marked, tag
+from raftlab.web.legend import legend
 from raftlab.web.page import Browser, Page
 from raftlab.web.progress import BrowserProgress, storage_warning
 from raftlab.web.prose import inline, prose
@@ -126,7 +127,9 @@ class LessonPage(Page):
             tag("span.muted", tr("step {index} of {steps}", index=play.index + 1, steps=play.steps)),
         )
         hall = tag("a", tr("Present"), href=f"#/present/lesson/{play.lesson.name}?scene={play.index + 1}")
-        links = tag("nav.muted", not self._browser.is_phone and hall, tag("a", tr("All lessons"), href="#/learn"))
+        links = tag(
+            "nav.muted", legend(), not self._browser.is_phone and hall, tag("a", tr("All lessons"), href="#/learn")
+        )
         return header(tag("div.steps", title, tag("div", marks)), links)
 
     def _way_to_task(self) -> Child:

@@ -1,0 +1,29 @@
+"""Explains the signs in the picture of a cluster."""
+
+from __future__ import annotations
+
+from raftlab.language import tr
+from raftlab.web.elements import Element, tag
+from raftlab.web.prose import inline
+
+
+def legend() -> Element:
+    """Return a button and the legend that it opens. The browser opens and closes the legend without our help."""
+    signs = (
+        tr("A **circle** is a node. A leader has a crown. A node with a dashed border isn't a voter."),
+        tr("The **colour and small number of a node** show its term. Each election starts a higher term."),
+        tr("The **boxes** beside a node are the entries of its log. The number above an entry is its index."),
+        tr(
+            "The **colour and small number of an entry** show the term in which a leader created it. "
+            "An entry without this number has the same term as the entry before it."
+        ),
+        tr("A **filled** entry is committed. An entry with a **dashed** border isn't committed yet."),
+        tr("An entry marked **–** is empty: it has no command."),
+    )
+    title = tag("h2", tr("How to read the picture of a Raft cluster"))
+    close = tag("button.button", tr("Close"), popovertarget="legend")
+    return tag(
+        "div",
+        tag("button", tr("Legend"), popovertarget="legend", data_keys="?"),
+        tag("aside", title, (tag("p", inline(sign)) for sign in signs), close, id="legend", popover="auto"),
+    )
