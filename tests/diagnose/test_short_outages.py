@@ -13,7 +13,7 @@ from tempfile import mkdtemp
 import pytest
 
 from raftlab.core.errors import TraceError
-from raftlab.core.events import ClusterCreated, NodeObserved
+from raftlab.core.events import ClusterCreated, NodeObserved, VoteGranted
 from raftlab.core.invariants import Broken
 from raftlab.core.model import Role
 from raftlab.diagnose import Finding, diagnose
@@ -45,6 +45,7 @@ LINES = {
     "loses": "I | raft: raft.node: {node} lost leader {0} at term {1}",
     "starts": "I | raft: newRaft {node} [peers: [], term: {0}, commit: {0}, applied: 0, lastindex: {0}, lastterm: {0}]",
     "restores": "I | raft: newRaft {node} [peers: [], term: 1, commit: 3, applied: 3, lastindex: 3, lastterm: 1]",
+    "reloads": "I | raft: newRaft {node} [peers: [], term: 2, commit: 9, applied: 9, lastindex: 9, lastterm: 2]",
     "stops": "N | pkg/osutil: received terminated signal, shutting down...",
     "removes": "I | etcdserver/membership: removed member {0} from cluster f",
     "updates": "I | etcdserver/membership: updated member {0} [http://{1}:1] in cluster f",
@@ -169,3 +170,12 @@ def test_restored_nodes_need_the_same_revision(revision: int, kind: str, tmp_pat
             file.write(line)
 
     assert [it.kind for it in diagnose(open_traces([str(logs)]).timeline).findings] == [kind]
+
+
+def test_a_pre_vote_is_no_vote() -> None:
+    timeline = Timeline()
+    timeline.append(ClusterCreated(0, None, None, None, nodes=("a", "b", "c")))
+    for candidate, pre in ("b", True), ("c", False):
+        timeline.append(VoteGranted(1, "a", None, None, candidate=candidate, term=2, pre=pre))
+
+    assert [(it.name, it.peer) for it in read_signs(timeline, system_of("simulator"), ())[1:]] == [("voted", "c")]

@@ -22,6 +22,7 @@ from raftlab.importers.source import HEAD_BYTES, gather_sources
 from tests.expected import check_table
 from tests.importers.lines import zap34
 from tests.importers.test_samples import encoded
+from tests.importers.test_short_clusters import write_files
 from tests.importers.test_whole_traces import rows, short
 
 
@@ -120,3 +121,10 @@ def test_packed_integers_can_end_with_one_byte() -> None:
 
 def test_a_line_of_json_keeps_its_time_zone() -> None:
     assert _json_as_text('{"ts":"2024-05-01T12:00:00+02:00","msg":"x"}').startswith("2024-05-01T12:00:00+02:00 ")
+
+
+@pytest.mark.parametrize(("kind", "is_wrong"), [("Vote", True), ("PreVote", False)])
+def test_only_a_message_with_a_sure_term_shows_a_wrong_clock(kind: str, is_wrong: bool, tmp_path: Path) -> None:
+    write_files(f"b grants a {kind} 2; @9000 a asks b {kind} 2", tmp_path)
+
+    assert bool(read([tmp_path]).clocks) == is_wrong
