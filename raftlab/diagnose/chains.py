@@ -46,6 +46,11 @@ _INCLUDES: Final = {
     "restore-mistake": "restored",
     "restored-differently": "restored",
     "new-voter-missing": "unreachable",
+    "one-way-network": "unreachable",
+    "slow-disk": "overloaded",
+    "certificate-expired": "no-majority",
+    "own-certificate": "no-majority",
+    "trusts-nobody": "no-majority",
 }
 """For a kind, another kind that says nothing new about the same nodes."""
 
@@ -66,10 +71,20 @@ def find_cases(history: History) -> list[Case]:
     unused = {it.values.get("unused_id"): it.end_us + _MINUTE for it in found}
     silent = ("unreachable", "learner-missing")
     found = [it for it in found if it.kind not in silent or it.start_us > unused.get(it.node, -EVER)]
+    searches = [it for it in found if it.kind == "no-majority"]
+    found = [it for it in found if not _is_a_silent_voter(it, searches)]
     stalls = [it for it in found if it.kind in (*_PAUSES, "slow-disk")]
     found = _urgent_first(_joined([it for it in found if not _add_to_stalls(it, stalls)]))
     stops = Counter(it.node for it in found if it.kind == "stopped")
     return found[:1] + [it for it in found[1:] if not _is_part_of(found[0], it, stops[it.node])]
+
+
+def _is_a_silent_voter(case: Case, searches: list[Case]) -> bool:
+    """Whether the case only says that a node doesn't answer, and a lost majority right after it names this node."""
+    if case.kind not in ("unreachable", "connection-broke") or "new_leader" in case.marks:
+        return False
+    near = (it for it in searches if 0 <= it.start_us - case.start_us < 2 * OLD_NEWS and case.end_us <= it.end_us)
+    return any(case.node in it.values.get("silent", ()) for it in near)
 
 
 def _add_to_stalls(search: Case, stalls: list[Case]) -> bool:
@@ -228,7 +243,8 @@ def _explains(cause: Case, kind: Kind, node: str, sign: Sign) -> bool:
     is_over = cause.kind in ("killed", "stopped") and cause.history.first(
         "follows", sign.node, cause.end_us, sign.at_us
     )
-    is_about = node in cause.nodes or (sign.name == "unreachable" and sign.node in cause.nodes and not is_over)
+    can_connect = is_over or cause.kind == "not-listening"
+    is_about = node in cause.nodes or (sign.name == "unreachable" and sign.node in cause.nodes and not can_connect)
     if not ("any" in kind.unless or cause.kind in kind.unless or is_about):
         return False
     if _is_minor(cause) and not (is_about or kind.minor):

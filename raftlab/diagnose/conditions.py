@@ -49,6 +49,25 @@ def _empty_without_a_file(case: Case, new: Sign) -> list[str]:
     return sorted({new.node, *(it.peer for it in votes)}.difference(history.files))
 
 
+def term_is_won_again(case: Case) -> bool:
+    """After a restart, the node sees a second election for its old term. The winner's log file is missing."""
+    history, node, start = case.history, case.node, case.first
+    roles = (history.last(it, node, end_us=start.at_us - 1) for it in ("follows", "leads"))
+    old = max(filter(None, roles), key=lambda it: it.at_us, default=None)
+    new = history.first("follows", node, start.at_us)
+    if not (history.is_etcd and old and new) or new.peer in history.files or start.values.get("restored"):
+        return False
+    term = new.values.get("term")
+    if not term or term != old.values.get("term") or start is not history.last("started", node, end_us=new.at_us):
+        return False
+    case.marks |= {"old": old, "new": new}
+    case.values["has_data"] = start.values.get("term") == term
+    broke = history.first("connection-broke", node, max(old.at_us, start.at_us - 60 * SECOND), start.at_us)
+    case.start_us, case.end_us = (broke or start).at_us, new.at_us
+    votes_again = start.values.get("term") == 0 and history.first("voted", node, start.at_us, new.at_us)
+    return bool(votes_again or (case.values["has_data"] and new.peer != old.peer))
+
+
 def several_lead_alone(case: Case) -> bool:
     """At least two nodes lead, and each one is its only voter."""
     leads = sorted(case.history.lone_leaders(), key=lambda it: it.position)
@@ -190,6 +209,10 @@ def both_were_restored(case: Case) -> bool:
     restored = {it.node for it in restores if it in starts}
     case.nodes = sorted({name for it in case.signs if {it.node, it.peer} <= restored for name in (it.node, it.peer)})
     early = {it.node for it in starts if it.at_us < case.start_us + SECOND}  # a later restore can be the repair
+    # The restores were the repair if the complaints end before them, and all these nodes then have a leader.
+    again = [case.history.first("started", it, case.end_us + 1) for it in case.nodes]
+    if all(it and any(case.history.first(role, it.node, it.at_us) for role in ("leads", "follows")) for it in again):
+        early = {it.node for it in starts if it.at_us <= case.end_us} & early
     return len(early.intersection(case.nodes)) > 1
 
 
@@ -486,13 +509,19 @@ def peer_sleeps(case: Case) -> bool:
     wakes = history.first("line", node, case.start_us - 3 * SECOND)
     wakes_us = wakes.at_us if wakes else history.last_us.get(node, -EVER)
     case.mark("wakes", wakes)
+    # After a long pause, all connections of the node time out at once.
+    is_long = wakes_us > case.start_us + OLD_NEWS and not history.period(
+        "search", node, wakes_us + 3 * SECOND, OLD_NEWS
+    )
+    is_long = is_long and not history.first("heartbeat-late", "", wakes_us - SECOND, wakes_us + SECOND)  # all slept
+    timed_out = {it.peer for it in history.all("unreachable", node, wakes_us, wakes_us + MOMENT) if is_long}
     case.end_us = min(wakes_us, case.end_us + 2 * OLD_NEWS)
     return (
         bool(history.first("line", node, end_us=case.start_us))
         and wakes_us > max(case.start_us + SECOND, case.last.at_us - OLD_NEWS)
         and not history.period("down", node, wakes_us, SECOND)
         and not history.first("already-running", node, wakes_us, wakes_us + LOCK_WARNING)  # another process logs this
-        and not _writer_is_cut_off(case)
+        and (len(timed_out) > 1 or not _writer_is_cut_off(case))
     )
 
 
@@ -637,6 +666,7 @@ def by_signal(case: Case) -> bool:
 
 def without_a_word(case: Case) -> bool:
     """The node logged neither a signal nor a fatal error."""
+    case.values["begins_later"] = not case.history.first("line", case.node, end_us=case.start_us)
     return bool(case.values["how"] == "sudden")
 
 

@@ -81,6 +81,28 @@ def test_an_answer_has_the_true_details(path: str, words: str) -> None:
     assert words in as_text(diagnosed(OUTAGES / path), 500)
 
 
+@pytest.mark.parametrize(
+    ("name", "nodes", "kinds"),
+    [
+        ("emptymajority-35", "3", ["term-won-twice"]),
+        ("torn-35", "3", ["no-majority"]),
+        ("nodial-35", "23", ["not-listening", "unreachable"]),
+        ("longfreeze-35", "23", ["paused-follower", "leader-lost"]),
+    ],
+)
+def test_some_of_the_files_give_each_cause_once(name: str, nodes: str, kinds: list[str]) -> None:
+    found = diagnosed(*(OUTAGES / name / f"n{node}.log.gz" for node in nodes))
+
+    assert [it.kind for it in found.findings] == kinds
+
+
+def test_a_restore_that_ends_the_trouble_is_not_its_cause(tmp_path: Path) -> None:
+    for path in (OUTAGES / "restore-35").iterdir():
+        (tmp_path / path.stem).write_bytes(b"\n".join(gzip.decompress(path.read_bytes()).splitlines()[-100:]))
+
+    assert "restored-differently" not in [it.kind for it in diagnosed(tmp_path).findings]
+
+
 def test_only_a_node_that_is_not_back_needs_a_start() -> None:
     assert "still down" in as_text(diagnosed(OUTAGES / "dead-35"), 500)
     assert "still down" not in as_text(diagnosed(OUTAGES / "rolling-34" / "n1.log.gz"), 500)

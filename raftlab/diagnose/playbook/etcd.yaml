@@ -160,6 +160,10 @@ advice:  # a list inside a list is a group of actions that several kinds share
           --initial-advertise-peer-urls PEER_URL
       reason: &from-copy "For a copy of `member/snap/db`, add `--skip-hash-check`. Before 3.5, use `etcdctl`. Risk: newer changes are lost."
     - text: Set `--initial-cluster-state=existing` on all nodes, so that this can't happen again.
+  term-won-twice:
+    - text: Stop the nodes that still have the old data, and copy their data directories. Don't delete any data.
+      reason: Each new request mixes more new keys into the old data.
+    - text: Add the log files of the other nodes. They show which nodes started without their old data.
   empty-disk: &lost-data
     - &is-back {text: "{?back}Check if {node} is healthy now. If it is, skip the next steps.", command: etcdctl endpoint health --cluster}
     - text: &undo-directory "If {node}'s data is still in the old place, undo the change of `--{directory_flag}`. Start {node}, and skip the next steps."

@@ -478,6 +478,19 @@ rare-heartbeats:
   when: [followers_lose_patience]
   headline: "Leader {node} sent a heartbeat only every {setting}, and {asks} started an election."
   steps: {first: "{node} starts with this setting.", leads: "{node} becomes the leader.", asks: "{asks} asks for votes.", new_leader: *leads, stop: *stops}
+term-won-twice:
+  sign: started
+  each: sign
+  when: [term_is_won_again]
+  unless: [node, empty-majority]
+  headline: &won-twice "A majority of the nodes probably lost their data or were restored: they elected a leader for an old term again."
+  together: *won-twice
+  effect: "At {new.time}, {node} follows this leader. The cluster can lack old keys."
+  steps:
+    new: "{new.peer} leads term {new.term}, after a second election for this term."
+    old: "{old.peer} leads term {old.term}."
+    first: ["{?has_data}{node} restarts with its old data.", "{node} starts without its data."]
+    stop: *stops
 wiped:
   when: [had_data]
   unless: [node]
@@ -656,7 +669,10 @@ killed:
   each: sign
   when: [without_a_word]
   unless: [node, empty-majority, all-ended, crashed]
-  headline: ["Leader {node} ended suddenly, and {new_leader} replaced it.", "{node} ended suddenly. Its log file doesn't say why."]
+  headline:
+    - "Leader {node} ended suddenly, and {new_leader} replaced it."
+    - "{?begins_later}{node} ended suddenly. An older part of its log file can show why."
+    - "{node} ended suddenly. Its log file doesn't say why."
   effect: &down
     - "{?unseen}{node} restarts at {back.time}. The files don't show when it ended."
     - "{?unseen}{node} ended at {time} or before."

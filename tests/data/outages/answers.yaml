@@ -28,7 +28,6 @@ disc-35:
 disk-35:
 - n1's disk was too slow, so n2 replaced it as the leader.
 - n2's disk was too slow, so n1 replaced it as the leader.
-- "n1 was overloaded. The log file doesn't show which was slow: the CPU or the disk."
 emptymajority-35:
 - n1 and n2 lost their data and formed a new, empty cluster.
 emptyrepair-35:
