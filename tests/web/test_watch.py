@@ -189,6 +189,14 @@ def test_actions_stay_on_the_way_out_of_the_hall_and_back():
     assert follow(values(page, "href")[-1]).view.text == hall.view.text
 
 
+def test_the_hall_tells_a_screen_reader_the_right_answer():
+    hall = Reader("#/present/lecture?scene=1&step=3")
+    press(hall, "pagedown pagedown pagedown")
+    assert "The right answer" not in hall.view.text
+    press(hall, "pagedown")
+    assert "The right answer is C." in hall.view.text
+
+
 def test_the_hall_does_not_repair_a_healthy_network():
     hall = Reader("#/present/scenario/leader-crash?step=4")
     press(hall, "x")

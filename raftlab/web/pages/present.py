@@ -16,6 +16,7 @@ from raftlab.scene.drawing import Frame
 from raftlab.scene.hall import Hall, View, scene_corner
 from raftlab.scene.places import HEIGHT, WIDTH
 from raftlab.scene.shapes import Text
+from raftlab.scene.story.beat import LETTERS
 from raftlab.session.experiment import Experiment, Replay, act_within_limits, moment_options, number_in
 from raftlab.session.parts import lecture_parts, lesson_parts, other_parts
 from raftlab.session.presenter import BACK, BLACK, NEXT, Part, Presenter
@@ -159,6 +160,8 @@ class Lecture(Page):
             frame = self._draw()
             shapes = (it for it in (*frame.moving, *frame.still) if isinstance(it, Text))
             texts = [it.text for it in shapes if it.key.startswith(_SPOKEN)]
+            if view.scene and view.scene.is_revealed and (question := view.scene.question):
+                texts.append(tr("The right answer is {letter}.", letter=LETTERS[question.right]))
         return tag("div.unseen", (tag("p", marked(it)) for it in texts), aria_live="polite")
 
     def _bar(self) -> Element:
