@@ -216,9 +216,10 @@ def _clients(table: Table, timeline: Timeline, position: int) -> Iterator[tuple[
     newest = {
         name: [it for it in requests if it.first.client == name][-table.names.count(name) :] for name in table.names
     }
-    for name in table.names:
+    for row, name in enumerate(table.names):
         if not newest[name]:
-            yield (Box("-", "muted"),)
+            empty = tr("no second request yet") if name in table.names[:row] else tr("no request yet")
+            yield (Box(empty if table.names.count(name) == 2 else "-", "muted"),)
             continue
         request = newest[name].pop(0)
         first, last, answer = request.first, request.last, request.answer
