@@ -14,7 +14,7 @@ from raftlab.core.origin import LIVE_ETCD, OWN_RAFT
 from raftlab.core.times import format_us
 from raftlab.diagnose.chains import find_cases
 from raftlab.diagnose.changes import Change, changes_before
-from raftlab.diagnose.ending import LAST_LEADER, SENTENCES, state_at_the_end
+from raftlab.diagnose.ending import LAST_LEADER, SAME_TERM, SENTENCES, leaders_of_one_term, state_at_the_end
 from raftlab.diagnose.history import MOMENT, UNNAMED, History
 from raftlab.diagnose.playbook import Action, Sentences, System, kinds, system_of
 from raftlab.diagnose.signs import SECOND, Sign, read_signs
@@ -273,6 +273,8 @@ class _Writer:
         changes = changes_before(self.history, finding.from_us, main_us + MOMENT) if self.history.is_etcd else []
         if finding.kind in ("overloaded", "heartbeat-late"):
             changes = [it for it in changes if it.values.get("node") in finding.nodes]
+        if finding.kind == "wrong-flags":
+            changes = [it for it in changes if not it.is_new_flag or it.sign.node in finding.nodes]
         changes.sort(key=lambda it: it.values.get("node", it.sign.peer) not in finding.nodes)
         steps = [self.step(fill(it.text, it.values), it.sign, it.sign.at_us) for it in changes[:MOST_STEPS]]
         if suspects := [fill(it.text, it.values) for it in self._suspects(finding, changes)]:
@@ -360,7 +362,13 @@ class _Writer:
         broke = history.last("connection-broke", start_us=history.end_us - SECOND // 2)
         lost = {"node": broke.node, "peer": broke.peer} if broke and broke.peer not in named else {}
         loss = fill(tr("At the very end, {node} loses its connection to {peer}."), lost)
-        return sentences(fill(SENTENCES, self.ending), fill(LAST_LEADER, self.ending), loss, removal)
+        events = {it.event for it in findings[0].steps}
+        elected = [
+            it.node for it in history.all("new-leader") if it.position in events and it.peer not in ("", it.node)
+        ]
+        ending = self.ending | {"changed_again": elected and elected[-1] != self.ending["leader"]}
+        same_term = fill(SAME_TERM, leaders_of_one_term(history))
+        return sentences(same_term, fill(SENTENCES, ending), fill(LAST_LEADER, ending), loss, removal)
 
     def surely_missing(self) -> tuple[str, ...]:
         """Return the voters that have no lines in the files."""

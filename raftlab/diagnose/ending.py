@@ -26,7 +26,32 @@ SENTENCES: Final = (
     tr("At the end of these files, {down} <down:is|are> down."),
     tr("{?no_leader}These files don't show if the cluster has a leader at the end."),
 )
-LAST_LEADER: Final = tr("{?enough}The last known leader is {leader}.")
+LAST_LEADER: Final = (
+    tr("{?enough}{?changed_again}Later, the leader changed again. The last known leader is {leader}."),
+    tr("{?enough}The last known leader is {leader}."),
+)
+SAME_TERM: Final = (
+    tr("{?restored}{first} and {second} both led term {term}, because the terms begin again after a restore."),
+    tr("{first} and {second} both led term {term}, but in different clusters. Each cluster counts its own terms."),
+)
+
+
+def leaders_of_one_term(history: History) -> dict[str, Any]:
+    """Return the values for `SAME_TERM`, if a restore or a second cluster explains two leaders of one term."""
+    firsts = {it.values.get("term"): it for it in reversed(history.all("leads"))}
+    for second in history.all("leads"):
+        term = second.values.get("term")
+        first = firsts[term]
+        if first.node == second.node:
+            continue
+        starts = history.all("started", second.node, first.at_us, second.at_us)
+        restored = any(it.values.get("restored") for it in starts)
+        voters = history.voters(second.node, second.at_us)
+        is_apart = voters and first.node not in voters
+        ignored = (it for it in history.all("other-cluster") if {it.node, it.peer} == {first.node, second.node})
+        if restored or (is_apart and any(ignored)):
+            return {"first": first.node, "second": second.node, "term": term, "restored": restored}
+    return {}
 
 
 def _has_rival(history: History, leader: str) -> bool:

@@ -190,3 +190,14 @@ def test_another_data_directory_is_no_loss_of_data(tmp_path: Path) -> None:
             file.write(f'{{"level":"info","ts":"2026-03-09T02:00:0{at}.000Z",{logger}"msg":"{text}",{fields}}}\n')
 
     assert "another data directory" in diagnosed(tmp_path).headline
+
+
+@pytest.mark.parametrize(
+    ("name", "words"),
+    [
+        ("cid-35", "n2 and n3 both led term 2, but in different clusters."),
+        ("disk-35", "Later, the leader changed again. The last known leader is n1."),
+    ],
+)
+def test_the_remarks_explain_a_surprising_leader(name: str, words: str) -> None:
+    assert words in diagnosed(OUTAGES / name).remarks
