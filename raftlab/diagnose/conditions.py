@@ -1039,7 +1039,7 @@ def reconnects_at_once(case: Case) -> bool:
     for sign in case.signs:
         after = case.history.all("connected", sign.node, sign.at_us, sign.at_us + SECOND)
         back = next((it for it in after if it.peer == sign.peer), None)
-        if back and "failed to read" in sign.values.get("text", ""):
+        if back and "failed to read" in sign.values.get("text", ""):  # not for people
             breaks = links.setdefault((sign.node, sign.peer), [])
             if not breaks or sign.at_us > breaks[-1][1].at_us:
                 breaks.append((sign, back))
@@ -1056,7 +1056,8 @@ def reconnects_at_once(case: Case) -> bool:
 
 def note_waiting_reads(case: Case) -> bool:
     """Always true. Reads that wait for ReadIndex are slow before they touch any key."""
-    case.values["reads_wait"] = sum("waiting for ReadIndex" in it.values.get("text", "") for it in case.signs) >= 3
+    waits = sum("waiting for ReadIndex" in it.values.get("text", "") for it in case.signs)  # not for people
+    case.values["reads_wait"] = waits >= 3
     return True
 
 
