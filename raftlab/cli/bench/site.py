@@ -32,14 +32,13 @@ _BYTES: Final = (  # not for people
     """until => performance.getEntries().filter(it => performance.timeOrigin + it.startTime < until)
   .reduce((sum, it) => sum + (it.encodedBodySize ?? 0), 0)"""
 )
-# The page sends a tick only after it has painted the answer to the last one.
+# The page parses an answer when it shows it. Several answers in one frame of the browser count once.
 _FRAMES_PER_S: Final = (  # not for people
     """async () => {
-  let frames = 0;
-  const post = Worker.prototype.postMessage, begin = performance.now();
-  Worker.prototype.postMessage = function (message) { frames += "tick" in message; post.call(this, message); };
+  const frames = new Set(), parse = JSON.parse, begin = performance.now();
+  JSON.parse = text => (frames.add(document.timeline.currentTime), parse(text));
   await new Promise(done => setTimeout(done, 10000));
-  return frames * 1000 / (performance.now() - begin);
+  return frames.size * 1000 / (performance.now() - begin);
 }"""
 )
 

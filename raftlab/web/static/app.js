@@ -8,7 +8,8 @@ const dark = matchMedia("(prefers-color-scheme: dark)"), calm = matchMedia("(pre
 const PREFIX = "raftlab ";
 const now = { keys: [] };
 const early = []; // keys that wait for the answer to the key before
-let worker, waiting, frame, lastTick;
+const AHEAD = 6, ready = []; // Python works some frames ahead, so one slow frame doesn't stop the motion
+let worker, waiting, frame, lastTick, isQuick;
 let recording, held; // until Python has caught up with the recording, its answers are held back
 
 // -- Python ---------------------------------------------------------------------------------------------------------
@@ -19,7 +20,10 @@ function start() {
   worker = new Worker(new URL("worker.js", import.meta.url), { type: "module", name: language });
   worker.onerror = (event) => fail(event.message ?? "", event.message ? "browser" : "network");
   worker.onmessage = ({ data }) => {
-    if (!data.isExtra) waiting.shift();
+    const isTick = !data.isExtra && "tick" in waiting.shift();
+    isQuick = isTick && data.tookMs < 25; // a click must not wait behind many long ticks
+    if (isTick && now.moving && !held && !data.failure && !data.reason) return ready.push(data.answer);
+    showReady();
     if (data.failure) fail(data.failure, data.reason);
     else if (held) takeOver(JSON.parse(data.answer), data.isExtra);
     else show(JSON.parse(data.answer));
@@ -27,13 +31,14 @@ function start() {
     showState();
     if (early.length) setTimeout(pressEarlyKeys); // the focus moves first
   };
-  [waiting, held] = [[], {}];
+  [waiting, held, ready.length] = [[], {}, 0];
   open();
 }
 
 function showState() {
   const isBusy = held || early.length || waiting.some((it) => !("tick" in it));
-  document.body.dataset.state = isBusy ? "busy" : now.moving ? "moving" : "still";
+  const state = isBusy ? "busy" : now.moving ? "moving" : "still";
+  if (document.body.dataset.state !== state) document.body.dataset.state = state;
 }
 
 async function playRecording() {
@@ -135,10 +140,20 @@ function show(answer) {
   if (now.moving && !frame) [lastTick, frame] = [performance.now(), requestAnimationFrame(tick)];
 }
 
+function showReady(count = ready.length) {
+  for (const answer of ready.splice(0, count)) show(JSON.parse(answer));
+}
+
 function tick(time) {
+  showReady(1);
+  if (!now.moving) showReady();
+  showState();
   frame = now.moving && requestAnimationFrame(tick);
-  if (!now.moving || waiting.length) return;
-  send({ tick: Math.max(0, Math.min(250, time - lastTick)) });
+  const room = () => AHEAD - ready.length - waiting.length;
+  if (!now.moving || room() < 1 || waiting.some((it) => !isQuick || !("tick" in it))) return;
+  const elapsed = Math.max(0, Math.min(250, time - lastTick));
+  send({ tick: elapsed });
+  if (isQuick && room() && elapsed < 25) send({ tick: elapsed });
   lastTick = time;
 }
 

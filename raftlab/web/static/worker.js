@@ -152,7 +152,8 @@ onmessage = async ({ data: { files, ...message } }) => {
     const host = await (started ??= start(message.open));
     reason = undefined;
     if (files) message.with = [files.map(mount)];
-    postMessage({ answer: host.hear(JSON.stringify(message)), reason });
+    const begin = performance.now(), answer = host.hear(JSON.stringify(message));
+    postMessage({ answer, reason, tookMs: performance.now() - begin });
   } catch (error) {
     postMessage({ failure: String(error.message ?? error), reason });
   }
