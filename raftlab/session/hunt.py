@@ -92,7 +92,11 @@ class Hunt:
             return False
         if origin.file not in self._lines:
             self._lines[origin.file] = _lines_with(self.what.lower(), origin.file)
-        return origin.line in self._lines[origin.file]
+        if origin.line not in self._lines[origin.file]:
+            return False
+        # One line can give several events in a row. Only the first one counts.
+        before = self._timeline.origin(position - 1) if position else None
+        return before is None or (before.file, before.line) != (origin.file, origin.line)
 
     def _go_on(self) -> Iterator[tuple[int, list[int]]]:
         """Look through what hasn't been looked at, as far as it is there."""

@@ -296,3 +296,13 @@ def test_the_picture_is_true_after_nodes_form_another_cluster(outage, time, word
     reader.use("Find a text or a time", "enter", time)
 
     assert any(it.startswith(words) for it in texts(reader, "li"))
+
+
+def test_the_search_finds_an_election_only_once():
+    reader = dropped(*(OUTAGES / "disk-35").iterdir())
+    reader.use("All events")
+
+    reader.use("Find a text or a time", "enter", "became leader")
+    reader.wait()
+
+    assert texts(reader, "sentence") == ["n1 becomes the leader of term 4."]
