@@ -42,6 +42,8 @@ def main() -> None:
     with tempfile.TemporaryDirectory() as name:
         copy = Path(name) / "raftlab"
         shutil.copytree(ROOT, copy, ignore=shutil.ignore_patterns(".git", ".venv", "__pycache__", ".*_cache"))
+        if red := first_red(copy, "core"):
+            sys.exit(f"A test fails without any mistake: {red}. Repair it first.")
         for mistake in mistakes:
             path = copy / mistake["file"]
             text = path.read_text("utf-8") if path.exists() else ""
