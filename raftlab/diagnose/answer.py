@@ -13,7 +13,7 @@ from raftlab.core.model import UNKNOWN
 from raftlab.core.origin import LIVE_ETCD, OWN_RAFT
 from raftlab.core.times import format_us
 from raftlab.diagnose.chains import find_cases
-from raftlab.diagnose.changes import Change, changes_before
+from raftlab.diagnose.changes import Change, changes_before, is_correction
 from raftlab.diagnose.ending import LAST_LEADER, SAME_TERM, SENTENCES, leaders_of_one_term, state_at_the_end
 from raftlab.diagnose.history import MOMENT, UNNAMED, History
 from raftlab.diagnose.playbook import Action, Sentences, System, kinds, system_of
@@ -271,6 +271,7 @@ class _Writer:
         """
         main_us = self.timeline.time_of(finding.main)
         changes = changes_before(self.history, finding.from_us, main_us + MOMENT) if self.history.is_etcd else []
+        changes = [it for it in changes if not is_correction(self.history, it)]
         if finding.kind in ("overloaded", "heartbeat-late"):
             changes = [it for it in changes if it.values.get("node") in finding.nodes]
         if finding.kind == "wrong-flags":

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections import Counter, defaultdict
 from typing import TYPE_CHECKING, Final
 
@@ -39,6 +40,8 @@ _TOGETHER: Final = {
     "connection-rejected": "connections-rejected",
 }
 _RESTARTS: Final = ("stopped", "killed", "rolling-restart")
+_ANSWERS: Final = ("certificate-expired", "certificate-early", "tls-rejected", "plain-http", "returning-node")
+"""In these kinds, the node that has the trouble answers the others."""
 _INCLUDES: Final = {
     "plain-http": "trusts-nobody",
     "each-alone": "restored",
@@ -73,6 +76,8 @@ def find_cases(history: History) -> list[Case]:
     found = [it for it in found if it.kind not in silent or it.start_us > unused.get(it.node, -EVER)]
     searches = [it for it in found if it.kind == "no-majority"]
     found = [it for it in found if not _is_a_silent_voter(it, searches)]
+    answers = [it for it in found if it.kind in _ANSWERS]
+    found = [it for it in found if not _answers_soon(it, answers) and not _ends_for_a_restore(it)]
     stalls = [it for it in found if it.kind in (*_PAUSES, "slow-disk")]
     found = _urgent_first(_joined([it for it in found if not _add_to_stalls(it, stalls)]))
     stops = Counter(it.node for it in found if it.kind == "stopped")
@@ -85,6 +90,24 @@ def _is_a_silent_voter(case: Case, searches: list[Case]) -> bool:
         return False
     near = (it for it in searches if 0 <= it.start_us - case.start_us < 2 * OLD_NEWS and case.end_us <= it.end_us)
     return any(case.node in it.values.get("silent", ()) for it in near)
+
+
+def _answers_soon(case: Case, answers: list[Case]) -> bool:
+    """Whether the case only says that a node doesn't answer, and its answer soon after is a finding of its own."""
+    if case.kind not in ("unreachable", "connection-broke") or "new_leader" in case.marks:
+        return False
+    near = (it for it in answers if it.node == case.node and 0 <= it.first.at_us - case.start_us < _MINUTE // 2)
+    return any(case.end_us <= it.end_us + OLD_NEWS for it in near)
+
+
+def _ends_for_a_restore(case: Case) -> bool:
+    """Whether a node ends, and starts from a restored snapshot within a minute. A restore needs this stop."""
+    if case.kind != "killed":
+        return False
+    # A restore can change the ID. If the files show only the old ID and no name, the start seems to be another node's.
+    node = "" if re.fullmatch("[0-9a-f]{8,}", case.node) and "back" not in case.marks else case.node
+    start = case.history.first("started", node, case.start_us, case.start_us + _MINUTE)
+    return bool(start and start.values.get("restored"))
 
 
 def _add_to_stalls(search: Case, stalls: list[Case]) -> bool:
@@ -151,6 +174,8 @@ def _matters_more(other: Case, case: Case) -> bool:
     """Whether `case` is only a part of the other case, a finished restart, or too early to be its cause."""
     if case.kind in _RESTARTS and case.node in other.values.get("also", ()):
         return True
+    if case.kind in _RESTARTS and other.kind == "first-request-fails":
+        return "back" in case.marks
     if case.kind in ("restored", "all-ended") and other.kind in ("not-listening", "other-address", "other-addresses"):
         return other.start_us > case.start_us and "back" not in other.marks
     if "back" not in case.marks and "took" not in case.values:

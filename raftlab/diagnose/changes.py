@@ -64,6 +64,12 @@ def changes_before(history: History, start_us: int, end_us: int) -> list[Change]
     return sorted(found, key=lambda it: -it.sign.at_us)
 
 
+def is_correction(history: History, change: Change) -> bool:
+    """Whether the change replaces a value that etcd had refused at an earlier start."""
+    errors = history.all("wrong-flags", change.sign.node, change.sign.at_us - _SHORTLY, change.sign.at_us - 1)
+    return change.is_new_flag and any(f'"{change.values["old"]}"' in it.values["text"] for it in errors)
+
+
 def version_change(history: History, start_us: int, end_us: int) -> dict[str, Any]:
     """Return the version that nodes got in this time, these nodes, and the voters that still have the old one."""
     found = [it.values for it in _of_settings(history, start_us, end_us) if it.text is _NEW_VERSION]

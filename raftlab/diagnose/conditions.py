@@ -68,6 +68,20 @@ def term_is_won_again(case: Case) -> bool:
     return bool(votes_again or (case.values["has_data"] and new.peer != old.peer))
 
 
+def first_request_fails(case: Case) -> bool:
+    """The node restarts and at once follows a leader of its old term. But it can't announce itself."""
+    history, node, start = case.history, case.node, case.first
+    follows = history.first("follows", node, start.at_us, start.at_us + SECOND)
+    errors = history.all("error", node, start.at_us, start.at_us + 30 * SECOND)
+    failed = next((it for it in errors if re.search("publish.*timed out", it.values["text"])), None)
+    if not (follows and failed) or follows.values.get("term") != start.values.get("term"):
+        return False
+    case.marks |= {"follows": follows, "failed": failed}
+    case.start_us = case.end_us = failed.at_us
+    reasons = ("election", "unreachable", "slow-disk", "lost-leader", "down")
+    return not any(history.first(it, node, follows.at_us, failed.at_us) for it in reasons)
+
+
 def several_lead_alone(case: Case) -> bool:
     """At least two nodes lead, and each one is its only voter."""
     leads = sorted(case.history.lone_leaders(), key=lambda it: it.position)
@@ -150,6 +164,16 @@ def was_restored(case: Case) -> bool:
     start = case.history.last("started", case.node, end_us=case.first.at_us + SECOND)
     case.values["unsure"] = set(case.others).isdisjoint(case.history.files)
     return bool(start and start.values.get("restored")) and case.mark("start", start)
+
+
+def find_later_repair(case: Case) -> bool:
+    """Always true. After the last complaint, the node restarts, and then follows or leads another node."""
+    history = case.history
+    start = history.first("started", case.node, case.end_us)
+    if start and not history.first("other-cluster", start_us=start.at_us):
+        signs = (it for it in history.all("follows", start_us=start.at_us) if it.node != it.peer)
+        case.mark("back", next((it for it in signs if case.node in (it.node, it.peer)), None))
+    return True
 
 
 def find_unused_id(case: Case) -> bool:
@@ -525,6 +549,23 @@ def peer_sleeps(case: Case) -> bool:
     )
 
 
+def all_time_out_at_once(case: Case) -> bool:
+    """After a silence, a follower misses its leader and other nodes, but only for a moment. Their files are missing."""
+    history, at_us = case.history, case.start_us
+    signs = [it for it in case.signs if it.at_us < at_us + 2 * OLD_NEWS]
+    case.others, case.end_us = sorted({it.peer for it in signs}), signs[-1].at_us
+    leader = history.last("follows", case.node, end_us=at_us)
+    return (
+        bool(history.is_etcd and leader and leader.peer in case.others)
+        and len(set(case.others).difference(history.files)) > 1
+        and all(
+            it.at_us < at_us + MOMENT and re.match("$|read tcp .*timeout", it.values.get("error", "")) for it in signs
+        )
+        and not history.first("line", case.node, at_us - 2 * OLD_NEWS, at_us - MOMENT)
+        and not history.period("search", case.node, at_us + 3 * SECOND, OLD_NEWS)
+    )
+
+
 def _writer_is_cut_off(case: Case) -> bool:
     """Whether only one node complains, and it isn't the leader. Then the trouble can be its own."""
     leader, _ = case.history.leaders_around(case.marks["first"])
@@ -841,7 +882,9 @@ def others_have_a_leader(case: Case) -> bool:
         return False
     if leader and leader.at_us > case.start_us + 3 * SECOND:  # the others had no leader either
         return False
-    case.values |= {"leader": name, "absent": name not in history.files}
+    # A node whose file is missing can have got the requests.
+    needed = {name} if "gave_up" in case.marks else {name, *case.voters}
+    case.values |= {"leader": name, "absent": not needed.issubset(history.files)}
     if leader and leader.peer == case.node and leader.at_us > case.start_us - 3 * SECOND:
         case.marks["new_leader"] = leader
     if back and back.peer == name and back.values.get("term") == (leader or last).values.get("term"):

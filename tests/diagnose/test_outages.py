@@ -85,6 +85,9 @@ def test_an_answer_has_the_true_details(path: str, words: str) -> None:
     ("name", "nodes", "kinds"),
     [
         ("emptymajority-35", "3", ["term-won-twice"]),
+        ("longfreeze-35", "2", ["all-time-out", "leader-lost"]),
+        ("restore-35", "13", ["restore-mistake", "restored"]),
+        ("exp-35", "2", ["certificate-expired", "certificate-early"]),
         ("torn-35", "3", ["no-majority"]),
         ("nodial-35", "23", ["not-listening", "unreachable"]),
         ("longfreeze-35", "23", ["paused-follower", "leader-lost"]),
@@ -96,11 +99,19 @@ def test_some_of_the_files_give_each_cause_once(name: str, nodes: str, kinds: li
     assert [it.kind for it in found.findings] == kinds
 
 
+def test_a_node_is_not_called_cut_off_if_a_missing_file_can_show_its_requests() -> None:
+    assert "could not hear" in diagnosed(*(OUTAGES / "oneway-35").glob("n[12].*")).headline
+
+
+def test_a_request_that_fails_after_a_restart_comes_before_the_restart() -> None:
+    assert diagnosed(OUTAGES.parent / "same-leader-without-data.log.gz").findings[0].kind == "first-request-fails"
+
+
 def test_a_restore_that_ends_the_trouble_is_not_its_cause(tmp_path: Path) -> None:
     for path in (OUTAGES / "restore-35").iterdir():
         (tmp_path / path.stem).write_bytes(b"\n".join(gzip.decompress(path.read_bytes()).splitlines()[-100:]))
 
-    assert "restored-differently" not in [it.kind for it in diagnosed(tmp_path).findings]
+    assert [it.kind for it in diagnosed(tmp_path).findings] == ["restore-mistake", "restored"]
 
 
 def test_only_a_node_that_is_not_back_needs_a_start() -> None:

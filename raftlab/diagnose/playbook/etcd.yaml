@@ -164,6 +164,11 @@ advice:  # a list inside a list is a group of actions that several kinds share
     - text: Stop the nodes that still have the old data, and copy their data directories. Don't delete any data.
       reason: Each new request mixes more new keys into the old data.
     - text: Add the log files of the other nodes. They show which nodes started without their old data.
+  first-request-fails:
+    - text: Compare the revisions of all nodes. Don't delete any data.
+      command: etcdctl --endpoints=EACH_NODE endpoint status -w json
+      reason: If the leader's revision stays lower than that of another node, a majority has probably lost its data.
+    - text: Give raftlab the whole log files of all nodes.
   empty-disk: &lost-data
     - &is-back {text: "{?back}Check if {node} is healthy now. If it is, skip the next steps.", command: etcdctl endpoint health --cluster}
     - text: &undo-directory "If {node}'s data is still in the old place, undo the change of `--{directory_flag}`. Start {node}, and skip the next steps."
@@ -300,6 +305,7 @@ advice:  # a list inside a list is a group of actions that several kinds share
   learner-missing:
     - text: "Start {node} with the settings that `etcdctl member add` printed, or remove it."
   restore-mistake:
+    - *is-back
     - text: "If the other nodes are a healthy majority, don't restore. Remove {node}, and add it again with an empty directory."
     - text: If the whole cluster is lost, stop all nodes. Restore the same file on each one.
       command: *restore

@@ -178,7 +178,7 @@ restore-mistake:
   unless: [restored-differently]
   sign: other-cluster
   about: odd-one
-  when: [was_restored]
+  when: [was_restored, find_later_repair]
   headline:
     - "{?unsure}{node} was restored from a snapshot. The others were not restored, or with different settings, so they ignored it."
     - "{node} was restored from a snapshot without the others, so they ignored it."
@@ -186,6 +186,7 @@ restore-mistake:
   steps: &mismatch-steps
     first: "{first} talks to a node with a different cluster ID, and this node ignores it."
     start: "{node} starts from a restored snapshot."
+    back: "After a restart, {node} is in one cluster with another node again."
     stop: *stops
     last: "The nodes have logged this {times}."
 several-clusters:  # answer.py makes it from the traces of several clusters
@@ -925,6 +926,20 @@ connections-close:
   sign: connection-broke
   <<: *unstable
   headline: "Something closed the connections between {nodes} again and again."
+first-request-fails:
+  sign: started
+  each: sign
+  when: [first_request_fails]
+  unless: [empty-majority, term-won-twice, not-restored, slow-disk, no-space, corrupt-alarm]
+  headline: "{node} restarted and found a leader, but its first request timed out."
+  together: "{nodes} restarted and found a leader, but their first requests timed out."
+  steps: {failed: "{failed} logs `{failed.text}`.", first: *restarts, follows: "{node} has a leader again: {follows.peer}."}
+all-time-out:
+  sign: unreachable
+  when: [all_time_out_at_once]
+  unless: [node]
+  headline: "{node}'s connections to {others} failed at the same moment. Perhaps {node} itself was paused."
+  steps: {first: "{node} gets no answer from {peer}."}
 unreachable:
   symptom: true
   about: peer
