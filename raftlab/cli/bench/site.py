@@ -59,7 +59,8 @@ def measure() -> Iterator[Figure]:
             yield "site.live_ms.warm", median(later_ms), "ms", {"limit": 1000, "median_of": _LATER_VISITS}
         with _one_core() as cores, _browser() as page:
             _visit(page, f"{address}site/")
-            yield "site.frames_per_s", page.evaluate(_FRAMES_PER_S), "frames/s", {"nodes": 5, "cores": cores}
+            for name, seconds in (("site.frames_per_s", "0 to 10"), ("site.frames_per_s.later", "10 to 20")):
+                yield name, page.evaluate(_FRAMES_PER_S), "frames/s", {"nodes": 5, "cores": cores, "seconds": seconds}
 
 
 def bytes_until_live(page: Page) -> int:

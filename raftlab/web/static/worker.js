@@ -21,7 +21,19 @@ async function keepAll() {
   const opened = await cache, files = [...toKeep];
   toKeep.clear();
   for (const old of await opened.keys()) if (!old.url.startsWith(base)) await opened.delete(old);
-  for (const [name, bytes] of files) await opened.put(base + name, new Response(bytes));
+  for (const [name, bytes] of files) await opened.put(base + name, new Response(slowly(new Uint8Array(bytes.buffer ?? bytes))));
+}
+
+// On one core, storing everything at once would stop the motion.
+function slowly(bytes, size = 1 << 19) {
+  return new ReadableStream({
+    async pull(stream) {
+      await new Promise((done) => setTimeout(done, 16));
+      stream.enqueue(bytes.slice(0, size));
+      bytes = bytes.subarray(size);
+      if (!bytes.length) stream.close();
+    },
+  });
 }
 
 async function unpacked(name) {
