@@ -31,6 +31,7 @@ LAST_LEADER: Final = (
     tr("{?enough}The last known leader is {leader}."),
 )
 SAME_TERM: Final = (
+    tr("{?many}{leaders} all led term {term}. The terms begin again in a new cluster, and after a restore."),
     tr("{?restored}{first} and {second} both led term {term}, because the terms begin again after a restore."),
     tr("{first} and {second} both led term {term}, but in different clusters. Each cluster counts its own terms."),
 )
@@ -50,7 +51,9 @@ def leaders_of_one_term(history: History) -> dict[str, Any]:
         is_apart = voters and first.node not in voters
         ignored = (it for it in history.all("other-cluster") if {it.node, it.peer} == {first.node, second.node})
         if restored or (is_apart and any(ignored)):
-            return {"first": first.node, "second": second.node, "term": term, "restored": restored}
+            leaders = sorted({it.node for it in history.all("leads") if it.values.get("term") == term})
+            values = {"first": first.node, "second": second.node, "term": term, "restored": restored}
+            return values | {"leaders": leaders, "many": len(leaders) > 2}
     return {}
 
 

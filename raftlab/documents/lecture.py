@@ -9,6 +9,7 @@ scenes:
     rule: A leader needs votes from more than half of all nodes.
     notes: Count aloud with the hall.
     only: long                     # the short version leaves this scene out
+    cuts: [{below: n1, from: 2, to: 3}]   # draws a partition in beats 2 to 3, because log files don't record one
 """
 
 from __future__ import annotations
@@ -23,7 +24,7 @@ from raftlab.documents.story import read_story
 from raftlab.documents.yaml_reader import Document, Reader
 from raftlab.language import tr
 
-_OPTIONAL: Final = ("scenario", "trace", "minutes", "rule", "notes", "only", "live", "without", "hide")
+_OPTIONAL: Final = ("scenario", "trace", "minutes", "rule", "notes", "only", "live", "without", "hide", "cuts")
 
 
 class LectureScene(Struct, frozen=True):
@@ -40,6 +41,7 @@ class LectureScene(Struct, frozen=True):
     only_long: bool = False
     is_live: bool = False
     hide: tuple[str, ...] = ()
+    cuts: tuple[tuple[str, range], ...] = ()
 
 
 class Lecture(Struct, frozen=True):
@@ -80,4 +82,12 @@ def _scene(item: Reader) -> LectureScene:
         only_long="only" in fields and fields["only"].choice(("long",)) == "long",
         is_live="live" in fields and fields["live"].boolean(),
         hide=fields["hide"].texts() if "hide" in fields else (),
+        cuts=tuple(map(_cut, fields["cuts"].items())) if "cuts" in fields else (),
     )
+
+
+def _cut(item: Reader) -> tuple[str, range]:
+    """Return the node above the line of a partition, and the beats that show the line, from 0."""
+    fields = item.fields(("below", "from", "to"))
+    item.stop_if_wrong()
+    return fields["below"].text(), range(fields["from"].integer(1) - 1, fields["to"].integer(1))

@@ -314,13 +314,13 @@ class Painting:
             found += self._snapshot(row, y)
         elif self.columns and self.columns[0] > 1 and (row.log or row.snapshot):
             found += self._older(row, y)
+        if self.picture.faint_logs:
+            found = self._faded(found, FAINT)
         if row.last or row.never_ran:
             last = UNTOLD if row.last == UNTOLD else tr("last entry {last}", last=row.last)
             words, x = tr("not started") if row.never_ran else last, self.places.log_x
             size = size_to_fit(words, 36, self.places.right - x)
             found.append(Text(f"{row.name} last", 1, x, y + 13, words, size, self.theme.muted))
-        if self.picture.faint_logs:
-            found = self._faded(found, FAINT)
         if row.role != "follower":
             start = self.places.forward_x + self.size(row) + 26
             line = (start, y, self.places.line_x + self.radius, y)

@@ -152,10 +152,11 @@ class Hall:
             found += moved(  # not for people
                 [it for it in frame.still if not it.key.startswith("text")], x + 8, y - 52, 0.288, f"scene {place} "
             )
-            number = str(place + 1)
-            size = size_to_fit(name, 40, 508, bold=True)
+            number = str(view.first + place + 1)
+            indent = 20 + 24 * len(number)
+            size = size_to_fit(name, 40, 552 - indent, bold=True)
             found.append(Text(f"scene {place} number", 1, x + 4, y + 326, number, 38, theme.muted))
-            found.append(Text(f"scene {place} title", 1, x + 44, y + 326, name, size, theme.ink, bold=True))
+            found.append(Text(f"scene {place} title", 1, x + indent, y + 326, name, size, theme.ink, bold=True))
         keys = (("← →", tr("choose")), ("enter", tr("show")), ("a–z", tr("find another one")), ("esc", tr("back")))
         return [*found, *self._keys(View(keys=keys))]
 

@@ -88,6 +88,7 @@ class Show:
         only_lines: bool = False,
         hidden: Collection[str] = (),
         beats: Sequence[Beat] = (),
+        cuts: Sequence[tuple[str, range]] = (),
     ) -> None:
         if only_lines:
             story = recite(timeline, lines)
@@ -96,6 +97,7 @@ class Show:
         self.timeline = timeline
         self._first_us = timeline.time_of(0)
         self.hidden = tuple(hidden)
+        self._cuts = cuts
         self.beats = list(beats) or story.beats
         self._director = Director(Stage(timeline, story.commits))
         self._acts: dict[int, Act] = {}
@@ -112,8 +114,15 @@ class Show:
             act = self._whole_act(number)
             if self.hidden:
                 act = Act(act.start.without(self.hidden), act.end.without(self.hidden), act.flights)
+            if self._cuts:
+                act = replace(act, start=self._with_cuts(act.start, number), end=self._with_cuts(act.end, number))
             self._acts[number] = act
         return self._acts[number]
+
+    def _with_cuts(self, picture: Picture, number: int) -> Picture:
+        """Return the picture with the partitions that a lecture gives for this beat."""
+        above = {node for node, beats in self._cuts if number in beats}
+        return replace(picture, cuts=tuple(at for at, row in enumerate(picture.rows[:-1], 1) if row.name in above))
 
     def _whole_act(self, number: int) -> Act:
         """Return what a beat shows, with all that learners don't know yet."""

@@ -148,7 +148,7 @@ def _scene(scene: LectureScene, folder: Path) -> Part:
         else:
             lane = recorded(scenario())
         lines = (*scene.beats, StoryLine(say=scene.rule)) if scene.rule else scene.beats
-        return Player(lane, Show(lane.timeline, lines=lines, only_lines=True, hidden=scene.hide))
+        return Player(lane, Show(lane.timeline, lines=lines, only_lines=True, hidden=scene.hide, cuts=scene.cuts))
 
     def begin_without() -> Player:
         lane = recorded(replace(scenario(), off=(scene.without,)))

@@ -82,6 +82,7 @@ class Presenter:
         self._listing = False
         self._chosen = 0
         self._typed = ""
+        self._digits = ""  # the beginning of the number of a scene
         self._node: str | None = None
         self._cut: int | None = None
         self._last = False
@@ -213,6 +214,9 @@ class Presenter:
 
     def _choose(self, key: str) -> None:
         found = self._listed()
+        first = self._chosen // PLACES * PLACES
+        numbers = [str(it + 1) for it in range(first, min(first + PLACES, len(found)))]
+        digits, self._digits = self._digits + key, ""
         if key == "escape":
             if self._typed:
                 self._typed = ""
@@ -226,8 +230,10 @@ class Presenter:
             self._chosen = max(0, self._chosen - 1)
         elif key in ("enter", "pagedown", "pageup") or (key == "space" and not self._typed):
             self._open(found, self._chosen)  # a clicker has no other key to leave the list
-        elif key in "123456" and self._chosen // PLACES * PLACES + int(key) <= len(found):
-            self._open(found, self._chosen // PLACES * PLACES + int(key) - 1)
+        elif digits in numbers or key in numbers:
+            self._open(found, int(digits if digits in numbers else key) - 1)
+        elif any(it.startswith(digits) for it in numbers):
+            self._digits = digits
         elif len(key) == 1 or key == "space":
             self._typed += " " if key == "space" else key
             self._chosen = 0

@@ -306,3 +306,15 @@ def test_the_search_finds_an_election_only_once():
     reader.wait()
 
     assert texts(reader, "sentence") == ["n1 becomes the leader of term 4."]
+
+
+def test_a_name_with_a_plus_is_explained():
+    assert "+ means a node with the same name" in dropped(*(OUTAGES / "restore-35").glob("*.gz")).view.text
+
+
+def test_a_step_skips_events_that_only_forget_values():
+    reader = Reader("#/debug/example")
+    reader.use("n2 leads term 8.")
+    for label in ["Next event"] * 5 + ["Previous event"] * 5:
+        reader.use(label)
+        assert "no longer knows" not in texts(reader, "sentence")[0]

@@ -238,3 +238,12 @@ def test_a_scene_from_a_link_or_the_list_shows_what_its_sentence_says():
     for label in ("Scenes", "Two leaders"):
         reader.use(label)
     assert reader.now["moving"]
+
+
+def test_the_number_12_opens_the_real_database_which_shows_its_partition():
+    reader = Reader("#/present/lecture?scene=7")
+    for key in ("escape", "1", "2"):
+        reader.send({"key": key})
+    assert "scene=12" in reader.now["address"]
+    assert "no connection" in str(Reader("#/present/lecture?scene=12&step=3").now)
+    assert "no connection" not in str(Reader("#/present/lecture?scene=12&step=6").now)

@@ -341,7 +341,7 @@ advice:  # a list inside a list is a group of actions that several kinds share
     - text: If a certificate is wrong or has expired, replace it and restart its node.
       reason: With kubeadm, run `kubeadm certs renew all`.
   certificate-early:
-    - text: "Check {first}'s clock. If it is right, give {node} a certificate that is valid now."
+    - text: "Check the clock of {first}. If it is right, give {node} a certificate that is valid now."
       command: date -u; openssl x509 -noout -dates -in PEER.crt
       reason: Check the dates of the CA file, too, and the clock of the machine that made the certificate.
   certificate-reload: &key-pair
@@ -360,7 +360,7 @@ advice:  # a list inside a list is a group of actions that several kinds share
   client-expired:
     - text: "{?refusal}Check the dates of `--cert-file` on each node. If it has expired, renew it and skip the next step."
       reason: etcd also uses this certificate as a client, when it connects to itself.
-    - text: "Check {first}'s clock. If it is right, renew the certificate of the program at {address}."
+    - text: "Check the clock of {first}. If it is right, renew the certificate of the program at {address}."
       command: openssl x509 -noout -subject -dates -in CERT
       reason: Check the dates of the CA file, too. With kubeadm, `kubeadm certs check-expiration` shows all dates.
   own-certificate: *certificates

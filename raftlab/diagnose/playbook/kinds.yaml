@@ -182,7 +182,7 @@ restore-mistake:
   headline:
     - "{?unsure}{node} was restored from a snapshot. The others were not restored, or with different settings, so they ignored it."
     - "{node} was restored from a snapshot without the others, so they ignored it."
-  effect: &mismatch "The cluster IDs differ from {time} to at least {end}."
+  effect: &mismatch ["{?one_moment}At {time}, the cluster IDs differ.", "The cluster IDs differ from {time} to at least {end}."]
   steps: &mismatch-steps
     first: "{first} talks to a node with a different cluster ID, and this node ignores it."
     start: "{node} starts from a restored snapshot."
@@ -803,7 +803,7 @@ cut-off:
   headline:
     - "{?absent}{node} could not hear leader {leader}. The others went on."
     - "{node} was cut off from the majority. The others went on with leader {leader}."
-  effect: &no-leader ["{node} had no leader for {length}, from {time} to {back.time}.", "From {time} to at least {end}, {node} finds no leader."]
+  effect: &no-leader ["{node} had no leader for {length}, from {time} to {back.time}.", "{?one_moment}At {time}, {node} finds no leader.", "From {time} to at least {end}, {node} finds no leader."]
   steps: &search-steps
     first_try: ["{node} asks for votes {tries}. It gets no answer from {silent}.", "{node} asks for votes {tries}."]
     gave_up: *gives-up
@@ -1096,7 +1096,7 @@ slow-requests:
 clock-difference:
   minor: true
   least: 2
-  headline: "{node}'s clock differs from the clock of {others} by more than 1 s."
+  headline: "The clock of {node} differs from the clock of {others} by more than 1 s."
   together: "{nodes} report that clocks differ by more than 1 s."
   effect: "This begins at {time}. Raft doesn't compare clocks, so this causes no elections."
   steps: *line-steps

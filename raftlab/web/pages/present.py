@@ -125,7 +125,7 @@ class Lecture(Page):
         view = self._presenter.view()
         scenes = (
             tag(
-                "button", on_click=partial(self._click, str(place + 1)), aria_label=title,
+                "button", on_click=partial(self._click, str(view.first + place + 1)), aria_label=title,
                 style=placed((*scene_corner(place), 568, 340), _AREA),
             )
             for place, title in enumerate(view.titles)

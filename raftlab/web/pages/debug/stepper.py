@@ -8,7 +8,9 @@ from functools import partial
 from math import inf
 from typing import Final
 
-from raftlab.core.events import ALARM, TURN, Event
+from msgspec.structs import replace
+
+from raftlab.core.events import ALARM, TURN, Event, NodeObserved
 from raftlab.core.screen_text import screen_text
 from raftlab.diagnose.answer import Finding
 from raftlab.language import tr
@@ -94,10 +96,20 @@ class Stepper:
 
     def _step(self, way: int) -> None:
         here, there = self.lane.position, self._now.step(way)
+        while there is not None and (there - here) * way > 0 and there > 0 and self._only_forgets(there):
+            further = replace(self._now, position=there).step(way)
+            if further == there:
+                break
+            there = further
         if there is not None and (max(0, there) - here) * way > 0:
             self.seek(there)
         else:
             self._said = tr("The list has no later event.") if way > 0 else tr("The list has no earlier event.")
+
+    def _only_forgets(self, position: int) -> bool:
+        """Whether an event only marks values as unknown. Nothing happens to the node then."""
+        event = self.lane.timeline.event(position)
+        return isinstance(event, NodeObserved) and bool(event.unknown)
 
     def place(self, position: int) -> str:
         """Return the file and the line of an event, or ""."""
@@ -168,12 +180,23 @@ class Stepper:
             tag("div.row", tag("b", self._said, role="status"), stop),
             tag("div.panel", self.panels[self.front][1](), id=f"panel-{self.front}"),
             self._line(),
+            self._name_note(),
         )
         moment = tag("div.card", tag("div.moment", caption(self._scene), steps), picture)
         return tag("section.stepper", moment, tag("div.panels", panel), aria_label=tr("The events"))
 
     def _bring(self, name: str) -> None:
         self.front, self._said = name, ""
+
+    def _name_note(self) -> Child:
+        """Explain the first name with a "+", if there is one."""
+        for node in self.nodes:
+            if self._has_lines and (name := node.rstrip("+")) != node:
+                text = tr(
+                    "{node} means a node with the same name as {name}, but with another ID.", node=node, name=name
+                )
+                return tag("p.muted", screen_text(text))
+        return None
 
     def _line(self) -> Child:
         origin = self.lane.timeline.origin(self.lane.position)
