@@ -105,7 +105,7 @@ class Director:
         cluster = self._timeline.state(position)
         columns = self.stage.columns(cluster, lit or near)
         rows = self.stage.rows(cluster, position, columns)
-        if about:
+        if about and not self.stage.is_recording:
             rows = tuple(row if row.name in about else replace(row, is_dim=True) for row in rows)
         older = {tuple(it.term for it in row.log if it.term != row.term or row.role != "leader") for row in rows}
         if len(older) > 1:  # different logs can decide an election

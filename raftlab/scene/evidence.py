@@ -1,4 +1,4 @@
-"""The picture of a rule that breaks in a recording: only the nodes, the votes and the entry that prove it."""
+"""The picture of a rule that breaks in a recording: the nodes, with the votes and the entry that prove it."""
 
 from __future__ import annotations
 
@@ -8,6 +8,8 @@ from typing import TYPE_CHECKING
 from msgspec.structs import replace
 
 from raftlab.core import events as e
+from raftlab.core.model import CANDIDATE
+from raftlab.language import tr
 from raftlab.scene.picture import Bar, Picture
 from raftlab.scene.reach import share_of
 
@@ -36,25 +38,44 @@ def evidence(stage: Stage, broken: e.InvariantBroken, position: int) -> Picture:
         mine = [candidate for candidate, yes in votes.items() if node in yes]
         twice = node if len(mine) > 1 else ""
         leaders = [it.name for it in cluster.leaders() if it.current_term == term and it.name in votes]
-        for name in mine if broken.invariant == "Vote Once" else leaders:
+        for name in mine if broken.invariant == "Vote Once" else dict.fromkeys((*leaders, *mine)):
             yes = tuple(votes[name])
             bars.append(Bar(name, voters, yes, term, share_of(len(yes), len(voters), "votes"), twice=twice))
     elif broken.invariant == "Quorum Commit" and (entry := cluster.nodes[node].log.entry(broken.index)):
         have = tuple(it.name for it in cluster.nodes.values() if it.log.term_at(entry.index) == entry.term)
         bars.append(Bar(node, voters, have, entry.term, share_of(len(have), len(voters), "have", index=entry.index)))
-    about = {timeline.event(at).node for at, _ in broken.proofs} | {it for bar in bars for it in bar.counted}
-    falls = broken.invariant == "Monotonic Commit"
-    lit = timeline.state(broken.proofs[0][0]).nodes[node].commit_index if falls else broken.index
+    lit = broken.index
+    if broken.invariant in ("Monotonic Commit", "Commit Within Log"):
+        lit = max(timeline.state(at).nodes[node].commit_index for at, _ in broken.proofs)
     columns, rows = stage.columns(cluster, lit), []
     for row in stage.rows(cluster, position, columns):
-        role, log = row.role, row.log
-        if falls and row.name == node:  # Other nodes can still know that these entries are committed.
-            commit = cluster.nodes[node].commit_index
-            log = tuple(replace(it, state="waiting") if it.index > commit else it for it in log)
+        role = "candidate" if row.status == "up" and cluster.nodes[row.name].role is CANDIDATE else row.role
         if bars and role in ("follower", "candidate"):  # A bar needs its node next to it.
             role = "candidate" if any(bar.node == row.name for bar in bars) else "follower"
-        rows.append(replace(row, role=role, log=log, is_dim=row.name not in about))
-    return Picture(tuple(rows), tuple(bars), columns, lit, longest=stage.longest)
+        rows.append(replace(row, role=role))
+    return Picture(
+        tuple(rows), tuple(bars) or _one_vote(timeline, broken, position), columns, lit, longest=stage.longest
+    )
+
+
+def _one_vote(timeline: Timeline, broken: e.InvariantBroken, position: int) -> tuple[Bar, ...]:
+    """Return the bar of the candidate, if the rule breaks because a vote is wrong, unsaved or forgotten."""
+    node, voters = str(broken.node), timeline.header.nodes
+    last = timeline.state(broken.proofs[-1][0]).nodes[node]
+    first = timeline.state(broken.proofs[0][0]).nodes.get(node, last)
+    same_term = first.current_term == last.current_term
+    forgets = broken.invariant == "Persistent State" and same_term
+    unsaved = broken.invariant == "Saved Before Seen" and not (same_term and first.voted_for == last.voted_for)
+    if broken.invariant != "Vote Up To Date" and (broken.index or not (forgets or unsaved)):
+        return ()
+    candidate = str(first.voted_for if forgets else last.voted_for)
+    yes = tuple(_votes(timeline, position, last.current_term).get(candidate, ()))
+    if not yes:
+        return ()
+    label = share_of(len(yes), len(voters), "votes")
+    if forgets and position >= broken.proofs[-1][0]:
+        yes, label = tuple(it for it in yes if it != node), tr("{node} forgot its vote", node=node)
+    return (Bar(candidate, voters, yes, last.current_term, label),)
 
 
 def _votes(timeline: Timeline, position: int, term: int) -> dict[str, dict[str, None]]:

@@ -82,11 +82,13 @@ class Moments:
             picture = evidence(self._stage, broken, position)
             # `cluster` can have crashes that no event shows yet. They must not hide a node of the proof.
             usual = self._stage.rows(cluster, position, picture.columns)
-            down = {row.name: replace(row, is_dim=True) for row in usual if row.status == "crashed"}
-            rows = tuple(down.get(row.name, row) if row.is_dim else row for row in picture.rows)
+            about = {self.timeline.event(at).node for at, _ in broken.proofs}
+            about |= {bar.node for bar in picture.bars}
+            down = {row.name: row for row in usual if row.status == "crashed" and row.name not in about}
+            rows = tuple(down.get(row.name, row) for row in picture.rows)
             picture = replace(picture, rows=rows)
             return Scene(sentence, reason, picture, picture, 1.0, (), (), 0, 0)
-        is_recording = self.timeline.header.source == OWN_RAFT
+        is_recording = self._stage.is_recording
         votes = _votes(cluster, event, given=is_recording)
         bars = votes or _confirmations(cluster, event)
         columns, lit = self._stage.columns(cluster), _entry_of(event)
@@ -107,7 +109,7 @@ class Moments:
                 learners |= {node.name for node in known if node.name not in voters_of(node.config)}
             rows = tuple(replace(row, is_learner=row.is_learner and row.name in learners) for row in rows)
         about = {name for bar in bars for name in (bar.node, *bar.counted)} | _parties(event)
-        if about:
+        if about and not is_recording:
             rows = tuple(replace(row, is_dim=row.name not in about) for row in rows)
         asking = {bar.node for bar in votes}
         rows = tuple(

@@ -14,6 +14,7 @@ from raftlab.core import events as e
 from raftlab.core.commands import Partition
 from raftlab.core.log import UNKNOWN
 from raftlab.core.model import CANDIDATE, CRASHED, LEADER, PAUSED, UP, Config
+from raftlab.core.origin import OWN_RAFT
 from raftlab.language import tr, tr_as
 from raftlab.scene.reach import config_of, members, runs, sides
 from raftlab.scene.short_commands import ShortCommands
@@ -170,6 +171,8 @@ class Stage:
     def __init__(self, timeline: Timeline, commits: Knowledge, order: Sequence[str] = ()) -> None:
         self.timeline = timeline
         self.commits = commits
+        # You compare the picture of a recording with its lines. So no node is dim, and each has its own commit index.
+        self.is_recording = timeline.header.source == OWN_RAFT
         self.end = timeline.state(len(timeline) - 1)
         self.order = order or _row_order(timeline, self.end)
         self._short = ShortCommands(timeline)
@@ -216,7 +219,9 @@ class Stage:
             for entry in log.between(max(columns[0], log.snapshot_index + 1), columns[-1]):
                 starts = entry.index == columns[0] or log.term_at(entry.index - 1) != entry.term
                 state = "committed" if self.commits.has(entry.index, entry.term, position) else "waiting"
-                if has_rival and entry.term == top and _is_beyond_commit(node, entry):
+                if self.is_recording:
+                    state = "waiting" if _is_beyond_commit(node, entry) else "committed"
+                elif has_rival and entry.term == top and _is_beyond_commit(node, entry):
                     state = "waiting"
                 command = self._short(_command(entry))
                 text = _change(cluster, node, entry) if entry.kind == "config" else shortened(command) or "–"

@@ -135,6 +135,8 @@ class Show:
                 old if old.name in nodes and nodes[old.name].current_term == old.term else new for old, new in pairs
             )
             act = replace(act, end=replace(act.end, rows=tuple(rows)))
+        if self._director.stage.is_recording:  # There, a term or a commit index can really fall.
+            return act
         if number and self._start_us(number) - self.beats[number - 1].at_us < SOON_US:
             # The beat before has shown what happens a moment later. The picture never goes back.
             before = (self._whole_act if self.hidden else self.act)(number - 1).end

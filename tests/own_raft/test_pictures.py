@@ -8,8 +8,10 @@ from raftlab.diagnose.answer import history_of
 from raftlab.diagnose.own_raft import diagnose_recording
 from raftlab.diagnose.periods import down_ranges
 from raftlab.scene.moment import Moments
+from raftlab.scene.scene import Show
 from raftlab.session.opening import open_traces
 from raftlab.view.describe import describe
+from tests.own_raft.lines import STORED, recording
 from tests.own_raft.recordings import write
 
 LOG = [[it, 1, "x"] for it in range(1, 21)]
@@ -85,3 +87,49 @@ def test_a_node_is_not_down_before_its_own_crash(tmp_path):
     )
     ranges = down_ranges(history_of(timeline, ()), timeline)
     assert [it.start for _, it in ranges] == list(timeline.postings("NodeCrashed"))
+
+
+def test_the_proof_of_a_vote_is_the_line_of_the_vote(tmp_path):
+    timeline = opened(tmp_path, {"boot": 1}, {"boot": 1, "log": LOG}, {"boot": 2, "vote": None, "log": LOG})
+    broken = timeline.event(timeline.postings("InvariantBroken")[0])
+    assert [timeline.origin(at).line for at, _ in broken.proofs] == [1, 3]
+
+
+def played(folder, changes):
+    (folder / "run.jsonl").write_text(recording(changes))
+    return open_traces([str(folder / "run.jsonl")]).timeline
+
+
+@pytest.mark.parametrize("kind", ["CommitAdvanced", "InvariantBroken"])
+def test_each_node_is_bright_and_shows_its_own_commit_index(tmp_path, kind):
+    rows = last_picture(played(tmp_path, f"{STORED}; a commit=1; b boot=1 vote=none"), kind).rows
+    assert [it.state for row in rows for it in row.log] == ["committed", "waiting"]
+    assert not any(row.is_dim for row in rows)
+
+
+@pytest.mark.parametrize(
+    ("changes", "candidate", "voters"),
+    [
+        ("c term=1; c term=2 role=candidate vote=c; b term=2 vote=c", "c", "cb"),
+        ("c term=1 vote=a unsaved=true", "a", "abc"),
+        ("b boot=1 vote=none", "a", "a"),
+    ],
+)
+def test_a_wrong_vote_shows_the_votes(tmp_path, changes, candidate, voters):
+    (bar,) = last_picture(played(tmp_path, f"{STORED}; {changes}"), "InvariantBroken").bars
+    assert (bar.node, bar.counted) == (candidate, tuple(voters))
+
+
+def test_a_candidate_in_the_term_of_a_leader_looks_like_a_candidate(tmp_path):
+    timeline = played(tmp_path, f"{STORED}; c term=1 log=1; c role=candidate vote=c")
+    assert last_picture(timeline, "InvariantBroken").row("c").role == "candidate"
+
+
+def test_a_committed_entry_that_is_missing_is_lit(tmp_path):
+    assert last_picture(played(tmp_path, f"{STORED}; a commit=1; c term=1 commit=1"), "InvariantBroken").lit == 1
+
+
+def test_the_story_shows_a_term_and_a_commit_index_that_fall(tmp_path):
+    show = Show(played(tmp_path, f"{STORED}; a commit=1; b commit=1; b boot=1 term=0 commit=0"))
+    row = show.act(len(show.beats) - 1).end.row("b")
+    assert (row.term, row.log[0].state) == (0, "waiting")

@@ -30,7 +30,9 @@ class Disks:
             return  # Other code saves snapshots, and often it doesn't tell the recorder.
         if state.role is LEADER and state.added and state.term == old.term:
             return  # A leader can save its entries while it sends them (dissertation 10.2.1). See `committed`.
-        if state.has_new_vote:
+        if state.has_new_vote and state.vote == node:
+            text = stored("{node} votes for itself, but doesn't save its vote.", node=node)
+        elif state.has_new_vote:
             text = stored("{node} votes for {vote}, but doesn't save its vote.", node=node, vote=state.vote)
         elif state.term != old.term:
             text = stored("{node} goes to term {term}, but doesn't save it.", node=node, term=state.term)
@@ -93,7 +95,7 @@ class Disks:
                 "Persistent State",
                 stored("{node} forgets its vote when it restarts.", node=node),
                 Proof(
-                    old,
+                    old.since_vote(),
                     "vote",
                     stored("{node} has voted for itself in term {term}.", node=node, term=old.term)
                     if old.vote == node

@@ -62,20 +62,18 @@ class Elections:
                 self._found.claims.discard(Claim.ONLY_VOTES)
         first = self.votes.setdefault((term, node), state)
         if first.vote != vote:
-            own = first.vote == node and first.role is not FOLLOWER
-            text = (
-                stored("{node} starts an election and votes for itself.", node=node)
-                if own
-                else stored("{node} votes for {vote}.", node=node, vote=first.vote)
-            )
             self._found.add(
                 "Vote Once",
                 stored("{node} votes twice in term {term}.", node=node, term=term),
-                Proof(first, "vote", text),
+                _vote(first),
                 Proof(
                     state,
                     "vote",
-                    stored("{node} votes for {vote}, too. The term is still {term}.", node=node, vote=vote, term=term),
+                    stored("{node} votes for itself, too. The term is still {term}.", node=node, term=term)
+                    if vote == node
+                    else stored(
+                        "{node} votes for {vote}, too. The term is still {term}.", node=node, vote=vote, term=term
+                    ),
                 ),
                 needs=needs,
             )
@@ -161,6 +159,9 @@ class Elections:
         node, term, old = state.node, state.term, state.previous
         votes = len(self._found.nodes_until(state, self.voters[term, node]) | {node})
         if 2 * votes <= self.size and self._found.proves_minority(self._against(state)):
+            start = Proof(old, "term", stored("{node} is in term {term}.", node=node, term=old.term))
+            if (old.term, old.vote) == (term, node):
+                start = _vote(old.since_vote())
             self._found.add(
                 "Election Quorum",
                 stored(
@@ -170,8 +171,7 @@ class Elections:
                     votes=votes,
                     size=self.size,
                 ),
-                self._old_vote(state)
-                or Proof(old, "term", stored("{node} is in term {term}.", node=node, term=old.term)),
+                self._old_vote(state) or start,
                 Proof(
                     state,
                     "role",
@@ -192,3 +192,14 @@ class Elections:
                 Proof(first, "role", stored("{node} leads term {term}.", node=first.node, term=term)),
                 Proof(state, "role", stored("{node} leads term {term}, too.", node=node, term=term)),
             )
+
+
+def _vote(state: State) -> Proof:
+    node = state.node
+    if state.vote != node:
+        text = stored("{node} votes for {vote}.", node=node, vote=state.vote)
+    elif state.role is FOLLOWER:
+        text = stored("{node} has voted for itself in term {term}.", node=node, term=state.term)
+    else:
+        text = stored("{node} starts an election and votes for itself.", node=node)
+    return Proof(state, "vote", text)

@@ -253,11 +253,7 @@ class Logs:
             self._found.add(
                 "Own Term",
                 stored("Leader {node} commits entry {index} from an older term too early.", node=node, index=index),
-                Proof(
-                    state.since(entry),
-                    "log",
-                    stored("{node} stores entry {index} from term {term}.", node=node, index=index, term=entry.term),
-                ),
+                _stores(state, entry),
                 Proof(
                     state,
                     "commit",
@@ -281,7 +277,7 @@ class Logs:
                     copies=copies,
                     size=size,
                 ),
-                _commit_index(state.previous),
+                _commit_index(state.previous) if state.since(entry) is state else _stores(state, entry),
                 _commits(state, entry),
                 needs=(Claim.EVERY_CHANGE, Claim.VOTERS),
                 index=index,
@@ -309,6 +305,11 @@ def _committed_log(state: State) -> Log:
     if new.snapshot_index > old.snapshot_index and (term := new.term_at(state.commit)):
         return old if old.term_at(state.commit) == term else new
     return new
+
+
+def _stores(state: State, entry: Entry) -> Proof:
+    text = stored("{node} stores entry {index} from term {term}.", node=state.node, index=entry.index, term=entry.term)
+    return Proof(state.since(entry), "log", text)
 
 
 def _commits(state: State, entry: Entry) -> Proof:

@@ -61,6 +61,13 @@ class State(Struct, gc=False):
         """Whether the log begins at another index than before."""
         return self.log.snapshot_index != self.previous.log.snapshot_index
 
+    def since_vote(self) -> State:
+        """Return the state in which the node gave its vote."""
+        state = self
+        while state.vote is not None and not state.has_new_vote:
+            state = state.previous
+        return state
+
     def since(self, entry: Entry) -> State:
         """Return the state in which the node stored this entry of its log."""
         state = self
