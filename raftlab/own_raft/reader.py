@@ -64,7 +64,9 @@ def trace_of(recording: Recording) -> Imported:
             for it in recording.violations:
                 if it.state is state:
                     proofs = tuple((positions.get(id(proof.state), cause), proof.text) for proof in it.proofs)
-                    trace.emit(e.InvariantBroken, cause, it.invariant, it.text.removesuffix("."), proofs, it.index)
+                    text = it.text.removesuffix(".")
+                    term = state.log.snapshot_term if it.invariant == "Snapshot Term" else 0
+                    trace.emit(e.InvariantBroken, cause, it.invariant, text, proofs, it.index, term)
         report, count = reports[state.file], len(events) - len(origins)
         if count:
             origins += [Origin(state.file, state.line)] * count

@@ -51,8 +51,13 @@ def evidence(stage: Stage, broken: e.InvariantBroken, position: int) -> Picture:
     for row in stage.rows(cluster, position, columns):
         role = "candidate" if row.status == "up" and cluster.nodes[row.name].role is CANDIDATE else row.role
         if bars and role in ("follower", "candidate"):  # A bar needs its node next to it.
-            role = "candidate" if any(bar.node == row.name for bar in bars) else "follower"
-        rows.append(replace(row, role=role))
+            forward = "former" if role == "follower" else role
+            role = forward if any(bar.node == row.name for bar in bars) else "follower"
+        snapshot_term = 0
+        if broken.snapshot_term and row.snapshot == broken.index:
+            is_wrong = row.name == broken.node and position >= broken.proofs[-1][0]
+            snapshot_term = broken.snapshot_term if is_wrong else cluster.nodes[row.name].log.snapshot_term or 0
+        rows.append(replace(row, role=role, snapshot_term=snapshot_term))
     return Picture(
         tuple(rows), tuple(bars) or _one_vote(timeline, broken, position), columns, lit, longest=stage.longest
     )

@@ -62,7 +62,8 @@ class Row(Struct, frozen=True):
     Roles: "follower", "candidate", "leader", "old" (a leader that hasn't seen the higher term yet). All but followers
     step forward. Statuses: "up", "paused", "crashed". `snapshot` is the last entry that a snapshot replaces. `last` is
     "16 (term 4)" where a log shows only its end. `is_cut`: the leader or candidate can't reach this node.
-    `words` describe a node that doesn't run Raft, for a screen reader.
+    `words` describe a node that doesn't run Raft, for a screen reader. The role "former" is a follower beside the
+    votes that it got as a candidate. `snapshot_term` is set only if the picture is about this term.
     """
 
     name: str
@@ -77,6 +78,7 @@ class Row(Struct, frozen=True):
     is_cut: bool = False
     never_ran: bool = False
     words: str = ""
+    snapshot_term: int = 0
 
 
 class Bar(Struct, frozen=True):

@@ -25,6 +25,7 @@ _WIDE_WITHOUT_LOGS: Final = (30, 210, 1160, 810)
 _NARROW: Final = (0, 10, 820, 960)
 _STATES: Final = {
     "follower": tr("{name} is a follower."),
+    "former": tr("{name} is a follower."),
     "candidate": tr("{name} is a candidate."),
     "leader": tr("{name} is the leader."),
     "last-leader": tr("{name} is the last known leader."),

@@ -10,6 +10,8 @@ from click.testing import CliRunner
 from raftlab.cli import main
 from raftlab.core.errors import TraceError
 from raftlab.own_raft.answer import check
+from raftlab.scene.cells.drawing import CellDrawing
+from raftlab.scene.colours import DARK
 from raftlab.scene.moment import Moments
 from raftlab.scene.scene import Show
 from raftlab.session import open_traces
@@ -148,3 +150,20 @@ def test_no_values_end_in_a_traceback(path):
         for number, beat in enumerate(show.beats):
             show.scene(number, 9_000)
             Moments(show.timeline).scene(beat.position, "")
+
+
+def broken_scene(path, lines):
+    path.write_text(recording(lines))
+    timeline = open_traces([str(path)]).timeline
+    return Moments(timeline).scene(timeline.postings("InvariantBroken")[0], "")
+
+
+def test_a_former_candidate_is_not_drawn_as_a_candidate(path):
+    assert [row.role for row in broken_scene(path, DOUBLE_VOTE).after.rows] == ["former", "candidate", "follower"]
+
+
+@pytest.mark.parametrize("log", ["1", "11"])
+def test_the_picture_has_the_wrong_term_of_a_snapshot(path, log):
+    scene = broken_scene(path, f"{STORED}; a commit=1 log={log}; a first=2 before=7")
+
+    assert "term 7" in "".join(CellDrawing(80, 13, DARK).draw(scene).lines())

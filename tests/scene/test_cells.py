@@ -381,6 +381,7 @@ def test_a_crown_stays_out_of_the_leader_above() -> None:
     lines = CellDrawing(80, 13, DARK).draw(still(picture)).lines()
 
     assert [y for y, line in enumerate(lines) if CROWN in line] == [first - 2, second - 1]
+    assert "▔" in lines[first + 1]  # the upper node ends here, so a gap is left
 
 
 @pytest.mark.parametrize("height", [5, 13, 15, 20])

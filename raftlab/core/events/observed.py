@@ -66,7 +66,7 @@ class InvariantBroken(Event, frozen=True, gc=False):
     """The checker has found a broken invariant.
 
     In a recording, `proofs` are the positions of the events that show it, each with a sentence. `index` is the entry
-    that it is about, or 0.
+    that it is about, or 0. `snapshot_term` is the wrong term that a snapshot gives this entry, or 0.
     """
 
     weight = ALARM
@@ -75,3 +75,4 @@ class InvariantBroken(Event, frozen=True, gc=False):
     text: str
     proofs: tuple[tuple[int, str], ...] = ()
     index: int = 0
+    snapshot_term: int = 0

@@ -153,8 +153,12 @@ class Painting:
         """Draw the entries that a snapshot replaces as one block, with the edges of pressed pages at its left."""
         places = self.places
         count = sum(index <= row.snapshot for index in self.columns)
-        term = hue(row.log[0].term if row.log else row.term or 1)
-        self.snapshot(places.log_x, y, count * places.column - 1, snapshot_text(row.snapshot), term, palette)
+        term = row.snapshot_term or (row.log[0].term if row.log else row.term or 1)
+        width, text = count * places.column - 1, snapshot_text(row.snapshot)
+        if row.snapshot_term:
+            text = tr("term {term}", term=term)
+            text = text if cells(text) <= width else str(term)
+        self.snapshot(places.log_x, y, width, text, hue(term), palette)
 
     def snapshot(self, x: int, y: int, width: int, text: str, term: int, palette: Palette) -> None:
         """Draw a pressed block: in a log, or on its way."""
@@ -189,7 +193,7 @@ class Painting:
             canvas.text(name_x, y, name, ink, style=BOLD)
             canvas.text(x + width - 1 - len(number.strip()), y, number.strip(), line, style=_style(row.term))
         else:
-            if forward and high:
+            if forward and high and row.role != "former":
                 canvas.fill(x, y - 1, width, 3, palette.fills[term])
                 canvas.fill(end, y - 1, 3, 3, palette.ends[term])
             else:
@@ -197,7 +201,7 @@ class Painting:
                 canvas.block(end, y, 3, palette.ends[term], high=high)
             canvas.text(name_x, y, name, palette.on_fills[term], style=BOLD)
             canvas.text(end, y, number, palette.on_ends[term], style=_style(row.term))
-        if forward:
+        if forward and row.role != "former":
             self._ring(row, x, y, palette)
         elif self.picture.is_cut(row):
             canvas.text(x - 6, y, "━ ━ ━", palette.bad)
@@ -218,6 +222,9 @@ class Painting:
         for line in (y - 1, y, y + 1) if self.places.high else (y,):
             canvas.text(x, line, "▎", colour)
             canvas.text(x + width, line, "▎", colour)
+        if self.places.high and 3 in near:  # Without a gap, the next node or its crown would touch this one.
+            canvas.fill(x, y + 1, width + 1, 2, palette.ground)
+            canvas.text(x, y + 1, "▔" * width, colour)
         if row.role != "candidate" and (self.places.high or -1 not in near):
             crown = palette.crown if row.role == "leader" else palette.slot
             is_tight = self.places.high and -3 in near
