@@ -174,7 +174,14 @@ DISKS = [
     ),
     (at_n1(e.HeldReleased), {"n1.held": (Held("n3", REPLY, "vote", False),)}),
     (at_n1(e.DiskChanged, None, 9_000), {"n1.stalled_us": 9_000}),
-    (at_n1(e.DiskChanged, DiskModel(7)), {"n1.disk_model": DiskModel(7), "n1.stalled_us": 0}),
+    (
+        at_n1(e.DiskChanged, DiskModel(7)),  # the stall ends now, and the waiting fsync writes one entry
+        {
+            "n1.disk_model": DiskModel(7),
+            "n1.stalled_us": 0,
+            "n1.disk": Disk(3, "n1", 4, Fsync(NOW_US + 7, 65, 5, 3, "n1")),
+        },
+    ),
     (
         e.DiskChanged(NOW_US, "n2", None, None, DiskModel(7)),
         {"n2.disk_model": DiskModel(7), "n2.disk": Disk(0, None, 0)},
@@ -287,7 +294,10 @@ FAULTS = [
     ),
     (
         at_n1(e.ClockChanged, 3_000_000),  # the clock showed 500 us at 1000 us, and ran twice as fast since then
-        {"n1.clock_us": 8_500, "n1.clock_set_us": NOW_US, "n1.clock_rate_ppm": 3_000_000},
+        {
+            "n1.clock_us": 8_500, "n1.clock_set_us": NOW_US, "n1.clock_rate_ppm": 3_000_000,
+            "n1.timers": {"quorum": Timer(NOW_US + 1_000 * 2 // 3, 60, 4_000)},
+        },
     ),
 ]  # fmt: skip
 SOURCES = [

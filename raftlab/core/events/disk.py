@@ -106,7 +106,7 @@ class DiskChanged(Event, frozen=True, gc=False):
             # The disk works again earlier. From then on, the waiting fsync takes at most its normal time.
             model = cluster.disk_model(node) or DiskModel()
             longest_us = max(1, disk.pending.up_to - disk.index) * model.write_us + model.fsync_us + model.jitter_us
-            due_us = min(disk.pending.due_us, self.stalled_us + longest_us)
+            due_us = min(disk.pending.due_us, max(self.at_us, self.stalled_us) + longest_us)
             node.disk = replace(disk, pending=replace(disk.pending, due_us=due_us))
         node.stalled_us = self.stalled_us
         cluster.spin_up(node)
