@@ -6,6 +6,7 @@ import re
 
 import pytest
 from click.testing import CliRunner
+from msgspec.structs import replace
 
 from raftlab.cli import main
 from raftlab.core.errors import TraceError
@@ -156,6 +157,24 @@ def broken_scene(path, lines):
     path.write_text(recording(lines))
     timeline = open_traces([str(path)]).timeline
     return Moments(timeline).scene(timeline.postings("InvariantBroken")[0], "")
+
+
+def test_a_long_headline_continues_in_the_second_line(path):
+    headline = "Needless Truncation is broken: b deletes entry 1, but its leader has the same entry."
+    scene = replace(broken_scene(path, f"{STORED}; b log="), sentence=headline, reason="run.jsonl:9")
+
+    lines = CellDrawing(80, 13, DARK).draw(scene).lines()
+
+    assert " ".join(line.strip() for line in lines[:2]) == f"{headline}   run.jsonl:9"
+
+
+def test_the_sign_for_earlier_entries_is_beside_the_indexes(path):
+    scene = broken_scene(path, f"{STORED}; a log={'1' * 12}; b log={'1' * 12}; b log={'1' * 11}")
+
+    drawn = "\n".join(CellDrawing(80, 13, DARK).draw(scene).lines())
+
+    assert re.search(r"… +\d+ +\d+", drawn)
+    assert "┊" not in drawn
 
 
 def test_a_former_candidate_is_not_drawn_as_a_candidate(path):

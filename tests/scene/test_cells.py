@@ -181,8 +181,8 @@ def test_candidates_in_neighbouring_rows_share_one_count() -> None:
 @pytest.mark.parametrize(
     ("labels", "count"),
     [
-        (["1 of 5 votes", "2 of 5 votes"], "1 and 2 of 5 votes"),
-        (["reaches 2 of 5", "reaches 3 of 5"], "reaches 3 of 5"),
+        (["1 of 5 votes", "2 of 5 votes"], "n2: 2 of 5 votes"),
+        (["reaches 2 of 5", "reaches 3 of 5"], "n2: reaches 3 of 5"),
         (["", "1 of 5 votes"], "1 of 5 votes"),
     ],
 )

@@ -2,17 +2,17 @@
 
 from __future__ import annotations
 
-import re
 from itertools import pairwise
 from typing import TYPE_CHECKING
 
 from raftlab.core.widths import cells
-from raftlab.language import listed, tr
+from raftlab.language import tr
 from raftlab.scene.cells.canvas import BOLD
 from raftlab.scene.cells.palette import hue
 from raftlab.scene.cells.places import BAR, MARGIN
 from raftlab.scene.picture import short_name
 from raftlab.scene.reach import share_of
+from raftlab.view.clauses import with_detail
 
 if TYPE_CHECKING:
     from raftlab.scene.cells.canvas import Canvas
@@ -53,7 +53,7 @@ class Bars:
         fits = ys[-1] + away <= self.places.bottom
         for bar, y in zip(bars, ys, strict=True):
             self._bar(bar, y, bar.title if is_titled and fits and y == ys[0] else "")
-        label = _label([share_of(len(it.counted), len(it.voters), "nodes") if it.is_open else it.label for it in bars])
+        label = _label(bars, -1 if fits else 0)
         y = ys[-1] + away if fits else ys[0] - away
         self.canvas.text(MARGIN, y, f"{label} " if label else "", self.palette.ink, style=BOLD)
 
@@ -111,14 +111,15 @@ def ballot(canvas: Canvas, x: int, y: int, width: int, name: str, term: int, pal
     canvas.text(x + (width - len(name)) // 2, y, name, palette.on_fills[term], style=BOLD)
 
 
-def _label(labels: list[str]) -> str:
-    """Return one count for bars that are too near to each other for a count each."""
+def _label(bars: list[Bar], nearest: int) -> str:
+    """Return one count for bars that are too near to each other for a count each.
+
+    If the counts differ, this is the count of the bar beside the label, with the name of its node.
+    """
+    labels = [share_of(len(it.counted), len(it.voters), "nodes") if it.is_open else it.label for it in bars]
     if len(labels) == 1 or not all(labels):
         return labels[-1]
     if len(set(labels)) == 1:
         return tr("{labels} each", labels=labels[0])
-    parts = [re.split(r"(\d+/\d+|^\d+)", label, maxsplit=1) for label in labels]
-    if any(part[::2] != parts[0][::2] for part in parts):
-        return labels[-1]
-    before, _, after = parts[0]
-    return before + listed(part[1] for part in parts) + after
+    named = with_detail(short_name(bars[nearest].node), labels[nearest])
+    return named if cells(named) <= BAR else labels[nearest]

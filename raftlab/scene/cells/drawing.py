@@ -20,6 +20,7 @@ if TYPE_CHECKING:
     from raftlab.scene.scene import Scene
 
 PAST: Final = 0.6
+GAP: Final = 3
 
 
 class CellDrawing:
@@ -78,12 +79,18 @@ class CellDrawing:
     def _words(self, canvas: Canvas, scene: Scene) -> None:
         """Write the sentence and its reason. In a low picture, the second line of a reason needs a free place."""
         width, roomy = self.width - 2 * MARGIN, self.height >= 18
-        canvas.text(MARGIN, 0, _fitting(scene.sentence, width, 1)[0], self.palette.ink, style=BOLD)
+        sentence, reason_x = _fitting(scene.sentence, width, 1), MARGIN
+        if sentence[0].endswith("…"):  # The rest can share the second line with a short reason.
+            first, *rest = _fitting(scene.sentence, width, 2)
+            if rest and cells(rest[0]) + GAP + cells(scene.reason) <= width:
+                sentence, reason_x = [first, *rest], MARGIN + cells(rest[0]) + GAP
+        for y, line in enumerate(sentence):
+            canvas.text(MARGIN, y, line, self.palette.ink, style=BOLD)
         reason = _fitting(scene.reason, width, 2)
         if not roomy and not canvas.is_free(MARGIN, 2, cells(reason[-1]) + 1):
             reason = _fitting(scene.reason, width, 1)
         for y, line in enumerate(reason, 1):
-            canvas.text(MARGIN, y, line, self.palette.muted)
+            canvas.text(reason_x, y, line, self.palette.muted)
         if roomy and len(scene.terms) > 1:
             self._beats(canvas, scene)
 

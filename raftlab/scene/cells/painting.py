@@ -82,6 +82,8 @@ class Painting:
             is_pressed = place == 0 and all(row.snapshot >= index for row in picture.rows if row.log or row.snapshot)
             number = snapshot_text(index) if is_pressed and len(str(index)) + 2 <= width else str(index)
             self.canvas.text(x, top, number.center(width).rstrip(), ink, style=BOLD if lit else 0)
+            if place == 0 and index > 1 and not is_pressed:
+                self.canvas.text(x - 1, top, "…", palette.muted)
 
     def _log(self, row: Row) -> None:
         places, columns, y = self.places, self.columns, self.y[row.name]
@@ -100,8 +102,8 @@ class Painting:
                 self._entry(cell, places.log_x + columns.index(cell.index) * places.column, y, palette)
         if columns and row.snapshot >= columns[0]:
             self._snapshot(row, y, palette)
-        elif columns and columns[0] > 1 and row.log:
-            self.canvas.text(places.log_x - 1, y, "┊", palette.lines[hue(row.log[0].term)])
+        elif columns and columns[0] > 1 and row.log and row.log[-1].index < columns[0]:
+            self.canvas.text(places.log_x, y, "…", palette.lines[hue(row.log[0].term)])
 
     def _last_entry(self, row: Row, y: int, palette: Palette) -> None:
         """Draw the end of a log. If no log is known as a whole, the ends stand in a column of their own."""
