@@ -91,6 +91,11 @@ def up(
             watch_etcd(live, save)
         else:
             _print_events(news, seconds, form)
+    if not flags and live.timeline.postings("LinkChanged"):
+        if live.timeline.postings("BecamePreCandidate"):
+            say(tr("To try the same without PreVote: raftlab etcd up -- --pre-vote=false"), err=True)
+        else:
+            say(tr("To try the same with PreVote: raftlab etcd up -- --pre-vote=true"), err=True)
 
 
 @click.command(epilog=examples("raftlab etcd attach --endpoints 10.0.0.1:2379,10.0.0.2:2379,10.0.0.3:2379"))
@@ -239,3 +244,4 @@ def _recording(trace: str, final_timeline: Callable[[], Timeline]) -> Iterator[C
     finally:
         save()
         say(tr("To see this run again: raftlab debug {trace}", trace=shlex.quote(trace)), err=True)
+        say(tr("To look for problems in this run: raftlab diagnose {trace}", trace=shlex.quote(trace)), err=True)

@@ -586,6 +586,8 @@ def until_resumed(case: Case) -> bool:
     case.end_us = back.at_us if back else history.end_us
     leader = history.last("new-leader", end_us=case.start_us)
     case.mark_new_leader(case.node or (leader.node if leader else ""))
+    if not case.node and (new := case.marks.get("new_leader")) and case.start_us < new.at_us <= case.end_us:
+        case.values["until_leader_us"] = new.at_us - case.start_us
     if crash := case.marks.get("crash"):  # a later election belongs to the crash
         case.marks = {name: it for name, it in case.marks.items() if it.position <= crash.position}
     return True

@@ -26,10 +26,12 @@ from raftlab.lab.endpoint import Endpoint
 from raftlab.lab.live import LiveEtcd
 from raftlab.lab.wire import append_frames, decode
 from raftlab.scene.scene import Show
+from raftlab.session import Opened
 from raftlab.session.opening import open_traces
 from raftlab.session.presenter import Part, Presenter
 from raftlab.session.real_player import RealPlayer
 from raftlab.tui.real_etcd import RealEtcdScreen
+from raftlab.tui.starting import debug_screen
 from tests.lab import faults, killed
 from tests.lab.conftest import etcd_of
 from tests.tui.screens import SMALL, showing
@@ -78,6 +80,9 @@ async def test_keys_act_on_a_real_node_and_the_story_tells_it() -> None:
             assert screen.player.scene().sentence == "There is no leader."
             assert not live.cluster.nodes["n1"].running
             assert "n1 crashed." in repr(diagnose(live.timeline))
+        debugger = debug_screen(Opened(live.timeline, [], []), ["-"])
+        async with showing(lambda: debugger, SMALL):
+            assert debugger.session.position == live.timeline.postings("CommandGiven")[0]
 
 
 async def test_keys_delay_one_direction_and_the_story_has_the_true_reasons() -> None:
@@ -165,6 +170,8 @@ def test_up_prints_events_and_leaves_a_trace(tmp_path: Path) -> None:
     result = CliRunner().invoke(main, ["etcd", "up", *options, "--", *faults.FAST])
 
     assert '"kind":"BecameLeader"' in result.stdout
+    assert "raftlab diagnose" in result.stderr
+    assert any("A term is" in beat.reason for beat in Show(open_traces([trace]).timeline).beats)
     assert "raftlab diagnose" in CliRunner().invoke(main, ["check", trace]).output
     assert open_traces([trace]).timeline.postings("BecameLeader")
 

@@ -767,7 +767,11 @@ cut:
   each: time
   when: [until_resumed]
   headline: ["The network was cut between {near} and {far}.", "The network was cut at {links}."]
-  effect: ["This lasted from {time} to {back.time}.", "This lasts from {time} to the end."]
+  effect:
+    - "This lasted from {time} to {back.time}. After the first {until_leader}, {new_leader} became the new leader."
+    - "This lasted from {time} to {back.time}."
+    - "This lasts from {time} to the end. After the first {until_leader}, {new_leader} became the new leader."
+    - "This lasts from {time} to the end."
   steps: {first: "The network is cut.", new_leader: *leads, back: "Messages pass again."}
 one-way-network:
   symptom: true

@@ -11,8 +11,8 @@ from msgspec import Struct
 from raftlab.core import events as e
 from raftlab.core.commands import SetTimer
 from raftlab.core.log import UNKNOWN
-from raftlab.core.origin import OWN_RAFT
-from raftlab.language import LANGUAGE, shown, tr, tr_count
+from raftlab.core.origin import LIVE_ETCD, OWN_RAFT
+from raftlab.language import LANGUAGE, sentences, shown, tr, tr_count
 from raftlab.scene.evidence import first_proven
 from raftlab.scene.reach import members, reached, runs
 from raftlab.scene.story.beat import Beat
@@ -95,7 +95,7 @@ def tell(
         topic: what the scenario is about. Its kinds of beats weigh more.
         teaches: the scenario's own two sentences, for the last beat.
         lines: beats that the author has added.
-        most: how many beats there are at most, without the last one.
+        most: how many beats there are at most, without the last one. Whole elections of `etcd up` can add more.
         start: the first event of the part.
         stop: the event after its last one. None: the part goes to the end.
     """
@@ -120,7 +120,35 @@ def tell(
     found.append(Beat("stays", end, timeline.time_of(end), {"text": text, "because": "".join(rest)}, 99))
     if lines:
         found = add_lines(found, lines, timeline)
-    return Story(_written(_best(found, most + 1), cluster), walk.commits)
+    beats = _best(found, most + 1)
+    if timeline.header.source == LIVE_ETCD:
+        return Story(_explain_terms(_written(_whole_elections(found, beats), cluster)), walk.commits)
+    return Story(_written(beats, cluster), walk.commits)
+
+
+def _whole_elections(found: list[Beat], kept: list[Beat]) -> list[Beat]:
+    """Add the start and the end of each election. Before a win, add the last candidate whose log was behind."""
+    told = [it for it in kept if it.is_about("elect.start", "elect.win")]
+    behind: list[Beat] = []
+    for beat in found:
+        if beat.facts.get("refusal") == "log":
+            behind = [beat]
+        elif beat.kind == "elect.win":
+            told += behind if beat in kept else []
+            behind = []
+    tries = {(it.facts["node"], it.facts["term"]) for it in told if not it.facts.get("is_alone")}
+    parts = ("elect.start", "elect.no", "elect.lost", "elect.win")
+    return [it for it in found if it in kept or (it.is_about(*parts) and (it.facts["node"], it.facts["term"]) in tries)]
+
+
+def _explain_terms(beats: list[Beat]) -> list[Beat]:
+    """Say what a term is, and that it wins no vote. A user of `etcd up` has perhaps seen no lesson."""
+    if win := next((it for it in beats if it.kind == "elect.win"), None):
+        win.reason = sentences(win.reason, tr("A term is the number of an election period."))
+    for beat in beats:
+        if beat.facts.get("refusal") == "log":
+            beat.reason = tr("{node}'s log is behind. A high term isn't enough to get a vote.", node=beat.facts["node"])
+    return beats
 
 
 def _way_to_broken_rule(timeline: Timeline, start: int, position: int, broken: e.InvariantBroken) -> Story:

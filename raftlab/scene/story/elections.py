@@ -11,7 +11,7 @@ from raftlab.core import events as e
 from raftlab.core.log import UNKNOWN
 from raftlab.core.messages import RequestVote, TimeoutNow
 from raftlab.core.model import CANDIDATE, LEADER
-from raftlab.core.origin import OWN_RAFT
+from raftlab.core.origin import LIVE_ETCD, OWN_RAFT
 from raftlab.language import sentences, tr, tr_count
 from raftlab.scene.reach import config_of, enough, weakest
 from raftlab.scene.story.words import listed, subject
@@ -234,6 +234,8 @@ class Elections:
             last = tries.get(election.node)
             if last is not None and last.kind == "elect.held":
                 last = None  # it hasn't asked yet, so it doesn't ask "again"
+            if self.walk.timeline.header.source == LIVE_ETCD and any(it.reason == "log" for it in election.no):
+                last = None  # "again" would hide why it loses
             if election.won:
                 tries = {}
             if last is not None and not election.won and not rivals and self._nothing_done(last, election):
@@ -380,7 +382,7 @@ class Elections:
             who = [it.node for it in same]
             position = max(it.position for it in same)
             if because := (same[0].logs if len(who) == 1 else "") or _why_refused(reason, who, election):
-                self._note("elect.no", position, election, **subject(who), because=because)
+                self._note("elect.no", position, election, **subject(who), because=because, refusal=reason)
 
 
 def _compare(voter: Node, candidate: Node) -> str:

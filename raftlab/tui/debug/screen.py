@@ -13,6 +13,7 @@ from textual.screen import Screen
 
 from raftlab.core.errors import RaftlabError, TraceError
 from raftlab.core.events import Event
+from raftlab.core.origin import LIVE_ETCD
 from raftlab.diagnose import Diagnosis, diagnose
 from raftlab.diagnose.answer import history_of
 from raftlab.diagnose.periods import down_ranges
@@ -281,6 +282,9 @@ class DebugScreen(Screen[None]):
             self._is_settled = True
             if self._opened is not None and 0 < len(timeline) <= LONGEST:
                 self._diagnose_soon(self._opened)
+                if timeline.header.source == LIVE_ETCD and self._follow is None and self.session.position <= 0:
+                    # Before the first action, the nodes only start.
+                    self.session.seek(min(timeline.postings("CommandGiven"), default=self.session.position))
             if moved := bench.notes.settle(timeline):
                 self._said = tr_count(
                     "{count} note moved, because raftlab reads the trace differently now.",
