@@ -19,7 +19,7 @@ from raftlab.explore.actions import Action, Change, Receive, TimeOut, possible
 from raftlab.explore.guarantees import GUARANTEES, Fact, Past, Used, remember
 from raftlab.explore.nodes import NodeStates, Reaction
 from raftlab.explore.search import Model
-from raftlab.explore.tables import Memo, Numbers, Originals
+from raftlab.explore.tables import Memo, Numbers, Originals, Table, cached
 
 if TYPE_CHECKING:
     from collections.abc import Collection
@@ -34,18 +34,18 @@ FIELD: Final = (1 << BITS) - 1
 NETWORK: Final = FIELD << BITS
 _REPLIES: Final = (RequestVoteReply, AppendEntriesReply, InstallSnapshotReply)
 
-Differences = Memo[int, int] | None
+Differences = Table[int] | None
 """What to add to a state, for each value of one field (None: nothing)."""
 Effect = tuple[int, Differences, Differences]
 """What to add to a state for the nodes, for the past, and for the network."""
-Answers = Memo[int, Effect | None]
+Answers = Table[Effect | None]
 """The rest of an exchange after the receiver has changed, for each state of the sender (None: no effect)."""
-Exchange = tuple[int, int, Memo[int, tuple[int, Answers]]]
+Exchange = tuple[int, int, Table[tuple[int, Answers]]]
 """A message with its answer: the shifts of the sender and the receiver, and a table for each state of the receiver.
 The table has what to add for the receiver, and the rest. One table for all pairs of nodes would be much larger."""
 Move = tuple[Action, int, Differences, Differences, tuple[Exchange, ...]]
 """An action, its effect, and the exchanges that can follow in the same round."""
-Moves = Memo[int, list[Move]]
+Moves = Table[list[Move]]
 """The moves for each state of a node."""
 Counts = tuple[tuple[str, int], ...]
 
@@ -74,36 +74,35 @@ class ClusterModel(Model):
         self._turns = sorted(self._shifts.values(), reverse=bool(limits.restarts and not limits.commands))
         self._only_won = limits.elections == "won"
         self._texts: Memo[Receive, str] = Memo(repr)
-        self._remembering: Memo[tuple[Fact, ...], Memo[int, int]] = Memo(
-            lambda facts: Memo(partial(self._remember, facts))
+        self._remembering: Memo[tuple[Fact, ...], Table[int]] = Memo(
+            lambda facts: cached(partial(self._remember, facts))
         )
-        self._sending: Memo[tuple[Receive, ...], Memo[int, int]] = Memo(lambda sent: Memo(partial(self._send, sent)))
+        self._sending: Memo[tuple[Receive, ...], Table[int]] = Memo(lambda sent: cached(partial(self._send, sent)))
         self._exchanges: Memo[Receive, Exchange] = Memo(
-            lambda it: (self._shifts[it.sender], self._shifts[it.node], Memo(partial(self._deliver, it)))
+            lambda it: (self._shifts[it.sender], self._shifts[it.node], cached(partial(self._deliver, it)))
         )
         self._answering: Memo[tuple[str, tuple[Receive, ...], tuple[Fact, ...]], Answers] = Memo(
-            lambda key: Memo(partial(self._answer, *key))
+            lambda key: cached(partial(self._answer, *key))
         )
         self._differences: Originals[int] = Originals()
         self._arrivals: Memo[Receive, tuple[int, Moves]] = Memo(
-            lambda it: (self._shifts[it.node], Memo(partial(self._moves_for, [it], ())))
+            lambda it: (self._shifts[it.node], cached(partial(self._moves_for, [it], ())))
         )
-        self._own_by_counts: Memo[Counts, Moves] = Memo(lambda counts: Memo(partial(self._own_moves, counts)))
-        self._own: Memo[int, Moves] = Memo(lambda past: self._own_by_counts[self._counts(past)])
+        self._own_by_counts: Memo[Counts, Moves] = Memo(lambda counts: cached(partial(self._own_moves, counts)))
+        self._own: Table[Moves] = cached(lambda past: self._own_by_counts[self._counts(past)])
         self._on_the_way: Memo[int, list[tuple[int, Moves]]] = Memo(
             lambda network: [self._arrivals[it] for it in self._messages(network)]
         )
-        self._losses = Memo(self._lose)
+        self._losses = cached(self._lose)
 
     def successors(self, state: int) -> list[int]:
         """Return the state after each possible step."""
         reached: list[int] = []
-        past, network = state & FIELD, state & NETWORK
         for action, difference, remembering, sending, exchanges in self._moves(state):
             if remembering is not None:
-                difference += remembering[past]
+                difference += remembering(state & FIELD)
             if sending is not None:
-                difference += sending[network]
+                difference += sending(state & NETWORK)
             begun = state + difference if difference else state  # the search doesn't look up the same object again
             if not exchanges:
                 reached.append(begun)
@@ -111,25 +110,21 @@ class ClusterModel(Model):
             ends = [begun]
             for sender, receiver, deliveries in exchanges:  # each message arrives, or it doesn't
                 for end in ends.copy():
-                    received, answers = deliveries[end >> receiver & FIELD]
-                    effect = answers[end >> sender & FIELD]
+                    received, answers = deliveries(end >> receiver & FIELD)
+                    effect = answers(end >> sender & FIELD)
                     if effect is not None:
                         difference, remembering, sending = effect
                         if remembering is not None:
-                            difference += remembering[end & FIELD]
+                            difference += remembering(end & FIELD)
                         if sending is not None:
-                            difference += sending[end & NETWORK]
+                            difference += sending(end & NETWORK)
                         ends.append(end + received + difference)
                     elif received:
                         ends.append(end + received)
             if self._only_won and type(action) is TimeOut and action.timer == "election":
-                shift, nodes = self._shifts[action.node], self.nodes.nodes
-                ends = [end for end in ends if nodes[end >> shift & FIELD].role is LEADER]
+                ends = self._led_by(action.node, ends)
             reached += ends
-        if self.limits.messages:
-            losses = self._losses
-            return [end + loss for end in reached for loss in losses[end & NETWORK]]
-        return reached
+        return self._with_losses(reached) if self.limits.messages else reached
 
     def broken(self, state: int) -> str | None:
         """Return the guarantee that the run to this state has broken, or the condition that it has reached."""
@@ -170,16 +165,26 @@ class ClusterModel(Model):
         moves: list[Move] = []
         if self.limits.messages:
             for shift, arrivals in self._on_the_way[state & NETWORK]:
-                moves += arrivals[state >> shift & FIELD]
-        own = self._own[state & FIELD]
+                moves += arrivals(state >> shift & FIELD)
+        own = self._own(state & FIELD)
         if state == self.start and self.n1_begins:
-            return own[self.nodes.first[0]][:1]
+            return own(self.nodes.first[0])[:1]
         for shift in self._turns:
-            moves += own[state >> shift & FIELD]
-        if self.limits.changes and any(type(move[0]) is Change for move in moves):
+            moves += own(state >> shift & FIELD)
+        return self._with_one_changer(state, moves) if self.limits.changes else moves
+
+    def _with_one_changer(self, state: int, moves: list[Move]) -> list[Move]:
+        if any(type(move[0]) is Change for move in moves):
             newest = self.cluster(state).leaders()[0].name  # a simulation gives the command to this leader
             return [move for move in moves if type(move[0]) is not Change or move[0].node == newest]
         return moves
+
+    def _with_losses(self, states: list[int]) -> list[int]:
+        return [state + loss for state in states for loss in self._losses(state & NETWORK)]
+
+    def _led_by(self, name: str, states: list[int]) -> list[int]:
+        shift, nodes = self._shifts[name], self.nodes.nodes
+        return [state for state in states if nodes[state >> shift & FIELD].role is LEADER]
 
     # -- what the tables compute, once for each key ---------------------------------------------------------------
 

@@ -24,15 +24,15 @@ class Model(Protocol):
 
         A model can replace this with a faster loop that adds the same states in the same order.
         """
-        parents, following = search.parents, search.following
+        parents, following, successors, broken = search.parents, search.following, self.successors, self.broken
         for state in states:
-            reached = self.successors(state)
+            reached = successors(state)
             search.generated += len(reached)
             for new in reached:
                 if new is not state and new not in parents:
                     parents[new] = state
                     following.append(new)
-                    if self.broken(new):
+                    if broken(new):
                         search.found = new
                         return
 

@@ -6,6 +6,7 @@ from __future__ import annotations
 import gc
 import time
 from collections.abc import Iterator
+from operator import itemgetter
 
 from raftlab.cli.bench.figure import Figure
 from raftlab.explore import Limits
@@ -14,16 +15,23 @@ from raftlab.jobs.question import Question
 from raftlab.jobs.shared import SharedSearch
 from raftlab.jobs.workers import workers
 
+_TRIES = 3
 _SEARCHES = (("tla", "generated", LIMITS), ("engine", "distinct", Limits(terms=3, commands=2, restarts=1)))
 
 
 def measure() -> Iterator[Figure]:
     """Return explore.tla.generated_per_s, explore.engine.distinct_per_s, and explore.{tla,engine}.speedup."""
     for model, counted, limits in _SEARCHES:
-        runs = [_run(Question(limits=limits, model=model), jobs) for jobs in (1, 2)]
+        question = Question(limits=limits, model=model)
+        runs = [min((_run(question, jobs) for _ in range(_TRIES)), key=itemgetter("seconds")) for jobs in (1, 2)]
         for run in runs:
             rate = run[counted] / run["seconds"]
-            yield f"explore.{model}.{counted}_per_s", rate, "states/s", {**run, "limits": limits.text()}
+            yield (
+                f"explore.{model}.{counted}_per_s",
+                rate,
+                "states/s",
+                {**run, "limits": limits.text(), "best of": _TRIES},
+            )
         by_clock, by_cpu = (runs[0][name] / runs[1][name] for name in ("seconds", "busiest_cpu_s"))
         yield f"explore.{model}.speedup", by_clock, "times", {"jobs": 2, "by CPU time": round(by_cpu, 2)}
 
