@@ -81,7 +81,10 @@ def up(
     say(tr("raftlab starts {etcd} and waits for a leader.", etcd=live.cluster.etcd), err=True)
     with live, _recording(trace, timeline) as save:
         urls = ",".join(node.endpoint.url for node in live.cluster.nodes.values())
-        say(tr("In another terminal, try: etcdctl --endpoints={urls} put x 1", urls=urls), err=True)
+        say(
+            tr("While the cluster runs, try in another terminal: etcdctl --endpoints={urls} put x 1", urls=urls),
+            err=True,
+        )
         if window:
             say(tr("In the window, press `?` to see the keys."), err=True)
             _show_window(live)
@@ -92,6 +95,7 @@ def up(
         else:
             _print_events(news, seconds, form)
     if not flags and live.timeline.postings("LinkChanged"):
+        say(tr("With PreVote, a node starts an election only if a majority would vote for it."), err=True)
         if live.timeline.postings("BecamePreCandidate"):
             say(tr("To try the same without PreVote: raftlab etcd up -- --pre-vote=false"), err=True)
         else:

@@ -376,7 +376,7 @@ def test_a_leader_whose_disk_hangs_does_not_count_itself() -> None:
         (
             "joint-votes",
             "n2 asks the others for their votes.",
-            "Its timer has run out. n2 needs 2 of 3 new and 2 of 3 old votes.",
+            "Its timer has run out, and it can't hear n1. n2 needs 2 of 3 new and 2 of 3 old votes.",
         ),
         (
             "joint-votes",

@@ -101,6 +101,8 @@ class Elections:
             cause = tr("It doesn't know that it was removed.")
         elif event.rule != "ask_first" and walk.cluster.nodes[name].current_term == 1 and not self._had_leader():
             cause = tr("There is no leader yet.")
+        elif self._leads and walk.cluster.is_cut(leader := max(self._leads, key=self._leads.__getitem__), name):
+            cause = tr("Its timer has run out, and it can't hear {leader}.", leader=leader)
         self.end(event)
         is_pre_vote = isinstance(event, e.BecamePreCandidate)
         term, config = walk.cluster.nodes[name].current_term, config_of(walk.cluster, name)

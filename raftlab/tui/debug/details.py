@@ -10,6 +10,7 @@ from typing import TYPE_CHECKING, Final
 import msgspec
 from rich.cells import cell_len
 
+from raftlab.core.events import CommandGiven
 from raftlab.core.log import UNKNOWN
 from raftlab.core.widths import padded
 from raftlab.language import sentences, tr, tr_as
@@ -85,7 +86,7 @@ def why(view: View) -> list[Line]:
     lines = [
         _event(view.timeline, place, words, is_here=place == view.position) for place, words in view.causes.items()
     ]
-    if len(lines) == 1:
+    if len(lines) == 1 and not isinstance(view.timeline.event(view.position), CommandGiven):
         lines += [(), *_muted(tr("No cause of this event is known."))]
     effects = view.effects
     if effects:
