@@ -74,7 +74,7 @@ def test_only_the_broken_rule_in_its_full_limits_breaks_a_guarantee(variant: str
         ("commit-old-term-by-counting", "Leader Completeness", "It is from term 1, but n1 leads term 3."),
         ("count-vote-twice", "Election Safety", "n1 gets the vote of n2 once more."),
         ("append-compacted-again", "Log Matching", "n3 gets a late message from n1."),
-        ("commit-past-message", "State Machine Safety", "Here n1 follows the broken rule."),
+        ("commit-past-message", "State Machine Safety", "Here n1 makes the mistake."),
     ],
 )
 def test_the_story_of_a_found_run_tells_what_decides(variant: str, guarantee: str, sentence: str) -> None:
@@ -157,7 +157,7 @@ def test_a_found_run_can_go_on_from_each_event() -> None:
 @pytest.mark.parametrize(
     ("arguments", "code", "text"),
     [
-        ("--off vote-twice", 1, "Here n2 follows the broken rule."),
+        ("--off vote-twice", 1, "Here n2 makes the mistake."),
         ("--off vote-twice --limit step=message", 1, "The run has 6 steps."),
         ("--off vote-twice --property log-matching --limit commands=2", 1, "A run breaks Log Matching"),
         ("--off commit-old-term-by-counting --limit terms=2", 0, "terms=4"),

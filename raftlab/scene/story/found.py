@@ -344,7 +344,7 @@ def _mistake(steps: list[NodeStep], beats: list[Beat]) -> Iterator[Beat]:
         # A shortest run has a restart only if it needs one. So the mistake that matters is probably on that node.
         for step in ([it for it in wrong if it.start <= restarts.get(it.name, 0)] or wrong)[-1:]:
             told = next((it for it in beats if it.facts["start"] <= step.start <= it.position), step.beat(""))
-            sentence = tr("Here {name} follows the broken rule.", name=step.name)
+            sentence = tr("Here {name} makes the mistake.", name=step.name)
             yield Beat("found.mistake", told.position, told.at_us, {"node": step.name}, 99, sentence, variant.sentence)
 
 
