@@ -78,7 +78,7 @@ rules:
     title: Commit before a membership change
     sentence: A new leader commits an entry of its term before it adds or removes a voter.
     protects: Leader Completeness
-    why: Perhaps an old leader has started another change. Then the two lists of voters can have majorities without a common node. After a commit in the new term, no leader can commit that other change.
+    why: Perhaps the new leader has missed an older change. Then the two lists of voters can have majorities without a common node. After a commit in the new term, no leader can commit that older change.
     on_limits: [commands=1, depth=6]
     on_note: This search adds one command, so one leader can commit and then change the voters. A run has at most 6 steps.
   read-at-once:

@@ -44,9 +44,9 @@ def explore(
         RaftlabError: the guarantee or the condition is wrong.
     """
     if off and all(map(needs_clocks, off)) and limits is None and reach is None:
-        setting = SETTINGS[off[0]]
-        if guarantee is None or _typed(guarantee) == _typed(setting.property):
-            return RandomRuns(off, setting)
+        for setting in (SETTINGS[variant] for variant in off):
+            if guarantee is None or _typed(guarantee) == _typed(setting.property):
+                return RandomRuns(off, setting)
     if guarantee is None and reach is None and limits is None:
         guarantee = AIMS.get(off)
     return AllRuns(off, limits or default_limits(off), guarantee, reach)
@@ -115,6 +115,9 @@ class AllRuns(SearchedRuns):
             yield tr("The search has checked all runs up to step {count}.", count=len(self.search.levels) - 1)
         elif self.reach:
             yield tr("No run within the limits reaches `{text}` at the end of a step.", text=self.reach.text)
+            yield tr("The search leaves out some parts of Raft, such as PreVote and leases.")
+            if self.limits.restarts:
+                yield tr("A crash and its restart are one step.")
         elif self.guarantee:
             yield tr("No run within the limits breaks {guarantee}.", guarantee=shown(self.guarantee))
         else:

@@ -193,3 +193,16 @@ def test_other_commands_open_the_trace(variant: str, tmp_path: Path) -> None:
 
     assert (found["found"], found["trace"], why.exit_code) == (True, trace, 0)
     assert found["property"] in last["text"]
+
+
+def test_the_guarantee_chooses_among_variants_that_need_clocks() -> None:
+    search = explore(("no-pre-vote", "lease-without-drift"), guarantee="linearizable-read")
+    assert "random run has broken Linearizable Read" in search.result().sentences[0]
+
+
+def test_a_condition_that_no_run_reaches_names_what_the_search_leaves_out() -> None:
+    search = explore(limits=Limits(terms=1, restarts=1), reach="not n1.up")
+    search.advance(10_000)
+    answer = " ".join(search.result().sentences)
+    assert "PreVote" in answer
+    assert "restart are one step" in answer
