@@ -226,11 +226,11 @@ class Director:
     def _reach_bars(self, cluster: Cluster, picture: Picture) -> tuple[Bar, ...]:
         """Return a bar for each leader: whom it reaches. An old leader that reaches a majority steps down soon."""
         return tuple(
-            replace(bar, label=tr("reaches {label}", label=bar.label), title="")
+            replace(bar, title="")
             for row in picture.rows
             if row.role == "leader"
             or (row.role == "old" and not is_quorum(config_of(cluster, row.name), reached(cluster, row.name)))
-            for bar in _bars(cluster, row.name, reached(cluster, row.name), row.term or 0)
+            for bar in _bars(cluster, row.name, reached(cluster, row.name), row.term or 0, "reaches")
         )
 
     # Elections
@@ -617,7 +617,8 @@ def _bars(
     found = []
     for title, group in groups(config_of(cluster, node)):
         have = tuple(name for name in counted if name in group)
-        label = share_of(len(have), len(group), title or what, node=node, term=term)
+        kind = f"{what}-{title}" if title and what == "reaches" else title or what
+        label = share_of(len(have), len(group), kind, node=node, term=term)
         found.append(Bar(node, group, have, term, label, sum(name in group for name in coming)))
     return tuple(found)
 

@@ -26,6 +26,9 @@ _SHARES: Final = {
     "have": tr_as("share", "{count} of {total} have entry {index}"),
     "follow": tr_as("share", "{count} of {total} follow {node}"),
     "old-term": tr_as("share", "{count} of {total} nodes, but term {term}"),
+    "reaches": tr_as("share", "reaches {count} of {total}"),
+    "reaches-old": tr_as("share", "reaches {count} of {total} old voters"),
+    "reaches-new": tr_as("share", "reaches {count} of {total} new voters"),
 }
 _PHRASES: Final = {
     "nodes": tr_as("in a sentence", "{count} of {total} nodes"),

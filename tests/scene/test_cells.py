@@ -182,14 +182,14 @@ def test_candidates_in_neighbouring_rows_share_one_count() -> None:
     ("labels", "count"),
     [
         (["1 of 5 votes", "2 of 5 votes"], "n2: 2 of 5 votes"),
-        (["reaches 2 of 5", "reaches 3 of 5"], "n2: reaches 3 of 5"),
+        (["reaches 1 of 5", "reaches 2 of 5"], "n2 reaches 2 of 5"),
         (["", "1 of 5 votes"], "1 of 5 votes"),
     ],
 )
 def test_bars_with_different_counts_have_one_label(labels: list[str], count: str) -> None:
     rows = (Row("n1", "candidate"), Row("n2", "candidate"), Row("n3"), Row("n4"), Row("n5"))
     voters = tuple(row.name for row in rows)
-    bars = tuple(Bar(name, voters, (name,), label=label) for name, label in zip(voters, labels, strict=False))
+    bars = tuple(Bar(voters[at], voters, voters[: at + 1], label=label) for at, label in enumerate(labels))
 
     drawn = CellDrawing(120, 26, DARK).draw(still(Picture(rows, bars=bars))).lines()
 

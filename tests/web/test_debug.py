@@ -4,16 +4,19 @@ from __future__ import annotations
 
 import gzip
 import json
+from itertools import pairwise
 from pathlib import Path
 
 import pytest
 
 from raftlab.content import data_path
 from raftlab.diagnose.answer import history_of
-from raftlab.diagnose.periods import periods
+from raftlab.diagnose.periods import Period, periods
 from raftlab.scene.moment import Moments
 from raftlab.session.opening import open_traces
+from raftlab.web.page import Browser
 from raftlab.web.pages.debug import files
+from raftlab.web.pages.debug.time_scale import TimeScale
 from tests.web.reader import Reader
 
 LOGS = sorted(data_path("lessons", "22-a-real-outage", "outage").glob("*.gz"))
@@ -63,6 +66,19 @@ def test_the_time_scale_agrees_with_the_diagnosis():
     assert [round(it.to_us - it.from_us, -5) for it in found if it.kind == "gap"] == [2_100_000]
     assert [it.term for it in found if (it.kind, it.node) == ("lost", "n1")] == [3, 4, 5, 6, 7]
     assert {it.kind for it in found} == {"leads", "old", "gap", "lost", "stopped"}
+
+
+def test_close_marks_do_not_overlap_on_a_phone_and_a_crash_stays():
+    timeline = open_traces([str(LOGS[0])]).timeline
+    times = range(timeline.time_of(0), timeline.end_us, (timeline.end_us - timeline.time_of(0)) // 50)
+    found = [Period("crashed" if it == times[9] else "lost", "n1", it, it) for it in times]
+
+    view = TimeScale(Browser(width=390), timeline, {"n1": True}, found).view((), 0, print)
+
+    marks = sorted((int(it.attributes["cx"]), int(it.attributes["r"])) for it in view.walk() if it.tag == "circle")
+    crash = next(it for it in view.walk() if it.attributes.get("class") == "is-crashed")
+    assert min(right[0] - right[1] - left[0] - left[1] for left, right in pairwise(marks)) >= 0
+    assert "circle" in [it.tag for it in crash.walk()]
 
 
 def test_after_a_zoom_a_click_stays_near_the_chosen_event():

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from itertools import pairwise
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Final
 
 from raftlab.core.widths import cells
 from raftlab.language import tr
@@ -12,13 +12,20 @@ from raftlab.scene.cells.palette import hue
 from raftlab.scene.cells.places import BAR, MARGIN
 from raftlab.scene.picture import short_name
 from raftlab.scene.reach import share_of
-from raftlab.view.clauses import with_detail
 
 if TYPE_CHECKING:
     from raftlab.scene.cells.canvas import Canvas
     from raftlab.scene.cells.palette import Palette
     from raftlab.scene.cells.places import Places
     from raftlab.scene.picture import Bar, Picture
+
+_SHARED_LABELS: Final = {
+    "nodes": (tr("{count} of {total} nodes each"), tr("{node}: {count} of {total} nodes")),
+    "votes": (tr("{count} of {total} votes each"), tr("{node}: {count} of {total} votes")),
+    "pre-votes": (tr("{count} of {total} pre-votes each"), tr("{node}: {count} of {total} pre-votes")),
+    "reaches": (tr("each reaches {count} of {total}"), tr("{node} reaches {count} of {total}")),
+}
+"""The label of neighbouring bars if their counts are the same, and if they differ."""
 
 
 class Bars:
@@ -115,11 +122,17 @@ def _label(bars: list[Bar], nearest: int) -> str:
     """Return one count for bars that are too near to each other for a count each.
 
     If the counts differ, this is the count of the bar beside the label, with the name of its node.
+    Kinds of counts that are not in `_SHARED_LABELS` keep the label of that bar.
     """
     labels = [share_of(len(it.counted), len(it.voters), "nodes") if it.is_open else it.label for it in bars]
     if len(labels) == 1 or not all(labels):
         return labels[-1]
-    if len(set(labels)) == 1:
-        return tr("{labels} each", labels=labels[0])
-    named = with_detail(short_name(bars[nearest].node), labels[nearest])
-    return named if cells(named) <= BAR else labels[nearest]
+    bar, label = bars[nearest], labels[nearest]
+    count, total = len(bar.counted), len(bar.voters)
+    for kind, (each, named) in _SHARED_LABELS.items():
+        if label == share_of(count, total, kind):
+            shared = (each if len(set(labels)) == 1 else named).format(
+                node=short_name(bar.node), count=count, total=total
+            )
+            return shared if cells(shared) <= BAR else label
+    return label

@@ -20,6 +20,7 @@ _TOP: Final = 32
 _LANE: Final = 32
 _LETTER: Final = 9
 _PIN: Final = 30
+_SMALLEST_MARK: Final = 6
 _ZOOM: Final = 3
 _MOST_LANES: Final = 15
 _KINDS: Final = {
@@ -138,12 +139,19 @@ class TimeScale:
                 yield tag("text.tick", words, x=self._x(time_us), y=self._bottom + 14)
 
     def _radii(self, periods: list[Period]) -> Iterator[int]:
-        """Yield the radius of each period's mark. Close marks in one lane get smaller."""
-        marks = [(it, self._x(it.from_us)) for it in periods if it.kind in ("lost", "crashed")]
-        for period in periods:
-            x = self._x(period.from_us)
-            halves = (abs(x - at) // 2 for it, at in marks if it.node == period.node and it is not period)
-            yield max(3, min([11, *halves]))
+        """Yield the radius of each period's mark. Close marks in one lane get smaller.
+
+        A mark without room gets 0. Crashes come first in `periods`, so they get their room first.
+        """
+        lanes: dict[str, dict[int, int]] = {it.node: {} for it in periods}
+        for place, period in enumerate(periods):
+            marks, x = lanes[period.node], self._x(period.from_us)
+            has_mark = period.kind == "lost" or (period.kind == "crashed" and period.from_us >= self._start_us)
+            if has_mark and all(abs(x - at) >= _SMALLEST_MARK for at in marks.values()):
+                marks[place] = x
+        for place, period in enumerate(periods):
+            marks, x = lanes[period.node], self._x(period.from_us)
+            yield min([11, *(abs(x - at) // 2 for at in marks.values() if at != x)]) if place in marks else 0
 
     def _period(self, period: Period, radius: int) -> Element:
         kind, term = period.kind, period.term
@@ -169,11 +177,11 @@ class TimeScale:
                 shapes = bar, tag("text", words, x=x + 8, y=y)
             case "old":
                 shapes = bar
-            case "lost" | "crashed" if begins and radius < 9:
-                shapes = kind == "crashed" and line, tag("circle", cx=x, cy=y, r=radius)
+            case "lost" | "crashed" if radius < 9:
+                shapes = kind == "crashed" and line, radius > 0 and tag("circle", cx=x, cy=y, r=radius)
             case "lost":
                 shapes = tag("circle", cx=x, cy=y, r=radius), tag("text", str(term) if 0 < term < 100 else "", x=x, y=y)
-            case "crashed" if begins:
+            case "crashed":
                 circle = tag("circle", cx=x, cy=y, r=min(10, radius))
                 shapes = line, circle, tag("path.sign", d=f"M{x - 4} {y - 4}l8 8m0 -8l-8 8")
             case "stopped" if begins:
