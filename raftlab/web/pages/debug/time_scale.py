@@ -92,8 +92,8 @@ class TimeScale:
         shown = self._shown()
         drawing = tag(
             "svg", self._names(), self._times(), self._pins(steps, position, go),
-            map(self._period, shown, self._radii(shown)),
             tag("path.now", d=f"M{self._x(now_us)} {_TOP - 4}V{self._bottom + 2}"),
+            map(self._period, shown, self._radii(shown)),  # These come last, so no line crosses a number.
             viewBox=f"0 0 {self._width} {self._bottom + 22}", on_point=point, role="img", aria_label=tr('Time scale'),
         )  # fmt: skip
         kinds = dict.fromkeys(it.kind for it in shown)
@@ -175,6 +175,8 @@ class TimeScale:
                 )
                 words = next((it for it in texts if cells(it) * _LETTER + 12 < width), "")
                 shapes = bar, tag("text", words, x=x + 8, y=y)
+            case "cut":  # The line lies below the words of a leader.
+                shapes = tag("path", d=f"M{x} {y + 11}h{width}")
             case "old":
                 shapes = bar
             case "lost" | "crashed" if radius < 9:
