@@ -1,7 +1,7 @@
-"""Recorded events: how they are written and read, and how any position of a trace is reached at once.
+"""Write and read recorded events, and jump quickly to any position of a trace.
 
-A Timeline is the one thing that the faces look at. It never asks where its events came from. Nothing here knows the
-engine: a trace of ours and one of a real cluster are the same.
+All displays read a Timeline. This package doesn't use the engine, so it treats simulated and real traces in the same
+way.
 """
 
 from raftlab.trace.codec import TraceHeader

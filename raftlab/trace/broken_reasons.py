@@ -1,7 +1,7 @@
-"""What broke an invariant: the events that its sentence names.
+"""Find the events that broke an invariant.
 
-The checker says in words who did what ("n1 and n2 both lead term 3"); the event of each node that these words mean
-stands before it in the trace.
+The checker writes a sentence such as "n1 and n2 both lead term 3". This module finds the earlier events that the
+sentence is about.
 """
 
 from __future__ import annotations
@@ -26,7 +26,7 @@ _STORING: Final = (e.EntryAppended, e.EntriesAppended, e.CommitAdvanced, e.Entry
 
 
 def broken(past: Past, event: e.InvariantBroken) -> list[Reason]:
-    """For each node that the sentence names, its events that it means."""
+    """Find the relevant events of each node that the sentence names."""
     if event.proofs:
         return [Reason(at, tr("this is part of the problem"), True) for at, _ in event.proofs if at != event.cause]
     named = [name for name in past.timeline.header.nodes if re.search(rf"(?<!\w){re.escape(name)}(?!\w)", event.text)]
@@ -43,7 +43,7 @@ def broken(past: Past, event: e.InvariantBroken) -> list[Reason]:
 
 
 def _of_terms(past: Past, name: str, kinds: tuple[type[e.Event], ...], terms: list[int]) -> list[Reason]:
-    """A node's events of these kinds in the terms that are named, the latest four."""
+    """Find a node's last four events of these kinds in the named terms."""
     meant = (position for position, it in past.back(*kinds, node=name) if getattr(it, "term", None) in terms)
     return [
         Reason(position, tr("this is part of the problem"), True) for position, _ in zip(meant, range(4), strict=False)
@@ -51,7 +51,7 @@ def _of_terms(past: Past, name: str, kinds: tuple[type[e.Event], ...], terms: li
 
 
 def _of_entry(past: Past, name: str, index: int) -> list[Reason]:
-    """How a node came to hold, commit or drop an entry: the latest of each."""
+    """Find where a node last stored, committed and dropped an entry."""
     found = []
     for kind in _STORING:
         position = past.last(kind, node=name, where=lambda it: _concerns(it, index))

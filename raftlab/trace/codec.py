@@ -34,18 +34,17 @@ EVERYTHING = (
     "roles", "terms", "votes", "leaders", "entries", "commits", "messages", "timers", "config", "progress", "clients",
     "disk",
 )  # fmt: skip
-"""What a trace of our own knows."""
+"""The facts in a raftlab trace."""
 
 
 class TraceHeader(Struct, frozen=True, omit_defaults=True):
     """The first line of a trace.
 
     `unit` is "us" (microseconds since the start), "clock" (microseconds since the Unix epoch) or "step" (no clock:
-    at_us counts events). `modified` are the broken variants in force: such a run is modified Raft, and says so for
-    good. `clocks`: by how many microseconds the clocks of some nodes of a real cluster were ahead, before their stamps
-    were put right. `events`: how many events a whole trace has, so that one that was cut short is noticed; None where
-    nobody could tell (a packed trace has gzip's own end, a trace written to a pipe has none). `cut_short`: this trace
-    is a copy of one that was cut short.
+    at_us counts events). `modified` lists the broken variants of the run. `clocks` says how many microseconds the
+    clocks of real nodes were ahead, before their times were corrected. `events` is the number of events in the whole
+    trace, so a reader can notice a missing end. It is None for gzip, which marks its own end, and for a pipe.
+    `cut_short` marks a copy of an incomplete trace.
     """
 
     raftlab_trace: int
@@ -93,7 +92,7 @@ def decode_header(line: bytes, file: str) -> TraceHeader:
     """Read a trace's first line.
 
     Raises:
-        TraceError: it isn't one, or of a version that this raftlab doesn't know.
+        TraceError: the line isn't a header, or its version is unknown.
     """
     try:
         header = _header.decode(line)
@@ -145,6 +144,6 @@ def decode_event(line: bytes) -> Event:
 
 
 def decode_origin(line: bytes) -> Origin | None:
-    """Where the event of a line came from, if it says so."""
+    """Return the origin in an event's line, if it has one."""
     origin = _origin.decode(line).origin
     return origin if isinstance(origin, Origin) else None

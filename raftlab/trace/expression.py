@@ -1,9 +1,8 @@
-"""An expression in the language of queries, asked for its value instead of its truth: what a watch shows.
+"""Calculate the value of an expression in the query language. A watch shows this value.
 
     n1.commit       leader       len(leaders)       [n.term for n in nodes if n.up]
 
-Text is checked as a predicate's is before anything of it is run. What the source can't tell is UNKNOWN, nobody is
-None; neither is ever guessed.
+The text is checked like a query before it runs. A fact that the source doesn't give is UNKNOWN. None means "no node".
 """
 
 from __future__ import annotations
@@ -27,14 +26,14 @@ class Expression(Query):
     """An expression, compiled.
 
     Raises:
-        QueryError: it isn't one; the message says where and why.
+        QueryError: the text is invalid (with place and reason).
     """
 
     def value(self, cluster: Cluster, event: Event | None = None) -> Any:
-        """What it is in a state (after an event): plain words, numbers, lists of them; None: nobody; UNKNOWN.
+        """Return the value in a state: a text, a number, a list, None (no node) or UNKNOWN.
 
-        Two values may be kept and compared: nothing in them changes as the state does. A node that no event has spoken
-        of yet makes it UNKNOWN; whoever takes the text from a person asks `unknown_names` first.
+        You can keep the value: it doesn't change with the state. It is UNKNOWN for a node that no event has named yet.
+        So check a user's text with `unknown_names` first.
         """
         scope = Scope(self._describe)
         scope.event, scope.cluster = event, cluster
@@ -47,7 +46,7 @@ class Expression(Query):
 
 
 def _settled(value: Any) -> Any:
-    """The value as one that never changes: a node is its name, what is still to be worked out is worked out."""
+    """Return a value that never changes. A node becomes its name, and lazy values are calculated."""
     if isinstance(value, NodeView):
         return value.name
     if isinstance(value, (list, tuple, GeneratorType)):
@@ -56,7 +55,7 @@ def _settled(value: Any) -> Any:
 
 
 def value_text(value: Any) -> str:
-    """A value in words: tr_as("value", "nobody"), "not known", tr_as("value", "yes"), "n1, n3"."""
+    """Return a value in words, such as "nobody", "not known", "yes" or "n1, n3"."""
     if value is UNKNOWN:
         return tr("not known")
     if value is None:

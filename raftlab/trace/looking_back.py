@@ -42,7 +42,7 @@ class Past:
         since: int = 0,
         where: Callable[[Any], bool] | None = None,
     ) -> int | None:
-        """The position of the newest of them for which `where` holds; None: there is none."""
+        """Return the position of the newest such event that passes `where`, or None."""
         for position, event in self.back(*kinds, node=node, since=since):
             if where is None or where(event):
                 return position

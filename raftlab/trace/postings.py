@@ -1,11 +1,11 @@
 """Posting lists: for every kind of event, node, message type and term, the positions of its events.
 
-They make "the next election of n2" a bisection. A key is a kind's name ("BecameLeader"), "node:n1", "term:3" (a term
-that the event names, see `terms`) or "message:AppendEntries". A position takes four bytes in each list that it stands
-in: some 14 MB for a million events. Positions count from 0.
+With them, a binary search finds "the next election of n2". A key is a kind ("BecameLeader"), "node:n1", "term:3" (see
+`terms`) or "message:AppendEntries". A position takes four bytes in each of its lists: about 14 MB for a million events.
+Positions count from 0.
 
-What can match a search is a list of alternatives that must all be met: [("BecameLeader", "BecameCandidate"),
-("node:n1",)] is an event of either kind, of n1.
+A search has groups of keys. An event needs one key of each group: [("BecameLeader", "BecameCandidate"), ("node:n1",)]
+finds both kinds of event on n1.
 """
 
 from __future__ import annotations
@@ -30,7 +30,7 @@ _NONE: array[int] = array("I")
 
 
 class _Lists(dict[Any, "Callable[[int], None]"]):
-    """A key of some sort -> what appends to its list; the list is made when its first position comes."""
+    """Maps a key to the function that appends to its list. Each list is made at its first use."""
 
     def __init__(self, lists: dict[str, array[int]], name: Callable[[Any], str]) -> None:
         super().__init__()
@@ -55,7 +55,7 @@ class Postings:
         self._lock = threading.Lock()
 
     def __getitem__(self, key: str) -> array[int]:
-        """All positions of a key, rising; not to be changed."""
+        """Return a key's sorted positions. Don't change them."""
         return self._lists.get(key, _NONE)
 
     def __iter__(self) -> Iterator[str]:
@@ -63,7 +63,7 @@ class Postings:
         return iter(list(self._lists))
 
     def extend(self, start: int, events: Sequence[Event]) -> None:
-        """Take the next events; those that stand in the lists already are passed over.
+        """Add the next events. Skip those that are already in the lists.
 
         Args:
             start: the position of the first; at most `length`.
@@ -85,7 +85,7 @@ class Postings:
             self.length = start + len(events)
 
     def _speak(self, position: int, event: Any, part: str) -> None:
-        """An event whose `part` tells of terms, or is a message."""
+        """Add an event whose `part` has terms or is a message."""
         if part == "term":
             term = event.term
         elif part == "message":
@@ -104,7 +104,7 @@ class Postings:
             self._terms[term](position)
 
     def first(self, length: int) -> Postings:
-        """The lists of the first so many events, for a timeline that goes on differently."""
+        """Return the lists of only the first events, for a fork of the timeline."""
         twin = Postings()
         with self._lock:
             twin.length = min(length, self.length)
@@ -123,9 +123,9 @@ class Postings:
         return None
 
     def within(self, required: Iterable[Alternatives], start: int, stop: int) -> list[int]:
-        """The positions within start .. stop - 1 that stand in a list of each of the alternatives, rising.
+        """Return the sorted positions in start .. stop - 1 that have a key of each group.
 
-        It costs what the shortest of the lists have there; ask it about a block at a time.
+        The cost depends on the shortest list. Ask for one block at a time.
         """
         slices: list[list[array[int]]] = []
         for alternatives in required:
@@ -150,9 +150,9 @@ class Postings:
         return sorted(found)
 
     def leap(self, required: Iterable[Alternatives], start: int, stop: int, way: int) -> int | None:
-        """Before (way 1) or behind (-1) which position within start .. stop - 1 nothing can match; None: nothing can.
+        """Return how far a search can skip forward (way 1) or back (-1) in start .. stop - 1. None: nothing matches.
 
-        Each of the alternatives says where its nearest position is; the furthest of them counts.
+        Each group of keys has a nearest position. The result is the furthest of these.
         """
         at = start if way > 0 else stop - 1
         for alternatives in required:

@@ -23,8 +23,7 @@ new servers that it brings up to date); reads (how many it hasn't answered). Fun
 sum, sorted, abs. About the links of a node: hears and reaches (lists of names).
 To try commands on the store of a node: after(index, command ...), which has value(key).
 
-The text is parsed and checked against a list of what is allowed before anything of it is run: a lesson or a trace is
-data, and can't do more than ask.
+Before the text runs, it is checked against a list of allowed syntax. So a lesson or a trace can only ask questions.
 """
 
 from __future__ import annotations
@@ -46,7 +45,7 @@ if TYPE_CHECKING:
 
 
 class Source(Protocol):
-    """What a query looks at: a timeline, or whatever else has events and states."""
+    """The input of a query: any object with events and states."""
 
     def event(self, position: int) -> Event:
         """The event at a position."""
@@ -55,7 +54,7 @@ class Source(Protocol):
         """The state after it."""
 
 
-# Nothing that makes large things of small ones: "x" * 10000000000 would fill the memory.
+# No operator can make huge values: "x" * 10000000000 would fill the memory.
 _ALLOWED: tuple[type[ast.AST], ...] = (
     ast.Expression, ast.BoolOp, ast.And, ast.Or, ast.UnaryOp, ast.Not, ast.USub, ast.Compare, ast.Eq, ast.NotEq,
     ast.Lt, ast.LtE, ast.Gt, ast.GtE, ast.In, ast.NotIn, ast.Is, ast.IsNot, ast.BinOp, ast.Add, ast.Sub,
@@ -75,7 +74,7 @@ class Query:
         nodes: names of nodes that can join later. While the query needs a node that isn't there yet, it is false.
 
     Raises:
-        QueryError: it isn't one; the message says where and why.
+        QueryError: the text is invalid (with place and reason).
     """
 
     def __init__(self, text: str, describe: Describe | None = None, nodes: Collection[str] = ()) -> None:
@@ -106,11 +105,11 @@ class Query:
         self.asks_for = self._names - bound - set(FUNCTIONS)
         """The names whose values it needs."""
         self.about_event = bool(self._names & EVENT_NAMES)
-        """Whether it asks for the event: then it holds at events, not for as long as a state lasts."""
+        """Whether the query reads the event. Then it is true at single events, not during a state."""
         self.about_state_alone = self.needs_state and not self._names & (EVENT_NAMES | {"seconds", "at"})
         """Whether the answer can change only when the state does."""
         self.required = required_keys(tree.body)
-        """Posting lists outside of which nothing can match: one of each of these alternatives; may be empty."""
+        """Groups of keys of posting lists. A match needs one key of each group. Can be empty."""
         self._tree = tree
 
     def unknown_names(self, nodes: Collection[str]) -> list[str]:
@@ -140,14 +139,14 @@ class Query:
         return self.asker()(event, cluster)
 
     def holds_with(self, facts: Mapping[str, object]) -> bool:
-        """Whether it holds if its names have these values."""
+        """Whether the query is true with these values."""
         try:
             return bool(eval(self._code, {"__builtins__": {}, **FUNCTIONS, **facts}))
         except (TypeError, AttributeError):
             return False
 
     def asker(self) -> Callable[[Event | None, Cluster | None], bool]:
-        """What says whether it holds for an event and the state after it, for whoever asks about many of them.
+        """Return a function that tests an event and the state after it. Use it to test many events.
 
         The state may be None where `needs_state` is False. It raises what `holds` raises.
         """
@@ -161,7 +160,7 @@ class Query:
             try:
                 return bool(eval(code, scope))
             except (TypeError, AttributeError):
-                return False  # a comparison with nobody, or with what the source can't tell, doesn't hold
+                return False  # a comparison with None or an unknown value is false
             except NameError as error:
                 if error.name in self._nodes:
                     return False
@@ -173,7 +172,7 @@ class Query:
 
 
 def _check(tree: ast.AST, text: str) -> None:
-    """Allow nothing but what is listed."""
+    """Allow only the listed syntax."""
     for found in ast.walk(tree):
         if not isinstance(found, _ALLOWED):
             raise QueryError(

@@ -17,11 +17,11 @@ if TYPE_CHECKING:
     from raftlab.trace.postings import Alternatives
 
 _MOST = 16
-"""So many ways to choose one of each branch of an `or` are written out."""
+"""The most combinations of keys that the branches of an `or` can give."""
 
 
 def required_keys(tree: ast.expr) -> list[Alternatives]:
-    """The alternatives that must all be met, one key of each; empty when nothing is known.
+    """Return groups of keys: a match needs one of each. Empty if nothing is known.
 
     From `kind == "..."`, `node == "..."`, `message == "..."`, `3 in event_terms`, `event.term == 3`, `kind in (...)`
     and the like, joined by `and` and `or`.
@@ -49,7 +49,7 @@ def required_keys(tree: ast.expr) -> list[Alternatives]:
 
 
 def _either(parts: list[list[Alternatives]]) -> list[Alternatives]:
-    """One branch at least must hold: (A and B) or C asks for A or C, and for B or C."""
+    """Combine the branches of an `or`: (A and B) or C gives (A or C) and (B or C)."""
     count = prod(map(len, parts))  # 0 where one of them may match anywhere: then nothing is known
     chosen = product(*parts) if count <= _MOST else [tuple(part[0] for part in parts)]
     return [tuple(dict.fromkeys(key for alternatives in each for key in alternatives)) for each in chosen]
@@ -68,7 +68,7 @@ def _keys(values: list[ast.expr], key_of: Callable[[object], str | None] | None)
 
 
 def _key_of(what: ast.expr) -> Callable[[object], str | None] | None:
-    """What turns a value that is compared with this into a key; None when there are no lists of it."""
+    """Return the function that turns a compared value into a key. None: there are no such lists."""
     if isinstance(what, ast.Name):
         return {"kind": _kind_key, "node": _node_key, "message": _message_key}.get(what.id)
     is_term = isinstance(what, ast.Attribute) and what.attr == "term"

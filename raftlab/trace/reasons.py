@@ -1,7 +1,6 @@
-"""What led to one event at once: its cause, and what its node knew that made it do so.
+"""Find the direct reasons for an event: its cause, and what its node knew.
 
-One function for each kind of event whose reason is a state. They say only what the trace shows: a reason that the
-source doesn't tell is left out.
+Each kind of event that follows from a state has a function here. It gives only reasons that the trace shows.
 """
 
 from __future__ import annotations
@@ -26,11 +25,11 @@ if TYPE_CHECKING:
 _ROUND_AND_ROUND = ("heartbeat", "quorum", "batch", "lease")
 """A leader's timers: each sets itself again."""
 _STEPS = 8
-"""How many events there are at most between a timer that runs out and the same one set anew."""
+"""The most events between a timeout and the restart of the same timer."""
 
 
 def reasons(timeline: Timeline, position: int) -> list[Reason]:
-    """The events that led to one at once, the plain cause first."""
+    """Return the direct reasons for an event, with its cause first."""
     event = timeline.event(position)
     past = Past(timeline, position)
     if isinstance(event, e.TimerFired) and event.timer in _ROUND_AND_ROUND:
@@ -60,7 +59,7 @@ def _cause(timeline: Timeline, event: e.Event) -> int | None:
 
 
 def _tried_again(timeline: Timeline, event: e.Event) -> bool:
-    """Whether an election timer was set by an attempt that came to nothing: that one is named, and not explained."""
+    """Whether a failed election set this timer. The chain names that election, but doesn't explain it."""
     if not isinstance(event, e.TimerFired) or event.timer != "election" or event.cause is None:
         return False
     at_us, cause = timeline.event(event.cause).at_us, event.cause
@@ -79,12 +78,12 @@ def _timer(past: Past, event: e.TimerFired) -> list[Reason]:
 
 
 def _election(past: Past, event: Any) -> list[Reason]:
-    """An imported election has no timer before it: look for what kept its leader's heartbeats away all the same."""
+    """Find what stopped the leader's heartbeats. An imported election has no timer event before it."""
     return heard_nobody(past, event.node) if event.cause is None else []
 
 
 def _term(past: Past, event: e.TermAdvanced) -> list[Reason]:
-    """A term that came with a message was begun by whoever stood for election in it."""
+    """For a term that came in a message, find the candidate that began it."""
     cause = None if event.cause is None else past.timeline.event(event.cause)
     if isinstance(cause, e.MessageReceived):
         return _term_begun(past, event.term, str(event.node), cause.sender)
@@ -121,7 +120,7 @@ def _sent(past: Past, event: e.MessageSent) -> list[Reason]:
 
 
 def _received(past: Past, event: e.MessageReceived) -> list[Reason]:
-    """A message that nobody saw leave: whoever sends such a one leads."""
+    """Explain a message without a send event: its sender was a leader."""
     if event.cause is not None or not from_leader(event):
         return []
     elected = past.last(e.BecameLeader, node=event.sender)
@@ -129,7 +128,7 @@ def _received(past: Past, event: e.MessageReceived) -> list[Reason]:
 
 
 def _near(past: Past, event: e.Event, *kinds: type[e.Event]) -> int | None:
-    """The node's latest event of these kinds, if it stands at the very same time."""
+    """Find the node's last event of these kinds at exactly the same time."""
     return past.last(*kinds, node=event.node, where=lambda it: it.at_us == event.at_us)
 
 
@@ -145,7 +144,7 @@ def _leader(past: Past, event: e.BecameLeader) -> list[Reason]:
 
 
 def _counted(past: Past, event: e.VoteCounted) -> list[Reason]:
-    """Where a source doesn't tell how a vote came: the voter's own word."""
+    """Find the voter's own event if the source doesn't show the message."""
     if event.cause is not None:
         return []
     granted = past.last(
@@ -185,7 +184,7 @@ def _own_term(past: Past, event: e.Event) -> list[Reason]:
 
 
 def _heard(past: Past, name: str) -> list[Reason]:
-    """The leader's last word to a node: a message, or that it learned who leads."""
+    """Find the leader's last message to a node, or where the node learned of it."""
     heard = past.last(e.MessageReceived, node=name, where=from_leader)
     learned = past.last(e.LeaderLearned, node=name, where=lambda it: it.leader is not None)
     if heard is None or (learned is not None and learned > heard):
@@ -194,7 +193,7 @@ def _heard(past: Past, name: str) -> list[Reason]:
 
 
 def _commit(past: Past, event: e.CommitAdvanced) -> list[Reason]:
-    """At a leader the answers that made the majority; at a follower its leader's own commit."""
+    """Find the answers of the majority (for a leader), or the leader's commit (for a follower)."""
     name, index = str(event.node), event.index
     node = past.timeline.state(past.position - 1).nodes.get(name)
     if index is UNKNOWN or node is None:
@@ -206,7 +205,7 @@ def _commit(past: Past, event: e.CommitAdvanced) -> list[Reason]:
 
 
 def _answers(past: Past, name: str, index: int, cause: int | None) -> list[Reason]:
-    """The last belief about each peer that holds the entry, but for the one that led here."""
+    """Find the leader's last update about each node with the entry, except the cause."""
     found: list[Reason] = []
     asked = set() if cause is None else {getattr(past.timeline.event(cause), "peer", None)}
     elected = past.last(e.BecameLeader, node=name) or 0

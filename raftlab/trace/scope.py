@@ -1,6 +1,6 @@
 """What a query's names mean: functions, the event, the cluster after it, and each node as plain words and numbers.
 
-The language itself, and what of it is allowed, is described in `query`; nothing here parses a text.
+`query` describes and parses the language.
 """
 
 from __future__ import annotations
@@ -42,12 +42,12 @@ UNASKED_KINDS: Final = frozenset(
         e.TimerCancelled,
     }
 )  # fmt: skip
-"""What changes only flights and timers, for which there is no name here: of a node that is known already, no answer
-about the state changes with them."""
+"""These events change only messages in flight and timers, which a query can't read. So they change no answer about a
+known node."""
 
 
 class Scope(dict[str, Any]):
-    """Looks names up when they are first asked for. (The globals of what is run: generators see no locals.)"""
+    """Looks up each name at its first use. It serves as globals, because generators can't see locals."""
 
     def __init__(self, describe: Describe | None) -> None:
         super().__init__(__builtins__={})
@@ -116,7 +116,7 @@ def _of_cluster(name: str, cluster: Cluster) -> Any:
 
 
 def _voters(cluster: Cluster) -> Collection[str]:
-    """Who votes, by the leader's configuration; without a leader by any that is known, else all nodes."""
+    """Return the voters of the leader's configuration, else of any known one, else all nodes."""
     leader = cluster.leader()
     for node in ([] if leader is None else [leader]) + list(cluster.nodes.values()):
         if node.config is not UNKNOWN and node.config.voters:
@@ -213,12 +213,12 @@ class NodeView:
         return None if found is None else found.text
 
     def match_index(self, peer: str) -> int | None:
-        """What a leader knows that the peer holds."""
+        """Return a leader's match index for a node."""
         progress = self._node.progress.get(peer)
         return None if progress is None else progress.match_index
 
     def next_index(self, peer: str) -> int | None:
-        """Where a leader begins what it sends to the peer."""
+        """Return a leader's next index for a node."""
         progress = self._node.progress.get(peer)
         return None if progress is None else progress.next_index
 
@@ -229,7 +229,7 @@ class NodeView:
 
 
 def _snapshot_index(node: Node) -> int:
-    """Up to where a snapshot stands in for the log; a leader may keep entries behind it all the same."""
+    """Return the last index in the snapshot. A leader can still keep earlier entries."""
     return node.log.snapshot_index if node.snapshot is None else node.snapshot.index
 
 
@@ -244,7 +244,7 @@ _COUNTED: dict[str, Callable[[Node], Any]] = {
     "reads": lambda node: len(node.reads),
     "catch_up": lambda node: [] if node.catch_up is None else list(node.catch_up.rounds),
 }
-"""What is asked of a node by a name, and worked out. A source that can't tell makes the predicate not hold."""
+"""The calculated fields of a node. If the source doesn't give a value, the predicate is false."""
 
 _NODE_FIELDS = {
     "name": "name",

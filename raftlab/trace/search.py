@@ -1,8 +1,8 @@
-"""Looking through a timeline block by block, forward or backward, for what matches.
+"""Search a timeline block by block, forward or backward.
 
-`sweep` looks at one block each time it is asked to go on, so that whoever searches can show progress, or stop. Posting
-lists say which blocks can hold a match at all; a predicate about the state folds a block once, and a text is looked
-for in all sentences of a block at once. Positions count from 0.
+`sweep` yields after each block, so the caller can show progress or stop. Posting lists say which blocks can have a
+match. A predicate about the state folds a block once. A text search reads all sentences of a block together. Positions
+count from 0.
 """
 
 from __future__ import annotations
@@ -28,14 +28,14 @@ class Matcher(Protocol):
 
     @property
     def required(self) -> Sequence[Alternatives]:
-        """Posting lists outside of which nothing matches: one of each of these alternatives. Empty: anywhere."""
+        """Groups of keys of posting lists. A match needs one key of each group. Empty: no limit."""
 
     def among(self, timeline: Timeline, positions: Sequence[int]) -> list[int]:
-        """Which of these positions (rising, of one block) match."""
+        """Return the matches among sorted positions of a block."""
 
 
 class KeyMatcher:
-    """An event that stands in posting lists: in one of each of these alternatives."""
+    """Matches an event that has one posting key of each group."""
 
     def __init__(self, *required: Alternatives) -> None:
         self.required: Sequence[Alternatives] = required
@@ -48,7 +48,7 @@ class TextMatcher:
     """An event whose sentence has a text, in upper or lower case.
 
     Args:
-        required: posting lists that it must stand in besides.
+        required: posting lists that must also have the event.
     """
 
     def __init__(self, text: str, sentences: Sentences, *required: Alternatives) -> None:
@@ -66,7 +66,7 @@ class QueryMatcher:
     """An event at which a predicate holds.
 
     Args:
-        rising: of a predicate about the state, only where it comes to hold: where it didn't one event before.
+        rising: a predicate about the state matches only where it changes from false to true.
     """
 
     def __init__(self, query: Query, *, rising: bool = False) -> None:
@@ -107,7 +107,7 @@ class QueryMatcher:
         for at in positions:
             place = at - base
             event = block[place]
-            # Asked about again only where the answer could have changed: two thirds of a trace's events can't.
+            # Ask again only if the answer can have changed. Two thirds of the events can't change it.
             if not (alone and folded and type(event) in UNASKED_KINDS and event.node in cluster.nodes):
                 cluster.fold(block[folded : place + 1])
                 folded = place + 1

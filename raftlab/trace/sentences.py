@@ -1,7 +1,7 @@
-"""The sentences of a timeline's events, for searches: made block by block when a text is first looked for, then kept.
+"""Keep the sentences of events for text searches. The first search makes them, block by block.
 
-Kept packed, in lower case, they take some 6 bytes an event, and a second search costs a tenth of the first. Which words
-an event has is handed in (`describe`): this floor knows none.
+Compressed and in lower case, they take about 6 bytes per event. A second search is 10 times faster. The caller passes
+`describe`, because this package can't describe events.
 """
 
 from __future__ import annotations
@@ -17,7 +17,7 @@ if TYPE_CHECKING:
     from raftlab.core.events import Event
 
 _MOST_BYTES: Final = 64 << 20
-"""So much is kept; the sentences of further blocks are made anew for every search."""
+"""The size limit. Each search makes the sentences of further blocks again."""
 
 
 class Sentences:
@@ -33,7 +33,7 @@ class Sentences:
         self._bytes = 0
 
     def places(self, needle: str, number: int, block: Callable[[int], Sequence[Event]]) -> list[int]:
-        """Which events of a block have a sentence with this text, counted from its first.
+        """Return the offsets in a block of the events whose sentence has this text.
 
         Args:
             needle: in lower case.
@@ -49,7 +49,7 @@ class Sentences:
             return []
         lines = text.split("\n")
         if len(lines) != count:
-            # Some sentence goes over several lines (a foreign entry's text may): they can't be told apart any more.
+            # An imported entry can contain a line break. Then lines and sentences no longer match.
             lines = [self._describe(event).lower() for event in block(number)]
         return [place for place, line in enumerate(lines) if needle in line]
 

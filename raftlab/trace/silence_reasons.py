@@ -1,7 +1,7 @@
-"""Why a node heard nobody: what stood between it and its leader, or between a leader and its majority.
+"""Find out why a node didn't hear its leader, or why a leader didn't hear a majority.
 
-An election begins with silence, and silence leaves no event behind. So the trace is asked for what was heard last, and
-for what has happened since then that can keep messages away: a crash, a pause, a cut link, a message that died.
+Silence starts an election, but silence has no event. So this module finds the last message that arrived. Then it looks
+for a later crash, pause, cut link or lost message.
 """
 
 from __future__ import annotations
@@ -20,7 +20,7 @@ _NOTES: Final = 3
 
 
 def heard_nobody(past: Past, name: str | None) -> list[Reason]:
-    """What a node heard last before its election timer ran out, and what has kept its leader's messages away."""
+    """Find what a node heard last before its election timeout, and what stopped the leader's messages."""
     learned, leader = _leader_of(past, name)
     if learned is not None and leader == name:
         gone = past.last(e.BecameFollower, node=name, since=learned)
@@ -40,7 +40,7 @@ def from_leader(event: e.MessageReceived) -> bool:
 
 
 def _leader_of(past: Past, name: str | None) -> tuple[int | None, str | None]:
-    """When a node learned of the leader that it followed last, and who that was; nobody, if it never followed one."""
+    """Find the last leader that a node followed, if any, and where the node learned of it."""
     for position, event in past.back(e.LeaderLearned, e.BecameFollower, e.BecameLeader, node=name):
         leader = name if isinstance(event, e.BecameLeader) else event.leader
         if leader is not None:
@@ -49,13 +49,13 @@ def _leader_of(past: Past, name: str | None) -> tuple[int | None, str | None]:
 
 
 def _failed_election(past: Past, name: str | None, since: int) -> list[Reason]:
-    """Its own last attempt, if nobody has led since then."""
+    """Find the node's last election, if no node led since."""
     tried = past.last(e.BecameCandidate, e.BecamePreCandidate, node=name, since=since)
     return [] if tried is None else [Reason(tried, tr("{name} did not get a majority", name=name), True)]
 
 
 def _kept_away(past: Past, leader: str, name: str | None, learned: int, heard: int) -> list[Reason]:
-    """What has happened to a leader since a node learned of it, or between the two since the node heard of it last."""
+    """Find what happened to the leader since a node learned of it, or to their link since the last message."""
     found = _down(past, leader, learned, heard)
     gone = past.last(e.BecameFollower, node=leader, since=learned)
     if gone is not None:
@@ -64,7 +64,7 @@ def _kept_away(past: Past, leader: str, name: str | None, learned: int, heard: i
 
 
 def _down(past: Past, name: str, since: int, heard: int) -> list[Reason]:
-    """The crash or pause of a node, if it lasts still, or came after the node was heard of last."""
+    """Find a node's crash or pause that still lasts, or that came after its last message."""
     down = past.last(e.NodeCrashed, e.NodePaused, e.NodeRemoved, node=name, since=since)
     back = past.last(e.NodeRestarted, e.NodeResumed, node=name, since=down or 0)
     if down is None or (back is not None and down < heard):
@@ -73,7 +73,7 @@ def _down(past: Past, name: str, since: int, heard: int) -> list[Reason]:
 
 
 def _notes(past: Past, name: str | None, other: str, since: int) -> list[Reason]:
-    """What a source says in its own words of another node."""
+    """Find the source's own notes about another node."""
     notes = (at for at, note in past.back(e.SourceNoted, node=name, since=since) if _names(note.text, other))
     return [Reason(at, tr("this note names {other}", other=other), True) for at in islice(notes, _NOTES)]
 
@@ -83,12 +83,12 @@ def _names(text: str, name: str) -> bool:
 
 
 def _between(past: Past, source: str, target: str | None, since: int) -> list[Reason]:
-    """Why messages from one node didn't reach another: its link was cut, or one of them died."""
+    """Find why messages didn't reach a node: a cut link, or a lost message."""
     found: list[Reason] = []
     dropped = past.last(e.MessageDropped, node=target, since=since, where=lambda it: _died(it, source))
     cut = _cut(past, source, target)
     if cut is None and dropped is not None:
-        cut = _cut(Past(past.timeline, dropped), source, target)  # it may be whole again by now
+        cut = _cut(Past(past.timeline, dropped), source, target)  # the link can work again now
     if cut is not None:
         found.append(
             Reason(cut, tr("this stopped messages from {source} to {target}", source=source, target=target), True)
@@ -101,12 +101,12 @@ def _between(past: Past, source: str, target: str | None, since: int) -> list[Re
 
 
 def _died(event: e.MessageDropped, source: str) -> bool:
-    """Whether a message is known to have died; of one that nobody saw arrive ("unseen") it isn't."""
+    """Whether a message is surely lost. An "unseen" message has perhaps arrived."""
     return event.sender == source and event.reason != "unseen"
 
 
 def _cut(past: Past, source: str, target: str | None) -> int | None:
-    """The position from which a link is cut, if it is."""
+    """Return where a link was cut, if it is cut."""
     for position, event in past.back(e.LinkChanged):
         if event.source == source and event.target == target:
             return position if event.cut else None
@@ -114,7 +114,7 @@ def _cut(past: Past, source: str, target: str | None) -> int | None:
 
 
 def quorum_lost(past: Past, event: e.Event) -> list[Reason]:
-    """Why a leader hears of no majority: for each other voter, what stands between them."""
+    """Find out, for each other voter, why the leader doesn't hear it."""
     name = str(event.node)
     nodes = past.timeline.state(past.position - 1).nodes
     config = next((it.config for _, it in past.back(e.ConfigChanged, node=name)), None)
@@ -125,7 +125,7 @@ def quorum_lost(past: Past, event: e.Event) -> list[Reason]:
 
 
 def _silent_peer(past: Past, name: str, other: str, elected: int) -> list[Reason]:
-    """Why a leader hears nothing of one peer: the first of these that the trace shows."""
+    """Find one reason in the trace why a leader doesn't hear a node."""
     heard = past.last(e.MessageReceived, node=name, since=elected, where=lambda it: it.sender == other) or elected
     found = _down(past, other, elected, heard)
     found = found or _between(past, other, name, heard)[:1] or _between(past, name, other, heard)[:1]

@@ -1,8 +1,8 @@
 """Where a timeline's events are kept: in memory, or in a file that is read piece by piece.
 
-Both hand out blocks of 512 events. A file is indexed by the offset of every block; its events are read and decoded when
-somebody looks at them, and the last few blocks are kept. A trace that was cut short (a crash, a full disk) opens up to
-its last whole line, and says so; one that is still being written can be looked at again.
+Both stores return blocks of 512 events. A file store knows the offset of each block. It decodes a block when needed,
+and keeps the last few. After a crash or a full disk, a trace opens up to its last whole line and is marked as
+incomplete. A growing file can be read again.
 """
 
 from __future__ import annotations
@@ -38,7 +38,7 @@ class Store(Protocol):
         """How many events there are so far."""
 
     def block(self, number: int) -> list[Event]:
-        """The events number * 512 and following (fewer in the last block). Not to be changed."""
+        """Return up to 512 events, from position number * 512 on. Don't change them."""
 
     def origin(self, position: int) -> Origin | None:
         """Where an event came from."""
@@ -49,7 +49,7 @@ class MemoryStore:
 
     def __init__(self) -> None:
         self.tail: list[Event] = []
-        """The block that is growing; whoever appends to it calls `grow` when it is whole."""
+        """The last block. Code that appends to it must call `grow` when it is full."""
         self._blocks: list[list[Event]] = [self.tail]
         self._origins: dict[int, Origin] = {}
 
@@ -121,7 +121,7 @@ class FileStore:
         self._whole_length = header.events or 0
         self.header: TraceHeader = replace(header, events=None)
         self._end = line_end + 1 if line_end >= 0 else self._file.size
-        """Where the last whole line ends that was taken in."""
+        """The end of the last whole line that was read."""
         self._offsets: list[int] = []  # where each block begins
         self._length = 0
         self._seal = self._file.seal(self._end)
@@ -142,7 +142,7 @@ class FileStore:
         """Find the next blocks (or what has come of the last one); False once there are no more.
 
         Raises:
-            TraceError: a line that was added to a block isn't an event; it isn't taken in.
+            TraceError: a line that was added to a block isn't an event; it is left out.
         """
         for _ in range(blocks):
             wanted = BLOCK - self._length % BLOCK
@@ -160,13 +160,13 @@ class FileStore:
         return True
 
     def _lines_ahead(self, wanted: int, end: int) -> tuple[int, int]:
-        """How many whole lines there are from an offset on, so many at the most, and where they end.
+        """Count whole lines from an offset, up to a limit. Also return where they end.
 
         Empty lines don't count: somebody edited the file, or the last line got its end of line late.
         """
         lines = 0
         while lines < wanted:
-            # Within what is read ahead, a line costs one find and nothing else.
+            # Inside the buffer, a line costs only one `find`.
             find, start = self._ahead.find, self._start
             place = end - start
             while lines < wanted and (at := find(b"\n", place)) >= 0:
@@ -180,7 +180,7 @@ class FileStore:
         return lines, end
 
     def _line_end(self, offset: int) -> int:
-        """Where the line that begins at an offset has its end of line; -1: nowhere (yet)."""
+        """Return the end of the line that begins at an offset, or -1 if it has none yet."""
         place = offset - self._start
         chunk = _CHUNK
         while True:
@@ -188,7 +188,7 @@ class FileStore:
                 at = self._ahead.find(b"\n", place)
                 if at >= 0:
                     return self._start + at
-                # Nothing up to here: what was looked at is kept, and not looked at again.
+                # No line ends here. Keep these bytes, and don't search them again.
                 rest, place = self._ahead[offset - self._start :], len(self._ahead)
             else:
                 rest, place = b"", offset - self._start
@@ -203,12 +203,12 @@ class FileStore:
                 return -1
             self._ahead, self._start = rest + self._file.read(reached, reached + chunk), offset
             if len(self._ahead) == len(rest):
-                return -1  # the file has become shorter meanwhile
+                return -1  # the file has become shorter
             place = len(rest)
             chunk = min(2 * chunk, _MOST_AHEAD)
 
     def _is_event(self, offset: int) -> bool:
-        """Whether the last line, which has no end of line, is whole all the same; or only half written."""
+        """Whether the last line is a complete event, although it has no line break."""
         try:
             decode_event(self._file.read(offset, self._file.size))
         except JSON_ERRORS:
@@ -216,9 +216,9 @@ class FileStore:
         return True
 
     def _take(self, lines: int, end: int) -> None:
-        """So many more lines are there, up to an offset."""
+        """Add the new lines that end at an offset."""
         if self._length % BLOCK:
-            # Others look at this block already: what is added must not make it unreadable.
+            # Readers already use this block, so new lines must not make it unreadable.
             self._decode(self._end, end, lines)
         else:
             self._offsets.append(self._end)
@@ -242,7 +242,7 @@ class FileStore:
         return self.header.cut_short
 
     def grow(self) -> bool:
-        """Look at the file again (two questions to the system); whether there is something for `index_some`.
+        """Check the file again with two system calls. Return whether `index_some` has work.
 
         Raises:
             TraceError: the file has been replaced or cut; what was read stays as far as it is still there.
@@ -275,7 +275,7 @@ class FileStore:
         """The events of some lines.
 
         Args:
-            start, end: where they stand in the file.
+            start, end: where they are in the file.
             count: how many there should be, at the least.
 
         Raises:
@@ -285,7 +285,7 @@ class FileStore:
         if len(data) < end - start:
             raise self._changed()
         try:
-            events = decode_block(data)  # it passes over empty lines
+            events = decode_block(data)  # this skips empty lines
             if len(events) >= count:
                 return events
         except JSON_ERRORS:
@@ -315,5 +315,5 @@ class FileStore:
             raise self._changed() from None
 
     def close(self) -> None:
-        """Let the file go."""
+        """Close the file."""
         self._file.close()

@@ -1,4 +1,4 @@
-"""The terms and the message that an event speaks of, whatever its kind: for posting lists, searches and lists."""
+"""Read the terms and the message type of any event, for posting lists, searches and lists."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ if TYPE_CHECKING:
 
 
 def event_terms(event: Event) -> tuple[int, ...]:
-    """The terms that an event names: its own, its message's or its entry's; of several entries each, newest first."""
+    """Return the terms of an event, its message or its entries. The newest entry comes first."""
     entries = getattr(event, "entries", ())
     holders = (event, getattr(event, "message", None), getattr(event, "entry", None), *reversed(entries))
     found = (getattr(holder, "term", None) for holder in holders)

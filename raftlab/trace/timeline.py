@@ -3,11 +3,11 @@
 State is the fold of the events. A keyframe (a copy of the state, some microseconds) is kept before every block of 512
 events, so any state costs the fold of at most one block. Stepping forward folds only the events stepped over.
 
-Posting lists by kind, node, term and message type make "next election" a bisection. They are built while a file is
-loaded; of a timeline that is appended to, when they are first needed.
+With posting lists, "next election" is a binary search. A file builds them while it loads. A live timeline builds them
+at their first use.
 
-Positions count from 0; state(i) is the state AFTER event i, state(-1) the one before any. What a timeline hands out is
-the caller's own. An index is final once appended; one thread may append (or index a file) while others read.
+Positions count from 0. state(i) is the state AFTER event i, and state(-1) is the first state. The caller can change a
+returned state. Positions never change. One thread can append or load while others read.
 """
 
 from __future__ import annotations
@@ -92,9 +92,9 @@ class Timeline:
             self._keep(tail)
 
     def follow(self, live: Cluster) -> None:
-        """Take keyframes from a state that somebody else evolves with the very events that are appended here.
+        """Copy keyframes from a state to which the caller applies the same events.
 
-        It saves folding every event a second time. The state must not change but by those events.
+        Then no event is folded twice. Only those events can change the state.
         """
         self._live = live
 
@@ -109,10 +109,10 @@ class Timeline:
         self._keyframes.append(state)
 
     def load_some(self, blocks: int) -> bool:
-        """Take in more of a file; False once all of it is there.
+        """Load more of a file. Return False at its end.
 
         Raises:
-            TraceError: a line isn't an event. What stands before it stays.
+            TraceError: a line isn't an event. Earlier events stay.
         """
         store = self.store
         if self._complete or not isinstance(store, FileStore):
@@ -169,13 +169,13 @@ class Timeline:
         self._last_us = times[-1]
 
     def refresh(self) -> int:
-        """Look again at a file that may have grown since all of it was taken in; how many more events there are.
+        """Check whether a fully loaded file has grown. Return the number of new events.
 
-        Two questions to the system when nothing is new. A line that is only half written waits until it is whole, and
-        `cut_short` says so meanwhile.
+        If nothing is new, this costs two system calls. A half-written line waits until it is complete. Until then,
+        `cut_short` is set.
 
         Raises:
-            TraceError: the file was replaced or cut, or a new line isn't an event. What was taken in stays.
+            TraceError: the file was replaced or cut, or a new line isn't an event. Loaded events stay.
         """
         store, before = self.store, self._length
         if not self._complete or not isinstance(store, FileStore):
@@ -190,13 +190,13 @@ class Timeline:
         return self._length - before
 
     def load(self, progress: Callable[[float], bool | None] | None = None) -> None:
-        """Take in all of a file. `progress` hears the part that is done (0 to 1); it may return False to stop."""
+        """Load the whole file. `progress` gets the loaded part (0 to 1), and can return False to stop."""
         while self.load_some(16):
             if progress is not None and progress(self.progress) is False:
                 return
 
     def load_in_background(self, progress: Callable[[float], bool | None] | None = None) -> threading.Thread:
-        """The same in a thread of its own; errors stay in `failure`."""
+        """Load the file in a thread. Errors go to `failure`."""
 
         def work() -> None:
             try:
@@ -217,7 +217,7 @@ class Timeline:
 
     @property
     def progress(self) -> float:
-        """How much of the source has been taken in, 0 to 1."""
+        """The loaded part of the source, from 0 to 1."""
         return 1.0 if self._complete or not isinstance(self.store, FileStore) else self.store.progress
 
     # -- looking ---------------------------------------------------------------------------------------------
@@ -256,7 +256,7 @@ class Timeline:
         return self.store.origin(position)
 
     def state(self, position: int) -> Cluster:
-        """The cluster after the event at `position` (-1: before any); the caller's own.
+        """Return a copy of the state after an event (-1: before the first).
 
         Raises:
             IndexError: there is no such event.
@@ -277,7 +277,7 @@ class Timeline:
             return cluster.copy()
 
     def state_before_block(self, number: int) -> Cluster:
-        """The cluster before the first event of a block of 512; the caller's own."""
+        """Return a copy of the state before a block of 512 events."""
         return self._keyframes[number].copy()
 
     def time_of(self, position: int) -> int:
@@ -333,7 +333,7 @@ class Timeline:
     # -- forking ---------------------------------------------------------------------------------------------
 
     def fork(self, position: int) -> Timeline:
-        """Another timeline with the events up to `position`, to append others to. The past is shared, not copied."""
+        """Return a new timeline that shares the events up to `position`. You can append other events to it."""
         length = position + 1
         twin = Timeline(self.header, ForkStore(self.store, length))
         twin._length = length

@@ -1,7 +1,7 @@
-"""The bytes of a trace file: read piece by piece, unpacked as far as they are wanted, and looked at again as they grow.
+"""Read the bytes of a trace file in pieces. The file can be compressed, or still grow.
 
-Pieces are read, not mapped: a mapped file counts as memory in use once it has been looked through, and whoever cuts a
-mapped file short kills the process that looks at it. Offsets are in (unpacked) bytes.
+We don't use mmap: mapped pages count as used memory, and the process crashes if the file gets shorter. Offsets count
+unpacked bytes.
 """
 
 from __future__ import annotations
@@ -20,14 +20,14 @@ from raftlab.language import stored, tr
 
 _PACKED = b"\x1f\x8b"
 _SEAL = 64
-"""So many bytes before the end are kept, to see whether a file that has grown is still the same."""
+"""The number of last bytes that we keep, to check that a grown file is still the same."""
 
 
 class TraceFile:
     """A file that is being read, packed with gzip or not (by its content, not by its name).
 
-    `size` is how much of it is there; of a packed one, how much has been unpacked so far. `damage` says what is wrong
-    with a packed file once that is known.
+    `size` is the number of available bytes (for gzip: unpacked so far). `damage` describes an error found in a gzip
+    file.
 
     Raises:
         TraceError: there is no such file, or it can't be read.
@@ -69,7 +69,7 @@ class TraceFile:
             return False
         piece = b""
         try:
-            # read1, not read: what stands before a cut comes out before the error does.
+            # Unlike read, read1 returns the data before a cut, and only then fails.
             piece = stream.read1(1 << 20)  # type: ignore[attr-defined]
         except EOFError:
             self.damage = stored("the packed file is incomplete")
@@ -101,7 +101,7 @@ class TraceFile:
         return True
 
     def part(self, offset: int) -> float:
-        """How much of the file lies before an offset, 0 to 1; of a packed one about so much."""
+        """Return the part of the file before an offset, 0 to 1. For gzip, it is a guess."""
         if self._stream is not None:
             return min(0.99, self._unpacked / max(1, self._whole))
         return min(1.0, offset / max(1, self.size))
@@ -114,8 +114,8 @@ class TraceFile:
         """Look at the file again; whether there is more of it now.
 
         Args:
-            end: up to where it has been taken in.
-            seal: what `seal(end)` gave when that was taken in.
+            end: up to where it has been loaded.
+            seal: what `seal(end)` gave when that was loaded.
 
         Raises:
             TraceError: it has been replaced or cut, or it is packed.
@@ -138,7 +138,7 @@ class TraceFile:
         return more
 
     def close(self) -> None:
-        """Let the file go."""
+        """Close the file."""
         self._plain.close()
         self._raw.close()
 

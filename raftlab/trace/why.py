@@ -20,13 +20,13 @@ if TYPE_CHECKING:
     from raftlab.trace.timeline import Timeline
 
 MOST: Final = 60
-"""An explanation has at most so many events; the nearest ones stay."""
+"""The most events in an explanation. The nearest ones stay."""
 
 
 class Reason(Struct, frozen=True, gc=False):
     """An event that led to another one.
 
-    `words` say how, where it isn't the other's `cause`. `ends`: what led to this one is another story.
+    `words` explain the link if it isn't the `cause`. With `ends`, the chain stops here.
     """
 
     position: int
@@ -44,7 +44,7 @@ def why(timeline: Timeline, position: int) -> list[int]:
 
 
 def explain(timeline: Timeline, position: int) -> list[Reason]:
-    """The same, with the words that link each event to what follows from it.
+    """Like `why`, but add the words that link each event to its effect.
 
     Raises:
         IndexError: there is no such event.
@@ -64,7 +64,7 @@ def explain(timeline: Timeline, position: int) -> list[Reason]:
 
 
 def _command(timeline: Timeline, position: int) -> list[Reason]:
-    """Where another story would begin, who ordered it still belongs to this one."""
+    """Where the chain stops, still add the command that caused the event."""
     cause = timeline.event(position).cause
     if cause is None or type(timeline.event(cause)).__name__ != "CommandGiven":
         return []
