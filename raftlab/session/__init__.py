@@ -1,6 +1,6 @@
-"""What a person looks at and acts on: lanes of timelines under one time, live or recorded.
+"""The live or recorded timelines that a user sees and changes. They share one time.
 
-Faces hold no Raft facts and run no simulation: they read a session's states and give it commands.
+Displays know no Raft and run no simulation. They read a session's states and give it commands.
 """
 
 from raftlab.session.lane import Lane

@@ -3,8 +3,8 @@
     kind BecameLeader            node n1 message AppendEntries term 3         invariant
     n1.role == "leader" and n2.term > 3                                       kind CommitAdvanced if n1.term > 3
 
-Criteria stop at every event that meets them (see `criteria`). A predicate about the state stops where it COMES TO hold,
-since it may hold for long; one that asks for the event (kind, node, message ...) stops at each event where it holds.
+Criteria stop at each event that meets them (see `criteria`). A predicate about the state stops only where it BECOMES
+true. A predicate about the event (kind, node, message ...) stops at each matching event.
 """
 
 from __future__ import annotations
@@ -32,7 +32,7 @@ _NOBODY: Final = frozenset[int]()
 
 
 class Condition:
-    """What a breakpoint waits for: criteria, a predicate, or both (`kind X if PREDICATE`). A looker of tracks.
+    """What a breakpoint waits for: criteria, a predicate, or both (`kind X if PREDICATE`). It is a `Looker`.
 
     Args:
         text: what was typed.
@@ -65,7 +65,7 @@ class Condition:
         self._ask = self._query.asker() if self._query is not None else None
         self._held = False
         self.problem = ""
-        """What went wrong while it was asked; it doesn't hold where that happens."""
+        """The error from testing the condition. An error counts as false."""
         if self._query is not None and len(timeline):
             self._try_out(timeline, len(timeline) - 1)
 
@@ -76,14 +76,14 @@ class Condition:
         return " if ".join(part for part in parts if part)
 
     def _try_out(self, timeline: Timeline, position: int) -> None:
-        """Ask once, so that a mistake is told when it is typed."""
+        """Test it once, so the user sees a mistake at once."""
         self._holds(timeline.state(position), timeline.event(position))
         if self.problem:
             raise QueryError(self.problem)
 
     @property
     def rises(self) -> bool:
-        """Whether it stops where something comes to hold, rather than at each event."""
+        """Whether it stops only where the condition becomes true."""
         return not self._each
 
     def begin(self, cluster: Cluster, event: Event | None) -> None:
@@ -106,7 +106,7 @@ class Condition:
         try:
             return ask(event, cluster)
         except QueryError as error:
-            # Names were looked at before: one that is missing is a node of which no event has spoken yet.
+            # The names are already checked. So a missing name is a node that has no event yet.
             if not (query.needs_state and query.unknown_names(cluster.nodes)):
                 self.problem = str(error)
         except (ArithmeticError, ValueError) as error:
@@ -115,7 +115,7 @@ class Condition:
 
 
 class Breakpoint:
-    """One of them: its number, its words, whether continue stops there, and where it is hit (`track`)."""
+    """A numbered condition that can be on or off. `track` has the positions of its hits."""
 
     def __init__(self, number: int, condition: Condition, track: Track) -> None:
         self.number = number
@@ -140,7 +140,7 @@ class Breakpoints:
         self._last = 0
 
     def condition(self, text: str) -> Condition:
-        """What a text waits for.
+        """Parse a condition.
 
         Raises:
             QueryError: it can't be understood.
@@ -148,7 +148,7 @@ class Breakpoints:
         return Condition(text, self.tracks.timeline, self.nodes, self._broken)
 
     def add(self, text: str) -> Breakpoint:
-        """Set one; one with the same words is only enabled again.
+        """Add a breakpoint, or enable one with the same words.
 
         Raises:
             QueryError: it can't be understood.
@@ -164,7 +164,7 @@ class Breakpoints:
         return found
 
     def change(self, breakpoint: Breakpoint, text: str) -> None:
-        """Let it wait for something else.
+        """Change a breakpoint's condition.
 
         Raises:
             QueryError: that can't be understood; nothing has changed then.
@@ -180,27 +180,27 @@ class Breakpoints:
 
     @property
     def enabled(self) -> list[Breakpoint]:
-        """Those at which continue stops."""
+        """The enabled breakpoints."""
         return [breakpoint for breakpoint in self.all if breakpoint.enabled]
 
     def at(self, position: int) -> list[Breakpoint]:
-        """Those that are hit at a position, as far as has been looked."""
+        """Return the breakpoints with a known hit at a position."""
         return [breakpoint for breakpoint in self.enabled if breakpoint.track.has(position)]
 
     def search(self, position: int, way: int) -> Search:
-        """Look for the next hit (way 1), or the last one before (-1), of those that are enabled; goes on in slices."""
+        """Start a search for the next (way 1) or previous (-1) hit of an enabled breakpoint."""
         what = tr("to a breakpoint") if way > 0 else tr("back to a breakpoint")
         return Search(self.tracks, [breakpoint.track for breakpoint in self.enabled], position, way, what)
 
     def hit_words(self, position: int) -> str:
-        """Which are hit there: "breakpoint 2: kind BecameLeader"."""
+        """Name the hits: "breakpoint 2: kind BecameLeader"."""
         return " · ".join(
             tr("breakpoint {number}: {words}", number=it.number, words=it.words) for it in self.at(position)
         )
 
 
 def _parts(text: str, nodes: Collection[str]) -> tuple[str, str]:
-    """What was typed, as criteria and predicate."""
+    """Split a text into criteria and predicate."""
     if not text:
         raise QueryError(tr("type a condition, such as `kind BecameLeader` or `n1.term > 3`"))
     if is_criteria(text, nodes):

@@ -1,4 +1,4 @@
-"""Times as the narrow columns of a screen show them, in a timeline's own unit; and as a person types them."""
+"""Format times for narrow columns, in the timeline's unit. Parse times that a user types."""
 
 from __future__ import annotations
 
@@ -32,7 +32,7 @@ def short_time(time_us: int, unit: str) -> str:
 
 
 def full_time(time_us: int, unit: str) -> str:
-    """The same, whole."""
+    """A time in full."""
     if unit == "clock":
         return (_EPOCH + timedelta(microseconds=time_us)).strftime("%Y-%m-%d %H:%M:%S.%f UTC")
     return tr("step {number}", number=time_us) if unit == "step" else format_us(time_us)

@@ -1,10 +1,10 @@
-"""Which events are meant: by kind, node, term, message type, text, or as the break of an invariant.
+"""Select events by kind, node, term, message type, text or broken invariant.
 
     kind BecameLeader          kind VoteGranted, VoteRefused node n2 term 3
     message AppendEntries      text "lease" node n1          invariant
 
-Words of one kind are alternatives, different ones must all hold. It is what breakpoints and the filter of the
-event list are made of; it looks at events alone, never at states.
+An event must match one value of each criterion. Breakpoints and the filter of the event list use criteria. They read
+only events, never states.
 """
 
 from __future__ import annotations
@@ -40,7 +40,7 @@ _OPERATORS: Final = frozenset({"in", "is", "not", "and", "or", "if", "for"})
 
 
 class Criteria(Struct, frozen=True):
-    """What an event must be; an empty part asks for nothing. `text`: pieces of its sentence, in small letters."""
+    """A filter for events. An empty field allows all. `text` has parts of the sentence, in lower case."""
 
     kinds: frozenset[str] = frozenset()
     nodes: frozenset[str] = frozenset()
@@ -51,7 +51,7 @@ class Criteria(Struct, frozen=True):
     invariants: frozenset[str] = frozenset()
 
     def matches(self, event: Event, position: int, timeline: Timeline, broken: Collection[int] = ()) -> bool:
-        """Whether the event at a position is meant. `broken`: where a checker found breaks that the trace doesn't say.
+        """Whether the event at a position matches. `broken` has positions where only the checker found a problem.
 
         `broken` counts only where no invariant is named: positions don't tell which one broke.
         """
@@ -68,7 +68,7 @@ class Criteria(Struct, frozen=True):
         return not self.texts or self._has_text(event)
 
     def required(self, *, broken_told: bool = True) -> list[Alternatives]:
-        """Posting lists outside of which nothing is meant (see `trace.postings`).
+        """Return the posting lists that a match must be in (see `trace.postings`).
 
         Args:
             broken_told: the trace itself says where invariants break, and nobody else does.
@@ -128,10 +128,10 @@ def is_criteria(text: str, nodes: Collection[str] = ()) -> bool:
 
 
 def parse_criteria(text: str, nodes: Iterable[str]) -> Criteria:
-    """What a person typed.
+    """Parse typed criteria.
 
     Args:
-        nodes: those that there are, for words that name one.
+        nodes: the valid node names.
 
     Raises:
         QueryError: it can't be understood; the message says what could be meant.
@@ -186,7 +186,7 @@ def _made(found: dict[str, list[str]]) -> Criteria:
 
 
 def spelt(value: str, values: Iterable[str]) -> str | None:
-    """The name that is meant, however it is written: BecameLeader, became-leader; None when it is none of them."""
+    """Return the exact name for any spelling (BecameLeader, became-leader), or None."""
     small = _small(value)
     return next((name for name in values if name.lower() == small), None)
 
@@ -196,7 +196,7 @@ def _small(value: str) -> str:
 
 
 def _word_of(value: str, quoted: str | None, known: list[str], word: str) -> str:
-    """What a value without its word is: a kind, a node, a message; in quotes a text."""
+    """Guess what a bare value is: a kind, a node, a message or a quoted text."""
     if quoted is not None:
         return "text"
     if word == "invariant" or (word == "term" and value.isdecimal()):
@@ -213,7 +213,7 @@ def _word_of(value: str, quoted: str | None, known: list[str], word: str) -> str
 
 
 def _meant(word: str, value: str, known: list[str]) -> str:
-    """The value as it is spelt."""
+    """Fix a value's spelling."""
     if word == "term":
         if not value.isdecimal():
             raise QueryError(tr("a term must be a number, not {value!r}", value=value))
@@ -228,7 +228,7 @@ def _meant(word: str, value: str, known: list[str]) -> str:
 
 
 def _chosen(problem: str, value: str, values: tuple[str, ...]) -> str:
-    """One of some names, as it is spelt."""
+    """Return the matching exact name."""
     found = spelt(value, values)
     if found:
         return found

@@ -30,7 +30,7 @@ if TYPE_CHECKING:
 
 EFFECTS: Final = 6
 EFFECTS_WITHIN: Final = 400
-"""So many effects of an event are looked for, within so many events."""
+"""The most effects to find, and the most events to search for them."""
 FILTERS: Final = (tr("all events"), tr("no routine events"), tr("only the main steps"), tr("only important events"))
 """What the list shows at each level."""
 _LINES_AT_ONCE: Final = 1000
@@ -113,7 +113,7 @@ def with_ends(cluster: Cluster, position: int, down: Sequence[tuple[Event, range
 
 
 def look(lane: Lane, scan: Scan, bench: Workbench, down: Sequence[tuple[Event, range]] = (), **more: Any) -> View:
-    """Return the event that a lane stands on, with its causes. `more` are the fields that follow from no event."""
+    """Return the view of a lane's current event. `more` has the fields that don't depend on the event."""
     timeline, position, cluster, event = lane.timeline, lane.position, lane.state(), lane.event()
     causes = {reason.position: reason.words for reason in explain(timeline, position)} if event is not None else {}
     node = cluster.nodes.get(event.node or "") if event is not None else None

@@ -1,7 +1,7 @@
-"""What else can be done to a cluster, beside what has a key of its own: what, to which node, how much.
+"""The menu of further actions on a cluster, and the questions that each one asks.
 
-The engine's own reason (sim.commands) is what is said if something can't be done now. A few are added here for commands
-that would be carried out and change nothing, since somebody who chooses them would wonder.
+If an action isn't possible, the user sees the reason from sim.commands. This module also refuses a few commands that
+would change nothing.
 """
 
 from __future__ import annotations
@@ -173,7 +173,7 @@ WITH_KEY: Final = ("timer", "link", "set")
 
 
 def refusal(cluster: Cluster, command: AnyCommand) -> str:
-    """Why a command can't be carried out now; "" when it can."""
+    """Return why a command can't run now, or "" if it can."""
     try:
         check(cluster, resolve(cluster, command))
     except CommandError as error:
@@ -219,14 +219,14 @@ def leases(cluster: Cluster) -> list[str]:
 
 
 def members_now(cluster: Cluster) -> ChangeMembers:
-    """The configuration as it is, as a wish."""
+    """The current members, as a change request."""
     config, there = configuration(cluster), present(cluster)
     voters, learners = (tuple(name for name in names if name in there) for names in (config.voters, config.learners))
     return ChangeMembers(voters, learners)
 
 
 def last_key(cluster: Cluster) -> str:
-    """The key that was written last, as far as the end of the longest log tells; "x" if none was."""
+    """Return the last key written near the end of the longest log, or "x" if there is none."""
     return next((put.key for put in written(cluster)), "x")
 
 
@@ -236,7 +236,7 @@ def present(cluster: Cluster) -> dict[str, Node]:
 
 
 def written(cluster: Cluster) -> Iterator[Put]:
-    """Yield what was written to keys, the newest first, as far as the end of the longest log tells."""
+    """Yield the writes near the end of the longest log, newest first."""
     longest = max((node.log for node in cluster.nodes.values()), key=lambda log: log.last_index)
     for entry in reversed(longest.tail(64)):
         operation = parse(entry.text)

@@ -34,7 +34,7 @@ class Cut:
 
 
 class Membership:
-    """Who shall vote, and who shall learn. `stays`: the cluster stays in joint consensus."""
+    """The planned voters and learners. `stays`: the cluster stays in joint consensus."""
 
     COLUMNS: Final = (tr("voter"), tr("learner"), tr("not in the cluster"))
 
@@ -47,7 +47,7 @@ class Membership:
 
     @property
     def wish(self) -> ChangeMembers:
-        """What the leader would be asked for."""
+        """The request for the leader."""
         voters, learners = _first_columns(self.places)
         return ChangeMembers(voters, learners, self.way, "explicit" if self.stays else "auto")
 

@@ -1,4 +1,4 @@
-"""Which events the list shows: those that criteria leave, of a weight at least; found slice by slice, in order."""
+"""Find the events for the list, in short slices. They must match the criteria and be important enough."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ _SLICE = 512
 
 
 class Listing:
-    """The positions that a filter leaves of a timeline, as far as it has been looked through (`seen`)."""
+    """The positions that pass a filter, among the first `seen` events of a timeline."""
 
     def __init__(self, timeline: Timeline, criteria: Criteria, weight: int = 0) -> None:
         self.timeline, self.criteria, self.weight = timeline, criteria, weight

@@ -1,7 +1,7 @@
-"""Files that grow while they are looked at: `tail -f` for a cluster.
+"""Follow growing files, like `tail -f` for a cluster.
 
-A trace of ours is taken up where it ended. Foreign logs are read anew as a whole, since a line of one member may change
-what those of another mean (a receipt, a clock): so the more there is to read, the seldomer they are looked at.
+A raftlab trace continues where it ended. Log files are read again from the start, because one node's line can change
+the meaning of another's. So larger files are read less often.
 """
 
 from __future__ import annotations
@@ -23,7 +23,7 @@ if TYPE_CHECKING:
     Sizes = dict[Path, tuple[int, int, int]]
 
 _REST: Final = 4
-"""How many times as long as reading takes it waits until it reads again."""
+"""The pause between two reads, as a multiple of the reading time."""
 
 
 class Following:
@@ -50,7 +50,7 @@ class Following:
         """Read what is new; None if nothing is. It may take as long as opening the files did.
 
         Raises:
-            TraceError: what was read is there no longer, or is damaged. It is told once; what was read before stays.
+            TraceError: the data is gone or damaged. This is raised once, and loaded events stay.
         """
         if self.ours:
             return self.opened if self.opened.timeline.refresh() else None

@@ -33,9 +33,9 @@ def _lines_with(text: str, path: str) -> set[int]:
 class Hunt:
     """Looks for the next position (way 1) or the previous one (-1) that matches a text, or a predicate.
 
-    Of a predicate about the state it looks for where that comes to hold. `found` is the position once there is one;
-    `over` says that the search has ended, with or without. Where the trace is still being loaded, it waits for more.
-    With `in_lines`, an event also matches if its line in the log file has the text.
+    A predicate about the state matches where it becomes true. `found` is the position of the match. `over` means that
+    the search has ended. If the trace is still loading, the search waits. With `in_lines`, an event also matches if its
+    line in the log file has the text.
     """
 
     def __init__(
@@ -99,7 +99,7 @@ class Hunt:
         return before is None or (before.file, before.line) != (origin.file, origin.line)
 
     def _go_on(self) -> Iterator[tuple[int, list[int]]]:
-        """Look through what hasn't been looked at, as far as it is there."""
+        """Search the loaded events that aren't searched yet."""
         if self.way > 0:
             return sweep(self._timeline, self._matcher, self._at, len(self._timeline), 1)
         return sweep(self._timeline, self._matcher, 0, self._at, -1)

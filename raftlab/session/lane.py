@@ -1,10 +1,9 @@
 """A lane: one timeline, a position in it, and perhaps the live cluster that makes it grow.
 
-A recorded run of ours is live too: any position can be forked, and its simulation resumed from there. A step is
-atomic, so a fork in the middle of one finishes it first (the same events follow), and then what was asked for
-happens.
+You can fork a recorded simulation at any position, and continue it from there. A step is atomic. So a fork inside a
+step first finishes this step with the same events.
 
-The simulation and the checker are imported when a cluster lives: a recording that is only looked at opens without.
+Only a live cluster imports the simulation and the checker. A recording opens without them.
 """
 
 from __future__ import annotations
@@ -126,7 +125,7 @@ class Lane:
         return self.timeline.event(self.position) if self.position >= 0 else None
 
     def move_to(self, time_us: int) -> None:
-        """Stand at a time; a live cluster at its end lives on until then."""
+        """Go to a time. At its end, a live cluster runs until then."""
         if self.live is not None and time_us > self.timeline.end_us:
             with continuing(self.timeline):
                 self.live.run(time_us)
@@ -139,7 +138,7 @@ class Lane:
             self.live.run_limited(until_us, most)
 
     def forward(self) -> bool:
-        """One event on; False when there is none."""
+        """Go to the next event. False: there is none."""
         if self.at_end and self.live is not None:
             due_us = self.live.next_due_us()
             while self.at_end and due_us is not None:
@@ -158,10 +157,10 @@ class Lane:
         return True
 
     def do(self, command: AnyCommand, at_us: int) -> None:
-        """Carry out a command here. What was recorded after this position gives way to what follows from the command.
+        """Run a command at this position. Its effects replace all later events.
 
         Raises:
-            CommandError: it can't be carried out, or this timeline isn't ours to change. Nothing has changed then.
+            CommandError: the command isn't possible, or the timeline is imported. Nothing has changed then.
         """
         before = (self.timeline, self.live, self.position)
         if not (self.live is not None and self.at_end):
@@ -176,10 +175,10 @@ class Lane:
         self.position = len(self.timeline) - 1
 
     def fork(self) -> None:
-        """Leave the recorded future behind and let the cluster live on from here.
+        """Drop the later events, and continue the simulation from here.
 
         Raises:
-            CommandError: a foreign trace shows what happened; it can't happen otherwise.
+            CommandError: the trace is imported, so it can't change.
         """
         if not self.can_fork:
             raise CommandError(

@@ -24,7 +24,7 @@ _IDLE_US = 10_000_000  # simulated: how long a step must not solve itself
 
 
 def check_lesson(lesson: Lesson, words: Words) -> list[str]:
-    """What is wrong with a lesson, as sentences with file:line; nothing if it can be solved, and only so."""
+    """Return the problems of a lesson, as sentences with file:line."""
     return list(_problems(LessonPlay(lesson, words, Progress())))
 
 

@@ -98,12 +98,12 @@ class LessonPlay:
 
     @property
     def goal_text(self) -> str:
-        """What is to be reached, or the question that is asked; "" where there is nothing to do."""
+        """The goal or the question, or "" if the step has no task."""
         return self._words.goal
 
     @property
     def choices(self) -> tuple[Choice, ...]:
-        """The options of a question; none where a number is asked for, or nothing."""
+        """The options of a question. Empty if the step offers none."""
         return tuple(Choice(option, self._words.options.get(option, option)) for option in self.step.options)
 
     @property
@@ -131,12 +131,12 @@ class LessonPlay:
 
     @property
     def chosen(self) -> str | None:
-        """The answer that was given last; of a prediction: what was committed to."""
+        """The learner's last answer or prediction."""
         return self._current.judge.chosen
 
     @property
     def revealing(self) -> bool:
-        """Whether a prediction is committed and the cluster is still showing what happens."""
+        """Whether the learner has predicted, and the cluster is still showing the result."""
         return self._current.judge.revealing
 
     @property
@@ -161,7 +161,7 @@ class LessonPlay:
 
     @property
     def hints_left(self) -> int:
-        """How many there are still."""
+        """The number of unused hints."""
         return len(self._words.hints) - self._current.judge.hints_shown
 
     @property
@@ -207,16 +207,16 @@ class LessonPlay:
 
     @property
     def problems(self) -> list[str]:
-        """Mistakes of the lesson's that playing it has found (a scripted command that can't be)."""
+        """The lesson's mistakes found so far, such as an impossible command in a script."""
         return self._runner.problems
 
     # -- going through the lesson ----------------------------------------------------------------------------
 
     def next(self) -> bool:
-        """Bring what there is to watch to its end, or go to the following step.
+        """Finish what the learner is watching, or go to the next step.
 
         Returns:
-            False when the step wants something of the learner first, or the lesson is over.
+            False when the learner must act first, or the lesson is over.
         """
         played = self._current
         if self._index < self.reached:
@@ -233,14 +233,14 @@ class LessonPlay:
         return True
 
     def back(self) -> bool:
-        """Back to the step before, as it was left; False at the first."""
+        """Return to the previous step. False at the first step."""
         if self._index == 0:
             return False
         self.go(self._index - 1)
         return True
 
     def go(self, index: int) -> None:
-        """To any step that was reached, as it was left (beyond: to the furthest)."""
+        """Return to a step, but not past the furthest one that was reached."""
         self._current.keep(self.session)
         self._index = max(0, min(index, self.reached))
         self._current.show(self.session)
@@ -258,7 +258,7 @@ class LessonPlay:
         self._resume(self.lesson.steps[-1].id)
 
     def reset(self) -> None:
-        """The step again, from its start. Tries and hints stay counted."""
+        """Begin the step again. Tries and hints still count."""
         self._current.restart(self.session)
 
     # -- what the learner does -------------------------------------------------------------------------------
@@ -282,7 +282,7 @@ class LessonPlay:
         """
         played = self._current
         self._runner.do(played, command, self.session.focus, by_learner=True)
-        played.script, played.showing = Script(), False  # whoever acts while the solution is shown goes on alone
+        played.script, played.showing = Script(), False  # an action of the learner stops the solution
         self._settle()
 
     def move(self, text: str) -> None:
@@ -316,7 +316,7 @@ class LessonPlay:
     # -- what the check and `next` do at once ----------------------------------------------------------------
 
     def follow(self, actions: Iterable[Action]) -> None:
-        """Do what a learner would, at once; ends when all is done or something is decided."""
+        """Do a learner's actions at once. Stop early if there is a verdict."""
         self._current.script.add(actions)
         self._runner.finish_script(self._current)
         self._settle()
@@ -327,7 +327,7 @@ class LessonPlay:
         self._settle()
 
     def conclude(self) -> None:
-        """Let the clusters live until something is decided, at once."""
+        """Run the clusters at once until there is a verdict."""
         self._runner.conclude(self._current)
         self._settle()
 
@@ -347,7 +347,7 @@ class LessonPlay:
         return self.words.steps[self.step.id]
 
     def _lane(self, name: str) -> Lane:
-        """A cluster of the lesson's, as it lives now; a new one when it is shown for the first time."""
+        """Return a live cluster of the lesson. Create it at its first use."""
         if name not in self._living:
             lane = Lane.begin(self.lesson.clusters[name])
             lane.title = self.words.clusters.get(name, name)
@@ -355,7 +355,7 @@ class LessonPlay:
         return self._living[name][0]
 
     def _enter(self, step: Step) -> None:
-        """The first time in a step: hand the living clusters on, set up, begin."""
+        """Begin a step for the first time: pass it the clusters and set it up."""
         if self._played:
             self._current.keep(self.session)
             now_us = self.session.now_us
@@ -379,7 +379,7 @@ class LessonPlay:
             self.progress.move_to(self.lesson.name, step.id)
 
     def _resume(self, wanted: str | None) -> None:
-        """Go to where the learner was: the steps before are solved as the lesson solves them, unseen."""
+        """Go to the learner's last step. Solve the earlier steps without showing them."""
         record = self.progress.lesson(self.lesson.name)
         ids = [step.id for step in self.lesson.steps]
         last = len(ids) - 1
@@ -415,7 +415,7 @@ class LessonPlay:
         return True
 
     def _settle(self) -> None:
-        """Keep what is done."""
+        """Save the progress."""
         played = self._current
         played.passed = played.passed or played.judge.done
         if self._silent:

@@ -18,13 +18,13 @@ if TYPE_CHECKING:
     from raftlab.session.played_step import PlayedStep
     from raftlab.session.session import Session
 
-_LONGEST_US = 120_000_000  # simulated: what a script may take when it is brought to its end at once
+_LONGEST_US = 120_000_000  # the most simulated time for finishing a script at once
 
 
 class LessonRunner:
     """Acts on the session that shows a step.
 
-    `problems` are mistakes of the lesson's that were found on the way (a scripted command that can't be carried out).
+    `problems` has the lesson's mistakes found so far, such as an impossible command in a script.
     """
 
     def __init__(self, session: Session, file: str) -> None:
@@ -33,7 +33,7 @@ class LessonRunner:
         self._file = file
 
     def live(self, played: PlayedStep, until_us: int, *, script_only: bool = False) -> None:
-        """Let the clusters live until then, until something is decided, or until the script is done."""
+        """Run the clusters until a time, a verdict, or the end of the script."""
         session = self._session
         was_decided = played.judge.verdict is not None
         self.give_due(played)
@@ -53,13 +53,13 @@ class LessonRunner:
             self.live(played, end_us, script_only=True)
 
     def conclude(self, played: PlayedStep) -> None:
-        """Let the clusters live at once until something is decided."""
+        """Run the clusters at once until there is a verdict."""
         end_us = self._session.now_us + _LONGEST_US
         while (played.judge.open or played.judge.revealing) and self._session.now_us < end_us:
             self.live(played, end_us)
 
     def give_due(self, played: PlayedStep) -> None:
-        """Carry out what the script wants done now. In the past it has nothing to do."""
+        """Run the script's actions that are due now. Do nothing in the past."""
         if played.in_past:
             return
         while (action := played.script.next_action(played.clusters, self._session.now_us)) is not None:
@@ -129,7 +129,7 @@ class LessonRunner:
 
 
 def _may(played: PlayedStep, word: str) -> None:
-    """Refuse what isn't for the learner now."""
+    """Refuse an action that isn't allowed now."""
     if word not in played.step.allow:
         words = ", ".join(played.step.allow) or tr("no commands")
         raise CommandError(tr("you can't use `{word}` here: this step allows {words}", word=word, words=words))

@@ -29,7 +29,7 @@ if TYPE_CHECKING:
 LEAST_AHEAD_US: Final = 1_500_000
 """The clusters are followed for at least this long, and for three election timeouts."""
 AFTER_US: Final = 1_500_000
-"""So much time passes after the last thing that was told: a goal may have to hold for a while."""
+"""The extra time after the last beat, because some goals must stay true for a while."""
 _REQUESTS: Final = frozenset({"propose", "read", "members", "transfer"})
 """With only these commands, a learner can't stop what has begun. So the verdict doesn't wait."""
 
@@ -166,7 +166,7 @@ class LessonShow:
         self._tell(0)
 
     def hold(self) -> None:
-        """Stop while the learner chooses what to do. The clusters live until the beat that is shown, and no further."""
+        """Stop while the learner chooses what to do. The clusters run until the beat that is shown, and no further."""
         self.paused = True
         if self._in_step and self._now is not None:
             self._catch_up()
@@ -189,7 +189,7 @@ class LessonShow:
         self._follow()
 
     def wait(self) -> None:
-        """Let the clusters live on, and tell what happens."""
+        """Run the clusters further, and show the beats."""
         if self.stands_still and self._later:
             self._queue, self.stands_still, self.paused = self._later, False, False
             self._next()
@@ -202,7 +202,7 @@ class LessonShow:
     # -- the story ------------------------------------------------------------------------------------------------
 
     def _tell(self, seen: int) -> None:
-        """Tell what has happened since the picture stood still. The board was then in its state number `seen`."""
+        """Show what happened since the picture stopped. The board was then in state number `seen`."""
         self._tell_board(seen)
         lanes = self.play.session.lanes
         self._in_step = False
@@ -291,7 +291,7 @@ class LessonShow:
         if self._now is not None and self._in_step:
             self._catch_up()
         if self._in_step and self._now is not None and self.play.verdict is not None:
-            # It is decided. What has happened until then is still to be seen.
+            # There is a verdict, but the earlier beats must still be shown.
             self._queue = [beat for beat in self._queue if beat.at_us <= self.play.session.now_us]
         if not self._queue:
             self._end()
@@ -302,13 +302,13 @@ class LessonShow:
         player.begin()
 
     def _catch_up(self) -> None:
-        """Let the lesson's own clusters live until the beat that was shown."""
+        """Let the lesson's own clusters run until the beat that was shown."""
         at_us, now_us = self._shown_us(), self.play.session.now_us
         if at_us > now_us:
             self.play.let_pass(at_us - now_us)
 
     def _end(self) -> None:
-        """The story is told: the clusters stand where the learner last saw them."""
+        """End the story. The clusters stay where the learner last saw them."""
         if self._in_step and self._now is not None and self.play.verdict is None and not self.stands_still:
             self.play.let_pass(AFTER_US)
         if self._in_step and self._now is not None and self.play.verdict is not None:

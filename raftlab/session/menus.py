@@ -81,7 +81,7 @@ class Display(Protocol):
 
 
 def node_options(cluster: Cluster, possible: Callable[[str], bool]) -> list[Option]:
-    """The nodes that are there, with their looks; those that `possible` refuses are shown and can't be chosen."""
+    """Return an option for each node. A node that `possible` refuses is shown, but disabled."""
     return [
         Option(name, f"{GLYPHS[look_of(cluster, node)]} {name}", word_for(cluster, node), possible(name))
         for name, node in present(cluster).items()
@@ -95,7 +95,7 @@ def node_label(cluster: Cluster, name: str) -> str:
 
 
 class Menus:
-    """One walk through the questions. It ends in a command for the display, or in nothing."""
+    """One series of questions. It can end in a command for the display."""
 
     def __init__(self, display: Display, *, with_delays: bool = False) -> None:
         self._with_delays = with_delays
@@ -188,7 +188,7 @@ class Menus:
             self._display.give(command)
 
     def _ask_node(self, name: str) -> None:
-        """Ask for a node. Those to which this can't be done say why. A client can also ask whoever leads."""
+        """Ask for a node, and say why some can't be chosen. A client can also choose the leader."""
         cluster, place = self._cluster, 0
         if DEEDS[name].word in ("read", "watch"):
             options = [*node_options(cluster, lambda node: True), Option("", "  " + tr("the leader"))]

@@ -39,7 +39,7 @@ _NEAR: Final = 256
 
 
 class Note(Struct, frozen=True):
-    """What somebody wrote at an event; without text a bookmark.
+    """A note on an event. Without text, it is a bookmark.
 
     `at_us` is the event's time, in the trace's unit. `what` is its kind and its node, such as "BecameLeader n3".
     """
@@ -177,7 +177,7 @@ class Notes:
         return told
 
     def _write_apart(self, beside: Path, error: OSError) -> str:
-        """Write to the user's own directory, because the one of the trace takes no files."""
+        """Write to the user's directory, because the trace's directory isn't writable."""
         try:
             if beside == self._apart:
                 raise error
@@ -243,7 +243,7 @@ def beside_of(trace: Path) -> Path:
 
 
 def apart_of(trace: Path) -> Path:
-    """Where they are kept when its directory takes no files: under its name and a digest of its whole path."""
+    """Return the path for notes that can't be beside the trace. It has the name and a hash of the trace's path."""
     from platformdirs import user_data_dir
 
     chosen = os.environ.get("RAFTLAB_STATE_DIR")
@@ -287,7 +287,7 @@ def _note(reader: Reader) -> Note:
 
 
 def _written(notes: list[Note]) -> bytes:  # not for people
-    """The file, as people may read and edit it: an event's number, its time in microseconds, the words."""
+    """Return the file's text. Each note has its event's number, its time in microseconds, and its words."""
     import json
 
     lines = ["# Notes made in raftlab debug: the event's number, its time (microseconds), and what was written."]
@@ -301,5 +301,5 @@ def _written(notes: list[Note]) -> bytes:  # not for people
 
 
 def _plain(text: str) -> str:
-    """One line of what can be read: no ends of lines, nothing that a terminal or YAML would stumble over."""
+    """Return the text in one line, without characters that are unsafe for a terminal or YAML."""
     return "".join(letter for letter in " ".join(text.split()) if letter.isprintable() or letter in _JOINERS).strip()

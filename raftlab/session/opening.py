@@ -1,4 +1,4 @@
-"""Opening what a person names: a trace of ours, foreign logs, a scenario."""
+"""Open a raftlab trace, log files or a scenario."""
 
 from __future__ import annotations
 
@@ -25,14 +25,14 @@ if TYPE_CHECKING:
     from raftlab.importers import FileReport
 
 _FIRST_STEPS: Final = ("healthy-cluster", "leader-crash", "split-vote", "symmetric-partition", "lagging-follower")
-"""The scenarios to begin with, in their order; in all other topics the titles give it."""
+"""The order of the first scenarios. Other topics are sorted by title."""
 
 MOST_INPUT_BYTES: Final = 4 << 30
 """How much standard input can have. An endless one would fill the disk."""
 
 
 class Opened(Struct):
-    """A timeline, and what there is to say of its source. `broken`: what the checker found in an imported one."""
+    """A timeline with facts about its source. `broken` has what the checker found during an import."""
 
     timeline: Timeline
     files: list[FileReport]
@@ -86,7 +86,7 @@ def open_traces(
         if whole:
             timeline.load(progress)
         return Opened(timeline, [], [])
-    # Here, because a trace of ours needs neither: its first screen shall come at once.
+    # Import late: a raftlab trace needs neither module, and must open quickly.
     from raftlab.core.invariants import Checker
     from raftlab.importers import read
 
@@ -167,7 +167,7 @@ def scenario_names() -> list[str]:
 
 
 def shipped_scenarios() -> list[Scenario]:
-    """The scenarios that ship, read, in the order in which one would teach them: topic by topic.
+    """Load the built-in scenarios in teaching order, topic by topic.
 
     Raises:
         ScenarioError: one of their files has mistakes.
@@ -215,7 +215,7 @@ def open_scenario(name: str) -> Scenario:
 
 
 def _parts(progress: Callable[[float], bool | None]) -> Callable[[int, int], None]:
-    """Importers count; people want a part of the whole."""
+    """Turn an importer's counts into a fraction."""
 
     def show(done: int, total: int) -> None:
         progress(done / max(1, total))

@@ -1,6 +1,6 @@
 """One step of a lesson while somebody plays it: its clusters, its judge, and the script that is still to do.
 
-Each step keeps its clusters as the learner left them. Whoever goes back and acts there changes no later step.
+Each step keeps its clusters as the learner left them. An action in an earlier step changes no later step.
 """
 
 from __future__ import annotations
@@ -51,17 +51,17 @@ class PlayedStep:
     # -- coming and going ------------------------------------------------------------------------------------
 
     def show(self, session: Session) -> None:
-        """Let a session show this step, at rest."""
+        """Show this step in a paused session."""
         session.lanes = self.lanes
         session.focus, session.now_us = self.focus, self.now_us
         session.end_us = None
 
     def keep(self, session: Session) -> None:
-        """Remember how the session stood."""
+        """Remember the session's state."""
         self.focus, self.now_us = session.focus, session.now_us
 
     def hand_over(self) -> dict[str, Lane]:
-        """The living lanes, at their ends, for the steps that follow. This step keeps the past."""
+        """Return the live lanes, at their ends, for the next steps. This step keeps its past."""
         living: dict[str, Lane] = {}
         for name, lane in zip(self.names, self.lanes, strict=True):
             twin = Lane(lane.timeline, live=lane.live, title=lane.title)
@@ -101,7 +101,7 @@ class PlayedStep:
             self.judge.see_board(self.boards[-1], now_us)
 
     def remember(self) -> None:
-        """Begin to look from here: what happened before is known."""
+        """Start to judge here. Earlier events count as seen."""
         self._seen = [lane.position for lane in self.lanes]
         self.clusters = {name: lane.state() for name, lane in zip(self.names, self.lanes, strict=True)}
 
@@ -131,7 +131,7 @@ class PlayedStep:
         return any(lane.position < seen for lane, seen in zip(self.lanes, self._seen, strict=True))
 
     def rewound(self, number: int, position: int) -> None:
-        """A lane was forked in its past: after `position` it lives on differently."""
+        """Handle a fork: the lane has different events after `position`."""
         if position < self._seen[number]:
             self._seen[number] = position
             self.clusters[self.names[number]] = self.lanes[number].timeline.state(position)

@@ -43,7 +43,7 @@ KEYS: Final[tuple[Key, ...]] = (
 
 
 class Part(Struct):
-    """One scene of a lecture. `rule` is what the hall should remember, `notes` are for the teacher only.
+    """One scene of a lecture. `rule` is what students should remember, `notes` are for the teacher only.
 
     `is_live`: its prepared story is only for teachers who change nothing.
     """
@@ -101,7 +101,7 @@ class Presenter:
 
     @property
     def _rules(self) -> tuple[str, ...]:
-        """What the hall should remember of all scenes."""
+        """The rules of all scenes, for the students."""
         return tuple(part.rule for part in self.parts if part.rule)
 
     @property
@@ -171,7 +171,7 @@ class Presenter:
                 "Nothing more happens. Change something, or press the key again to go on with the lecture."
             )
             if self.part.is_live:
-                self._message = self.part.rule  # it holds for what the hall has just seen
+                self._message = self.part.rule  # it is true for what students just saw
         elif not self.part.is_live and self.player.leave_actions():
             self._leaving = False
             self._message = tr("Back to the moment before your first change. The story goes on from here.")

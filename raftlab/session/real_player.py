@@ -18,7 +18,7 @@ if TYPE_CHECKING:
 
 LOOK_MS: Final = 200
 SETTLE_MS: Final = 400
-"""News wait so long for their consequences, because a beat needs to know what comes next."""
+"""New events wait this long for their effects, because a beat must know what comes next."""
 LONGEST: Final = 10_000
 """If the picture is more events behind, it leaves out the oldest ones."""
 _NEWS: Final = (

@@ -1,7 +1,7 @@
-"""A look at every event of a timeline once, slice by slice: for the tape, the filter of the list, the jumps.
+"""Read each event once, in short slices, for the time scale, the list's filter and the jumps.
 
-Kept beside the timeline, so that a trace of a million events opens at once and is looked through while a person reads
-its beginning. Positions count from 0.
+The scan is separate from the timeline. So a trace of a million events opens at once, and the scan runs while the user
+reads. Positions count from 0.
 """
 
 from __future__ import annotations
@@ -22,7 +22,7 @@ if TYPE_CHECKING:
     from raftlab.trace.search import Matcher
 
 LEVELS: Final = 4
-"""Filters of the list: 0 shows everything, 1 hides noise, 2 shows steps of the story, 3 only its turns."""
+"""Filters of the list: 0 shows all, 1 hides noise, 2 shows important events, 3 only the key events."""
 
 _SLICE: Final = 512
 _JUMPS: Final[dict[str, Matcher]] = {
@@ -31,7 +31,7 @@ _JUMPS: Final[dict[str, Matcher]] = {
     "broken": KeyMatcher(("InvariantBroken",)),
     "commit": QueryMatcher(Query('kind == "CommitAdvanced" and rule != "follow_commit"')),  # not for people
 }
-"""What is found by the timeline's posting lists, also where nobody has looked yet."""
+"""These jumps use posting lists, so they work before the scan is complete."""
 
 
 class Scan:
@@ -57,7 +57,7 @@ class Scan:
         return self.seen < len(self.timeline)
 
     def catch_up(self, budget_s: float = 0.004) -> bool:
-        """Look at more events, for about that long; whether any were left to look at."""
+        """Scan more events for about the given time. Return whether there were any."""
         if not self.behind:
             return False
         until = perf_counter() + budget_s
@@ -75,7 +75,7 @@ class Scan:
         self.tape.extend(events)
 
     def listed(self, level: int) -> Sequence[int]:
-        """The positions that a filter leaves: a range for all, else those found so far."""
+        """Return the positions found so far that pass a filter. Level 0 gives a range."""
         return range(len(self.timeline)) if level == 0 else self._levels[level]
 
     def row_of(self, level: int, position: int) -> int:

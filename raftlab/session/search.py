@@ -30,9 +30,8 @@ if TYPE_CHECKING:
 class Looker(Protocol):
     """Says at which events something happens.
 
-    `needs_state`: whether it asks for the cluster; else it gets an empty one. `state_alone`: it can only happen where
-    the state changes. `required`: the posting lists outside of which it can't happen, one of each of these
-    alternatives; empty: it may happen anywhere.
+    Without `needs_state`, it gets an empty cluster. With `state_alone`, it can match only where the state changes.
+    `required` has groups of posting keys, and a match needs one key of each group.
     """
 
     needs_state: bool
@@ -40,7 +39,7 @@ class Looker(Protocol):
     required: Sequence[Alternatives]
 
     def begin(self, cluster: Cluster, event: Event | None) -> None:
-        """Events follow upon this one (None: from the first on), in this state."""
+        """Start in this state, after this event (None: at the beginning)."""
 
     def sees(self, cluster: Cluster, event: Event, position: int) -> bool:
         """Return whether it happens with the next event. `cluster` is the state after it."""
@@ -49,7 +48,7 @@ class Looker(Protocol):
 class Track:
     """What a looker has found so far: `blocks[number]` are the positions in that block, `times` their times.
 
-    `count`: how many in all; `looked_at`: in how many events.
+    `count` counts the hits, and `looked_at` the events read.
     """
 
     def __init__(self, looker: Looker) -> None:
@@ -74,7 +73,7 @@ class Track:
             self.times[number] = array("q", (time_us for _, time_us in found))
 
     def has(self, position: int) -> bool:
-        """Whether it is known to happen there."""
+        """Whether a position is a known hit."""
         found = self.blocks.get(position // BLOCK)
         if found is None:
             return False
@@ -82,7 +81,7 @@ class Track:
         return at < len(found) and found[at] == position
 
     def in_block(self, number: int, position: int, way: int) -> int | None:
-        """The nearest one of a block after (way 1) or before (-1) a position."""
+        """The nearest hit in a block after (way 1) or before (-1) a position."""
         found = self.blocks.get(number)
         if not found:
             return None
@@ -110,13 +109,13 @@ class Tracks:
         return track
 
     def remove(self, track: Track) -> None:
-        """Look for it no longer."""
+        """Remove a track."""
         self.tracks.remove(track)
         self.version += 1
 
     @property
     def behind(self) -> bool:
-        """Whether some event hasn't been looked at by some track."""
+        """Whether a track still has events to read."""
         return not all(self.whole(track) for track in self.tracks)
 
     def progress(self) -> float:
@@ -129,7 +128,7 @@ class Tracks:
         return track.looked_at >= len(self.timeline)
 
     def catch_up(self, budget_s: float, near: int = 0) -> None:
-        """Look at more, for about that long, beginning around a position.
+        """Read more events near a position, for about the given time.
 
         Raises:
             QueryError: a predicate asks for something that isn't there.
@@ -149,7 +148,7 @@ class Tracks:
                 return
 
     def look(self, number: int, wanted: Sequence[Track]) -> None:
-        """See to it that these tracks know a block."""
+        """Make sure these tracks have read a block."""
         length = self.length_of(number)
         new = [track for track in wanted if not track.knows(number, length)]
         if new:
@@ -161,7 +160,7 @@ class Tracks:
         return max(0, min(BLOCK, len(self.timeline) - number * BLOCK))
 
     def nearest(self, track: Track, position: int, way: int) -> int | None:
-        """The nearest one known after (way 1) or before (-1) a position; there may be nearer ones, not seen yet."""
+        """Return the nearest known hit after (way 1) or before (-1) a position. Unread blocks can have nearer ones."""
         number = max(position, 0) // BLOCK
         found = track.in_block(number, position, way)
         if found is not None:
@@ -172,7 +171,7 @@ class Tracks:
         return track.in_block(min(later) if way > 0 else max(later), position, way)
 
     def surely(self, track: Track, position: int, way: int) -> int | None:
-        """The same, if every event between has been looked at; else None."""
+        """Like `nearest`, but return None if events in between are unread."""
         found = self.nearest(track, position, way)
         if found is None:
             return None
@@ -226,7 +225,7 @@ def _look_at_states(
     events: Sequence[Event],
     lookers: Sequence[tuple[Looker, list[tuple[int, int]], list[int] | None]],
 ) -> None:
-    """Fold the block once, no further than somebody asks, and show the states."""
+    """Fold the block once, only as far as needed, and pass on the states."""
     cluster = timeline.state(start - 1)
     before = timeline.event(start - 1) if start else None
     alone: list[Eye] = []
@@ -257,8 +256,8 @@ def _look_at_states(
 class Search:
     """Looks for the nearest position of some tracks, after (way 1) or before (-1) a place, slice by slice.
 
-    `found` is the position once there is one; `over` says that the search has ended, with or without; `by` are the
-    tracks that happen there. Where the trace is still being loaded, it waits for more.
+    `found` is the position of the hit, and `by` has its tracks. `over` means that the search has ended. If the trace is
+    still loading, the search waits.
     """
 
     def __init__(self, tracks: Tracks, wanted: Sequence[Track], start: int, way: int, what: str = "") -> None:
@@ -270,7 +269,7 @@ class Search:
 
     @property
     def by(self) -> list[Track]:
-        """The tracks that happen where it was found."""
+        """The tracks with a hit at `found`."""
         return [track for track in self._wanted if self.found is not None and track.has(self.found)]
 
     @property
@@ -305,7 +304,7 @@ class Search:
                 return
 
     def _waits(self) -> bool:
-        """Whether more of the trace is being loaded, that way."""
+        """Whether events still load in this direction."""
         timeline = self._tracks.timeline
         return self.way > 0 and not timeline.complete and timeline.failure is None
 
@@ -317,14 +316,14 @@ class Search:
 
 
 def find_now(search: Search) -> int | None:
-    """Let a search go on to its end; for those who can wait."""
+    """Run a search to its end, without a pause."""
     while not search.over:
         search.step(1.0)
     return search.found
 
 
 def times_of(tracks: Sequence[Track], most: int) -> list[int]:
-    """Times at which some tracks happen, for marks; of a crowded block only some, so that there are about `most`."""
+    """Return the times of the tracks' hits, for marks. If there are many, return about `most` of them."""
     whole = sum(track.count for track in tracks)
     stride = max(1, -(-whole // most))
     found: list[int] = []

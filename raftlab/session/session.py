@@ -1,8 +1,7 @@
 """A session: one or more lanes under one cursor time.
 
-Two clusters side by side (three nodes and four, say) move together: the focus lane is stepped event by event, the
-others stand where that time finds them. Playing is a matter of time, never of frames: whoever shows the session says
-how much time has passed.
+Two clusters side by side move together. The lane in focus moves event by event, and the others follow its time. Playing
+depends on time, not on frames: the display says how much time has passed.
 """
 
 from __future__ import annotations
@@ -21,14 +20,13 @@ if TYPE_CHECKING:
     from raftlab.trace.query import Query
 
 SPEEDS = (1 / 64, 1 / 32, 1 / 16, 1 / 8, 1 / 4, 1 / 2, 1.0, 2.0, 4.0, 8.0, 16.0)
-"""Simulated seconds in a second of the watcher."""
+"""Simulated seconds per real second."""
 
 
 class Session:
-    """What is being looked at.
+    """The lanes that a user sees.
 
-    `now_us` is the cursor's time; `focus` the lane that steps and commands go to; `playing` and `speed` are what the
-    faces show.
+    `now_us` is the cursor's time. Steps and commands go to the lane `focus`. Displays show `playing` and `speed`.
     """
 
     def __init__(self, lanes: Sequence[Lane], *, speed: float = 1 / 4) -> None:
@@ -69,14 +67,14 @@ class Session:
     # -- moving ----------------------------------------------------------------------------------------------
 
     def advance(self, elapsed_us: int) -> None:
-        """So much of the watcher's time has passed; moves on if the session plays."""
+        """Let real time pass. The cursor moves if the session is playing."""
         if self.playing:
             self.move_to(self.now_us + int(elapsed_us * self.speed))
             if self._nothing_ahead():
                 self.playing = False
 
     def move_to(self, time_us: int) -> None:
-        """Stand at a time, in all lanes. A live cluster lives on until then."""
+        """Move all lanes to a time. A live cluster runs until then."""
         if self.end_us is not None:
             time_us = min(time_us, self.end_us)
         for lane in self.lanes:
@@ -84,7 +82,7 @@ class Session:
         self.now_us = time_us
 
     def step(self) -> bool:
-        """One event on, in the lane in focus; False when there is none."""
+        """Go to the next event of the lane in focus. False: there is none."""
         moved = self.lane.forward()
         self._follow()
         return moved
@@ -96,36 +94,36 @@ class Session:
         return moved
 
     def seek(self, position: int) -> None:
-        """Stand on an event of the lane in focus (-1: before any)."""
+        """Go to an event of the lane in focus (-1: the start)."""
         self.lane.position = max(-1, min(position, len(self.timeline) - 1))
         self._follow()
 
     def next(self, query: Query | str) -> bool:
-        """On to the next event that matches; False, and nothing moves, when none does."""
+        """Go to the next matching event. If there is none, stay and return False."""
         found = self.timeline.next(query, self.position)
         if found is not None:
             self.seek(found)
         return found is not None
 
     def previous(self, query: Query | str) -> bool:
-        """Back to the last event before that matches."""
+        """Go to the previous matching event."""
         found = self.timeline.prev(query, self.position)
         if found is not None:
             self.seek(found)
         return found is not None
 
     def faster(self) -> None:
-        """One notch up."""
+        """Play faster."""
         self.speed = next((speed for speed in SPEEDS if speed > self.speed), SPEEDS[-1])
 
     def slower(self) -> None:
-        """One notch down."""
+        """Play slower."""
         self.speed = next((speed for speed in reversed(SPEEDS) if speed < self.speed), SPEEDS[0])
 
     # -- acting ----------------------------------------------------------------------------------------------
 
     def can(self, command: AnyCommand) -> bool:
-        """Whether a command could be carried out by the cluster in focus."""
+        """Whether the cluster in focus can run a command."""
         from raftlab.sim.commands import can, resolve
 
         state = self.state()
@@ -135,7 +133,7 @@ class Session:
         """Carry out a command now, in the lane in focus (or another).
 
         Raises:
-            CommandError: it can't be.
+            CommandError: it can't run.
         """
         target = self.lane if lane is None else self.lanes[lane]
         target.do(command, max(self.now_us, target.now_us))

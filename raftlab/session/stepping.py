@@ -1,8 +1,7 @@
-"""Steps that are larger than one event: over what an event leads to at once, and into what caused it.
+"""Step over the direct effects of an event, or into its cause.
 
-In a run of ours a step is atomic (a message arrives, a timer fires: what follows from it happens at that instant). A
-foreign trace has no such steps; there, what an event led to on the same node at the same time belongs to it, and so
-does what the source tells of how that node stands.
+A simulated step is atomic: a message arrives or a timer fires, and all effects happen at that instant. An imported
+trace has no steps. There, a step is an event with its effects and state reports on the same node at the same time.
 
 Positions count from 0; -1 is before the first event.
 """
@@ -17,11 +16,11 @@ if TYPE_CHECKING:
     from raftlab.trace import Timeline
 
 _WITHIN = 4096
-"""So far is looked for the end of a step; none is longer."""
+"""The most events to search for the end of a step."""
 
 
 def over(timeline: Timeline, position: int) -> int | None:
-    """Where the next step begins, past all that the event at a position led to at once; None: not before the end."""
+    """Return where the next step begins, or None if the trace ends first."""
     if _is_ours(timeline):
         for at in range(position + 1, min(len(timeline), position + _WITHIN)):
             if timeline.event(at).starts_step:
@@ -36,7 +35,7 @@ def over(timeline: Timeline, position: int) -> int | None:
 
 
 def back_over(timeline: Timeline, position: int) -> int:
-    """Where this step began; from its beginning: where the one before it began; -1 before the first."""
+    """Return the start of this step, or of the previous one if already there. -1: there is none."""
     if position <= 0:
         return -1
     begin = step_begin(timeline, position)
@@ -67,7 +66,7 @@ def out(timeline: Timeline, position: int) -> int | None:
 
 
 class Trail:
-    """Where one came from, step into by step into, so that one can go back out the same way."""
+    """Remembers each "step into", so that the user can go back the same way."""
 
     def __init__(self) -> None:
         self._places: list[tuple[int, int]] = []
@@ -79,7 +78,7 @@ class Trail:
         self._places.append((start, end))
 
     def back(self, position: int) -> int | None:
-        """Where one came from to this position; None: by another way."""
+        """Return where the step into this position began, or None."""
         if self._places and self._places[-1][1] == position:
             return self._places.pop()[0]
         self._places.clear()
@@ -101,7 +100,7 @@ def _together(timeline: Timeline, position: int) -> set[int]:
 
 
 def _belongs(timeline: Timeline, position: int, group: set[int]) -> bool:
-    """Whether an event followed from the group at once, or only tells how its node stands there."""
+    """Whether an event is a direct effect of the group, or only reports its node's state."""
     event = timeline.event(position)
     if isinstance(event, NodeObserved):
         return _same_place(timeline, max(group), position)

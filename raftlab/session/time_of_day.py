@@ -1,4 +1,4 @@
-"""Moments of a clock as a person types them: whole, or only the time of day that the screen shows."""
+"""Parse a typed time: a full date and time, or only the time of day."""
 
 from __future__ import annotations
 
@@ -78,7 +78,7 @@ def _of_day(found: re.Match[str]) -> int:
 
 
 def _on_its_day(text: str, of_day_us: int, timeline: Timeline) -> int:
-    """On the one day of a trace; of several days on the one that has it, else the first time after the beginning."""
+    """Choose the trace's day that has this time of day. Else use the first such time after the start."""
     first, last = (timeline.time_of(0), timeline.time_of(len(timeline) - 1)) if len(timeline) else (0, 0)
     days = range(first // _DAY_US, last // _DAY_US + 1)
     moments = [day * _DAY_US + of_day_us for day in days]

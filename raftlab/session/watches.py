@@ -1,4 +1,4 @@
-"""Watches: expressions whose values one follows, and where they changed last.
+"""Watches show the value of an expression, and its last change.
 
 A value may go up and down, so its last change is found by looking at every event (in slices, see `tracks`), never by
 bisection.
@@ -25,7 +25,7 @@ if TYPE_CHECKING:
 
 
 class Changing:
-    """Sees where an expression's value changes. A looker of tracks.
+    """Sees where an expression's value changes. It is a `Looker`.
 
     Before the first event it is not known, so that the first value is a change.
     """
@@ -56,7 +56,7 @@ class Changing:
 
 
 class Watch:
-    """One of them: its words, and where it changes (`track`)."""
+    """A watched expression. `track` has its changes."""
 
     def __init__(self, expression: Expression, track: Track) -> None:
         self.expression = expression
@@ -84,7 +84,7 @@ class Watches:
         self.nodes = tuple(nodes)
 
     def expression(self, text: str) -> Expression:
-        """What a text asks for.
+        """Parse an expression.
 
         Raises:
             QueryError: it can't be understood.
@@ -106,7 +106,7 @@ class Watches:
         return found
 
     def add(self, text: str) -> Watch:
-        """Set one; the same words are watched once.
+        """Add a watch, unless it exists already.
 
         Raises:
             QueryError: it can't be understood.
@@ -130,7 +130,7 @@ class Watches:
         watch.expression, watch.track = expression, self.tracks.add(Changing(expression))
 
     def remove(self, watch: Watch) -> None:
-        """Watch it no longer."""
+        """Remove a watch."""
         self.all.remove(watch)
         self.tracks.remove(watch.track)
 
@@ -142,5 +142,5 @@ class Watches:
         return Search(self.tracks, [it.track for it in wanted], position, way, what)
 
     def last_change(self, watch: Watch, position: int) -> int | None:
-        """Where the value became what it is at a position; None while it isn't known (`search` finds out)."""
+        """Return the last change up to a position, or None if `search` must find it first."""
         return self.tracks.surely(watch.track, position + 1, -1)

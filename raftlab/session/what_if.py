@@ -1,7 +1,7 @@
-"""What would have been otherwise: a run of ours again, without one of its commands or with another, beside the first.
+"""Repeat a simulation with one command more or less, and compare the two runs.
 
-Chance is keyed by what it is for, not by the order of draws: so the two runs differ by what follows from the change,
-and by nothing else.
+Each random value depends on its purpose, not on the order of draws. So only the effects of the change differ between
+the runs.
 """
 
 from __future__ import annotations
@@ -24,7 +24,7 @@ if TYPE_CHECKING:
 
 
 class Course(Struct, frozen=True):
-    """How a whole run went: elections begun, who led which term, microseconds without a leader, the highest commit."""
+    """A run's summary: its elections, each term's leader, microseconds without a leader, the highest commit."""
 
     elections: int
     leaders: tuple[tuple[int, str], ...]
@@ -34,7 +34,7 @@ class Course(Struct, frozen=True):
 
 
 def without(lane: Lane, position: int) -> Lane:
-    """The run that `lane` recorded, again, without the command at `position`; as long as the original lasted.
+    """Repeat the run of `lane` for the same duration, without the command at `position`.
 
     Raises:
         CommandError: there is no command at that position, or the trace isn't a run of ours.
@@ -66,7 +66,7 @@ def without(lane: Lane, position: int) -> Lane:
 
 
 def instead(lane: Lane, position: int, command: AnyCommand) -> Lane:
-    """The run, again, with a command given right after `position`; as long as the original lasted.
+    """Repeat the run for the same duration, with a new command after `position`.
 
     Raises:
         CommandError: it can't be carried out there, or the trace isn't a run of ours.

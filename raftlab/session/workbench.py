@@ -1,6 +1,6 @@
-"""What somebody who debugs a timeline has laid out: breakpoints, watches, notes, a mark, what the list shows.
+"""The user's settings in the debugger: breakpoints, watches, notes, a mark and the list's filter.
 
-It stays when the timeline gives way to another one (a run taken up from here): what was set is set there too.
+The settings stay when another timeline, such as a fork, replaces this one.
 """
 
 from __future__ import annotations
@@ -26,7 +26,7 @@ _MOST_MARKS = 2000
 
 
 class Workbench:
-    """Everything of one timeline.
+    """The settings for a timeline.
 
     `mark` is a position to compare with; `criteria` is what the list of events is limited to, None: to nothing.
     """
@@ -49,11 +49,11 @@ class Workbench:
         self.watches = Watches(self.tracks, nodes)
 
     def move_to(self, timeline: Timeline, nodes: Iterable[str]) -> None:
-        """Lay the same out over another timeline."""
+        """Move the settings to another timeline."""
         breakpoints, watches = self.breakpoints.all, self.watches.all
         self._lay_out(timeline, tuple(dict.fromkeys(nodes)))
         self.mark = None
-        # What can't be asked there (a node that this cluster has not) is left behind.
+        # Drop what doesn't work there, for example because a node is missing.
         for old in breakpoints:
             with suppress(QueryError):
                 self.breakpoints.add(old.condition.text).enabled = old.enabled
@@ -62,7 +62,7 @@ class Workbench:
                 self.watches.add(watch.words)
 
     def know(self, nodes: Iterable[str]) -> None:
-        """These nodes there are."""
+        """Set the known nodes."""
         self.breakpoints.nodes = self.watches.nodes = tuple(dict.fromkeys(nodes))
 
     def signs(self, position: int) -> str:
@@ -72,7 +72,7 @@ class Workbench:
         return f"{'⚑' if position == self.mark else ''}{note}{hit}"
 
     def break_times(self) -> list[int]:
-        """When the breakpoints that are enabled are hit, for the tape; of a great many only some."""
+        """Return the times at which enabled breakpoints hit. If there are many, return only some."""
         enabled = self.breakpoints.enabled
         key = (self.tracks.version, *(it.number for it in enabled))
         if self._marks[0] != key:
@@ -80,6 +80,6 @@ class Workbench:
         return self._marks[1]
 
     def suggestions(self) -> dict[str, tuple[str, ...]]:
-        """What may follow each word of a criterion; "" is what one begins with."""
+        """The words that can follow each word. The key "" has the first words."""
         nodes = self.breakpoints.nodes
         return {"": (*WORDS, *nodes, *KINDS), "kind": KINDS, "node": nodes, "message": MESSAGES}
