@@ -65,7 +65,7 @@ def up(
         from raftlab.window.window import check_display
 
         check_display()
-    trace = _writable(trace, "etcd-up.trace.gz")
+    trace = _writable(trace, "etcd-up")
     printed = 0
 
     def timeline() -> Timeline:
@@ -81,10 +81,11 @@ def up(
     say(tr("raftlab starts {etcd} and waits for a leader.", etcd=live.cluster.etcd), err=True)
     with live, _recording(trace, timeline) as save:
         urls = ",".join(node.endpoint.url for node in live.cluster.nodes.values())
-        say(
-            tr("While the cluster runs, try in another terminal: etcdctl --endpoints={urls} put x 1", urls=urls),
-            err=True,
-        )
+        if not has_screen:
+            say(
+                tr("While the cluster runs, try in another terminal: etcdctl --endpoints={urls} put x 1", urls=urls),
+                err=True,
+            )
         if window:
             say(tr("In the window, press `?` to see the keys."), err=True)
             _show_window(live)
@@ -132,7 +133,7 @@ def attach(
 
     has_screen = _has_screen(seconds, form)
     refuse_input(trace, files)
-    trace = _writable(trace, "etcd-attach.trace.gz")
+    trace = _writable(trace, "etcd-attach")
     with Attached(read_endpoints(endpoints, cacert, cert, key)) as attached:
         paths = (str(attached.file), *files)
         following = Following(paths, None, open_traces(paths))
@@ -198,7 +199,7 @@ def _print_events(news: Callable[[], list[Event]], seconds: int | None, form: st
         time.sleep(0.2)
 
 
-def _writable(trace: str | None, default: str) -> str:
+def _writable(trace: str | None, prefix: str) -> str:
     """Return where the trace goes. A wrong place must fail now, and not after an hour of watching."""
     from raftlab.trace import Timeline
     from raftlab.trace.writer import TraceWriter
@@ -206,7 +207,8 @@ def _writable(trace: str | None, default: str) -> str:
 
     if trace is None:
         state_directory().mkdir(parents=True, exist_ok=True)
-        trace = str(state_directory() / default)
+        # Two runs can start in the same minute, and each one keeps its trace.
+        trace = str(state_directory() / f"{prefix}-{time.strftime('%Y%m%d-%H%M')}-{os.urandom(3).hex()}.trace.gz")
     elif trace in STANDARD_OUTPUT:
         raise click.UsageError(tr("This command needs standard output itself. Give -o the name of a file"))
     with suppress(click.Abort), TraceWriter(trace, Timeline().header):

@@ -2,24 +2,65 @@
 
 from __future__ import annotations
 
+import re
 from typing import TYPE_CHECKING, Final
 
+from rich.cells import cell_len
+
 from raftlab.language import tr
+from raftlab.scene.picture import MEMBERS
 from raftlab.session import Lane, Opened, Session
 from raftlab.session.drafts import Membership
 from raftlab.session.following import Following
 from raftlab.session.menus import Menus, Question, Writing
 from raftlab.session.real_player import RealPlayer
 from raftlab.tui.bars import TitleLine
+from raftlab.tui.cells import Cells
 from raftlab.tui.columns import MembersScreen
 from raftlab.tui.keys import KeyLine
 from raftlab.tui.scene_view import SceneView
 from raftlab.tui.watch import WatchScreen
 
 if TYPE_CHECKING:
+    from textual.app import ComposeResult
+
     from raftlab.lab.live import LiveEtcd
+    from raftlab.scene.cells import Canvas
 
 _OFFERED: Final = ("read", "transfer", "members", "link")
+_OWN_ENTRIES: Final = {
+    "–": tr("`{entry}` is empty: a new leader adds one."),
+    r"v\d+\.\d+": tr("`{entry}` is etcd's version."),
+    r"n\d+ up": tr("`{entry}` has a node's address."),  # not for people
+    re.escape(MEMBERS): tr("`{entry}` changes the list of nodes."),
+}
+
+
+class Hints(Cells):
+    """Explains the entries that no client has sent, and says how to reach the cluster."""
+
+    DEFAULT_CSS = "Hints { height: 2; }"
+
+    def __init__(self, player: RealPlayer) -> None:
+        super().__init__()
+        self._player = player
+
+    def draw(self) -> Canvas:
+        canvas, ink = self.blank(), self.word_colours.muted
+        picture, live = self._player.scene().after, self._player.live
+        cells = [cell for row in picture.rows for cell in row.log if cell.index in picture.columns]
+        line, meanings = tr("Log entries:"), dict(_OWN_ENTRIES)
+        for cell in sorted(cells, key=lambda it: -it.index):  # A narrow picture leaves out old entries.
+            if pattern := next((it for it in meanings if re.fullmatch(it, cell.text)), None):
+                line += " " + meanings.pop(pattern).format(entry=cell.text)
+                if cell_len(line) < canvas.width:
+                    canvas.text(1, 0, line, ink)
+        # The command must work now, also while the picture shows the past.
+        leader = live.timeline.state(len(live.timeline) - 1).leader()
+        if leader and (node := live.cluster.nodes.get(leader.name)):
+            hint = tr("Try in another terminal: etcdctl --endpoints={url} put x 1", url=node.endpoint.url)
+            canvas.text(1, 1, hint, ink)
+        return canvas
 
 
 class _Growing(Following):
@@ -44,6 +85,10 @@ class RealEtcdScreen(WatchScreen):
         super().__init__(RealPlayer(live), tr("real etcd"))
         self._was_playing = False
 
+    def compose(self) -> ComposeResult:
+        *above, keys = super().compose()
+        yield from (*above, Hints(self.player), keys)
+
     def on_screen_suspend(self) -> None:
         self._was_playing = self.player.playing
 
@@ -57,12 +102,8 @@ class RealEtcdScreen(WatchScreen):
     def update_views(self) -> None:
         if self.is_mounted and self.children:
             note = tr("live") if self.player.shows_now else tr("slow replay (End: live)")
-            live = self.player.live
-            leader = live.timeline.state(len(live.timeline) - 1).leader()
-            node = live.cluster.nodes.get(leader.name) if leader else None
-            self.query_one(TitleLine).show(
-                tr("real etcd, leader at {url}", url=node.endpoint.url) if node else self._title, "", note
-            )
+            self.query_one(TitleLine).show(self._title, "", note)
+            self.query_one(Hints).redraw()
             self.query_one(SceneView).follow()
             self.query_one(KeyLine).redraw()
             while self.player.live.refusals:

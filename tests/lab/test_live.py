@@ -233,3 +233,25 @@ def test_attach_uses_a_client_certificate_and_changes_nothing(etcd: Path, tmp_pa
     timeline = open_traces([trace]).timeline
     leader = timeline.state(len(timeline) - 1).leader()
     assert (leader.name, leader.commit_index, leader.log.entry(before).text) == ("n1", before, "put x = 1")
+
+
+def test_a_second_run_keeps_the_first_trace(tmp_path: Path) -> None:
+    command = ["etcd", "up", "--nodes=1", "--seconds=0", f"--etcd={etcd_of('3.5')}", "--", *faults.FAST]
+    for _ in range(2):
+        CliRunner().invoke(main, command, env={"RAFTLAB_STATE_DIR": str(tmp_path)})
+
+    assert len(list(tmp_path.glob("*.trace.gz"))) == 2
+
+
+async def test_the_resting_screen_explains_the_leader_and_the_entries() -> None:
+    with LiveEtcd(2, etcd=etcd_of("3.5"), flags=faults.FAST) as live:
+        faults.write(live, "x")
+        faults.settle(live)
+        screen = RealEtcdScreen(live)
+        async with showing(lambda: screen, SMALL) as (_, pilot):
+            await pilot.press("end")
+
+            assert "more than half" in screen.player.scene().reason
+            assert "Log entries: `" in screen.query_one("Hints").render_line(0).text
+            assert "etcdctl --endpoints=http" in screen.query_one("Hints").render_line(1).text
+            assert "http" not in screen.query_one("#title").render_line(0).text

@@ -6,16 +6,24 @@ import gzip
 import json
 from itertools import pairwise
 from pathlib import Path
+from unittest.mock import Mock
 
 import pytest
 
 from raftlab.content import data_path
+from raftlab.core.commands import Crash
+from raftlab.core.events import CommandGiven
 from raftlab.diagnose.answer import history_of
 from raftlab.diagnose.periods import Period, periods
+from raftlab.scene.colours import DARK
 from raftlab.scene.moment import Moments
+from raftlab.session import Lane, Opened
 from raftlab.session.opening import open_traces
+from raftlab.trace import Timeline
+from raftlab.web.elements import tag
 from raftlab.web.page import Browser
 from raftlab.web.pages.debug import files
+from raftlab.web.pages.debug.stepper import Stepper
 from raftlab.web.pages.debug.time_scale import TimeScale
 from tests.web.reader import Reader
 
@@ -334,3 +342,13 @@ def test_a_step_skips_events_that_only_forget_values():
     for label in ["Next event"] * 5 + ["Previous event"] * 5:
         reader.use(label)
         assert "no longer knows" not in texts(reader, "sentence")[0]
+
+
+def test_your_own_command_needs_no_cause():
+    timeline = Timeline()
+    timeline.append(CommandGiven(at_us=0, node=None, cause=None, rule="", command=Crash("n1")))
+    stepper = Stepper(Mock(theme=DARK), Lane(timeline), Opened(timeline, [], []), Mock())
+
+    stepper.seek(0)
+
+    assert "No cause" not in tag("div", stepper.panels["why"][1]()).text

@@ -14,7 +14,7 @@ from raftlab.core.log import UNKNOWN
 from raftlab.core.origin import LIVE_ETCD, OWN_RAFT
 from raftlab.language import LANGUAGE, sentences, shown, tr, tr_count
 from raftlab.scene.evidence import first_proven
-from raftlab.scene.reach import members, reached, runs
+from raftlab.scene.reach import config_of, members, reached, runs, weakest
 from raftlab.scene.story.beat import Beat
 from raftlab.scene.story.elections import Elections
 from raftlab.scene.story.entries import Entries
@@ -117,6 +117,8 @@ def tell(
         re.split(r"(?<=\.) |(?<=。)", teaches, maxsplit=1) if teaches and not cluster.off else [status(cluster)]
     )
     text = text if text.endswith((".", "。")) else tr("{sentence}.", sentence=text)
+    if timeline.header.source == LIVE_ETCD:
+        rest = [_why_it_leads(cluster)]
     found.append(Beat("stays", end, timeline.time_of(end), {"text": text, "because": "".join(rest)}, 99))
     if lines:
         found = add_lines(found, lines, timeline)
@@ -124,6 +126,26 @@ def tell(
     if timeline.header.source == LIVE_ETCD:
         return Story(_explain_terms(_written(_whole_elections(found, beats), cluster)), walk.commits)
     return Story(_written(beats, cluster), walk.commits)
+
+
+def _why_it_leads(cluster: Cluster) -> str:
+    """Say what a leader needs, and whether this one has it."""
+    leader = cluster.leader()
+    if leader is None:
+        return tr("To become the leader, a node needs a majority: more than half of the votes.")
+    count, total, group = weakest(config_of(cluster, leader.name), reached(cluster, leader.name))
+    if group or total < 2 or not runs(cluster, leader.name):
+        return ""
+    if count < majority(total):
+        text = tr("{leader} reaches only {count} of {total} voters, itself included. A leader needs more than half.")
+    else:
+        text = tr("{leader} can lead: with itself, it reaches {count} of {total} voters. That is more than half.")
+    text = text.format(leader=leader.name, count=count, total=total)
+    return (
+        text
+        if count < total
+        else sentences(text, tr("A log is a list of changes. The leader copies it to the other nodes."))
+    )
 
 
 def _whole_elections(found: list[Beat], kept: list[Beat]) -> list[Beat]:

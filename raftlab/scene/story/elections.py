@@ -92,6 +92,7 @@ class Elections:
     def start(self, event: e.BecameCandidate | e.BecamePreCandidate) -> None:
         """A node asks for votes."""
         name, walk = str(event.node), self.walk
+        is_live = walk.timeline.header.source == LIVE_ETCD  # No lesson has explained the timer there.
         cause = tr("Its timer has run out.")
         trigger = None if event.cause is None else walk.timeline.event(event.cause)
         is_asked = isinstance(trigger, e.MessageReceived) and isinstance(trigger.message, TimeoutNow)
@@ -103,6 +104,10 @@ class Elections:
             cause = tr("There is no leader yet.")
         elif self._leads and walk.cluster.is_cut(leader := max(self._leads, key=self._leads.__getitem__), name):
             cause = tr("Its timer has run out, and it can't hear {leader}.", leader=leader)
+            if is_live:
+                cause = tr("It can't hear {leader}, and has waited long enough.", leader=leader)
+        elif is_live:
+            cause = tr("It has waited for a leader long enough.")
         self.end(event)
         is_pre_vote = isinstance(event, e.BecamePreCandidate)
         term, config = walk.cluster.nodes[name].current_term, config_of(walk.cluster, name)

@@ -10,7 +10,7 @@ from typing import Final
 
 from msgspec.structs import replace
 
-from raftlab.core.events import ALARM, TURN, Event, NodeObserved
+from raftlab.core.events import ALARM, TURN, CommandGiven, Event, NodeObserved
 from raftlab.core.screen_text import screen_text
 from raftlab.diagnose.answer import Finding
 from raftlab.language import tr
@@ -231,6 +231,8 @@ class Stepper:
         remark = len(causes) == 1 and tr("No cause of this event is known.")
         if remark and finding and self._asked in (steps := {it.event: it.text for it in finding.steps}):
             causes, remark = steps, tr("This event is a step of the diagnosis:")
+        elif remark and isinstance(self.lane.timeline.event(next(iter(causes))), CommandGiven):
+            remark = False
         rows = self._list(
             remark and tag("p.muted", remark),
             (self._row(position, self._visit, words) for position, words in causes.items()),
