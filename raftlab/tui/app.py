@@ -1,4 +1,4 @@
-"""The application: its themes, the keys that work everywhere, and leaving so that the terminal is as it was."""
+"""The application has the themes and the global keys. It restores the terminal on exit."""
 
 from __future__ import annotations
 
@@ -47,7 +47,7 @@ _CHINESE_KEYS: Final = {
 
 
 class _Harmless(LineFilter):
-    """Takes away what a terminal would obey. Textual's fields, labels and messages may quote a file."""
+    """Removes control characters, because Textual's fields, labels and messages can quote a file."""
 
     def apply(self, segments: list[Segment], background: Color) -> list[Segment]:
         """Return the segments, as wide as before: such letters take no room."""
@@ -102,7 +102,7 @@ class RaftlabApp(App[None]):
         self.push_screen(self._first())
 
     def _leave_on_signals(self) -> None:
-        """Leave in order when somebody ends raftlab from outside."""
+        """Exit cleanly when a signal ends raftlab."""
         loop = asyncio.get_running_loop()
         for number in (signal.SIGINT, signal.SIGTERM, signal.SIGHUP):
             try:
@@ -165,7 +165,7 @@ class RaftlabApp(App[None]):
             self.focused.replace(event.character, *self.focused.selection)
 
     def notify(self, message: str, **options: Any) -> None:
-        """Show a message as it is: it may quote a file, whose brackets are no colours of ours."""
+        """Show a message without markup, because it can quote a file with brackets."""
         super().notify(screen_text(message), **{**options, "markup": False})
 
     def get_line_filters(self) -> Sequence[LineFilter]:
@@ -195,7 +195,7 @@ class RaftlabApp(App[None]):
         remember(theme=name)
 
     def on_resize(self, event: events.Resize) -> None:
-        """A window made too small says so instead of showing half of everything."""
+        """Show a message if the window becomes too small."""
         small = event.size.width < LEAST[0] or event.size.height < LEAST[1]
         shown = isinstance(self.screen, TooSmall) if len(self.screen_stack) > 1 else False
         if small and not shown:
@@ -204,7 +204,7 @@ class RaftlabApp(App[None]):
             self.pop_screen()
 
     def action_commands(self) -> None:
-        """Offer everything that the keys do, to be found by its words."""
+        """Open a searchable list of all actions of the keys."""
         owners = (self.screen, self)
         found = [(owner, it) for owner in owners for it in bindings_of(owner) if it.tooltip or it.description]
 

@@ -19,9 +19,9 @@ if TYPE_CHECKING:
 
 
 class TitleLine(Cells):
-    """raftlab · what is shown · notes; `alarm` is said in red behind it, `right` stands at the end.
+    """Shows "raftlab · title · notes", then `alarm` in red, and `right` at the end.
 
-    `label` (modified Raft) stands before all of it, where nothing takes its room.
+    `label` (modified Raft) comes first, so it always has room.
     """
 
     def __init__(self, *, id: str | None = None) -> None:
@@ -71,7 +71,7 @@ class TabLine(Cells):
         self.redraw()
 
     def _places(self) -> Iterator[tuple[str, int]]:
-        """Return each name with its first column. Many names stand closer together."""
+        """Return each name with its first column. With many names, gaps are small."""
         room = self.size.width - 1 - sum(map(cell_len, self._names.values()))
         gap, x = max(1, min(3, room // max(1, len(self._names) - 1))), 1
         for name in self._names:

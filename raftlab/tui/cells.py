@@ -31,7 +31,7 @@ if TYPE_CHECKING:
 DIM, REVERSE, ITALIC = 4, 8, 16
 """More styles for words, beside BOLD and UNDERLINE."""
 NEAR: Final = 6
-"""Changes that are so near to each other are sent as one."""
+"""Changes within this distance are sent together."""
 
 
 class Cells(Widget):
@@ -79,7 +79,7 @@ class Cells(Widget):
         self.redraw()
 
     def blank(self, ground: str = "") -> Canvas:
-        """Return an empty canvas of the widget's size. Without a ground, it has the one of pictures."""
+        """Return an empty canvas of the widget's size. By default, it has a picture's background."""
         palette = replace(self.palette, ground=ground) if ground else self.palette
         return Canvas(self.size.width, self.size.height, palette)
 

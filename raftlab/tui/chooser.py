@@ -1,4 +1,4 @@
-"""The one list dialog: choose with a digit, with the arrows and enter, or with a click. Typed letters find.
+"""The one list dialog: choose with a digit, with the arrows and enter, or with a click. Letters filter it.
 
 A list of things that a person has set (breakpoints, watches, notes) has `deeds`: keys that do something to a row.
 """
@@ -32,7 +32,7 @@ _PAGE: Final = 10
 _DIGITS: Final = 9
 _ARROWS: Final = {"right": "→", "left": "←"}
 _LEAST_NOTE: Final = 40
-"""Where a row has less room than so many columns for a long note, it stands only under the list."""
+"""If a long note has fewer columns than this in its row, it appears only under the list."""
 
 
 class Deed(Struct, frozen=True):
@@ -125,7 +125,7 @@ class Chooser(Modal[str]):
         return found or [(Said(self._empty, "muted"),)]
 
     def _fits(self, least: int = 0) -> bool:
-        """Whether there is room for all notes beside their options, or for so many columns of them at least."""
+        """Whether all notes fit beside their options, fully or up to the given number of columns."""
         beside = self._room() - 7 - max((cell_len(option.label) for option in self._all), default=0)
         return max((cell_len(option.note) for option in self._all), default=0) <= beside or 0 < least <= beside
 
@@ -136,7 +136,7 @@ class Chooser(Modal[str]):
         return max((len(wrap(option.note, self._width() - 2)) for option in self._all), default=0)
 
     def _foot(self) -> list[Line]:
-        """Return what stands under the list. It is always as high, so that nothing jumps."""
+        """Return the lines under the list. Their number is fixed, so nothing jumps."""
         rows = self._note_rows()
         note = wrap(self._options[self._current].note, self._width() - 2) if self._options and rows else []
         if self._deeds:
@@ -177,7 +177,7 @@ class Chooser(Modal[str]):
         height = max(1, min(max(1, len(self._all) + headings), self.app.size.height - 4 - foot_rows))
         pane.styles.width = foot_pane.styles.width = self._width()
         pane.styles.height, foot_pane.styles.height = height, foot_rows
-        # Rows that a mark of the pane may cover ("3 more") stay clear of the cursor, and a heading above it is seen.
+        # Keep the cursor away from rows that "3 more" can cover, and keep its heading visible.
         row = self._places.index(self._current) if self._options else 0
         pane.top = max(0, min(max(pane.top, row - height + 2), row - min(2, height // 3)))
         pane.show_lines(lines)
@@ -224,11 +224,11 @@ class Chooser(Modal[str]):
             self.refresh_lines()
 
     def action_rub_out(self) -> None:
-        """Take the last typed letter back."""
+        """Delete the last typed letter."""
         self._type(self._typed[:-1])
 
     def action_close(self) -> None:
-        """Forget what was typed; with nothing typed, close."""
+        """Clear the typed text, or close if there is none."""
         if self._typed:
             self._type("")
         else:

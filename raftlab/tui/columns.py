@@ -116,7 +116,7 @@ class CutScreen(Columns[tuple[AnyCommand, ...]]):
 
 
 class MembersScreen(Columns[ChangeMembers]):
-    """Asks for another configuration."""
+    """Asks for a membership change."""
 
     BINDINGS: ClassVar[list[BindingType]] = [
         shown("a", "add", tr("add a node")),

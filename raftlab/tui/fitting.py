@@ -1,4 +1,4 @@
-"""Texts made to fit into a width, counted in cells of the terminal, and lists into a height."""
+"""Fit texts into a width in terminal cells, and lists into a height."""
 
 from __future__ import annotations
 
@@ -45,7 +45,7 @@ def wrap(text: str, width: int) -> list[str]:
 
 
 def join(parts: Iterable[str], separator: str = " · ") -> str:
-    """Those that say something, with dots between them."""
+    """Join the non-empty texts with dots."""
     return separator.join(part for part in parts if part)
 
 

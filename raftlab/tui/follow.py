@@ -1,4 +1,4 @@
-"""The debugger on files that grow: it looks once a second, and goes along when it stands at the end."""
+"""Check growing files once a second. If the debugger is at the end, it follows the new events."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ LOOK_EVERY_S: Final = 1.0
 
 
 class Follow:
-    """Follows files for a screen. Reading is done beside the screen, so that it never stands still."""
+    """Follows files for a screen. It reads in the background, so the screen never blocks."""
 
     def __init__(self, screen: DebugScreen, following: Following) -> None:
         self._screen, self._following = screen, following
@@ -50,7 +50,7 @@ class Follow:
         self._screen.app.call_from_thread(self._take, self._read())
 
     def _take(self, found: Opened | None) -> None:
-        """Show what is new: the screen stays where it is, unless that was the end."""
+        """Show the new events. The cursor moves only if it was at the end."""
         self._looking = False
         if found is None:
             return

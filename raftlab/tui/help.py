@@ -25,7 +25,7 @@ if TYPE_CHECKING:
 _KEYS: Final = 10
 """Columns for the keys."""
 _TWO_COLUMNS: Final = 124
-"""From so many columns on the groups stand in two columns."""
+"""The smallest width that shows the groups in two columns."""
 
 
 class KeyHelp(Modal[None]):

@@ -1,4 +1,4 @@
-"""Are the client histories of a recording linearizable? Looked at slice by slice, on demand, in a small window."""
+"""A small window that checks whether a run's client histories are linearizable. It works in short slices."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ if TYPE_CHECKING:
     from raftlab.trace import Timeline
 
 STEPS: Final = 40_000
-"""What the search for an order may look at for each key: a screen mustn't stand still. `raftlab run` looks longer."""
+"""The search limit for each key, so that the screen doesn't block. `raftlab run` searches longer."""
 
 _EACH: Final = 512
 _SLICE_S: Final = 0.02
@@ -33,7 +33,7 @@ _SLICE_S: Final = 0.02
 def inspect(timeline: Timeline, verdicts: list[Verdict]) -> Iterator[str]:
     """Read a run, then check key after key, and add the verdicts to a list.
 
-    Yield after each piece of work how far it has got, and in the end what was found.
+    Yield the progress after each piece of work, and the result at the end.
     """
     history, at = History(), 0
     while at < len(timeline) or not timeline.complete:
@@ -50,7 +50,7 @@ def inspect(timeline: Timeline, verdicts: list[Verdict]) -> Iterator[str]:
 
 
 class HistoriesScreen(Modal[int]):
-    """How far it has got, and what was found. Enter goes to an answer that is wrong: its position is the result."""
+    """Shows the progress and the result. Enter returns the position of a wrong answer."""
 
     BINDINGS: ClassVar[list[BindingType]] = [shown("enter", "take", tr("go there"))]
 

@@ -38,7 +38,7 @@ if TYPE_CHECKING:
     from raftlab.tutor.course import Entry
 
 _WIDE: Final = 100
-"""From so many columns on, the chosen lesson is described beside the list, else below it."""
+"""From this width on, the chosen lesson is described beside the list, else below it."""
 _RAFT: Final = tr(
     "**Raft** lets several computers agree on the same data, even if some of them crash. You learn it "
     "here on a small cluster that you can break."
@@ -124,7 +124,7 @@ class HomeScreen(Screen[None]):
         lessons = self.query_one("#lessons", Pane)
         lines = self._list(lessons.size.width - 2)
         row, height = self._rows.index(self._current) if self._lessons else 0, lessons.size.height
-        # Two rows above and below the cursor stay free: the marks "3 more" cover a row, and a heading shall be seen.
+        # Two rows above and below the cursor stay free: the marks "3 more" cover a row, and a heading must be seen.
         lessons.top = max(0, min(max(lessons.top, row - height + 3), row - 2))
         lessons.show_lines(lines)
         self.query_one("#about", Pane).show_lines(self._about(), keep_place=False)

@@ -102,7 +102,7 @@ class KeyLine(Cells):
         canvas = self.blank(theme.panel)
         width = canvas.width
         self._left = []
-        says = getattr(self.screen, "key_words", lambda action: "")  # where a key's job changes with the moment
+        says = getattr(self.screen, "key_words", lambda action: "")  # some keys change their job
         hints = [
             (key_words(binding), words or binding.description, binding.action)
             for binding in self.hints()

@@ -38,7 +38,7 @@ if TYPE_CHECKING:
     from raftlab.trace import Timeline
 
 BESIDE: Final = (124, 28)
-"""From this size on, text and picture stand side by side."""
+"""From this size on, text and picture are side by side."""
 TEXT_WIDTH: Final = 42
 LEAST_PICTURE: Final = 13
 """The fewest lines that a picture needs."""
@@ -122,7 +122,7 @@ class LearnScreen(Acting):
 
     @property
     def beside(self) -> bool:
-        """Whether text and picture stand side by side."""
+        """Whether text and picture are side by side."""
         return self.size.width >= BESIDE[0] and self.size.height >= BESIDE[1]
 
     def update_views(self) -> None:
@@ -259,7 +259,7 @@ class LearnScreen(Acting):
             self.set_interval(0.5, self.reload)
 
     def reload(self) -> None:
-        """Show this step anew if the author has saved the lesson. After a mistake, the old lesson stays."""
+        """Show this step again if the author has saved the lesson. After a mistake, the old lesson stays."""
         old, saved = self.play, last_change(self.play.lesson)
         if saved == self._saved or not self.is_active:
             return

@@ -1,4 +1,4 @@
-"""A pane of text that scrolls: what hides below or above is counted, never cut silently."""
+"""A pane of text that scrolls. It says how many rows are hidden above and below."""
 
 from __future__ import annotations
 
@@ -32,7 +32,7 @@ Line = tuple[Said, ...]
 
 
 class Pane(Cells):
-    """Shows lines. A line of one piece is wrapped; one of several is cut with a mark where it doesn't fit."""
+    """Shows lines. It wraps a line with one piece, and cuts a long line with several pieces."""
 
     def __init__(self, *, id: str | None = None, margin: int = 1) -> None:
         super().__init__(id=id)
@@ -45,7 +45,7 @@ class Pane(Cells):
         return sum(len(self.rows(line, width - 2 * self._margin)) for line in lines)
 
     def show_lines(self, lines: list[Line], *, keep_place: bool = True) -> None:
-        """Show these lines from their beginning, or from where one was."""
+        """Show these lines from the top, or keep the scroll position."""
         self._lines = lines
         if not keep_place:
             self.top = 0
@@ -81,7 +81,7 @@ class Pane(Cells):
         return canvas
 
     def rows(self, line: Line, room: int) -> list[Line]:
-        """A line in rows that fit."""
+        """Fit a line into rows."""
         if len(line) != 1:
             return [line]
         said = line[0]

@@ -1,4 +1,4 @@
-"""Let time pass while something moves. Nothing ticks while all stands still."""
+"""Let time pass while something moves. Otherwise the clock doesn't tick."""
 
 from __future__ import annotations
 
@@ -16,11 +16,11 @@ if TYPE_CHECKING:
     from raftlab.session import Session
 
 FRAMES: Final = 15
-"""Pictures in a second."""
+"""Frames per second."""
 LONGEST_MS: Final = 200
 """After a pause of the machine, the picture goes on from where it was instead of leaving a part out."""
 STEPS_PER_S: Final = 6
-"""So many events pass in a second if their source has no clock."""
+"""Events per second for a source without a clock."""
 
 
 class Clock:
@@ -51,7 +51,7 @@ class Clock:
             self._timer = None
 
     def tick(self) -> None:
-        """Let the time pass that has passed since the last tick."""
+        """Advance by the time since the last tick."""
         now = monotonic()
         elapsed_ms, self._then = min(LONGEST_MS, (now - self._then) * 1000), now
         self._move(elapsed_ms)

@@ -91,7 +91,7 @@ class Prompt(Window[str]):
 
 
 class Following(Suggester):
-    """Suggests the first word that may stand where one types."""
+    """Suggests the first possible word at the cursor."""
 
     def __init__(self, following: Mapping[str, Sequence[str]]) -> None:
         super().__init__(use_cache=False, case_sensitive=True)
@@ -100,18 +100,18 @@ class Following(Suggester):
     async def get_suggestion(self, value: str) -> str | None:
         word = last_word(value)
         found = offers(value, self._following) if word else []
-        # Only what goes on as it was begun: the field shows the rest behind what stands there.
+        # The word must start with the typed text, because the field only adds the rest.
         first = next((offered for offered in found if offered.startswith(word)), None)
         return None if first is None else value[: len(value) - len(word)] + first
 
 
 def last_word(text: str) -> str:
-    """The word that is being typed; "" behind a blank."""
+    """The word being typed, or "" after a space."""
     return re.split(r"[\s,\"'()]", text)[-1]
 
 
 def offers(text: str, following: Mapping[str, Sequence[str]]) -> list[str]:
-    """The words that could stand where one types, those that begin so first."""
+    """Return the possible words. Those with the typed start come first."""
     word = last_word(text)
     before = re.findall(r"[^\s,\"'()]+", text[: len(text) - len(word)])
     asked = next((each for each in reversed(before) if each in following), "")

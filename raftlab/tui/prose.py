@@ -49,7 +49,7 @@ class ProsePane(Pane):
 
 
 def flow(line: Line, room: int) -> list[Line]:
-    """A line in rows of at most `room` cells; the further rows of an item stand in."""
+    """Wrap a line at `room` cells. Indent the later rows of a list item."""
     text = "".join(said.text for said in line)
     if cell_len(text) <= room or re.fullmatch(WORD, text):
         return [line]

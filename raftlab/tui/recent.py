@@ -1,7 +1,6 @@
-"""What the terminal's face remembers between two starts: the theme, and the files opened lately.
+"""Remember the theme and the recent files between two starts of the terminal app.
 
-A small JSON file in the platform's state directory. It is only a convenience: one that is missing or broken is as good
-as an empty one.
+They are in a small JSON file in the state directory. A missing or broken file counts as empty.
 """
 
 from __future__ import annotations
@@ -27,14 +26,14 @@ class Remembered(Struct, frozen=True):
 
 
 def state_file() -> Path:
-    """Where it is kept."""
+    """The file's path."""
     from raftlab.tutor.progress import state_directory
 
     return state_directory() / "terminal.json"
 
 
 def remembered() -> Remembered:
-    """What was kept."""
+    """Read the file."""
     try:
         return _decoded(read_saved_file(state_file()))
     except OSError:
@@ -52,7 +51,7 @@ def _decoded(document: bytes) -> Remembered:
 
 
 def remember(*, theme: str | None = None, opened: tuple[str, ...] = ()) -> None:
-    """Keep a theme, or that these paths were opened."""
+    """Save a theme, or the opened paths."""
     paths = tuple(str(Path(path).resolve()) for path in opened)
 
     def change(document: bytes | None) -> bytes:

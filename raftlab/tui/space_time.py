@@ -1,5 +1,5 @@
-"""The space-time diagram of the debugger: lanes side by side, time running down, the cursor's event among its causes,
-its consequences, and what is concurrent with it. A click on a row goes there."""
+"""The debugger's space-time diagram. Lanes are side by side, and time runs down. It marks the causes and effects of the
+current event, and concurrent events. A click chooses a row."""
 
 from __future__ import annotations
 
@@ -32,10 +32,10 @@ if TYPE_CHECKING:
 _NARROWEST: Final = 8
 _WIDEST: Final = 24
 _SENTENCE: Final = 34
-"""How many columns a lane takes at least and at most, and a sentence at least."""
+"""In columns: a lane's least and greatest width, and a sentence's least."""
 
 _SPARE_ROWS: Final = 6
-"""So many rows more than needed are laid out each way, so that not every step lays out anew."""
+"""Extra rows above and below, so that most steps need no new layout."""
 
 
 class SpaceTime(Cells):
@@ -72,7 +72,7 @@ class SpaceTime(Cells):
         self.redraw()
 
     def _hidden(self, seen: list[Row]) -> int:
-        """How many of the events from the first to the last row that can be seen the filter leaves out."""
+        """Count the events that the filter hides between the first and last visible row."""
         window = self._window
         assert window is not None
         there = {row.moment.first for row in seen}
@@ -91,7 +91,7 @@ class SpaceTime(Cells):
         return max(1, self.size.height - 2)
 
     def _look(self) -> None:
-        """Lay out the events around the cursor, unless what is laid out will do."""
+        """Lay out the events around the cursor, unless the old layout is enough."""
         timeline = self._timeline
         if timeline is None or not self.size.height or not len(timeline):
             self._rows, self._arrows = [], []
@@ -101,14 +101,14 @@ class SpaceTime(Cells):
         is_new = self._window is None or not self._will_do(self._window, position)
         if self._window is None or is_new:
             rows = self._height * 3 // 4 + _SPARE_ROWS
-            # So many events took so many rows until now, and it can be half as many more.
+            # Guess from the events per row so far, and add 50%.
             known = 0 if self._window is None else len(self._window.events)
             guess = known * rows * 3 // max(1, 2 * len(self._rows))
             self._window = window_at(timeline, position, rows, rows, self.level, guess)
             self._words = {}
         self._rows = self._window.rows(position)
         self._arrows = self._window.arrows(position)
-        # A row of noise comes and goes with the cursor: what stood first stays first.
+        # A row of noise appears only at the cursor. Keep the same row at the top.
         self.top = next((place for place, row in enumerate(self._rows) if row.moment.first >= first), 0)
         here = _row_at(self._rows, position)
         stays = self._rows[self.top].moment.first == first and self.top <= here < self.top + self._height
@@ -181,7 +181,7 @@ class SpaceTime(Cells):
         return found
 
     def _plan(self, width: int, seen: list[Row], times: list[str]) -> Plan:
-        """Which lanes fit, and where all stands."""
+        """Choose the lanes and their columns."""
         assert self._timeline is not None
         time_width = max([cell_len(said) for said in times] or [0])
         left = 2 + time_width + 1
@@ -204,5 +204,5 @@ def _row_at(rows: list[Row], position: int) -> int:
 
 
 def _stamp(at_us: int, unit: str, width: int) -> str:
-    """A time as short as the pane is narrow."""
+    """Shorten a time to fit the pane."""
     return short_time(at_us, unit) if width >= 64 else row_time(at_us, unit)

@@ -4,8 +4,8 @@
     ▼ 0.169 s   │⠑⠒⠤⢄⡀              │             what it led to (▼), and what nothing orders with it (∥, ○)
     ∥ 0.171 s   │    ⠈⠑⠒⠤▸● vote? 1 │
 
-Shapes say all of it, colours only help: a leader's lane is thick, a candidate's broken, that of a crashed node dotted;
-a lost message ends in ✕, one of which no log tells its other end in ?.
+Shapes carry the meaning, and colours only help. A leader's lane is thick, a candidate's is dashed, and a crashed node's
+is dotted. A lost message ends in ✕. An unknown end shows ?.
 """
 
 from __future__ import annotations
@@ -63,8 +63,8 @@ _STRONG: Final = (Relation.HERE, Relation.CAUSE, Relation.CONSEQUENCE)
 
 
 class Plan(Struct, frozen=True):
-    """Where things stand, in cells: the lanes' columns by name, the room right of each, where sentences begin (0: there
-    is no room for any), and how wide the times are."""
+    """The layout in cells: each lane's column and the room to its right, the column of the sentences (0: no room), and
+    the width of the times."""
 
     columns: dict[str, int]
     room: int
@@ -74,7 +74,7 @@ class Plan(Struct, frozen=True):
 
 
 class Words(Struct, frozen=True):
-    """What is written of a moment: its sign, the few words, the sentence of its main event, how much that matters."""
+    """A moment's sign and short words, and the sentence and importance of its main event."""
 
     sign: str
     few: list[str]
@@ -83,7 +83,7 @@ class Words(Struct, frozen=True):
 
 
 def words_of(moment: Moment) -> Words:
-    """What there is to write of a moment."""
+    """Return the texts of a moment."""
     main = moment.event(moment.main)
     return Words(moment_sign(moment), moment_words(moment), describe(main), main.importance())
 
@@ -140,11 +140,11 @@ class Diagram:
         return self.rows[place].moment.first > self.position
 
     def dim(self, colour: str, future: bool) -> str:
-        """A colour as the past or the future has it."""
+        """Return a colour, dimmed for the future."""
         return mix(colour, self.theme.ground, 0.5) if future else colour
 
     def faint(self, future: bool) -> int:
-        """What makes the future faint where there are no colours to do so."""
+        """Return the style that dims the future in a terminal without colours."""
         return DIM if future and self.mono else 0
 
     # -- around the rows ---------------------------------------------------------------------------------------------
@@ -164,14 +164,14 @@ class Diagram:
             canvas.text(plan.sentences, 0, tr("what happens"), theme.muted, theme.panel)
 
     def chip(self, x: int, y: int, term: int) -> int:
-        """A term as a small plate in its colour; how wide it is."""
+        """Draw a term on its colour, and return the width."""
         said = f"[{term}]" if self.mono else str(term)
         colour = term_colour(term)
         self.canvas.text(x, y, said, text_on_term(term), colour, BOLD)
         return cell_len(said)
 
     def paint_ground(self) -> None:
-        """The cursor's row stands out."""
+        """Highlight the cursor's row."""
         theme, canvas = self.theme, self.canvas
         here = self.now_row
         if here in self.visible and self.position in self.rows[here].moment:
@@ -281,14 +281,14 @@ class Diagram:
             self.sentence(y, *said, place, here, extra)
 
     def words(self, moment: Moment) -> Words:
-        """What there is to write of a moment; most have been written before."""
+        """Return the texts of a moment, from the cache if possible."""
         found = self.known.get(moment.first)
         if found is None:
             found = self.known[moment.first] = words_of(moment)
         return found
 
     def relation_at(self, place: int) -> Relation:
-        """How a row stands to the cursor."""
+        """A row's relation to the cursor."""
         return relation_of(self.relations, self.rows[place].moment)
 
     def paint_mark(self, place: int, relation: Relation, extra: int) -> None:
@@ -340,7 +340,7 @@ class Diagram:
         return at, room
 
     def new_term(self, place: int) -> int | None:
-        """The term of the lane on which a row's mark stands, if it has just changed and there is room to say so."""
+        """Return the term of a row's lane, if it has just changed and there is room to show it."""
         row = self.rows[place]
         name = str(row.moment.lane)
         term = row.states.get(name, ABSENT).term
@@ -348,7 +348,7 @@ class Diagram:
         return None if term is None or term == earlier.term or self.plan.room < len(str(term)) + 7 else term
 
     def rows_with_open_ends(self) -> set[int]:
-        """The rows where a ? stands right of the mark: a message to or from there, whose other end isn't told."""
+        """Return the rows with a ? right of the mark, for a message whose other end is unknown."""
         found, columns = set(), self.plan.columns
         for arrow in self.arrows:
             source, target = columns.get(arrow.source, 0), columns.get(arrow.target, 0)
@@ -359,7 +359,7 @@ class Diagram:
         return found
 
     def paint_across(self, place: int, extra: int) -> None:
-        """What befalls the whole cluster: a line across all lanes, with its words."""
+        """Draw an event of the whole cluster as a line across all lanes."""
         row, y, theme = self.rows[place], self.y(place), self.theme
         columns = self.plan.columns.values()
         if not columns:
@@ -373,11 +373,11 @@ class Diagram:
         self.canvas.text(first + 2, y, f" {fit(words, last - first + self.plan.room - 5)} ", ink, "", extra | BOLD)
 
     def paint_losses(self) -> None:
-        """What was lost, beside each ✕ that has room for it before the next thing that stands there."""
+        """Name the lost message beside each ✕, if there is room."""
         for x, row, label in self.losses:
             if row not in self.visible:
                 continue
-            # Painted once more: a loss is never hidden by what else happens then.
+            # Paint it again, so that nothing hides a loss.
             self.canvas.text(x, self.y(row), "✕", self.theme.bad_text, "", BOLD | self.faint(row > self.now_row))
             letters = [cell[0] for cell in self.canvas.rows[self.y(row)]]
             free = next((at for at in range(x + 1, len(letters)) if not is_line(letters[at])), len(letters))
@@ -385,7 +385,7 @@ class Diagram:
                 self.write(x + 1, self.y(row), f" {label}", free - x - 2, self.theme.muted)
 
     def write(self, x: int, y: int, text: str, room: int, ink: str, attributes: int = 0) -> None:
-        """Words among lines: a blank keeps them apart from a line that goes on behind them."""
+        """Write words over lines, with a space between the words and a line."""
         said = fit(text, room)
         after = self.canvas.rows[y][x + cell_len(said) : x + cell_len(said) + 1]
         self.canvas.text(x, y, f"{said} " if said and after and is_line(after[0][0]) else said, ink, "", attributes)
@@ -408,7 +408,7 @@ def _room_for(words: list[str], room: int) -> int:
 
 
 def words_that_fit(words: list[str], room: int) -> str:
-    """As many of the words as fit beside one another; of the first, what fits."""
+    """Return as many words as fit. Cut the first one if it is too long."""
     said = fit(words[0], room) if words else ""
     for more in words[1:]:
         if cell_len(said) + cell_len(more) + 3 <= room:
@@ -417,6 +417,6 @@ def words_that_fit(words: list[str], room: int) -> str:
 
 
 def not_shown(missing: list[str]) -> str:
-    """That some lanes don't fit, and what to do about it."""
+    """Say that some lanes don't fit, and what to do."""
     names = ", ".join(missing) if len(missing) <= 2 else f"{missing[0]} … {missing[-1]}"
     return tr("{names} not shown: use a wider window", names=names)

@@ -1,4 +1,4 @@
-"""The ways of arrows between lanes, as braille dots: straight from the row that sends to the row that receives."""
+"""Compute arrows as braille dots. Each goes straight from the sender's row to the receiver's row."""
 
 from __future__ import annotations
 
@@ -19,13 +19,13 @@ if TYPE_CHECKING:
 _BRAILLE: Final = (0x01, 0x02, 0x04, 0x40), (0x08, 0x10, 0x20, 0x80)
 """The bits of a braille cell's dots: left column from the top, right column from the top."""
 _LOST_AT: Final = (0.62, 0.5, 0.75, 0.38, 0.87, 0.25)
-"""How much of its way an arrow goes that is lost: the first place at which its ✕ covers no words."""
+"""The parts of its way where a lost arrow can end. It takes the first where ✕ covers no words."""
 
 
 class Way(Struct, frozen=True):
     """A stretch of line from (column, row) to (column, row), whether it is broken, and signs at (column, row).
 
-    Rows count from the first of the window's; one that lies outside is below 0, or beyond the last.
+    Row 0 is the window's first row. Rows outside it are negative, or after the last.
     """
 
     start: tuple[int, int]
@@ -63,7 +63,7 @@ def arrow_way(arrow: Arrow, places: Places, columns: Mapping[str, int]) -> Way |
     if arrow.fate is Fate.UNSEEN:  # a short broken line that leaves the lane
         stub = _stub(source, target)
         return Way((left, sent), (left + step * (stub - 1), sent), True, ((left + step * stub, sent, "?"),))
-    # One that arrives later than the window ends leaves through its foot.
+    # An arrow that arrives after the window leaves at the bottom.
     ends = places.beyond if arrow.ends is None else places.row_of(arrow.ends)
     before_head = reached - step
     far = before_head if step * (before_head - left) >= 0 else left
@@ -71,7 +71,7 @@ def arrow_way(arrow: Arrow, places: Places, columns: Mapping[str, int]) -> Way |
 
 
 class Places:
-    """In which row each position stands; and which columns of a row its mark and words take (`written`)."""
+    """The row of each position. `written` has the columns that a row's mark and words use."""
 
     def __init__(self, rows: Sequence[Row]) -> None:
         self._firsts = [row.moment.first for row in rows]
@@ -79,16 +79,16 @@ class Places:
         self.written: dict[int, range] = {}
 
     def row_near(self, position: int) -> int:
-        """The row of an event's moment; of one that has no row, that of the last moment before it."""
+        """Return the row of an event's moment, or else of the last moment before it."""
         return bisect_right(self._firsts, position) - 1
 
     def row_of(self, position: int) -> int:
-        """The row of an event that has one; -2, out of sight above, for one that lies before the window."""
+        """Return the row of an event, or -2 (not visible) if it is before the window."""
         return -2 if position < self._firsts[0] else self.row_near(position)
 
 
 def _stub(lane: int, other: int) -> int:
-    """How far the broken line goes from the lane at which it is known: at the right, words begin soon."""
+    """Return the length of a dashed line from its known lane. On the right, words need the room."""
     return 1 if other > lane else max(2, min(6, (lane - other) // 3))
 
 
@@ -100,7 +100,7 @@ def _free(left: int, reached: int, taken: range) -> int:
 
 @lru_cache(maxsize=4096)
 def _dots(across: int, down: int) -> tuple[tuple[int, int, int], ...]:
-    """From the middle of one cell to the middle of another; where lines run is much the same in every picture."""
+    """Return the dots between the centres of two cells. Most pictures repeat the same lines."""
     found: dict[tuple[int, int], int] = {}
     steps = max(1, 2 * abs(across), 4 * abs(down))
     for step in range(steps + 1):

@@ -27,7 +27,7 @@ if TYPE_CHECKING:
 
 
 def debug_traces(opened: Opened, paths: Sequence[str], following: Following | None = None) -> None:
-    """The debugger on a trace; what isn't loaded yet is loaded while it is looked at."""
+    """Show the debugger on a trace. The rest of the trace loads in the background."""
     require_size("raftlab debug")  # not for people
     if "-" not in paths:
         remember(opened=tuple(paths))

@@ -23,7 +23,7 @@ if TYPE_CHECKING:
     from raftlab.core.model import Cluster, Node
 
 _FEW: Final = 4
-"""So many entries that follow one another and fared alike are shown each by itself."""
+"""Up to this many neighbouring entries with the same change get a line each."""
 
 
 class EntryChange(Struct, frozen=True):
@@ -35,13 +35,13 @@ class EntryChange(Struct, frozen=True):
 
     @property
     def fate(self) -> tuple[str, int | None, int | None]:
-        """Entries of one fate that follow one another are told together."""
+        """The kind of change. Neighbours of the same kind are grouped."""
         words = "added" if self.old is None else "removed" if self.new is None else "overwritten"
         return words, None if self.old is None else self.old.term, None if self.new is None else self.new.term
 
 
 def entry_changes(old: Log, new: Log) -> list[EntryChange]:
-    """The entries that differ; those that one of the two has compacted aren't known to."""
+    """Return the entries that differ. Skip those that either log has compacted."""
     first = max(old.snapshot_index, new.snapshot_index) + 1
     was = old.between(first, _last(old))
     now = new.between(first, _last(new))
@@ -63,7 +63,7 @@ def _last(log: Log) -> int:
 
 
 def entry_lines(changes: list[EntryChange]) -> list[Line]:
-    """Those changes in lines; many alike in one."""
+    """Return the changes as lines, in groups."""
     found: list[Line] = []
     for run in _runs(changes):
         if len(run) <= _FEW:
@@ -105,7 +105,7 @@ def _text(entry: Entry | None) -> str:
 
 
 def node_lines(old: Node | None, new: Node) -> list[Line]:
-    """What differs of one node; nothing when nothing does."""
+    """Return the differences of one node, if any."""
     was, now = (node_facts(old) if old is not None else {}), node_facts(new)
     fields = [field for field in dict.fromkeys([*now, *was]) if was.get(field) != now.get(field)]
     width = max(map(cell_len, fields), default=0)
@@ -128,7 +128,7 @@ def _field_line(head: str, old: str, new: str) -> Line:
 
 
 def cluster_lines(old: Cluster, new: Cluster) -> list[Line]:
-    """What differs of all nodes, the links and the messages in flight."""
+    """Return the differences in nodes, links and messages in flight."""
     found: list[Line] = []
     for name, node in new.nodes.items():
         found += node_lines(old.nodes.get(name), node)

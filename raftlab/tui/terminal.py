@@ -1,4 +1,4 @@
-"""Whether there is a terminal to draw on, and whether it is large enough; said before anything starts."""
+"""Check before the start that there is a terminal, and that it is large enough."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from raftlab.core.errors import RaftlabError
 from raftlab.language import tr
 
 LEAST: Final = (80, 24)
-"""Columns and rows below which nothing sensible can be shown."""
+"""The smallest usable size, in columns and rows."""
 
 
 def has_terminal() -> bool:

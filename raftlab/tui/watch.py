@@ -1,4 +1,4 @@
-"""A run as a story, beat by beat. Whoever acts changes what follows."""
+"""Show a run beat by beat. The user's actions change what follows."""
 
 from __future__ import annotations
 
@@ -26,7 +26,7 @@ if TYPE_CHECKING:
 
 
 class WatchScreen(Acting):
-    """Plays a story. At its end, the cluster lives on."""
+    """Plays a story. At its end, the cluster runs on."""
 
     BINDINGS: ClassVar[list[BindingType]] = [
         shown("right,enter,pagedown", "next", tr_as("key", "next"), tr("play the next step"), display="→"),
@@ -47,7 +47,7 @@ class WatchScreen(Acting):
 
     @classmethod
     def at(cls, timeline: Timeline, position: int, title: str = "") -> WatchScreen:
-        """Return a screen that begins after an event, and lets the cluster live on from there."""
+        """Return a screen that continues the simulation after an event."""
         lane = Lane(timeline, title=title)
         player = Player(lane, Show(timeline, start=max(0, position), stop=max(0, position) + 1))
         player.act(None)
@@ -77,7 +77,7 @@ class WatchScreen(Acting):
     # -- the story --------------------------------------------------------------------------------------------------
 
     def action_next(self) -> None:
-        """Play the next beat. After the last one, let the cluster live on."""
+        """Play the next beat. After the last one, continue the simulation."""
         if not self.player.next():
             if self.player.can_act:
                 self.player.act(None)

@@ -30,7 +30,7 @@ if TYPE_CHECKING:
     from raftlab.trace import Timeline
 
 LONGEST: Final = 300_000
-"""Longer traces aren't diagnosed by themselves: the screen would stand still for more than half a second."""
+"""Longer traces get no automatic diagnosis: it would block the screen for more than half a second."""
 PARTS: Final = {
     "roles": tr("roles"), "terms": tr("terms"), "votes": tr("votes"), "leaders": tr("leaders"),
     "entries": tr("entries"), "commits": tr("commits"), "messages": tr("messages"), "timers": tr("timers"),
@@ -124,7 +124,7 @@ def node(view: View) -> list[Line]:
 
 
 def diff(view: View) -> list[Line]:
-    """What the event changed. With a mark: what is different from how it was there."""
+    """Show what the event changed, or all changes since the mark if there is one."""
     timeline, position, mark = view.timeline, view.position, view.bench.mark
     if mark is not None and mark != position:
         first, last = sorted((mark, position))

@@ -101,7 +101,7 @@ class EventList(Cells):
         return canvas
 
     def _row(self, canvas: Canvas, y: int, view: View, position: int, before: str) -> str:
-        """Draw an event. Its time only stands there if it differs from the one `before`. Return the time."""
+        """Draw an event and return its time. Show the time only if it differs from `before`."""
         palette, is_chosen = self.palette, position == view.position
         try:
             event = view.timeline.event(position)

@@ -56,10 +56,10 @@ if TYPE_CHECKING:
     from raftlab.session.notes import Notes as StoredNotes
 
 WIDE: Final = 110
-"""From so many columns on, the list and the picture stand side by side."""
+"""The smallest width that shows the list beside the picture."""
 SLICE_S: Final = 0.012
 EVERY_S: Final = 0.03
-"""What takes long is done in such slices, so often."""
+"""The length and interval of slices of long work."""
 SHOW_AFTER: Final = 20
 """After so many slices, the screen shows what has been found until then."""
 DIAGNOSE_AT_ONCE: Final = 20_000
@@ -222,7 +222,7 @@ class DebugScreen(Screen[None]):
 
     def update_views(self) -> None:
         """Show the chosen event everywhere."""
-        if self.is_mounted and self.children:  # else it is not there yet, or closed
+        if self.is_mounted and self.children:  # else the screen isn't open
             with self.staying():
                 self._show_views()
                 self._shown = self.session.position
@@ -332,7 +332,7 @@ class DebugScreen(Screen[None]):
             lines = DETAILS[self.front](view)
             if self.front == "diagnosis" and not self.has_class("-high"):
                 lines = diagnosis(view, advice_first=True)
-            if self.front == "why":  # the event itself is always to be seen, with its nearest causes
+            if self.front == "why":  # always show the event itself and its nearest causes
                 pane.top = max(0, len(view.causes) - pane.size.height)
             pane.show_lines(lines)
         self.query_one(TabLine).show({name: LABELS[name] for name in self.tabs}, self.front)
@@ -379,7 +379,7 @@ class DebugScreen(Screen[None]):
             self._do_a_slice()
 
     def _do_a_slice(self) -> None:
-        """Do a slice of what is to be done: first what somebody waits for."""
+        """Do a slice of background work. Work that the user waits for is first."""
         if self.searches.search is not None:
             self.searches.step()
         elif self.scan.behind:
@@ -521,7 +521,7 @@ class DebugScreen(Screen[None]):
         self.say(self.playing.words)
 
     def action_stop(self) -> None:
-        """Stop what goes on. If nothing does, list all events again."""
+        """Stop the current activity, or else list all events again."""
         if not (self.searches.stop() or self.session.playing) and self.bench.criteria is not None:
             self.bench.criteria = None
         self.session.playing, self._said = False, ""
@@ -575,7 +575,7 @@ class DebugScreen(Screen[None]):
         self.update_views()
 
     def action_filter(self) -> None:
-        """Leave out more of what matters less."""
+        """Hide more of the unimportant events."""
         self._level = (self._level + 1) % len(FILTERS)
         self.query_one(SpaceTime).filter(self._level)
         self.update_views()
@@ -643,7 +643,7 @@ class DebugScreen(Screen[None]):
         self.app.push_screen(CompareScreen(both))
 
     def action_watch(self) -> None:
-        """Let the cluster live on from this event."""
+        """Continue the simulation from this event."""
         from raftlab.tui.watch import WatchScreen
 
         if not self.session.lane.can_fork:

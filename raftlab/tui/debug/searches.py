@@ -99,7 +99,7 @@ class Searches:
         Prompt("/", value=value, hint=hint).ask(self.screen, find)
 
     def until(self) -> None:
-        """Ask for a condition, and go to the next event at which it comes to hold."""
+        """Ask for a condition, and go to the next event at which it becomes true."""
         hint = tr(
             'such as  n2.term > 3  or  kind == "BecameLeader" and node == "n2"  or  any(n.term < term for n in nodes)'
         )

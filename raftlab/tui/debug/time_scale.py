@@ -24,7 +24,7 @@ if TYPE_CHECKING:
 SIGNS: Final = {"crash": "×", "partition": "/", "cut": "/", "broken": "!"}
 """What went wrong. All other marks of a run are left out: a few signs can be read, many can't."""
 ROOM: Final = 14
-"""So many columns apart are two times at least."""
+"""The fewest columns between two times."""
 
 
 class TimeScale(Cells):
