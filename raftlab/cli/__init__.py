@@ -41,7 +41,7 @@ COMMANDS: Final[dict[str, str]] = {
     "soak": tr("Run random clusters with random faults, and check every rule."),
     "bench": tr("Measure the speed of raftlab on this machine."),
 }
-"""What `--help` says about each command, in its order: faces first, then traces, then checks."""
+"""What `--help` says about each command, in its order: screens, then traces, then checks."""
 
 
 class LazyGroup(click.Group):
@@ -58,7 +58,7 @@ class LazyGroup(click.Group):
             if close:
                 ctx.fail(tr("there is no command {name!r}. Did you mean {close!r}?", name=cmd_name, close=close[0]))
             ctx.fail(tr("there is no command {name!r}. `raftlab --help` lists all commands", name=cmd_name))
-        module = f"{cmd_name}_" if cmd_name in ("import", "break") else cmd_name  # these are words of Python
+        module = f"{cmd_name}_" if cmd_name in ("import", "break") else cmd_name  # Python reserves these
         command = import_module(f"raftlab.cli.{module}").command
         assert isinstance(command, click.Command), f"raftlab.cli.{module}.command is no click command"
         translate_docstrings(command)

@@ -101,7 +101,7 @@ def _say(message: str) -> None:
 
 
 def _forget_output() -> None:
-    """Send what is still buffered nowhere, so that the interpreter's last flush doesn't complain."""
+    """Discard the buffered output, so that Python's last flush doesn't fail."""
     try:
         output = sys.stdout.fileno()
     except (OSError, ValueError):

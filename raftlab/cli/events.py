@@ -1,4 +1,4 @@
-"""`raftlab events`: what happened, a line an event."""
+"""`raftlab events`: print one line for each event."""
 
 from __future__ import annotations
 
@@ -93,7 +93,7 @@ def command(
 
 
 def _check_node(node: str, timeline: Timeline) -> None:
-    """A node that nobody ever named is a slip of the keyboard, not an empty answer."""
+    """Refuse an unknown node name, because it is probably a typing mistake."""
     known = dict.fromkeys([*timeline.header.nodes, *(timeline.state(len(timeline) - 1).nodes if len(timeline) else ())])
     if node in known or timeline.postings(f"node:{node}"):
         return
@@ -149,7 +149,7 @@ def line(timeline: Timeline, position: int) -> str:
 
 
 def document(timeline: Timeline, position: int) -> dict[str, Any]:
-    """An event as the contract wants it."""
+    """Return an event's JSON document."""
     event = timeline.event(position)
     found: dict[str, Any] = {"event": position}
     time = json_time(event.at_us, timeline.header.unit)

@@ -1,4 +1,4 @@
-"""`raftlab lessons`: what ships and how far the learner is; `--check` proves that each can be solved, and only so."""
+"""`raftlab lessons`: list the lessons and the progress. `--check` tests their solutions and wrong paths."""
 
 from __future__ import annotations
 
@@ -78,7 +78,7 @@ def _list(names: tuple[str, ...], form: str) -> None:
 
 
 def _check(names: tuple[str, ...], form: str) -> None:
-    """Exit code 1 when a lesson has a problem: a finding."""
+    """Exit with code 1 if a lesson has a problem."""
     found = []
     for name in names:
         began = perf_counter()
@@ -97,7 +97,7 @@ def _check(names: tuple[str, ...], form: str) -> None:
 
 
 def _problems(name: str) -> tuple[str, list[str]]:
-    """A lesson's own name, and what is wrong with it; mistakes in its files are problems as well."""
+    """Return a lesson's name and its problems, including mistakes in its files."""
     from raftlab.session.lesson_check import check_lesson
     from raftlab.tutor import lesson_names, open_lesson
 

@@ -1,4 +1,4 @@
-"""What commands print: times and documents in the words of the contract, JSON or text."""
+"""Format and print the output of commands, as JSON or as text."""
 
 from __future__ import annotations
 
@@ -75,7 +75,7 @@ def beside_trace(trace: str | None) -> AbstractContextManager[object]:
 
 
 def json_time(time_us: int, unit: str) -> int | str | None:
-    """A time as JSON shows it: microseconds of ours, ISO 8601 of a clock, nothing where there is none."""
+    """Return a time for JSON: simulated microseconds, ISO 8601 for a real clock, or None."""
     if unit == "us":
         return time_us
     return iso(time_us) if unit == "clock" else None
@@ -114,8 +114,8 @@ def open_to_read(traces: Sequence[str], kind: str | None, form: str) -> Opened:
 
 
 def warn_of_source(timeline: Timeline, form: str) -> None:
-    """Say what a person must know of a trace: on standard error that it was cut short; modified Raft above the text
-    itself, so that the label stays with it wherever it goes (with JSON, whose form is fixed, on standard error)."""
+    """Warn on standard error if a trace is incomplete. Print the label "modified Raft" above the text, so that copies
+    keep it. With JSON, the label goes to standard error."""
     from raftlab.view.modified import modified_label, variants_of
 
     if timeline.cut_short:

@@ -1,4 +1,4 @@
-"""`raftlab run`: a scenario, without a face."""
+"""`raftlab run`: run a scenario without a UI."""
 
 from __future__ import annotations
 

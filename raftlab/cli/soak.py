@@ -1,4 +1,4 @@
-"""`raftlab soak`: many random faulted runs, every invariant on; what fails is shrunk to what it needs."""
+"""`raftlab soak`: check all invariants in many runs with random faults, and shrink each failure."""
 
 from __future__ import annotations
 
@@ -27,7 +27,7 @@ _BUDGET = 400
 
 
 class Task(Struct, frozen=True):
-    """What a process is asked for: `count` runs from the seed `first` on, with these rules out."""
+    """The work for one process: `count` runs from the seed `first` on, with these rules off."""
 
     first: int
     count: int
@@ -47,7 +47,7 @@ class Small(Struct, frozen=True):
 
 
 class Run(Struct, frozen=True):
-    """One run. `scenario` is the YAML of one that failed, as it was; `shrunk` None if nobody asked for less."""
+    """One run. If it failed, `scenario` is its original YAML. `shrunk` is None without shrinking."""
 
     seed: int
     events: int
@@ -182,7 +182,7 @@ def runs_of(
 
 
 def play_seeds(task: Task) -> list[Run]:
-    """Play a task's runs; what fails is shrunk at once, by the process that found it."""
+    """Play a task's runs, and shrink each failure in the same process."""
     import gc
 
     gc.set_threshold(100_000, 50, 1000)
@@ -202,7 +202,7 @@ def _play(seed: int, task: Task) -> Run:
     try:
         outcome = play(what)
     except AssertionError as error:
-        # A rule that finds its own state impossible is what a soak looks for: it is reported as all failures are.
+        # A soak also looks for rules that meet an impossible state. Report this like any other failure.
         run = Run(seed, 0, 0, (f"{ASSERTION}: {error}",))
     else:
         run = Run(seed, outcome.events, outcome.simulated_us, outcome.problems)

@@ -1,4 +1,4 @@
-"""`raftlab state`: how the cluster stood at an event or a time."""
+"""`raftlab state`: the cluster's state at an event or a time."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ from raftlab.session import Opened
 from raftlab.session.time_of_day import parse_time
 
 _MOST_OF_A_LINE = 200
-"""No time is longer. A file such as /dev/zero has no ends of line at all."""
+"""The longest line for a time. A file such as /dev/zero has no line ends."""
 _STATUS = {"up": tr_as("status", "up"), "crashed": tr("crashed"), "paused": tr("paused"), "removed": tr("removed")}
 _HEADINGS = (
     tr("node"),
@@ -106,7 +106,7 @@ def show(opened: Opened, position: int, log: int | None, form: str, more: dict[s
 
 
 def document(opened: Opened, position: int, log: int | None) -> dict[str, Any]:
-    """The state at a position, as the contract wants it; `log`: how many entries of each log (None: all)."""
+    """Return the JSON document of a state. `log` limits the entries of each log (None: all)."""
     timeline = opened.timeline
     cluster = timeline.state(position)
     knows = timeline.header.knows
@@ -130,7 +130,7 @@ def document(opened: Opened, position: int, log: int | None) -> dict[str, Any]:
 
 
 def node_document(node: Node, log: int | None, knows: tuple[str, ...]) -> dict[str, Any]:
-    """One node; what the source can't tell is left out, and so is what a crashed node has not."""
+    """Return a node's document, without unknown fields and those lost in a crash."""
     running = node.status not in (CRASHED, REMOVED)
     values: dict[str, Any] = {
         "id": UNKNOWN if node.id is None else node.id,
@@ -159,7 +159,7 @@ def node_document(node: Node, log: int | None, knows: tuple[str, ...]) -> dict[s
 
 
 def _config(cluster: Cluster) -> dict[str, Any] | None:
-    """The configuration in force: the leader's, else the one of whoever has the newest term.
+    """Return the leader's configuration, or else that of the node with the highest term.
 
     A node that has just joined knows no configuration yet, so the others are asked first.
     """

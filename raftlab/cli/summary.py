@@ -12,7 +12,7 @@ from raftlab.language import shown, tr, tr_as
 
 
 class Summary:
-    """Counts what it is shown."""
+    """Counts a run's events."""
 
     def __init__(self) -> None:
         self.events = 0
@@ -46,7 +46,7 @@ class Summary:
             self.commits = max(self.commits, event.commit)
 
     def document(self, trace: str | None, **more: Any) -> dict[str, Any]:
-        """As the contract wants it."""
+        """Return the JSON document."""
         return {
             "trace": trace,
             "events": self.events,
@@ -70,7 +70,7 @@ def broken_line(broken: dict[str, Any]) -> str:
 
 
 def print_summary(document: dict[str, Any], more: Iterable[str] = ()) -> None:
-    """The same for people; `more` are further lines, said before what is broken."""
+    """Print a summary as text. The lines in `more` come before the problems."""
     trace = document["trace"]
     text = tr("{events} events over {time}, written to {trace}") if trace else tr("{events} events over {time}")
     say(text.format(events=document["events"], time=shown_time(document["duration_us"], "us"), trace=trace))

@@ -1,7 +1,7 @@
 """`raftlab` alone: the home screen, or the tour where no terminal is there to draw on.
 
-The tour tells election, replication, partition and recovery as plain text, from a live run. Every sentence about the
-cluster is that of an event which really happened in the run: the tour chooses, it doesn't tell tales.
+The tour shows election, replication, partition and recovery as plain text, from a live run. Every sentence about the
+cluster describes a real event of this run.
 """
 
 from __future__ import annotations
@@ -20,7 +20,7 @@ from raftlab.view.describe import describe, section
 
 
 class Chapter(Struct, frozen=True):
-    """A part of the run: until when, what to say first, and which kinds of event to tell (each so often)."""
+    """A part of the run: its end, its introduction, and how many events of each kind to show."""
 
     title: str
     words: str

@@ -1,4 +1,4 @@
-"""`raftlab bench`: the figures on this machine, each measured here and now, with what makes it repeatable."""
+"""`raftlab bench`: measure speed on this machine, and print the parameters to repeat each result."""
 
 from __future__ import annotations
 
@@ -24,8 +24,7 @@ MODULES = {
     "tui": "raftlab.cli.bench.terminal",
     "site": "raftlab.cli.bench.site",
 }
-"""The first word of a figure's name -> the module whose `measure()` gives (name, value, unit, params) of all of that
-word."""
+"""Maps the first word of a figure's name to its module. There, `measure()` gives (name, value, unit, params)."""
 
 
 @click.command(epilog=examples("raftlab bench engine timeline.seek_ms.p99"))

@@ -1,8 +1,8 @@
 """How many entries a second are committed and applied, in batches of 64: ours, and PySyncObj's on the same machine.
 
-Ours: servers in one process, each entry stored, committed and applied to the key-value store by every server, every
-transition an event. PySyncObj: servers in one process over loopback, no events, entries applied to a counter; 10,000
-requests may be unanswered. It is measured only where it is installed (the extra `bench`).
+Both run all nodes in one process. In raftlab, every node stores, commits and applies each entry, and every change is an
+event. PySyncObj uses loopback, has no events, and applies entries to a counter. Up to 10,000 of its requests can wait.
+It is measured only if installed (the extra `bench`).
 """
 
 # not for people: inputs and parameters of measurements are the same in all languages.
@@ -39,7 +39,7 @@ def measure() -> list[Figure]:
 
 
 def committed(nodes: int) -> int:
-    """Entries that the leader has committed and applied, of those that were proposed in batches."""
+    """Count the proposed entries that the leader has committed and applied."""
     names = tuple(f"n{number}" for number in range(1, nodes + 1))
     parameters = Parameters(max_inflight=512, max_entries_per_message=BATCH, noop_on_election=True, back_off="by_term")
     scenario = Scenario("commits", nodes=names, parameters=parameters, link=LinkModel(latency_us=500, jitter_us=0))

@@ -1,7 +1,7 @@
-"""The engine's speed: 3, 5 and 7 nodes, a proposal every 100 simulated milliseconds; and what a kept event weighs.
+"""Measure the engine's speed and memory per event: 3, 5 and 7 nodes, one request every 100 simulated ms.
 
-Params give the events by kind, so that a heartbeat's padding can't win. Messages are counted in a cluster that is asked
-every 400 ms, as the healthy cluster that ships is; commits in batches have a module of their own.
+The params count events by kind, so cheap heartbeats can't hide in a good result. The message count uses a request every
+400 ms, like the built-in healthy cluster. `commits` measures batches.
 """
 
 # not for people: inputs and parameters of measurements are the same in all languages.
@@ -116,7 +116,7 @@ def _fold(what: Scenario) -> Figure:
 
 
 def _bytes(what: Scenario) -> Figure:
-    """What a live timeline with keyframes weighs, by all that Python has allocated for it, divided by its events."""
+    """Return the bytes per event that Python allocates for a live timeline with keyframes."""
     gc.collect()
     tracemalloc.start()
     try:

@@ -16,7 +16,7 @@ Figure = tuple[str, float, str, dict[str, Any]]
 
 @contextmanager
 def quiet_gc() -> Iterator[None]:
-    """The collector as our commands set it for long work: rarely, and not over what stands already."""
+    """Collect garbage rarely and skip existing objects, as our commands do for long work."""
     before = gc.get_threshold()
     gc.collect()
     gc.freeze()
@@ -29,7 +29,7 @@ def quiet_gc() -> Iterator[None]:
 
 
 def best_rate(work: Callable[[], int], repeats: int = 3) -> float:
-    """How many a second, the best of some tries: the machine's other work only ever slows us down."""
+    """Return the best rate per second of several tries, because other work can only slow us down."""
     best = 0.0
     for _ in range(repeats):
         with quiet_gc():

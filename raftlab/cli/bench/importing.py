@@ -103,7 +103,7 @@ def _write_consul_log(path: Path, lines: int, every: int = 20) -> None:
 
 
 def write_log(path: Path, lines: int) -> None:
-    """A member's log of up to 3.6 million lines, one a millisecond, one in twenty raft's: elections again and again."""
+    """Write a node's log with many elections: up to 3.6 million lines, one per ms. 5% are about Raft."""
     with path.open("w", encoding="utf-8") as file:
         for number in range(lines):
             stamp = _stamp(number)

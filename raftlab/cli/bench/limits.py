@@ -1,4 +1,4 @@
-"""What this machine's Python can do at most: a heap's loop, one record made and kept."""
+"""Measure Python's own limits here: a loop over a heap, and creating records."""
 
 # not for people: inputs and parameters of measurements are the same in all languages.
 from __future__ import annotations

@@ -1,7 +1,7 @@
-"""What the figures of a timeline are measured by: a process that opens a trace, and prints what it found.
+"""A process that opens a trace, measures the timeline, and prints the results.
 
-Opening and loading are told in seconds of the clock (somebody waits); what is done again and again in processor time,
-which other work on the machine disturbs less.
+Opening and loading use wall time, because a user waits for them. Repeated work uses CPU time, which other programs
+disturb less.
 """
 
 # not for people: inputs and parameters of measurements are the same in all languages.
@@ -27,7 +27,7 @@ _NEVER = "a text that no sentence has"
 _SCREEN = (140, 45)
 _PRESSES = 60
 _SEARCHED = 1_000_000
-"""So many events are searched, also of more: a rate doesn't change with them."""
+"""The most events to search. More events would give the same rate."""
 
 
 def measure(path: str, size: str) -> dict[str, float]:
@@ -71,7 +71,7 @@ def _rss_mb() -> float:
 
 
 def _nexts(timeline: Timeline) -> dict[str, float]:
-    """The slowest of some jumps to the next and the previous one, also where there is none."""
+    """Time the slowest jump to a next or previous event, also without a match."""
     places = [-1, len(timeline) - 1, *_places(timeline, _NEXTS)]
     return {
         f"next_ms.{name}": max(_ms(jump, key, place) for place in places for jump in (timeline.next, timeline.prev))
@@ -80,7 +80,7 @@ def _nexts(timeline: Timeline) -> dict[str, float]:
 
 
 def _step_ms(timeline: Timeline) -> float:
-    """The state one event on, deep in the trace, and then one event back: what each step of a debugger asks for."""
+    """Time one step forward and one step back, deep in the trace, as a debugger does them."""
     work = []
     for place in _places(timeline, _STEPS):
         timeline.state(place)
@@ -89,7 +89,7 @@ def _step_ms(timeline: Timeline) -> float:
 
 
 def _text_searches(timeline: Timeline) -> dict[str, float]:
-    """Events looked through in a second for a text that nowhere stands; and again for another one."""
+    """Measure events per second in two searches for texts that the trace doesn't have."""
     from raftlab.view.describe import describe
 
     sentences = timeline.sentences(describe)
@@ -100,7 +100,7 @@ def _text_searches(timeline: Timeline) -> dict[str, float]:
 
 
 def _predicate_searches(timeline: Timeline) -> dict[str, float]:
-    """The same for predicates that never hold: about the state, forward and backward, and about the event alone."""
+    """Measure searches for false predicates: about the state (both directions), and about the event."""
     about_state = QueryMatcher(Query("n2.term > 99"), rising=True)
     return {
         "predicate_search_events_per_s": _rate(timeline, about_state),
@@ -119,9 +119,9 @@ def _rate(timeline: Timeline, matcher: Matcher, way: int = 1) -> float:
 
 
 async def _pages(timeline: Timeline) -> dict[str, float]:
-    """What PageDown takes in the debugger, the key and all panes, as a median; and the list's own part of it.
+    """Measure the median time of PageDown in the debugger: for all panes, and for the list alone.
 
-    Before that, looking through the whole trace once for the list's filters and the tape (`index_s`).
+    First, time one scan of the whole trace for the list's filters and the tape (`index_s`).
     """
     from raftlab.session import Lane, Session
     from raftlab.tui.app import RaftlabApp

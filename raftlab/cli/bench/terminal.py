@@ -1,4 +1,4 @@
-"""The terminal's face: how much of a core it takes when nothing moves, and when a cluster plays."""
+"""Measure the terminal app's CPU use when nothing moves, and when a cluster plays."""
 
 from __future__ import annotations
 
@@ -41,7 +41,7 @@ def measure() -> list[Figure]:
 
 
 def _cpu_percent(screen: str, keys: str) -> float:
-    """Run a screen in a terminal of its own, press keys, and see what its process takes from then on."""
+    """Run a screen in its own terminal, press keys, and then measure its CPU use."""
     with _terminal(screen) as (process, terminal):
         drawn = 0
         while select.select([terminal], [], [], _SETTLE_S if drawn > _FIRST_SCREEN else _PATIENCE_S)[0]:
@@ -55,7 +55,7 @@ def _cpu_percent(screen: str, keys: str) -> float:
 
 
 def first_screen_s(path: str) -> float:
-    """From the start of a process until the first events of a trace stand in a terminal, in seconds."""
+    """Return the seconds from the start of a process until it shows the first events of a trace."""
     begin = time.monotonic()
     with _terminal(f"trace:{path}") as (_, terminal):
         drawn = b""

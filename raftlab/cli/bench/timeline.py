@@ -1,4 +1,4 @@
-"""A trace of a million events, and one of ten: opening, seeking, the next of its kind, searching, paging."""
+"""Measure opening, seeking, jumping, searching and paging in traces of 1 and 10 million events."""
 
 # not for people: inputs and parameters of measurements are the same in all languages.
 from __future__ import annotations
@@ -65,6 +65,6 @@ def _first_screen(path: Path) -> list[Figure]:
 
 
 def _unit(part: str) -> str:
-    """By the end of the figure's name, or of what stands before its last dot."""
+    """Find the unit from the end of a figure's name, or of its part before the last dot."""
     word = part if "." not in part else part.rpartition(".")[0]
     return next(unit for end, unit in reversed(_UNITS.items()) if word.endswith(f"_{end}"))
