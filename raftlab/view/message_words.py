@@ -161,7 +161,7 @@ def _append_answer(message: m.AppendEntriesReply) -> str:
 
 
 def _snapshot_label(message: m.InstallSnapshot) -> str:
-    """The whole of it, or which piece: "snap 12", "snap 12+400"."""
+    """Label a snapshot or a piece: "snap 12", "snap 12+400"."""
     piece = f"+{message.offset}" if message.offset else ""
     index = _or_mark(message.last_index) + (piece or ("" if message.done else "+0"))
     return tr("snap {index}", index=index)

@@ -1,4 +1,4 @@
-"""A node's fields as words, in a fixed order; what the source can't tell is left out. Two such lists make a diff."""
+"""Describe a node's known fields in a fixed order. Two such lists can be compared."""
 
 from __future__ import annotations
 
@@ -26,13 +26,13 @@ if TYPE_CHECKING:
 Facts = dict[str, str]
 
 _MOST_KEYS: Final = 8
-"""So many keys of a state machine are shown."""
+"""The most keys to show of a state machine."""
 _LARGE: Final = 2_000
 """A state machine of more keys is only counted: sorting them all at every step would take too long."""
 
 
 def node_facts(node: Node, now_us: int | None = None) -> Facts:
-    """What is known of a node: field to words. Timers show what is left when a time is given."""
+    """Return the words for each known field. With a time, timers show how long they still run."""
     told = {
         "id": node.id if node.id is not None else UNKNOWN,
         # A real node has the status CRASHED after a clean stop, too.

@@ -1,10 +1,9 @@
-"""The term tape: who led when, which faults there were, and the turns of the story, from the first event to the last.
+"""The term tape has the leaders, the faults and the key events of a whole run.
 
-It is filled slice by slice (`extend`), looks at each event once and never at a Cluster, so a trace of a
-million events costs a few seconds in all and a face stays awake meanwhile.
+`extend` fills it in slices. It reads each event once and needs no Cluster. So a million events take a few seconds, and
+the screen still answers keys.
 
-The band shows the highest term that has a leader; where nobody leads there is a gap. A leader of an older
-term that hasn't heard yet doesn't count.
+The band shows the highest term that has a leader, or a gap if no node leads. An old leader doesn't count.
 """
 
 from __future__ import annotations
@@ -26,7 +25,7 @@ if TYPE_CHECKING:
 
 
 class Span(Struct, frozen=True, gc=False):
-    """From one time to another nobody led (term None), or `leader` led `term`."""
+    """A period in which `leader` led `term`. Without a leader, `term` is None."""
 
     from_us: int
     to_us: int
@@ -100,7 +99,7 @@ class TermTape:
             self._settle(event)
 
     def _settle(self, event: e.Event) -> None:
-        """Close the span when another one leads, or nobody."""
+        """Close the span if the leader changes or is gone."""
         led = max(((term, name) for name, term in self._leading.items()), default=(None, None))
         if led != self._led:
             if event.at_us > self._since_us:
@@ -121,14 +120,14 @@ class TermTape:
             self.marks.append(Mark(event.at_us, kind, self.length))
 
     def _is_new_cut(self, event: e.LinkChanged) -> bool:
-        """Links that change at the same instant are one mark; a command that did it has its own already."""
+        """Whether a cut needs a mark. Cuts at one instant share a mark, also with their command."""
         last = self.marks[-1] if self.marks else None
         is_known = last is not None and last.at_us == event.at_us and last.kind in ("partition", "heal", "cut")
         return event.cut and not is_known
 
 
 def _is_turn(event: e.Event, leading: dict[str, int]) -> bool:
-    """A leader's commit and its configuration are turns; that followers hear of them isn't one of its own."""
+    """Whether this is a key event. Commits and configurations count only on the leader."""
     if isinstance(event, e.MessageSent | e.MessageReceived | e.MessageDuplicated):
         return False  # more than half of all events
     if type(event) is e.CommitAdvanced or type(event) is e.ConfigChanged:

@@ -3,8 +3,7 @@
 A sentence leaves out what a source can't tell. It must be true in every run, also in one with a broken rule. Each
 module here has the words for one subject: elections, logs, and so on.
 
-Our engine names the rule of every event. A foreign source doesn't; where its event can follow one rule only, that is
-named too.
+Our engine names the rule of every event. An imported event gets a rule only if just one rule can explain it.
 """
 
 from __future__ import annotations

@@ -1,6 +1,6 @@
 """The log in words: entries are stored, deleted, committed and applied, and snapshots replace them.
 
-A leader follows how far each node is.
+A leader tracks each node's progress.
 """
 
 from __future__ import annotations

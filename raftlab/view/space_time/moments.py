@@ -81,5 +81,5 @@ def begins(event: e.Event, before: e.Event, since: int, events: Sequence[e.Event
     if event.at_us != before.at_us or lane != lane_of(before) or event.starts_step or type(event) in NETWORKS_OWN:
         return True
     cause = event.cause
-    # What another node brought about came from outside, also where no line of a log tells of the message.
+    # An effect of another node has an outside cause, even if no log line shows the message.
     return cause is not None and first <= cause < since and lane_of(events[cause - first]) != lane

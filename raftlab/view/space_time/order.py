@@ -1,4 +1,4 @@
-"""Happened before (Lamport, 1978): which events can have caused an event, which it can have caused, and which neither.
+"""Sort events by "happened before" (Lamport, 1978): possible causes, possible effects, and concurrent events.
 
 An event happened before another one in four cases: it is earlier on the same lane, the trace names it as the cause, it
 sends the message that the other event receives, or a chain of these leads from one to the other. Two events are

@@ -99,7 +99,7 @@ def window_between(timeline: Timeline, start: int, stop: int, level: int = WITHO
     shown = frozenset(range(start, stop) if level == EVERYTHING else _without_noise(events, start, messages))
     rows = [Row(moment, state) for moment, state in zip(moments, states, strict=True)]
     firsts = [moment.first for moment in moments]
-    # A loss is seen at its message's end: nobody does anything then, so without noise it needs no row of its own.
+    # The end of its arrow shows a loss. No node acts then, so the filtered view needs no row for it.
     dropped = set() if level == EVERYTHING else {at for at in shown if type(events[at - start]) is e.MessageDropped}
     listed = sorted({bisect_right(firsts, position) - 1 for position in shown - dropped})
     return Window(start, events, rows, listed, shown, messages, before)
@@ -159,8 +159,7 @@ def _without_noise(events: Sequence[e.Event], first: int, messages: Sequence[Arr
 
 
 def _show_causes(events: Sequence[e.Event], first: int, cause: int | None, shown: set[int]) -> None:
-    """Add the chain of causes, back to an event that is visible anyway or to a timer. The timer's own cause is another
-    story."""
+    """Add the chain of causes. Stop at an event that is already visible, or at a timer."""
     while cause is not None and cause >= first and cause not in shown:
         shown.add(cause)
         event = events[cause - first]
