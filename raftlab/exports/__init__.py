@@ -1,5 +1,5 @@
-"""What a range of a trace becomes outside raftlab: a diagram, a picture, a log for another tool, a page that steps.
+"""Export a range of a trace as a diagram, a picture, a log for another tool, or an interactive page.
 
-Each form is a function that gives text, from a timeline and a range of positions. Nothing here opens a file. `html`
-makes the page, whose states are computed here: the page itself knows nothing of Raft.
+Each format is a function from a timeline and a range of positions to text. Nothing here opens a file. `html` computes
+all states for its page, so the page needs no Raft code.
 """

@@ -1,7 +1,7 @@
 """A range as one JSON document: the state before it, its events, and the invariants that broke in it.
 
-The documents of a state and of an event are the command line's, and are handed in; so the file says the same as
-`raftlab state` and `raftlab events` do. It is written as it comes, one event a line.
+The command line passes in the documents of states and events. So the file agrees with `raftlab state` and `raftlab
+events`. It is written in pieces, one event per line.
 """
 
 from __future__ import annotations

@@ -1,8 +1,8 @@
-"""A range as a Mermaid sequence diagram: who said what to whom, with notes where the story turns.
+"""Export a range as a Mermaid sequence diagram, with notes at the key events.
 
-An arrow stands where its message arrives or dies. Heartbeats and their answers are left out, since they would hide all
-else, and counted in a note. Participants are p0, p1 ...: a node may be called "end", which Mermaid reserves; what else
-its grammar takes for its own (; # < >) is written as an entity.
+An arrow appears where its message arrives or is lost. A note counts heartbeats and their answers, because their arrows
+would hide the rest. Participants are p0, p1 ..., because Mermaid reserves names such as "end". Its special characters
+(; # < >) are written as entities.
 """
 
 from __future__ import annotations
@@ -20,7 +20,7 @@ from raftlab.view.message_words import is_heartbeat, is_reply, message_label
 from raftlab.view.modified import modified_label, variants_of
 
 MOST_CHARACTERS: Final = 50_000
-"""What Mermaid draws unless it is told otherwise (its maxTextSize)."""
+"""Mermaid's default limit for the text length (maxTextSize)."""
 
 _ENTITIES: Final = str.maketrans(
     {";": "#59;", "#": "#35;", "<": "#lt;", ">": "#gt;", "%": "#37;", "\n": " ", "\r": " ", '"': "#quot;"}
@@ -69,7 +69,7 @@ def escaped(text: str) -> str:
 
 
 class _Diagram:
-    """The lines of a diagram, as they come."""
+    """Collects the lines of a diagram."""
 
     def __init__(self, timeline: Timeline, asked: range) -> None:
         self._timeline = timeline
@@ -79,7 +79,7 @@ class _Diagram:
         self._hidden = 0
 
     def take(self, position: int, event: e.Event) -> None:
-        """Draw an event, if there is anything of it to see."""
+        """Draw an event, if the diagram shows it."""
         if isinstance(event, e.MessageSent | e.MessageDuplicated):
             self._under_way[position] = event
         elif isinstance(event, e.MessageReceived):
@@ -92,7 +92,7 @@ class _Diagram:
             self._lines.append(self._note_line(event.node, describe(event).removesuffix(".").removesuffix("。")))
 
     def _carried(self, event: e.MessageReceived | e.MessageDropped) -> m.AnyMessage | None:
-        """What a message was, as its sending tells."""
+        """Describe a message from its send event."""
         sent = None if event.cause is None else self._timeline.event(event.cause)
         return sent.message if isinstance(sent, e.MessageSent | e.MessageDuplicated) else None
 
@@ -110,7 +110,7 @@ class _Diagram:
         self._lines.append(f"{self._people[source]}{line}{self._people[str(target)]}: {label}")
 
     def _is_chatter(self, message: m.AnyMessage | None, sent: int | None) -> bool:
-        """A heartbeat, or the answer to one. An answer names its heartbeat through what led to it."""
+        """Whether this is a heartbeat or its answer. An answer's causes lead to its heartbeat."""
         if is_heartbeat(message) or isinstance(message, m.HeartbeatReply):
             return True
         if sent is None or not isinstance(message, m.AppendEntriesReply) or not message.success:
@@ -150,7 +150,7 @@ class _Diagram:
 
 
 def _participants(timeline: Timeline, asked: range) -> list[str]:
-    """Everybody who does something or is sent something, in the header's order; all of the header, if nobody does."""
+    """Return all nodes that act or get a message, in the header's order. If there are none, return all."""
     seen: dict[str, None] = {}
     for event in timeline.events(asked.start, asked.stop):
         names = (event.node, getattr(event, "to", None), getattr(event, "sender", None))

@@ -1,8 +1,8 @@
-"""A range as a log for ShiViz: two lines an event, its host with a vector clock, then its sentence.
+"""Export a range for ShiViz. Each event has two lines: host and vector clock, then its sentence.
 
-The first line is the pattern that ShiViz asks for, the second its delimiter between executions, mostly empty. ShiViz
-wants each host's own clock to count 1, 2, 3 ..., so clocks begin anew where the range does. What the network did to a
-message stands at the node that it didn't reach, and brings it no knowledge.
+Line 1 is the pattern that ShiViz needs. Line 2 is the delimiter between executions, usually empty. Each host's clock
+must count 1, 2, 3 ..., so clocks start with the range. A lost message appears at its receiver, but doesn't bring the
+sender's clock.
 """
 
 from __future__ import annotations
@@ -21,13 +21,13 @@ from raftlab.view.modified import modified_label, variants_of
 
 PATTERN: Final = r"(?<host>\S*) (?<clock>{.*})\n(?<event>.*)"
 DELIMITER: Final = r"^=== (?<trace>.*) ===$"
-"""What ShiViz takes the name of an execution from; only a run of modified Raft has one, and is called so."""
+"""The pattern for the name of an execution. Only a run of modified Raft has such a name."""
 CLUSTER: Final = "(cluster)"
-"""The host of what belongs to no node: commands, links."""
+"""The host for events without a node: commands, links."""
 
 
 def shiviz(timeline: Timeline, asked: range) -> Iterator[str]:
-    """The lines of the log, each with its end; written as they come."""
+    """Yield the lines of the log, with their line ends."""
     hosts = _hosts(timeline, asked)
     names = _one_word_each(hosts)
     now = [[0] * len(hosts) for _ in hosts]
@@ -50,7 +50,7 @@ def shiviz(timeline: Timeline, asked: range) -> Iterator[str]:
 
 
 def _one_word_each(hosts: Iterable[str | None]) -> list[str]:
-    """The hosts' names without blanks, each still its own."""
+    """Return unique host names without spaces."""
     found: list[str] = []
     for name in hosts:
         word = re.sub(r"\s", "_", name or CLUSTER)

@@ -1,9 +1,9 @@
 """A range of events as a space-time diagram in SVG, for a paper or a post-mortem: one file that needs nothing else.
 
-Time runs down, a lane for each node: its band has the colour of its term (the number stands where it changes) and is
-wide while it leads, striped while it stands for election, absent while it is down. Messages are arrows with their
-labels; sentences stand at the right. Rows keep their order; the gap between two grows with the time between them, but
-far more slowly, so that milliseconds and minutes both fit on a page (the stamps at the left are exact).
+Time runs down, and each node has a lane in the colour of its term. A number marks each new term. The lane is wide for a
+leader, striped for a candidate, and absent while the node is down. Messages are labelled arrows. Exact times are on the
+left, and sentences on the right. The gap between rows grows much more slowly than time, so milliseconds and minutes fit
+on one page.
 """
 
 from __future__ import annotations
@@ -37,7 +37,7 @@ from raftlab.view.space_time.words import moment_sign, moment_words
 
 MOST_ROWS: Final = 1_000
 MOST_EVENTS: Final = 100_000
-"""Beyond these nobody could read the picture, and few programs show it: `space_time_svg` refuses."""
+"""`space_time_svg` refuses larger pictures: nobody can read them, and few programs show them."""
 
 _LEFT: Final = 132.0
 _PITCH: Final = 170.0
@@ -49,7 +49,7 @@ _LOST_AT: Final = 0.62
 _STUB: Final = 34.0
 _SENTENCE: Final = 68
 _WORDS: Final = 16
-"""Pixels; and how many letters are shown of a sentence (its tooltip has all), and beside a mark."""
+"""Sizes in pixels, and the most letters of a sentence and of the words beside a mark."""
 
 Ends = tuple[float, float, float, float]
 """Where a line begins and ends: x, y, x, y."""
@@ -107,7 +107,7 @@ class _Sheet:
         self.taken: set[tuple[int, int]] = set()  # (row, side): where arrows come to a mark, or leave it
 
     def _heights(self) -> list[float]:
-        """Where the rows stand: the longer the time between two, the wider the gap, by its logarithm."""
+        """Place the rows. The gap between two rows grows with the logarithm of their time difference."""
         found: list[float] = []
         at = _HEAD + _ROW
         clock = self.timeline.header.unit != "step"
@@ -147,7 +147,7 @@ class _Sheet:
     # -- pieces ------------------------------------------------------------------------------------------------------
 
     def put(self, piece: str) -> None:
-        """Add a piece in front of all before."""
+        """Add a piece on top of the others."""
         self.pieces.append(piece)
 
     def write(self, x: float, y: float, text: str, classes: str = "", more: str = "") -> None:
@@ -173,7 +173,7 @@ class _Sheet:
     # -- lanes -------------------------------------------------------------------------------------------------------
 
     def bands(self) -> None:
-        """Each lane, stretch by stretch of one role and term."""
+        """Draw each lane, with one band per role and term."""
         for name, x in self.x.items():
             top, state = _HEAD, self.window.before.get(name, ABSENT)
             for place, row in enumerate(self.rows):
@@ -184,7 +184,7 @@ class _Sheet:
             self.band(x, top, self.foot, state)
 
     def band(self, x: float, top: float, bottom: float, state: LaneState) -> None:
-        """One stretch."""
+        """Draw a band."""
         colour = LIGHT.muted if state.term is None else term_colour(state.term)
         if state.look is Look.REMOVED or bottom <= top:
             return
@@ -227,7 +227,7 @@ class _Sheet:
             self.write(x2 - step * (_STUB + 6), self.y[ends] - 6, "?", classes="label muted")
         elif arrow.fate is Fate.LOST and ends is not None:
             y1 = self.y[sent] if sent is not None else self.y[ends] - _ROW
-            # Between two rows, where no mark's words stand.
+            # Between two rows, there are no other words.
             y2 = max(self.y[ends] + _ROW / 2, y1 + _ROW / 2)
             self.lost((x1, y1, x1 + (x2 - x1) * _LOST_AT, y2), colour, label)
         elif arrow.fate is Fate.UNDER_WAY and sent is not None:
@@ -258,14 +258,14 @@ class _Sheet:
         self.put(f'<text y="-4" class="label halo"{place}>{_safe(label)}</text>')  # not for people
 
     def stub(self, x: float, y: float, step: int, colour: str, label: str) -> None:
-        """A message that is only known to have left."""
+        """Draw a message whose arrival is unknown."""
         self.line((x, y, x + step * _STUB, y + 10), colour, 1.5, "4 3")
         self.write(
             x + step * (_STUB + 8), y + 14, f"{label} ?" if step > 0 else f"? {label}", classes="label muted halo"
         )
 
     def lost(self, ends: Ends, colour: str, label: str) -> None:
-        """A message that dies on its way."""
+        """Draw a lost message."""
         _, _, x, y = ends
         self.line(ends, colour, 1.5)
         self.put(f'<path class="cross" d="M{x - 5:.1f} {y - 5:.1f} l10 10 m0 -10 l-10 10"/>')
@@ -312,7 +312,7 @@ class _Sheet:
             self.write(at, y + 4, _cut(words[0], _WORDS), classes, ' style="text-anchor:end"' if side < 0 else "")
 
     def across(self, place: int, said: str, level: int) -> None:
-        """What befalls the whole cluster: a line through all lanes. A loss has its mark on its arrow already."""
+        """Draw an event of the whole cluster across all lanes. A loss already has a mark on its arrow."""
         row, y = self.rows[place], self.y[place]
         if isinstance(row.moment.events[0], e.MessageDropped | e.MessageDuplicated):
             return

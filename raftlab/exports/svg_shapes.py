@@ -1,5 +1,4 @@
-"""The shapes, patterns and styles that an SVG space-time diagram is made of: drawn, since fonts differ and few have
-crowns."""
+"""The shapes, patterns and styles of an SVG space-time diagram. We draw signs, because few fonts have a crown."""
 
 from __future__ import annotations
 
