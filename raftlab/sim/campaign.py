@@ -38,7 +38,7 @@ NO_LEADER = tr("no leader among")
 NO_COMMIT = tr("committed nothing after the faults")
 RAN_AWAY = tr("ran away")
 LINEARIZABILITY = "Linearizability"
-"""The kinds of problem that are no broken invariant."""
+"""Problems other than a broken invariant."""
 
 
 class Calm(Struct, frozen=True):

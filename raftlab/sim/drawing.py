@@ -36,7 +36,7 @@ _DISTRIBUTIONS = ("uniform", "uniform", "exponential", "normal", "pareto")
 
 
 class Dice:
-    """Draws in a row, for one seed."""
+    """A seed's random values."""
 
     def __init__(self, seed: int) -> None:
         self._chance = Chance(seed)

@@ -26,7 +26,7 @@ FAIR_SHARE: Final = 0.9
 
 
 class LateWrites:
-    """Counts the writes asked for in the last third of a run that ends at `end_us`, and those carried out of them."""
+    """Counts the requested and the completed writes in the last third of a run that ends at `end_us`."""
 
     def __init__(self, end_us: int) -> None:
         self._since_us = end_us * 2 // 3

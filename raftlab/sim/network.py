@@ -73,7 +73,7 @@ def _drawer(link: Link, stream: str, chance: Chance) -> Drawer:
     latency_us, jitter_us, bandwidth = model.latency_us, model.jitter_us + 1, model.bandwidth
     uniform, keeps_order = model.distribution == "uniform", not model.reorder
     normally = "cut" if link.cut else "deliver"
-    # A draw d of 20 bits counts as d * 1,000,000 >> 20 parts per million: these are the first that are too many.
+    # A 20-bit draw d means d * 1,000,000 >> 20 parts per million. These are the first draws outside each rate.
     lost_below = 0 if link.cut else -(-(model.loss_ppm << 20) // _MILLION)
     doubled_below = 0 if link.cut else -(-(model.duplicate_ppm << 20) // _MILLION)
     draws = chance.stream("link", stream)

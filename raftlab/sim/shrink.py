@@ -1,8 +1,8 @@
 """Shrinking: finds a shorter scenario that still fails in the same way.
 
-Delta debugging, greedy and in passes: fewer nodes, fewer commands (large chunks first, then single ones), fewer
-client requests, plain parameters and links, plain commands, less waiting, round times; again and again until a whole
-round finds nothing more. The caller says what counts as failing, so this file knows nothing about Raft.
+This is greedy delta debugging. Its passes remove nodes, commands (large chunks first) and client requests. They
+simplify parameters, links and commands, shorten waits, and round times. They repeat until nothing changes. The caller
+defines failure, so this file knows nothing about Raft.
 
 The result is the smallest on one path, not the smallest of all: that search would have to try every subset. Everything
 is deterministic: the same scenario and the same predicate give the same result.
@@ -72,7 +72,7 @@ def shrink(scenario: Scenario, fails: Fails, *, budget: int) -> Shrunk:
 def without_strangers(scenario: Scenario) -> Scenario:
     """The scenario without the commands that name a node that doesn't exist yet: such commands do nothing.
 
-    Documents have no words for those; a change of members may bring new nodes. The script is in the order of its times.
+    A scenario file can't express them. A membership change can add nodes. The script is sorted by time.
     """
     known = set(scenario.nodes)
     script: list[Scheduled] = []
@@ -99,7 +99,7 @@ class _Search:
         self.best = _up_to(scenario, failure.at_us)
 
     def keep(self, candidate: Scenario, *, sooner: bool = False) -> bool:
-        """Try a candidate, and go on from it if it fails alike (and `sooner`, if that is wanted)."""
+        """Keep a candidate if it fails in the same way. With `sooner`, it must also fail earlier."""
         candidate = without_strangers(candidate)
         key = msgspec.msgpack.encode(candidate)
         if self.tried >= self._budget or candidate == self.best or key in self._seen:
@@ -154,7 +154,7 @@ def _without(scenario: Scenario, gone: str) -> Scenario:
     changed["script"] = tuple(Scheduled(at_us, it) for at_us, it in changed["script"] if it is not None)
     changed["workloads"] = tuple(it for it in changed["workloads"] if it is not None)
     for name in scenario.__struct_fields__:
-        # Whatever hangs on single nodes (histories are such): tables by their names.
+        # Settings for single nodes, such as histories, are tables by node name.
         value = getattr(scenario, name)
         if isinstance(value, dict):
             changed[name] = _renamed_table(value, new)
@@ -163,7 +163,7 @@ def _without(scenario: Scenario, gone: str) -> Scenario:
 
 
 def _renamed_table(table: dict[str, Any], new: dict[str, str]) -> dict[str, Any]:
-    """A table by nodes' names, or a table of such tables, in new names."""
+    """Rename the nodes in a table, or in a table of tables."""
     return {
         new[name]: _renamed_table(value, new) if isinstance(value, dict) else value
         for name, value in table.items()
@@ -176,7 +176,7 @@ def _numbered(count: int) -> tuple[str, ...]:
 
 
 def _renamed(command: Any, gone: str, new: dict[str, str]) -> Any:
-    """A command (or what else names nodes so) in new names; None when it is about the node that is gone."""
+    """Rename the nodes in a command or a similar value. Return None if it is about the removed node."""
     changed: dict[str, Any] = {}
     for field in ("node", "source", "target"):
         name = getattr(command, field, None)
@@ -205,7 +205,7 @@ def _fewer_commands(search: _Search) -> None:
         while stop > 0:
             start = max(0, stop - size)
             search.keep(_with_script(search.best, start, stop))
-            # What was kept may be shorter than that chunk alone: a sooner failure cuts the end too.
+            # The script can lose more than this chunk, because an earlier failure also cuts its end.
             stop = min(start, len(search.best.script))
         size //= 2
 
@@ -221,7 +221,7 @@ def _fewer_requests(search: _Search) -> None:
 
 
 def _with_load(scenario: Scenario, place: int, every_us: int) -> Scenario:
-    """Another pace for one client: once in the whole time at the slowest, so that this comes to an end."""
+    """Change a client's pace. The slowest pace is one request in its whole time, so shrinking ends."""
     loads = scenario.workloads
     slowest = max(loads[place].every_us, scenario.end_us or 0)
     load = replace(loads[place], every_us=min(every_us, slowest))
@@ -229,7 +229,7 @@ def _with_load(scenario: Scenario, place: int, every_us: int) -> Scenario:
 
 
 def _fewer_exceptions(search: _Search) -> None:
-    """What single nodes have of their own (histories are such) goes, and so does what a client does unusually."""
+    """Remove the special settings of single nodes, such as histories, and of clients."""
     for field in fields(Scenario):
         table = getattr(search.best, field.name)
         if isinstance(table, dict):
@@ -249,7 +249,7 @@ def _fewer_exceptions(search: _Search) -> None:
 
 def _plainer_settings(search: _Search) -> None:
     usual = Parameters()
-    # The timeouts, and the heartbeat that must fit into them, can often be usual together only.
+    # The timeouts and the heartbeat depend on each other, so reset them together.
     timeouts = ("election_timeout_min_us", "election_timeout_max_us")
     names = Parameters.__struct_fields__
     for group in (names, (*timeouts, "heartbeat_interval_us"), timeouts, *((name,) for name in names)):
@@ -260,7 +260,7 @@ def _plainer_settings(search: _Search) -> None:
     search.keep(replace(search.best, link=PLAIN_LINK))
     for plain in (PLAIN_LINK, LinkModel()):
         for field in LinkModel.__struct_fields__:
-            # Not jitter's default once it is gone: none is plainer than some.
+            # Don't reset a jitter of 0 to its default, because 0 is simpler.
             if getattr(search.best.link, field) != getattr(PLAIN_LINK, field):
                 search.keep(replace(search.best, link=replace(search.best.link, **{field: getattr(plain, field)})))
 
@@ -312,7 +312,7 @@ def _without_a_member(groups: Groups, number: int) -> Groups | None:
 
 
 def _less_waiting(search: _Search) -> None:
-    """Pull each command, and all after it, towards the one before: by the whole wait, by half, by a quarter of it."""
+    """Move each command and all later ones earlier: by the whole wait before it, by half, or by a quarter."""
     place = 0
     while place < len(search.best.script):
         script = search.best.script
@@ -325,7 +325,7 @@ def _less_waiting(search: _Search) -> None:
 
 
 def _readable(span_us: int) -> int:
-    """In whole milliseconds, if there are any."""
+    """Cut to whole ms, unless below 1 ms."""
     return span_us // 1000 * 1000 or span_us
 
 
@@ -335,7 +335,7 @@ def _rounder_times(search: _Search) -> None:
 
 
 def _rounded(scenario: Scenario, unit: int) -> Scenario:
-    """All times of script and clients in whole units, but for spans that are shorter than one."""
+    """Round the times of the script and clients to a unit. Keep spans below one unit."""
 
     def whole(value: int) -> int:
         return value // unit * unit or value
