@@ -1,7 +1,7 @@
 # The Break Raft room (docs/break-raft.md). Each rule has the name of its broken variant.
 symptoms:
   Election Safety: One term gets two leaders.
-  Leader Completeness: A new leader doesn't have a committed entry.
+  Leader Completeness: A committed entry is missing on a new leader.
   Log Matching: Two logs have the same entry, but they differ before it.
   State Machine Safety: Two nodes apply different commands at the same index.
   Linearizable Read: A client reads an old value.
@@ -46,7 +46,7 @@ rules:
     why: Each committed entry is on a majority. So a candidate needs a vote from a node with this entry. If the candidate doesn't have the entry, this node refuses.
   append-without-comparing:
     title: Check the entry before
-    sentence: A follower stores entries only after a matching entry.
+    sentence: A follower stores an entry only if it has the leader's previous one.
     protects: Log Matching
     why: A follower can still have entries from an old leader. The check finds them, and the new leader replaces them. Without the check, they stay in the log.
   truncate-without-conflict:
@@ -122,18 +122,18 @@ experiments:
     answer: n2 refuses to vote for n3, because n3's log is behind.
     finds: vote-without-comparing
     hint: Look at the logs of n2 and n3. Should n2 vote for n3?
-  - title: A restart between two elections
-    question: Can n3 win term 1 after n2 has restarted?
-    moves: [cut n3, elect n1, crash n2, restart n2, cut n1, elect n3]
-    answer: n2 still knows its vote for n1, so n3 loses.
-    finds: forget-vote-at-restart
-    hint: n2 votes twice. Does n2 also do this without a restart?
   - title: Two candidates
     question: Can n1 and n3 both win term 1?
     moves: [cut n3, elect n1, cut n1, elect n3]
     answer: n2 has already voted in term 1, so only n1 wins.
     finds: vote-twice
     hint: No node restarts. Which candidates get a vote from n2?
+  - title: A voter that restarts
+    question: Does a restart of n2 change the result of experiment 2?
+    moves: [cut n3, elect n1, crash n2, restart n2, cut n1, elect n3]
+    answer: n2 still knows its vote for n1, so n3 loses.
+    finds: forget-vote-at-restart
+    hint: n2 votes twice. Does n2 also do this in experiment 2, without a restart?
   - title: A leader that is cut off
     question: What does the old leader n1 tell a client?
     moves: [elect n1, write n1, cut n1, elect n2, write n2, read n1]

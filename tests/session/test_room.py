@@ -101,7 +101,7 @@ def test_the_voters_change_in_the_search_with_the_rule_of_2015() -> None:
 
 def test_an_own_action_leaves_the_experiment_and_undo_returns_to_it() -> None:
     room = game_with("vote-twice")
-    press(room, "3")
+    press(room, "2")
     room.game.give(Propose("x=1", "n2"))
     assert "doesn't store" in room.game.run.player.scene().sentence
     assert room.panel().title == "Your own experiment"
@@ -122,3 +122,28 @@ def test_a_new_leader_does_not_commit_an_entry_a_second_time() -> None:
     run = SecretRun(recipe.finds, [command for _, command in moves_of(recipe)])
 
     assert {"n1 commits `x=1`.", "n2 commits `x=2`."} <= {beat.sentence for beat in run.player.show.beats}
+
+
+def after_experiment(secret: str, key: str) -> Room:
+    room = game_with(secret)
+    press(room, key)
+    while not room.panel().news:
+        press(room, "enter")
+    return room
+
+
+@pytest.mark.parametrize(("key", "hint"), [("1", "Look for"), ("3", "Try experiment 2"), ("2", "Watch the end")])
+def test_a_hint_skips_what_the_player_has_found(key: str, hint: str) -> None:
+    room = after_experiment("vote-twice", key)
+    press(room, "h")
+    assert hint in room.panel().news
+
+
+@pytest.mark.parametrize(
+    ("secret", "key", "values"),
+    [("read-at-once", "4", "n2 committed `x=2`"), ("append-without-comparing", "6", "`x=1` on n1 and `x=2` on n3")],
+)
+def test_a_broken_run_names_the_values_and_explains_the_guarantee(secret: str, key: str, values: str) -> None:
+    room = after_experiment(secret, key)
+    assert values in room.game.run.player.show.beats[-1].reason
+    assert content().symptoms[room.game.run.broken] in room.panel().news

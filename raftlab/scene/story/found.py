@@ -43,15 +43,57 @@ def found_beats(timeline: Timeline, stop: int) -> list[Beat]:
     beats += _mistake(steps, beats)
     for broken in [broken for step in steps for broken in step.all(e.InvariantBroken)][-1:]:
         sentence, facts = tr("This run breaks {invariant}.", invariant=shown(broken.invariant)), {"node": broken.node}
-        beats.append(Beat("broken", stop - 1, timeline.time_of(stop - 1), facts, 99, sentence, broken_reason(broken)))
+        reason = broken_reason(timeline, stop - 1, broken)
+        beats.append(Beat("broken", stop - 1, timeline.time_of(stop - 1), facts, 99, sentence, reason))
     return sorted(beats, key=lambda beat: beat.position)
 
 
-def broken_reason(broken: e.InvariantBroken) -> str:
+def broken_reason(timeline: Timeline, position: int, broken: e.InvariantBroken) -> str:
     """Say how a guarantee breaks. The checker speaks of revisions, but the picture shows none."""
     if broken.invariant == "Linearizable Read":
-        return tr("The answer is old. A client knew newer data before this read began.")
+        return _old_answer(timeline, position)
+    if broken.invariant == "Log Matching" and broken.node:
+        for sentence in _log_differences(timeline, position, broken.node):
+            return sentence
     return tr("{sentence}.", sentence=shown(broken.text))
+
+
+def _old_answer(timeline: Timeline, position: int) -> str:
+    """Name the newest command that the last read has missed, if a client knew of it."""
+    events, missed = timeline.events(0, position + 1), ""
+    for read in [it for it in events if isinstance(it, e.ReadAnswered)][-1:]:
+        reader = timeline.state(position).nodes.get(read.node or "")
+        for at, event in enumerate(events):
+            if isinstance(event, e.ClientAsked) and (event.client, event.sequence) == (read.client, read.sequence):
+                break
+            if isinstance(event, e.ClientAnswered) and event.outcome == "ok" and event.node and event.index:
+                entry = timeline.state(at).nodes[event.node].log.entry(event.index)
+                if entry and reader and entry.index > reader.last_applied:
+                    missed = tr(
+                        "The answer is old: {name} committed {entry} before this read began.",
+                        name=event.node,
+                        entry=entry_name(entry),
+                    )
+    return missed or tr("The answer is old. A client knew newer data before this read began.")
+
+
+def _log_differences(timeline: Timeline, position: int, name: str) -> Iterator[str]:
+    """Say where another log has the node's last entry, but a different command before it."""
+    nodes = timeline.state(position).nodes
+    log = nodes[name].log
+    for other in [it for it in nodes.values() if it.log.entry(log.last_index) == log.entry(log.last_index)]:
+        for own in log.between(log.snapshot_index + 1, log.last_index - 1):
+            theirs = other.log.entry(own.index)
+            if theirs and own.kind == theirs.kind == "normal" and own.text != theirs.text:
+                yield tr(
+                    "Entry {last} is the same, but entry {index} is `{own}` on {name} and `{theirs}` on {other}.",
+                    name=name,
+                    other=other.name,
+                    last=log.last_index,
+                    index=own.index,
+                    own=own.text,
+                    theirs=theirs.text,
+                )
 
 
 def step_beats(timeline: Timeline, start: int, stop: int) -> list[Beat]:

@@ -9,6 +9,7 @@ from typing import Final
 from raftlab.core.commands import AnyCommand, Crash, Heal, Partition, Propose, Read, Restart, SetTimer
 from raftlab.core.errors import CommandError
 from raftlab.core.model import Cluster
+from raftlab.explore import GUARANTEES
 from raftlab.language import shown, tr
 from raftlab.session.room.content import Recipe, content
 from raftlab.session.room.panel import Offer, Panel, is_last, paragraphs, step_on
@@ -99,13 +100,15 @@ class Game:
 
     def _hint(self) -> None:
         number, recipe = _recipe_for(self._secret)
-        symptom = content().symptoms[content().rules[self._secret].protects]
+        guarantee = content().rules[self._secret].protects
         hints = (
-            tr("**Hint 1 of 3:** Look for this problem. {symptom}", symptom=symptom),
-            tr("**Hint 2 of 3:** Try experiment {number}.", number=number),
-            tr("**Hint 3 of 3:** Watch the end of experiment {number}. {hint}", number=number, hint=recipe.hint),
+            tr("**Hint:** Look for this problem. {symptom}", symptom=content().symptoms[guarantee]),
+            tr("**Hint:** Try experiment {number}.", number=number),
+            tr("**Hint:** Watch the end of experiment {number}. {hint}", number=number, hint=recipe.hint),
         )
-        self._news, self._hints = hints[self._hints % len(hints)], self._hints + 1
+        first_useful = 2 if self._results.get(recipe) else int(guarantee in self._results.values())
+        position = max(self._hints % len(hints), first_useful)
+        self._news, self._hints = hints[position], position + 1
 
     def _guess(self, variant: str) -> None:
         number, recipe = _recipe_for(variant)
@@ -142,8 +145,8 @@ class Game:
         options = []
         for number, recipe in enumerate([*content().experiments, _OWN], 1):
             offer = partial(Offer, recipe.title, partial(self._try, recipe), str(number), recipe.question)
-            if broken := self._results.get(recipe):
-                options.append(offer(tr("broke {guarantee}", guarantee=shown(broken)), "bad"))
+            if self._results.get(recipe):
+                options.append(offer(tr("went wrong"), "bad"))
             else:
                 options.append(offer(tr("nothing went wrong"), "good") if recipe in self._results else offer())
         text = paragraphs(
@@ -162,7 +165,8 @@ class Game:
         if not is_last(player):
             buttons = [Offer(tr("Next"), partial(step_on, player), "enter"), guess]
         elif self.run.broken:
-            news = tr("**Something went wrong.** Which node made a mistake? You can go back and look.")
+            question = "" if self._news else tr("Which node made a mistake? You can go back and look.")
+            news = paragraphs(_explained(self.run.broken), question)
             buttons = [Offer(guess.label, guess.then, "enter n")]
         elif left:
             buttons = [Offer(left[0][0], partial(self.give, left[0][1]), "enter"), guess]
@@ -204,6 +208,17 @@ class Game:
             switch=(rule.sentence, False),
             player=self.run.player,
         )
+
+
+def _explained(guarantee: str) -> str:
+    """Say in plain words what a broken guarantee means."""
+    if guarantee not in content().symptoms:
+        return tr("**{name}** means: {meaning}", name=shown(guarantee), meaning=GUARANTEES[guarantee])
+    return tr(
+        "**{symptom}** Raft guarantees that this never happens. The guarantee is called {name}.",
+        symptom=content().symptoms[guarantee],
+        name=shown(guarantee),
+    )
 
 
 def _recipe_for(variant: str) -> tuple[int, Recipe]:

@@ -56,11 +56,13 @@ class SecretRun:
             events = enumerate(timeline.events(start), start)
             broken = [(at, it) for at, it in events if isinstance(it, InvariantBroken) and it.invariant in GUARANTEES]
             stop = broken[0][0] + 1 if broken else len(timeline)
-            beats += step_beats(timeline, start, stop) or [_beat(lane, _quiet_words(command))]
+            beats += step_beats(timeline, start, stop) or [_beat(lane, _quiet_words(command), _working_link(command))]
             if broken:
                 at, it = broken[0]
                 self.broken, sentence = it.invariant, tr("This run breaks {invariant}.", invariant=shown(it.invariant))
-                beats.append(Beat("broken", at, it.at_us, {"node": it.node}, 0, sentence, broken_reason(it)))
+                beats.append(
+                    Beat("broken", at, it.at_us, {"node": it.node}, 0, sentence, broken_reason(timeline, at, it))
+                )
                 break
         self.player = Player(lane, Show(timeline, beats=beats))
         self.player.go(sum(it.position < start for it in beats) - 1)
@@ -80,6 +82,14 @@ def _give(lane: Lane, command: AnyCommand, at_us: int) -> None:
 
 def _beat(lane: Lane, sentence: str, reason: str = "") -> Beat:
     return Beat("own", lane.position, lane.now_us, {}, 0, sentence, reason)
+
+
+def _working_link(command: AnyCommand) -> str:
+    """Name the link that a partition leaves, because the partition before it may have cut this link."""
+    for group in command.groups if isinstance(command, Partition) else ():
+        if len(group) == 2:
+            return tr("Now only the link between {one} and {other} works.", one=group[0], other=group[1])
+    return ""
 
 
 def _quiet_words(command: AnyCommand) -> str:
