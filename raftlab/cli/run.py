@@ -1,4 +1,4 @@
-"""`raftlab run`: run a scenario without a UI."""
+"""`raftlab run`: run a scenario with no UI."""
 
 from __future__ import annotations
 

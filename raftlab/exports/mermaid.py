@@ -92,7 +92,7 @@ class _Diagram:
             self._lines.append(self._note_line(event.node, describe(event).removesuffix(".").removesuffix("。")))
 
     def _carried(self, event: e.MessageReceived | e.MessageDropped) -> m.AnyMessage | None:
-        """Describe a message from its send event."""
+        """Return the message from its send event."""
         sent = None if event.cause is None else self._timeline.event(event.cause)
         return sent.message if isinstance(sent, e.MessageSent | e.MessageDuplicated) else None
 

@@ -164,7 +164,7 @@ class Breakpoints:
         return found
 
     def change(self, breakpoint: Breakpoint, text: str) -> None:
-        """Change a breakpoint's condition.
+        """Change the condition.
 
         Raises:
             QueryError: that can't be understood; nothing has changed then.

@@ -68,7 +68,7 @@ class Criteria(Struct, frozen=True):
         return not self.texts or self._has_text(event)
 
     def required(self, *, broken_told: bool = True) -> list[Alternatives]:
-        """Return the posting lists that a match must be in (see `trace.postings`).
+        """Return the posting lists that a match needs (see `trace.postings`).
 
         Args:
             broken_told: the trace itself says where invariants break, and nobody else does.
@@ -128,7 +128,7 @@ def is_criteria(text: str, nodes: Collection[str] = ()) -> bool:
 
 
 def parse_criteria(text: str, nodes: Iterable[str]) -> Criteria:
-    """Parse typed criteria.
+    """Parse the criteria.
 
     Args:
         nodes: the valid node names.

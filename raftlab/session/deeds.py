@@ -219,7 +219,7 @@ def leases(cluster: Cluster) -> list[str]:
 
 
 def members_now(cluster: Cluster) -> ChangeMembers:
-    """The current members, as a change request."""
+    """The current members, as a command."""
     config, there = configuration(cluster), present(cluster)
     voters, learners = (tuple(name for name in names if name in there) for names in (config.voters, config.learners))
     return ChangeMembers(voters, learners)

@@ -138,7 +138,7 @@ class Lane:
             self.live.run_limited(until_us, most)
 
     def forward(self) -> bool:
-        """Go to the next event. False: there is none."""
+        """Go to the next event. False at the end."""
         if self.at_end and self.live is not None:
             due_us = self.live.next_due_us()
             while self.at_end and due_us is not None:

@@ -161,7 +161,7 @@ class LessonPlay:
 
     @property
     def hints_left(self) -> int:
-        """The number of unused hints."""
+        """How many hints are left."""
         return len(self._words.hints) - self._current.judge.hints_shown
 
     @property

@@ -129,7 +129,7 @@ class LessonRunner:
 
 
 def _may(played: PlayedStep, word: str) -> None:
-    """Refuse an action that isn't allowed now."""
+    """Refuse actions that aren't allowed now."""
     if word not in played.step.allow:
         words = ", ".join(played.step.allow) or tr("no commands")
         raise CommandError(tr("you can't use `{word}` here: this step allows {words}", word=word, words=words))

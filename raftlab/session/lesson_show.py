@@ -55,7 +55,7 @@ class LessonShow:
         self.paused = False
         self.stands_still = False
         self._queue: list[_Turn] = []
-        self._later: list[_Turn] = []  # the beats that wait while the story stands still
+        self._later: list[_Turn] = []  # the beats that wait while the story is stopped
         self._now: _Turn | None = None
         self._in_step = False
         self._from: list[int] = []

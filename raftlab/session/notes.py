@@ -243,7 +243,7 @@ def beside_of(trace: Path) -> Path:
 
 
 def apart_of(trace: Path) -> Path:
-    """Return the path for notes that can't be beside the trace. It has the name and a hash of the trace's path."""
+    """Return the path for notes that can't be beside the trace. It has the trace's name and a path hash."""
     from platformdirs import user_data_dir
 
     chosen = os.environ.get("RAFTLAB_STATE_DIR")
@@ -287,7 +287,7 @@ def _note(reader: Reader) -> Note:
 
 
 def _written(notes: list[Note]) -> bytes:  # not for people
-    """Return the file's text. Each note has its event's number, its time in microseconds, and its words."""
+    """Return the file's text. A note has its event's number, its time in microseconds, and its words."""
     import json
 
     lines = ["# Notes made in raftlab debug: the event's number, its time (microseconds), and what was written."]

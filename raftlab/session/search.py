@@ -160,7 +160,7 @@ class Tracks:
         return max(0, min(BLOCK, len(self.timeline) - number * BLOCK))
 
     def nearest(self, track: Track, position: int, way: int) -> int | None:
-        """Return the nearest known hit after (way 1) or before (-1) a position. Unread blocks can have nearer ones."""
+        """Return the nearest known hit after (way 1) or before (-1) a position. Unread blocks don't count."""
         number = max(position, 0) // BLOCK
         found = track.in_block(number, position, way)
         if found is not None:
@@ -171,7 +171,7 @@ class Tracks:
         return track.in_block(min(later) if way > 0 else max(later), position, way)
 
     def surely(self, track: Track, position: int, way: int) -> int | None:
-        """Like `nearest`, but return None if events in between are unread."""
+        """Like `nearest`, but None if events in between are unread."""
         found = self.nearest(track, position, way)
         if found is None:
             return None

@@ -24,7 +24,7 @@ SPEEDS = (1 / 64, 1 / 32, 1 / 16, 1 / 8, 1 / 4, 1 / 2, 1.0, 2.0, 4.0, 8.0, 16.0)
 
 
 class Session:
-    """The lanes that a user sees.
+    """The lanes on the screen.
 
     `now_us` is the cursor's time. Steps and commands go to the lane `focus`. Displays show `playing` and `speed`.
     """
@@ -82,7 +82,7 @@ class Session:
         self.now_us = time_us
 
     def step(self) -> bool:
-        """Go to the next event of the lane in focus. False: there is none."""
+        """Go to the next event of the lane in focus. False at the end."""
         moved = self.lane.forward()
         self._follow()
         return moved
@@ -133,7 +133,7 @@ class Session:
         """Carry out a command now, in the lane in focus (or another).
 
         Raises:
-            CommandError: it can't run.
+            CommandError: it failed.
         """
         target = self.lane if lane is None else self.lanes[lane]
         target.do(command, max(self.now_us, target.now_us))

@@ -26,7 +26,7 @@ _MOST_MARKS = 2000
 
 
 class Workbench:
-    """The settings for a timeline.
+    """A timeline's settings.
 
     `mark` is a position to compare with; `criteria` is what the list of events is limited to, None: to nothing.
     """

@@ -205,7 +205,7 @@ def _fewer_commands(search: _Search) -> None:
         while stop > 0:
             start = max(0, stop - size)
             search.keep(_with_script(search.best, start, stop))
-            # The script can lose more than this chunk, because an earlier failure also cuts its end.
+            # The script can lose more than this chunk: an earlier failure also cuts its end.
             stop = min(start, len(search.best.script))
         size //= 2
 
@@ -221,7 +221,7 @@ def _fewer_requests(search: _Search) -> None:
 
 
 def _with_load(scenario: Scenario, place: int, every_us: int) -> Scenario:
-    """Change a client's pace. The slowest pace is one request in its whole time, so shrinking ends."""
+    """Change a client's pace. The slowest pace is one request in the whole run, so shrinking ends."""
     loads = scenario.workloads
     slowest = max(loads[place].every_us, scenario.end_us or 0)
     load = replace(loads[place], every_us=min(every_us, slowest))

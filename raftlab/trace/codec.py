@@ -144,6 +144,6 @@ def decode_event(line: bytes) -> Event:
 
 
 def decode_origin(line: bytes) -> Origin | None:
-    """Return the origin in an event's line, if it has one."""
+    """Return the origin in an event's line, if any."""
     origin = _origin.decode(line).origin
     return origin if isinstance(origin, Origin) else None

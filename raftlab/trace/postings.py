@@ -55,7 +55,7 @@ class Postings:
         self._lock = threading.Lock()
 
     def __getitem__(self, key: str) -> array[int]:
-        """Return a key's sorted positions. Don't change them."""
+        """A key's sorted positions. Don't change them."""
         return self._lists.get(key, _NONE)
 
     def __iter__(self) -> Iterator[str]:

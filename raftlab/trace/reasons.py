@@ -29,7 +29,7 @@ _STEPS = 8
 
 
 def reasons(timeline: Timeline, position: int) -> list[Reason]:
-    """Return the direct reasons for an event, with its cause first."""
+    """Return the direct reasons for an event, its cause first."""
     event = timeline.event(position)
     past = Past(timeline, position)
     if isinstance(event, e.TimerFired) and event.timer in _ROUND_AND_ROUND:
@@ -193,7 +193,7 @@ def _heard(past: Past, name: str) -> list[Reason]:
 
 
 def _commit(past: Past, event: e.CommitAdvanced) -> list[Reason]:
-    """Find the answers of the majority (for a leader), or the leader's commit (for a follower)."""
+    """Find the majority's answers (for a leader), or the leader's commit (for a follower)."""
     name, index = str(event.node), event.index
     node = past.timeline.state(past.position - 1).nodes.get(name)
     if index is UNKNOWN or node is None:

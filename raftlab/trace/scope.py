@@ -213,12 +213,12 @@ class NodeView:
         return None if found is None else found.text
 
     def match_index(self, peer: str) -> int | None:
-        """Return a leader's match index for a node."""
+        """A leader's match index for a node."""
         progress = self._node.progress.get(peer)
         return None if progress is None else progress.match_index
 
     def next_index(self, peer: str) -> int | None:
-        """Return a leader's next index for a node."""
+        """A leader's next index for a node."""
         progress = self._node.progress.get(peer)
         return None if progress is None else progress.next_index
 

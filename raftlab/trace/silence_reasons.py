@@ -49,7 +49,7 @@ def _leader_of(past: Past, name: str | None) -> tuple[int | None, str | None]:
 
 
 def _failed_election(past: Past, name: str | None, since: int) -> list[Reason]:
-    """Find the node's last election, if no node led since."""
+    """Find the node's last election, which failed."""
     tried = past.last(e.BecameCandidate, e.BecamePreCandidate, node=name, since=since)
     return [] if tried is None else [Reason(tried, tr("{name} did not get a majority", name=name), True)]
 

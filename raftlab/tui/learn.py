@@ -259,7 +259,7 @@ class LearnScreen(Acting):
             self.set_interval(0.5, self.reload)
 
     def reload(self) -> None:
-        """Show this step again if the author has saved the lesson. After a mistake, the old lesson stays."""
+        """Reload this step if the author has saved the lesson. After a mistake, the old lesson stays."""
         old, saved = self.play, last_change(self.play.lesson)
         if saved == self._saved or not self.is_active:
             return

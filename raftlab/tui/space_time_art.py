@@ -144,7 +144,7 @@ class Diagram:
         return mix(colour, self.theme.ground, 0.5) if future else colour
 
     def faint(self, future: bool) -> int:
-        """Return the style that dims the future in a terminal without colours."""
+        """Return the style that dims the future if there are no colours."""
         return DIM if future and self.mono else 0
 
     # -- around the rows ---------------------------------------------------------------------------------------------

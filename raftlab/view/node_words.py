@@ -32,7 +32,7 @@ _LARGE: Final = 2_000
 
 
 def node_facts(node: Node, now_us: int | None = None) -> Facts:
-    """Return the words for each known field. With a time, timers show how long they still run."""
+    """Describe each known field. With a time, timers show how long they still run."""
     told = {
         "id": node.id if node.id is not None else UNKNOWN,
         # A real node has the status CRASHED after a clean stop, too.

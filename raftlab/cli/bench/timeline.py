@@ -65,6 +65,6 @@ def _first_screen(path: Path) -> list[Figure]:
 
 
 def _unit(part: str) -> str:
-    """Find the unit from the end of a figure's name, or of its part before the last dot."""
+    """Read the unit at the end of a figure's name, or before its last dot."""
     word = part if "." not in part else part.rpartition(".")[0]
     return next(unit for end, unit in reversed(_UNITS.items()) if word.endswith(f"_{end}"))

@@ -379,7 +379,7 @@ class DebugScreen(Screen[None]):
             self._do_a_slice()
 
     def _do_a_slice(self) -> None:
-        """Do a slice of background work. Work that the user waits for is first."""
+        """Do a slice of background work. The user's requests come first."""
         if self.searches.search is not None:
             self.searches.step()
         elif self.scan.behind:

@@ -49,7 +49,7 @@ def rule_of(event: Event) -> Rule | None:
 
 
 def mark_section(place: str) -> str:
-    """ "5.3" as "§5.3", "dissertation 3.10" as "dissertation §3.10"; "etcd", which has no sections, as it is."""
+    """Add § to a section number: "§5.3", "dissertation §3.10". "etcd" stays as it is."""
     book, _, number = place.rpartition(" ")
     if not number[:1].isdecimal():
         return place
