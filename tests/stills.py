@@ -68,10 +68,10 @@ def waiting_for_etcd():
     return screen
 
 
-# A walk is a list of keys. `=name` takes a still, `!wait` plays a lesson for 3 seconds, and `!name` starts a deed.
+# A walk is a list of keys. `=name` takes a still, `!wait` plays a lesson for 3 seconds, and `!name` starts an action.
 TERMINAL = {
     "home": (HomeScreen, "=start question_mark =keys escape w =scenarios escape d =files escape ctrl+p =commands"),
-    "watch": (watching, "=start c =crash escape p =propose escape slash =cut escape o =set escape m =more 1 =deed"),
+    "watch": (watching, "=start c =crash escape p =propose escape slash =cut escape o =set escape m =more 1 =action"),
     "members": (watching, "!members =dialog escape l 1 2 =link"),
     "question": (
         lambda: lesson("joint-consensus", 10),
@@ -151,7 +151,7 @@ async def terminal_stills(names, size):
                     elif key == "!wait":
                         app.screen._move(3_000)
                     elif key.startswith("!"):
-                        app.screen.action_deed(key[1:])
+                        app.screen.action_ask_for(key[1:])
                         await pilot.pause()
                     else:
                         await press_at_once(app, pilot, key)

@@ -46,7 +46,7 @@ class Small(Struct, frozen=True):
     scenario: str
 
 
-class Run(Struct, frozen=True):
+class SeedResult(Struct, frozen=True):
     """One run. If it failed, `scenario` is its original YAML. `shrunk` is None without shrinking."""
 
     seed: int
@@ -81,7 +81,7 @@ def command(
         Path(save).mkdir(parents=True, exist_ok=True)
     begin = time.perf_counter()
     events = simulated_us = done = 0
-    failed: list[Run] = []
+    failed: list[SeedResult] = []
     saved: dict[int, Path] = {}
     with progress_bar(tr("soaking")) as progress:
         for run in runs_of(seed, runs, jobs, off, shrink, dask):
@@ -120,7 +120,7 @@ def command(
 # -- what was found ----------------------------------------------------------------------------------------------
 
 
-def _print(run: Run, path: Path | None, shrink: bool) -> None:
+def _print(run: SeedResult, path: Path | None, shrink: bool) -> None:
     more = len(run.problems) - 1
     text = tr("seed {seed}: {problem} (and {more} more)") if more else tr("seed {seed}: {problem}")
     say(text.format(seed=run.seed, problem=run.problems[0], more=more))
@@ -145,7 +145,7 @@ def _print(run: Run, path: Path | None, shrink: bool) -> None:
         say(f"  raftlab run {shlex.quote(str(path))}")  # not for people
 
 
-def _save(folder: Path, run: Run) -> Path:
+def _save(folder: Path, run: SeedResult) -> Path:
     """Write the scenario under a name that no file has yet, and return its path."""
     paths = (folder / f"seed-{run.seed}{f'-{number}' if number > 1 else ''}.yaml" for number in count(1))
     with locked(folder), whole_file(path := next(it for it in paths if not it.exists())) as file:
@@ -153,7 +153,7 @@ def _save(folder: Path, run: Run) -> Path:
     return path
 
 
-def _commented(run: Run) -> str:
+def _commented(run: SeedResult) -> str:
     """A scenario's file: what it shows, and its YAML."""
     problem = run.shrunk.problem if run.shrunk is not None else run.problems[0]
     text = run.shrunk.scenario if run.shrunk is not None else run.scenario
@@ -166,7 +166,7 @@ def _commented(run: Run) -> str:
 
 def runs_of(
     seed: int, runs: int, jobs: int, off: tuple[str, ...] = (), shrink: bool = False, dask: str | None = None
-) -> Iterator[Run]:
+) -> Iterator[SeedResult]:
     """The runs in the order of their seeds."""
     starts = range(seed, seed + runs, _CHUNK)
     tasks = [Task(start, min(_CHUNK, seed + runs - start), off, shrink) for start in starts]
@@ -181,7 +181,7 @@ def runs_of(
             yield from played.result()
 
 
-def play_seeds(task: Task) -> list[Run]:
+def play_seeds(task: Task) -> list[SeedResult]:
     """Play a task's runs, and shrink each failure in the same process."""
     import gc
 
@@ -189,7 +189,7 @@ def play_seeds(task: Task) -> list[Run]:
     return [_play(seed, task) for seed in range(task.first, task.first + task.count)]
 
 
-def _play(seed: int, task: Task) -> Run:
+def _play(seed: int, task: Task) -> SeedResult:
 
     from raftlab.documents.writing import write_scenario
     from raftlab.sim.campaign import play
@@ -203,9 +203,9 @@ def _play(seed: int, task: Task) -> Run:
         outcome = play(what)
     except AssertionError as error:
         # A soak also looks for rules that meet an impossible state. Report this like any other failure.
-        run = Run(seed, 0, 0, (f"{ASSERTION}: {error}",))
+        run = SeedResult(seed, 0, 0, (f"{ASSERTION}: {error}",))
     else:
-        run = Run(seed, outcome.events, outcome.simulated_us, outcome.problems)
+        run = SeedResult(seed, outcome.events, outcome.simulated_us, outcome.problems)
     if not run.problems:
         return run
     small = None

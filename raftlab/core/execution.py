@@ -54,7 +54,7 @@ def execute(machine: Machine, entry: Entry) -> Result:
     if put is not None:
         return Result("ok", None, (Change(*put),), machine.revision + 1, client, sequence)
     operation = parse(entry.text)
-    did = _DEEDS[type(operation)](machine, operation)
+    did = _BY_OPERATION[type(operation)](machine, operation)
     revision = machine.revision + 1 if did.changes else machine.revision
     return Result(did.outcome, did.answer, did.changes, revision, client, sequence, did.lease, did.compacted)
 
@@ -163,7 +163,7 @@ _OK: Final = Result("ok")
 _MISSING: Final = KeyValue("", 0, 0, 0)
 
 # Each function gets the operation of its class. `execute` adds the revision and the request to its result.
-_DEEDS: Final[dict[type, Callable[[Machine, Any], Result]]] = {
+_BY_OPERATION: Final[dict[type, Callable[[Machine, Any], Result]]] = {
     Put: _put, Get: _get, Delete: _delete, Add: _add, Transaction: _transaction, Grant: _grant, Revoke: _revoke,
     Compact: _compact, Opaque: _opaque, Malformed: _malformed,
 }  # fmt: skip

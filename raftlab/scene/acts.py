@@ -207,7 +207,7 @@ class Director:
         bars = _bars(cluster, node, yes, cluster.nodes[node].current_term, "votes")
         return _with(replace(picture, bars=bars), {node: "candidate"})
 
-    def deed(self, beat: Beat) -> Act:
+    def fault(self, beat: Beat) -> Act:
         """Something is done to the cluster: the picture changes from before to after."""
         last = self.after(max(beat.position, beat.facts["last"]))
         end = self.show(last)
@@ -694,6 +694,6 @@ _ACTS: Final[dict[str, Callable[[Director, Beat], Act]]] = {
     "found": Director.found,
     "found.mistake": Director.mistake,
     **dict.fromkeys(("proof", "proven"), Director.proof),
-    "fault": Director.deed,
+    "fault": Director.fault,
     "stays": Director.stays,
 }

@@ -52,7 +52,7 @@ class View(Struct, frozen=True):
     causes: Mapping[int, str]
     term: int
     scan: Scan
-    bench: Workbench
+    workbench: Workbench
     level: int = 0
     listing: Listing | None = None
     needle: str = ""
@@ -112,14 +112,23 @@ def with_ends(cluster: Cluster, position: int, down: Sequence[tuple[Event, range
     return cluster
 
 
-def look(lane: Lane, scan: Scan, bench: Workbench, down: Sequence[tuple[Event, range]] = (), **more: Any) -> View:
+def look(lane: Lane, scan: Scan, workbench: Workbench, down: Sequence[tuple[Event, range]] = (), **more: Any) -> View:
     """Return the view of a lane's current event. `more` has the fields that don't depend on the event."""
     timeline, position, cluster, event = lane.timeline, lane.position, lane.state(), lane.event()
     causes = {reason.position: reason.words for reason in explain(timeline, position)} if event is not None else {}
     node = cluster.nodes.get(event.node or "") if event is not None else None
     term = 0 if node is None or node.current_term is UNKNOWN else node.current_term
     return View(
-        timeline, position, lane.now_us, with_ends(cluster, position, down), event, causes, term, scan, bench, **more
+        timeline,
+        position,
+        lane.now_us,
+        with_ends(cluster, position, down),
+        event,
+        causes,
+        term,
+        scan,
+        workbench,
+        **more,
     )
 
 

@@ -7,7 +7,7 @@ from typing import Final
 from raftlab.core.commands import AnyCommand, ChangeMembers, Partition, SetLink
 from raftlab.core.model import Cluster
 from raftlab.language import tr
-from raftlab.session.deeds import members_now, next_name, present, refusal
+from raftlab.session.actions import members_now, next_name, present, refusal
 from raftlab.view.command_words import describe_command
 
 _WAYS: Final = (None, "joint", "single")

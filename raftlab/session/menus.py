@@ -12,8 +12,8 @@ from raftlab.core.commands import AnyCommand, Crash, Heal, Pause, Propose, Resta
 from raftlab.core.errors import CommandError
 from raftlab.core.model import CRASHED, PAUSED, UP, Cluster
 from raftlab.language import tr
+from raftlab.session.actions import ACTIONS, last_key, leases, next_value, node_refusal, present, refusal, why_not
 from raftlab.session.changes import OFFERED, link_changes, link_delay, link_state, parameter_change, parameter_text
-from raftlab.session.deeds import DEEDS, last_key, leases, next_value, node_refusal, present, refusal, why_not
 from raftlab.session.drafts import Cut, Membership
 from raftlab.view.looks import GLYPHS, look_of, word_for
 
@@ -147,9 +147,11 @@ class Menus:
         self._display.give(Heal())
 
     def more(self, then: Callable[[str], None]) -> None:
-        """Ask for one of `DEEDS`. `then` gets its name."""
-        reasons = {name: why_not(self._cluster, name) for name, it in DEEDS.items() if self._display.offers(it.word)}
-        options = [Option(it, DEEDS[it].label, reason or DEEDS[it].note, not reason) for it, reason in reasons.items()]
+        """Ask for one of `ACTIONS`. `then` gets its name."""
+        reasons = {name: why_not(self._cluster, name) for name, it in ACTIONS.items() if self._display.offers(it.word)}
+        options = [
+            Option(it, ACTIONS[it].label, reason or ACTIONS[it].note, not reason) for it, reason in reasons.items()
+        ]
         if len(options) == 1 and options[0].possible:
             then(options[0].value)
         elif len(options) == 1:
@@ -157,9 +159,9 @@ class Menus:
         else:
             self._display.ask(Choice(tr("What do you want to do?"), options, then=then))
 
-    def deed(self, name: str) -> None:
-        """Ask for all that this deed needs, and give its command."""
-        if not DEEDS[name].question and (reason := why_not(self._cluster, name)):
+    def ask_for(self, name: str) -> None:
+        """Ask for all that this action needs, and give its command."""
+        if not ACTIONS[name].question and (reason := why_not(self._cluster, name)):
             self._display.refused(tr("You can't do this now: {reason}.", reason=reason))
         elif name == "members":
             self._display.ask(Membership(self._cluster))
@@ -168,7 +170,7 @@ class Menus:
             self._display.ask(Choice(tr("Which node is at one end of the link?"), options, then=self._ask_other_end))
         elif name == "set":
             self._ask_parameter()
-        elif DEEDS[name].question:
+        elif ACTIONS[name].question:
             self._ask_node(name)
         else:
             self._ask_text(name, "")
@@ -190,18 +192,18 @@ class Menus:
     def _ask_node(self, name: str) -> None:
         """Ask for a node, and say why some can't be chosen. A client can also choose the leader."""
         cluster, place = self._cluster, 0
-        if DEEDS[name].word in ("read", "watch"):
+        if ACTIONS[name].word in ("read", "watch"):
             options = [*node_options(cluster, lambda node: True), Option("", "  " + tr("the leader"))]
             running = (at for at, node in enumerate(present(cluster)) if cluster.nodes[node].status is UP)
             place = len(options) - 1 if cluster.leader() else next(running, 0)
         else:
             reasons = {node: node_refusal(cluster, name, node) for node in present(cluster)}
             options = [Option(it, node_label(cluster, it), reason, not reason) for it, reason in reasons.items()]
-        self._display.ask(Choice(DEEDS[name].question, options, place, then=lambda node: self._ask_text(name, node)))
+        self._display.ask(Choice(ACTIONS[name].question, options, place, then=lambda node: self._ask_text(name, node)))
 
     def _ask_text(self, name: str, node: str) -> None:
         """Ask for what else the command needs, and give it."""
-        make, field = DEEDS[name].command, DEEDS[name].field
+        make, field = ACTIONS[name].command, ACTIONS[name].field
         assert make is not None
         if field is None:
             self._display.give(make(node, ""))

@@ -13,7 +13,7 @@ from typing import TYPE_CHECKING, Final
 
 from raftlab.trace.query import Query
 from raftlab.trace.search import KeyMatcher, QueryMatcher, nearest
-from raftlab.view.tape import TermTape
+from raftlab.view.overview import Overview
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
@@ -37,19 +37,19 @@ _JUMPS: Final[dict[str, Matcher]] = {
 class Scan:
     """What has been seen of a timeline so far.
 
-    `tape` is the band of terms; `listed(level)` the positions that a filter leaves; `jump` finds elections, commits and
-    faults.
+    `overview` is the band of terms; `listed(level)` the positions that a filter leaves; `jump` finds elections,
+    commits and faults.
     """
 
     def __init__(self, timeline: Timeline) -> None:
         self.timeline = timeline
-        self.tape = TermTape()
+        self.overview = Overview()
         self._levels: list[array[int]] = [array("I") for _ in range(LEVELS)]
 
     @property
     def seen(self) -> int:
         """How many events have been looked at."""
-        return self.tape.length
+        return self.overview.length
 
     @property
     def behind(self) -> bool:
@@ -72,7 +72,7 @@ class Scan:
         for position, event in enumerate(events, start):
             for positions in self._levels[1 : event.importance() + 1]:
                 positions.append(position)
-        self.tape.extend(events)
+        self.overview.extend(events)
 
     def listed(self, level: int) -> Sequence[int]:
         """Return the positions found so far that pass a filter. Level 0 gives a range."""
@@ -91,6 +91,6 @@ class Scan:
         if matcher is not None:
             start, stop = (position + 1, len(self.timeline)) if way > 0 else (0, position)
             return nearest(self.timeline, matcher, start, stop, way)
-        found = self.tape.turns if kind == "important" else [mark.position for mark in self.tape.marks]
+        found = self.overview.turns if kind == "important" else [mark.position for mark in self.overview.marks]
         at = bisect_right(found, position) if way > 0 else bisect_left(found, position) - 1
         return found[at] if 0 <= at < len(found) else None

@@ -2,7 +2,7 @@
 
 A track looks at each event once, block by block and in any order, and keeps the positions of what it found. All
 tracks share one fold of a block, so that ten predicates cost one fold. Continue, reverse-continue, the nearest hit
-before and after, the last change, and the marks of the list and the tape all read the same positions.
+before and after, the last change, and the marks of the list and the overview all read the same positions.
 
 Positions count from 0.
 """

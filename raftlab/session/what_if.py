@@ -16,7 +16,7 @@ from raftlab.language import tr, tr_as
 from raftlab.session.lane import Lane, Simulated, continuing
 from raftlab.view.clock_words import span
 from raftlab.view.command_words import describe_command
-from raftlab.view.tape import TermTape
+from raftlab.view.overview import Overview
 
 if TYPE_CHECKING:
     from raftlab.core.commands import AnyCommand
@@ -87,9 +87,9 @@ def first_difference(one: Timeline, other: Timeline) -> int | None:
 
 def course(timeline: Timeline) -> Course:
     """How a run went, from its first event to its last."""
-    tape = TermTape()
-    tape.extend(timeline)
-    spans = tape.spans
+    overview = Overview()
+    overview.extend(timeline)
+    spans = overview.spans
     led = [(span.term, span.leader) for span in spans if span.term is not None and span.leader is not None]
     state = timeline.state(len(timeline) - 1)
     commits = (node.commit_index for node in state.nodes.values() if isinstance(node.commit_index, int))

@@ -1,7 +1,7 @@
 """The campaign for each seed. Half of them do anything to any cluster, and the others look closely at one subject.
 
 Some bugs need several things in the right order: a membership change that only some nodes know, or a client that reads
-at a replaced leader. Chance alone hardly ever makes them. So a flavour (sim.flavours) draws what such bugs need, and
+at a replaced leader. Chance alone hardly ever makes them. So a class in sim.subjects draws what such bugs need, and
 all else is random.
 """
 
@@ -11,12 +11,12 @@ from typing import TYPE_CHECKING
 
 from raftlab.core.chance import Chance
 from raftlab.sim.drawing import Drawing
-from raftlab.sim.flavours import Disks, FigureEight, Leases, Members, Reads, Snapshots
+from raftlab.sim.subjects import Disks, FigureEight, Leases, Members, Reads, Snapshots
 
 if TYPE_CHECKING:
     from raftlab.sim.campaign import Campaign
 
-_FLAVOURS: tuple[type[Drawing], ...] = (
+_SUBJECTS: tuple[type[Drawing], ...] = (
     *[Drawing] * 10, Members, Members, Leases, Reads, Reads, Disks, Disks, FigureEight, FigureEight, Snapshots,
 )  # fmt: skip
 """Each seed draws one of these."""
@@ -24,9 +24,9 @@ _FLAVOURS: tuple[type[Drawing], ...] = (
 
 def campaign(seed: int) -> Campaign:
     """Return a random scenario: chaos, perhaps a pause and more chaos, and a calm in which the cluster must work."""
-    return flavour(seed)(seed).campaign()
+    return subject(seed)(seed).campaign()
 
 
-def flavour(seed: int) -> type[Drawing]:
+def subject(seed: int) -> type[Drawing]:
     """Return the class that draws a seed's campaign."""
-    return _FLAVOURS[Chance(seed).between(0, len(_FLAVOURS) - 1, "flavour", "", 0)]
+    return _SUBJECTS[Chance(seed).between(0, len(_SUBJECTS) - 1, "flavour", "", 0)]

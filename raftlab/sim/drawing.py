@@ -2,7 +2,7 @@
 
 All parameters of the engine can change, but only so far that the cluster can work. A round trip fits into a timeout.
 With membership changes, check-quorum is on, or a removed node disturbs the others for ever (dissertation 4.2.3). With
-leases, the clocks differ no more than a lease allows. A flavour (sim.flavours) replaces the parts in which it is
+leases, the clocks differ no more than a lease allows. A class in sim.subjects replaces the parts in which it is
 different.
 """
 

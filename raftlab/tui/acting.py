@@ -31,9 +31,9 @@ class Acting(Screen[None]):
         shown("p", "propose", tr_as("key", "write"), tr("write a value")),
         shown("slash", "cut", tr_as("key", "cut"), tr("cut the network in two"), display="/"),
         shown("x", "heal", tr_as("key", "repair"), tr("repair the network")),
-        shown("e", "deed('timer')", tr_as("key", "election"), tr("start an election on a node")),
-        shown("l", "deed('link')", tr("one link"), tr("cut or repair one link, or one direction of it")),
-        shown("o", "deed('set')", tr_as("key", "parameters"), tr("change the timeouts or another parameter")),
+        shown("e", "ask_for('timer')", tr_as("key", "election"), tr("start an election on a node")),
+        shown("l", "ask_for('link')", tr("one link"), tr("cut or repair one link, or one direction of it")),
+        shown("o", "ask_for('set')", tr_as("key", "parameters"), tr("change the timeouts or another parameter")),
         shown("m", "more", tr_as("key", "more"), tr("more actions, such as reading a key")),
         shown("z", "freeze", tr("pause node"), tr("pause a node, or let a paused node run again")),
     ]
@@ -92,13 +92,13 @@ class Acting(Screen[None]):
         self.menus().heal()
 
     def action_more(self) -> None:
-        self.menus().more(self.action_deed)
+        self.menus().more(self.action_ask_for)
 
-    def action_deed(self, name: str) -> None:
+    def action_ask_for(self, name: str) -> None:
         if name == "histories":
             self.action_histories()
         else:
-            self.menus().deed(name)
+            self.menus().ask_for(name)
 
     def action_histories(self) -> None:
         """Check what clients were told. The debugger opens at an answer that is wrong."""

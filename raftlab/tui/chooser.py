@@ -1,6 +1,6 @@
 """The one list dialog: choose with a digit, with the arrows and enter, or with a click. Letters filter it.
 
-A list of things that a person has set (breakpoints, watches, notes) has `deeds`: keys that do something to a row.
+A list of things that a person has set (breakpoints, watches, notes) has `actions`: keys that do something to a row.
 """
 
 from __future__ import annotations
@@ -35,7 +35,7 @@ _LEAST_NOTE: Final = 40
 """If a long note has fewer columns than this in its row, it appears only under the list."""
 
 
-class Deed(Struct, frozen=True):
+class RowAction(Struct, frozen=True):
     """What a key does to a row. `stays`: the dialog stays open. `adds`: it needs no row."""
 
     key: str
@@ -49,9 +49,9 @@ class Chooser(Modal[str]):
     """Gives the value of the option that was chosen, or None.
 
     Args:
-        options: the rows. A function is asked again after each deed.
+        options: the rows. A function is asked again after each action.
         current: the row that the cursor is on at first.
-        deeds: what can be done to a row. Then letters are keys, and find nothing.
+        actions: what can be done to a row. Then letters are keys, and find nothing.
         empty: what is said if there are no rows.
     """
 
@@ -71,17 +71,17 @@ class Chooser(Modal[str]):
         title: str,
         options: Sequence[Option] | Callable[[], Sequence[Option]],
         current: int = 0,
-        deeds: Sequence[Deed] = (),
+        actions: Sequence[RowAction] = (),
         empty: str = "",
     ) -> None:
         super().__init__(title)
         self._ask = options if callable(options) else lambda: options
         self._all = list(self._ask())
         self._options = self._all
-        self._deeds, self._empty = deeds, empty or tr("Nothing matches.")
+        self._actions, self._empty = actions, empty or tr("Nothing matches.")
         self._typed = ""
         # In a list of nodes, 3 means n3, even if the list has no n2.
-        are_nodes = not deeds and all(re.fullmatch("n[1-9]", it.value) for it in self._all)
+        are_nodes = not actions and all(re.fullmatch("n[1-9]", it.value) for it in self._all)
         self._digits = "".join(it.value[1] for it in self._all) if are_nodes else "123456789"
         self._foot_pane = Pane(id="box-foot")
         self._places: list[int | None] = []
@@ -108,11 +108,11 @@ class Chooser(Modal[str]):
                 self._places.append(None)
             is_here = place == self._current
             note = option.note if is_whole else re.split(r"\. |。", option.note)[0]
-            digit = self._digits[place] if place < _DIGITS and not self._typed and not self._deeds else " "
+            digit = self._digits[place] if place < _DIGITS and not self._typed and not self._actions else " "
             found.append(
                 (
                     Said("▸ " if is_here else "  ", "gold_text"),
-                    Said(f"{digit} " if not self._deeds else "", "gold_text" if option.possible else "muted", BOLD),
+                    Said(f"{digit} " if not self._actions else "", "gold_text" if option.possible else "muted", BOLD),
                     Said(
                         padded(option.label, width if is_noted else 0),
                         "ink" if option.possible else "muted",
@@ -139,8 +139,8 @@ class Chooser(Modal[str]):
         """Return the lines under the list. Their number is fixed, so nothing jumps."""
         rows = self._note_rows()
         note = wrap(self._options[self._current].note, self._width() - 2) if self._options and rows else []
-        if self._deeds:
-            possible = [(it.key.split(",")[0], it.words) for it in self._deeds if self._options or it.adds]
+        if self._actions:
+            possible = [(it.key.split(",")[0], it.words) for it in self._actions if self._options or it.adds]
             keys = " · ".join(f"{_ARROWS.get(key, key)}: {words}" for key, words in possible)
             keys = join([tr("enter: go there") if self._options else "", keys, tr("esc: close")])
         elif self._typed:
@@ -209,16 +209,16 @@ class Chooser(Modal[str]):
         else:
             self.app.bell()
 
-    def _do(self, deed: Deed) -> None:
+    def _do(self, action: RowAction) -> None:
         """Do something to the row that the cursor is on."""
         value = self._options[self._current].value if self._options else ""
-        if not value and not deed.adds:
+        if not value and not action.adds:
             self.app.bell()
-        elif not deed.stays:
+        elif not action.stays:
             self.dismiss(None)
-            self.app.call_later(deed.do, value)
+            self.app.call_later(action.do, value)
         else:
-            deed.do(value)
+            action.do(value)
             self._all = self._options = list(self._ask())
             self._current = max(0, min(self._current, len(self._options) - 1))
             self.refresh_lines()
@@ -246,11 +246,11 @@ class Chooser(Modal[str]):
         self.refresh_lines()
 
     def on_key(self, event: events.Key) -> None:
-        deed = next((it for it in self._deeds if event.key in it.key.split(",")), None)
+        action = next((it for it in self._actions if event.key in it.key.split(",")), None)
         letter = event.character
-        if deed is not None:
-            self._do(deed)
-        elif letter is None or self._deeds or not (letter.isalnum() or letter in " -'="):
+        if action is not None:
+            self._do(action)
+        elif letter is None or self._actions or not (letter.isalnum() or letter in " -'="):
             return
         elif not self._typed and letter in "123456789":
             self._choose(self._digits.index(letter) if letter in self._digits else len(self._options))

@@ -11,7 +11,7 @@ from textual.widgets import Input, Label
 
 from raftlab.core.commands import Propose
 from raftlab.language import tr, tr_as
-from raftlab.session.deeds import present
+from raftlab.session.actions import present
 from raftlab.tui.modal import Window
 from raftlab.view.looks import word_for
 

@@ -11,7 +11,7 @@ from textual.content import Content
 from raftlab.core.errors import RaftlabError
 from raftlab.language import tr, tr_as
 from raftlab.scene.sheet import Sheet
-from raftlab.session.deeds import DEEDS, WITH_KEY
+from raftlab.session.actions import ACTIONS, WITH_KEY
 from raftlab.session.lesson_controls import LessonControls
 from raftlab.session.lesson_play import LessonPlay
 from raftlab.session.lesson_show import LessonShow
@@ -49,7 +49,7 @@ _WORDS: Final[dict[str, tuple[str, ...]]] = {
     "cut": ("partition",),
     "heal": ("heal",),
     "freeze": ("pause", "resume"),
-    "more": tuple(dict.fromkeys(deed.word for deed in DEEDS.values() if deed.word not in WITH_KEY)),
+    "more": tuple(dict.fromkeys(it.word for it in ACTIONS.values() if it.word not in WITH_KEY)),
 }
 """For each key that acts: the commands that it can give. A step must allow one of them."""
 
@@ -394,7 +394,7 @@ class LearnScreen(Acting):
     def check_action(self, action: str, parameters: tuple[object, ...]) -> bool | None:
         """Offer only the keys that do something now."""
         play = self.play
-        if words := parameters if action == "deed" else _WORDS.get(action):
+        if words := parameters if action == "ask_for" else _WORDS.get(action):
             return not self.controls.allowed.isdisjoint(words)
         action = str(parameters[0]) if action == "do" else action
         if action == "hint":
@@ -416,8 +416,8 @@ class LearnScreen(Acting):
         """Say what a key does now, where that changes. None: it needs no place at the foot."""
         play = self.play
         if action == "more" and len(words := play.allowed.intersection(_WORDS[action])) == 1:
-            return next(deed.label for deed in DEEDS.values() if deed.word in words)
-        if action == "deed('set')" and len(play.step.parameters) == 1:
+            return next(it.label for it in ACTIONS.values() if it.word in words)
+        if action == "ask_for('set')" and len(play.step.parameters) == 1:
             return tr("set {parameter}", parameter=play.step.parameters[0])
         if action == "tab":
             return "" if len(self._pictures()) > 1 and self._with_picture and not self.beside else None

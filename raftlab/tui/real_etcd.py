@@ -131,7 +131,7 @@ class RealEtcdScreen(WatchScreen):
         return word in _OFFERED
 
     def check_action(self, action: str, parameters: tuple[object, ...]) -> bool:
-        return action != "undo" and (action != "deed" or parameters[0] in _OFFERED)
+        return action != "undo" and (action != "ask_for" or parameters[0] in _OFFERED)
 
     def key_words(self, action: str) -> str | None:
         """Leave room for the keys that act: the story plays by itself."""

@@ -12,7 +12,7 @@ from raftlab.core.errors import CommandError
 from raftlab.core.widths import padded
 from raftlab.language import tr, tr_as
 from raftlab.scene.cells import BOLD
-from raftlab.session.room import Offer, Panel, Room
+from raftlab.session.room import Button, Panel, Room
 from raftlab.session.room.game import ALLOWED
 from raftlab.tui.acting import Acting
 from raftlab.tui.bars import TitleLine
@@ -49,9 +49,9 @@ class RoomScreen(Acting):
         hidden("left", "press('left')", tr("go to the previous step")),
         hidden("escape", "press('escape')", tr("go back to the list")),
         *(hidden(key, f"press('{key}')") for key in "1234567ghnuL"),
-        shown("e", "deed('timer')", tr_as("key", "election"), tr("start an election on a node")),
+        shown("e", "ask_for('timer')", tr_as("key", "election"), tr("start an election on a node")),
         *(it for it in Acting.BINDINGS if isinstance(it, Binding) and it.action in ("propose", "cut", "heal", "crash")),
-        shown("m", "deed('read')", tr_as("key", "read"), tr("read a key")),
+        shown("m", "ask_for('read')", tr_as("key", "read"), tr("read a key")),
         shown("q", "app.go_back", tr_as("key", "quit"), tr("go back, or leave")),
     ]
 
@@ -132,7 +132,7 @@ class RoomScreen(Acting):
         return keys if self.room.panel().options else []
 
     def check_action(self, action: str, parameters: tuple[object, ...]) -> bool:
-        if action == "deed":
+        if action == "ask_for":
             return parameters[0] in ALLOWED and self.room.panel().can_act
         return self.room.panel().can_act if action in _ACTIONS else action != "freeze"
 
@@ -161,11 +161,11 @@ class RoomScreen(Acting):
         if event.widget is self._list and panel.options and place is not None:
             self._take(panel, panel.options[place])
 
-    def _take(self, panel: Panel, offer: Offer) -> None:
-        if offer in panel.options:
-            place = panel.options.index(offer) + (panel.id == "experiments")  # there, the next one waits
+    def _take(self, panel: Panel, button: Button) -> None:
+        if button in panel.options:
+            place = panel.options.index(button) + (panel.id == "experiments")  # there, the next one waits
             self._cursors[panel.id] = place % len(panel.options)
-        self.room.take(offer)
+        self.room.take(button)
         self._words.top = 0
         self.update_views()
         self.call_after_refresh(self.update_views)  # the list can scroll only when it has its new height

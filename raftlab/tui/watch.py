@@ -127,6 +127,6 @@ class WatchScreen(Acting):
 
     def key_words(self, action: str) -> str | None:
         """Say what a key does now, where that changes."""
-        if action.startswith("deed"):
+        if action.startswith("ask_for"):
             return None  # the foot is full, and `m` lists them
         return tr_as("key", "stop") if action == "play" and self.player.playing else ""

@@ -1,5 +1,5 @@
 """Words and colours for all screens, so that the same thing has the same name everywhere.
 
-`describe` makes sentences, `palette` has the colours, `looks` has the words and signs for roles, and `tape` the band of
-terms. Nothing here draws. The package imports only `core`, and the type `Timeline` from `trace`.
+`describe` makes sentences, `palette` has the colours, `looks` has the words and signs for roles, and `overview`
+the terms. Nothing here draws. The package imports only `core`, and the type `Timeline` from `trace`.
 """

@@ -12,7 +12,7 @@ from raftlab.core.model import PAUSED, Cluster
 from raftlab.language import tr
 from raftlab.scene.picture import Row
 from raftlab.scene.scene import Scene
-from raftlab.session.deeds import DEEDS, present
+from raftlab.session.actions import ACTIONS, present
 from raftlab.session.drafts import Cut, Membership
 from raftlab.session.menus import Choice, Field, Menus, Question, Writing
 from raftlab.web.elements import Child, Element, button, marked, tag
@@ -127,7 +127,7 @@ class Acting:
         return tag("div.acting", bool(row.children) and row, self._dialog())
 
     def has_own_keys(self) -> bool:
-        """Return whether a deed with a key in the terminal gets its own button."""
+        """Return whether an action with a key in the terminal gets its own button."""
         return self._step is not None
 
     def _buttons(self) -> Iterator[tuple[str | None, str, Callable[[Menus], None]]]:
@@ -137,14 +137,14 @@ class Acting:
         if self.offers("pause") or self.offers("resume"):
             is_paused = any(node.status is PAUSED for node in self.cluster().nodes.values())
             yield "z", tr("Let a node run again") if is_paused else tr("Pause a node"), Menus.pause
-        deeds = [name for name, deed in DEEDS.items() if self.offers(deed.word)]
-        # The text of a lesson names the keys of the terminal. There, all deeds without a key share `m`.
-        others = [it for it in deeds if it not in _KEYS or not self.has_own_keys()]
-        for name in deeds:
+        actions = [name for name, action in ACTIONS.items() if self.offers(action.word)]
+        # The text of a lesson names the keys of the terminal. There, all actions without a key share `m`.
+        others = [it for it in actions if it not in _KEYS or not self.has_own_keys()]
+        for name in actions:
             if name not in others or len(others) == 1:
-                yield _KEYS.get(name, "m"), _capital(DEEDS[name].label), partial(Menus.deed, name=name)
+                yield _KEYS.get(name, "m"), _capital(ACTIONS[name].label), partial(Menus.ask_for, name=name)
         if len(others) > 1:
-            yield "m", tr("More …"), lambda menus: menus.more(menus.deed)
+            yield "m", tr("More …"), lambda menus: menus.more(menus.ask_for)
 
     def _begin(self, ask: Callable[[Menus], None]) -> None:
         self._hold()

@@ -21,7 +21,7 @@ from raftlab.core.linearizability import (
     partitions,
     unique_values,
 )
-from raftlab.core.linearizability.explanations import deed
+from raftlab.core.linearizability.explanations import operation_words
 from tests.core.histories import (
     added,
     deleted,
@@ -235,7 +235,7 @@ def test_values_of_what_was_in_flight_or_lost_were_possible_too() -> None:
     ],
 )
 def test_what_a_client_did_in_words(operation: Operation, words: str) -> None:
-    assert deed(operation) == words
+    assert operation_words(operation) == words
 
 
 @pytest.mark.parametrize(

@@ -134,19 +134,19 @@ def test_logs_that_share_their_entries_answer_as_logs_that_dont(seed: int) -> No
     for _ in range(25):
         log, slow = chance.choice(logs)
         last = slow.end()[0]
-        deed = chance.choice(["append", "append", "extend", "truncate", "compact", "copy"])
+        action = chance.choice(["append", "append", "extend", "truncate", "compact", "copy"])
         new = tuple(Entry(last + at, chance.randrange(1, 3)) for at in range(1, 4))
-        if deed == "append":
+        if action == "append":
             log.append(new[0])
             slow.entries.append(new[0])
-        elif deed == "extend":
+        elif action == "extend":
             log.extend(new)
             slow.entries.extend(new)
-        elif deed == "copy":
+        elif action == "copy":
             logs.append((log.copy(), slow.copy()))
         elif slow.entries:
             index = chance.randrange(slow.entries[0].index, last + 1)
-            if deed == "truncate":
+            if action == "truncate":
                 log.truncate(index)
                 slow.truncate(index)
             else:

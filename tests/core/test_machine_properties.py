@@ -88,19 +88,19 @@ class Model:
         self.compacted = revision
         return "ok", None
 
-    def request(self, deed: Deed, client: str | None, sequence: int) -> tuple[str, str | None]:
+    def request(self, action: Action, client: str | None, sequence: int) -> tuple[str, str | None]:
         if client is not None:
             last, stored = self.sessions.get(client, (0, None))
             if sequence <= last:
                 return "repeated", stored if sequence == last else None
-        outcome, answer = deed(self)
+        outcome, answer = action(self)
         if client is not None:
             self.sessions[client] = (sequence, answer)
         return outcome, answer
 
 
-Deed = Callable[[Model], tuple[str, str | None]]
-Command = tuple[str, Deed]
+Action = Callable[[Model], tuple[str, str | None]]
+Command = tuple[str, Action]
 """What stands in the entry, and the same for the model."""
 
 keys = st.sampled_from(["a", "b", "c/1"])
@@ -170,7 +170,7 @@ def test_the_machine_does_what_a_naive_one_does(batches: list[list[tuple[Command
         results = machine.plan(entries_of(batch))
         machine.record(results)
 
-        expected = [model.request(deed, client, sequence) for (_, deed), client, sequence in batch]
+        expected = [model.request(action, client, sequence) for (_, action), client, sequence in batch]
         assert [(it.outcome, it.answer) for it in results] == expected
         assert (machine.revision, machine.compacted_revision) == (model.revision, model.compacted)
         for revision in range(max(model.compacted, 1), model.revision + 1):

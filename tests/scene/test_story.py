@@ -266,7 +266,7 @@ def test_figure_8_shows_how_the_old_entry_gets_its_third_copy() -> None:
     assert beats[copy + 1].question is not None
 
 
-def test_a_deed_does_not_show_what_follows_at_the_same_time() -> None:
+def test_an_action_does_not_show_what_follows_at_the_same_time() -> None:
     beats = show("figure-8").beats
     cut = next(number for number, beat in enumerate(beats) if beat.kind == "fault")
     leader = show("figure-8").act(cut).end.row("s1")
@@ -462,7 +462,7 @@ def test_nobody_sends_an_entry_before_leading() -> None:
 
 
 @pytest.mark.parametrize(
-    ("nodes", "at_ms", "deed", "sentence"),
+    ("nodes", "at_ms", "action", "sentence"),
     [
         (1, 1000, "", "n1 leads. It is the only voter."),
         (3, 400, "", "n1 leads."),
@@ -473,14 +473,14 @@ def test_nobody_sends_an_entry_before_leading() -> None:
     ],
 )
 def test_the_last_sentence_says_who_follows_and_who_has_all_entries(
-    nodes: int, at_ms: int, deed: str, sentence: str
+    nodes: int, at_ms: int, action: str, sentence: str
 ) -> None:
     text = f"""
 nodes: {nodes}
 link: {{latency: 10ms, jitter: 0ms}}
 script:
   - {{at: 0s, timer: {{node: n1, after: 20ms}}}}
-  {"- " + deed if deed else ""}
+  {"- " + action if action else ""}
   - {{at: 500ms, propose: "x=1"}}
 """
     lane = Lane.begin(read_scenario(text, "status", "status.yaml"))

@@ -68,20 +68,20 @@ def test_a_search_works_in_slices_and_stops_at_its_limit(monkeypatch: pytest.Mon
 
 @pytest.mark.parametrize("secret", suspects())
 def test_the_experiments_show_the_secret_but_never_name_it(secret: str) -> None:
-    room, recipes = game_with(secret), content().experiments
-    own = next(it for it in recipes if it.finds == secret)
-    for number, recipe in enumerate(recipes, 1):
+    room, experiments = game_with(secret), content().experiments
+    own = next(it for it in experiments if it.finds == secret)
+    for number, experiment in enumerate(experiments, 1):
         press(room, str(number))
         while not room.panel().news:
             press(room, "enter")
             seen = f"{room.game.run.player.scene()} {room.panel().text} {room.panel().news}"
             assert not any(it in seen for it in (secret, VARIANTS[secret].sentence, "broken rule", "(revision"))
-        if recipe is own:
+        if experiment is own:
             assert room.game.run.broken == content().rules[secret].protects
         elif room.game.run.broken:  # the answer to this wrong guess says that it can't explain `own`
-            assert not SecretRun(recipe.finds, [command for _, command in moves_of(own)]).broken
+            assert not SecretRun(experiment.finds, [command for _, command in moves_of(own)]).broken
         else:
-            assert recipe.answer in room.panel().news
+            assert experiment.answer in room.panel().news
         press(room, "escape")
     right = suspects().index(secret) + 1
     press(room, "n", str(right % 6 + 1))
@@ -117,9 +117,9 @@ async def test_the_home_screen_leads_to_the_game() -> None:
 
 
 def test_a_new_leader_does_not_commit_an_entry_a_second_time() -> None:
-    recipe = next(it for it in content().experiments if it.finds == "read-at-once")
+    experiment = next(it for it in content().experiments if it.finds == "read-at-once")
 
-    run = SecretRun(recipe.finds, [command for _, command in moves_of(recipe)])
+    run = SecretRun(experiment.finds, [command for _, command in moves_of(experiment)])
 
     assert {"n1 commits `x=1`.", "n2 commits `x=2`."} <= {beat.sentence for beat in run.player.show.beats}
 

@@ -33,7 +33,7 @@ def test_signs_stand_beside_the_events() -> None:
     assert bench.signs(place) == "⚑✎"
 
 
-def test_the_marks_of_the_tape_follow_what_is_enabled_and_found() -> None:
+def test_the_marks_of_the_overview_follow_what_is_enabled_and_found() -> None:
     bench, breakpoint = laid_out()
     leaders = [event.at_us for event in recorded() if type(event).__name__ == "BecameLeader"]
     assert bench.break_times() == leaders

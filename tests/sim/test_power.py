@@ -7,9 +7,9 @@ import pytest
 from raftlab.core.messages import PreVote, RequestVote
 from raftlab.engine import Rules, Step, leadership
 from raftlab.sim.campaign import play
-from raftlab.sim.chaos import campaign, flavour
+from raftlab.sim.chaos import campaign, subject
 from raftlab.sim.drawing import Drawing
-from raftlab.sim.flavours import Disks, FigureEight, Leases, Members, Reads, Snapshots
+from raftlab.sim.subjects import Disks, FigureEight, Leases, Members, Reads, Snapshots
 
 
 @pytest.mark.parametrize(
@@ -28,10 +28,10 @@ from raftlab.sim.flavours import Disks, FigureEight, Leases, Members, Reads, Sna
         ("append-compacted-again", 44, "Log Matching", Snapshots),
     ],
 )
-def test_a_flavour_catches_what_it_is_about(variant: str, seed: int, problem: str, drawn: type[Drawing]) -> None:
+def test_a_subject_catches_what_it_is_about(variant: str, seed: int, problem: str, drawn: type[Drawing]) -> None:
     what = campaign(seed)
 
-    assert flavour(seed) is drawn
+    assert subject(seed) is drawn
     assert any(text.startswith(problem) for text in play(what, rules=Rules((variant,))).problems)
     assert play(what).problems == (), "the true rules are safe and live there"
 
@@ -49,13 +49,13 @@ def test_leases_catch_a_node_that_forgets_its_promise(seed: int) -> None:
     rules = Rules(("forgets",), {"forgets": {"keep_to_leader": forget_the_leader_of_an_older_term}})
     what = campaign(seed)
 
-    assert flavour(seed) is Leases
+    assert subject(seed) is Leases
     assert any(text.startswith("Linearizable Read") for text in play(what, rules=rules).problems)
     assert play(what).problems == ()
 
 
-def test_every_flavour_is_drawn_and_half_of_all_are_general() -> None:
-    drawn = [flavour(seed) for seed in range(1000)]
+def test_every_subject_is_drawn_and_half_of_all_are_general() -> None:
+    drawn = [subject(seed) for seed in range(1000)]
 
     assert set(drawn) == {Drawing, Members, Leases, Reads, Disks, FigureEight, Snapshots}
     assert 450 < drawn.count(Drawing) < 550

@@ -184,7 +184,7 @@ def replace(path: Path) -> None:
 
 
 @pytest.mark.parametrize(
-    ("deed", "message"),
+    ("action", "message"),
     [
         (cut, "somebody has changed the file"),
         (write_anew, "somebody has changed the file"),
@@ -192,10 +192,10 @@ def replace(path: Path) -> None:
         (Path.unlink, "gone"),
     ],
 )
-def test_a_file_that_is_no_longer_the_same_is_told(deed: object, message: str, path: Path) -> None:
+def test_a_file_that_is_no_longer_the_same_is_told(action: object, message: str, path: Path) -> None:
     timeline = opened(path)
-    assert callable(deed)
-    deed(path)
+    assert callable(action)
+    action(path)
     with pytest.raises(TraceError, match=message):
         timeline.refresh()
     assert len(timeline) == 700

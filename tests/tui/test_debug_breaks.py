@@ -140,7 +140,7 @@ async def test_a_mistake_is_told_in_the_prompt_and_mended_there() -> None:
         app.screen.query_one("#prompt-input", Input).value = "n1.term > 0"
         await pilot.press("enter")
         await pilot.pause()
-        assert [it.words for it in screen_of(app).bench.breakpoints.all] == ["n1.term > 0"]
+        assert [it.words for it in screen_of(app).workbench.breakpoints.all] == ["n1.term > 0"]
 
 
 async def test_kinds_are_offered_while_one_types_and_tab_takes_the_first() -> None:
@@ -151,7 +151,7 @@ async def test_kinds_are_offered_while_one_types_and_tab_takes_the_first() -> No
 
         await pilot.press("tab", *"node", "space", "tab", "enter")
         await pilot.pause()
-        assert screen_of(app).bench.breakpoints.all[0].words == "kind VoteGranted node n1"
+        assert screen_of(app).workbench.breakpoints.all[0].words == "kind VoteGranted node n1"
 
 
 def test_what_may_follow_is_offered_by_the_word_before() -> None:
@@ -169,7 +169,7 @@ async def test_the_window_turns_breakpoints_off_and_deletes_them() -> None:
     async with showing(debugger) as (app, pilot):
         await type_in(pilot, "b", "kind BecameLeader")
         await type_in(pilot, "b", "kind VoteGranted")
-        breakpoints = screen_of(app).bench.breakpoints
+        breakpoints = screen_of(app).workbench.breakpoints
 
         await pilot.press("B")
         await pilot.pause()
@@ -207,18 +207,18 @@ async def test_a_breakpoint_is_changed_in_its_window() -> None:
         await pilot.press("B")
         await pilot.pause()
         await type_in(pilot, "e", "kind VoteGranted")
-        assert [(it.number, it.words) for it in screen_of(app).bench.breakpoints.all] == [(1, "kind VoteGranted")]
+        assert [(it.number, it.words) for it in screen_of(app).workbench.breakpoints.all] == [(1, "kind VoteGranted")]
 
 
-async def test_the_pane_tells_hits_before_and_after_and_list_and_tape_show_them() -> None:
+async def test_the_pane_tells_hits_before_and_after_and_list_and_overview_show_them() -> None:
     first, second = hits(BecameLeader)
     async with showing(debugger) as (app, pilot):
         screen = screen_of(app)
         await type_in(pilot, "b", "kind BecameLeader")
         screen.seek(first + 3)
         screen.bring("breaks")
-        while screen.bench.tracks.behind:
-            screen.bench.tracks.catch_up(0.1)
+        while screen.workbench.tracks.behind:
+            screen.workbench.tracks.catch_up(0.1)
         screen.update_views()
         await pilot.pause()
 
@@ -257,7 +257,7 @@ async def test_nothing_ticks_when_all_has_been_looked_at() -> None:
                 break
             await pilot.pause(0.05)
 
-        assert not screen.bench.tracks.behind
+        assert not screen.workbench.tracks.behind
         assert screen._working is None
         assert not screen.playing.is_ticking
 
@@ -289,7 +289,7 @@ async def test_breakpoints_are_kept_when_the_run_goes_on_differently() -> None:
         screen.session.seek(0)
         screen.update_views()
 
-        assert screen.bench.timeline is not old
+        assert screen.workbench.timeline is not old
         await pilot.press("r")
         await pilot.pause()
         assert screen.session.position == 40

@@ -68,9 +68,9 @@ async def test_watches_are_changed_deleted_and_gone_to_in_their_window() -> None
         await pilot.press("V")
         await pilot.pause()
         await type_in(pilot, "e", "n4.commit")
-        assert [it.words for it in screen.bench.watches.all] == ["n4.commit", "n4.term"]
+        assert [it.words for it in screen.workbench.watches.all] == ["n4.commit", "n4.term"]
         await pilot.press("V", "d", "d", "escape")
-        assert not screen.bench.watches.all
+        assert not screen.workbench.watches.all
 
 
 async def test_a_mistake_in_a_watch_is_told_in_its_prompt() -> None:

@@ -6,8 +6,8 @@ import pytest
 from textual.pilot import Pilot
 
 from raftlab.core.commands import AnyCommand, Crash, Heal, Partition, Propose, Restart, SetLink, SetTimer
+from raftlab.session.actions import present
 from raftlab.session.changes import link_changes
-from raftlab.session.deeds import present
 from raftlab.session.lesson_play import LessonPlay
 from raftlab.sim.commands import resolve
 from raftlab.tui.learn import LearnScreen

@@ -11,7 +11,7 @@ from raftlab.core.machine import Change, Result
 from raftlab.core.model import REMOVED, Cluster
 from raftlab.scene.scene import Show
 from raftlab.session import Lane, Session
-from raftlab.session.deeds import present
+from raftlab.session.actions import present
 from raftlab.session.menus import node_options
 from raftlab.session.player import Player
 from raftlab.trace import Timeline
@@ -21,9 +21,9 @@ from raftlab.tui.state_diff import cluster_lines
 from raftlab.tui.watch import WatchScreen
 from raftlab.view.looks import Look, look_of, word_for
 from raftlab.view.node_words import log_words, machine_text, node_facts
+from raftlab.view.overview import Overview
 from raftlab.view.palette import DARK
 from raftlab.view.space_time.lanes import stations
-from raftlab.view.tape import TermTape
 from tests.stories import NODES, state, timeline, told
 from tests.tui.screens import SMALL, WIDE, showing, words_in
 from tests.tutor.small import play
@@ -55,11 +55,11 @@ def test_a_node_is_no_outsider_only_because_its_source_uses_other_names_for_memb
 
 
 def test_a_node_that_will_join_has_its_place_from_the_start() -> None:
-    tape = TermTape()
-    tape.extend(told())
-    named = (*NODES, *tape.nodes)
+    overview = Overview()
+    overview.extend(told())
+    named = (*NODES, *overview.nodes)
 
-    assert tuple(tape.nodes) == (*NODES, "n4")
+    assert tuple(overview.nodes) == (*NODES, "n4")
     before, after = state("writes"), state("joins")
     assert stations(before, named) == stations(after, named) == (*NODES, "n4")
 

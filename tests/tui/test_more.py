@@ -18,7 +18,7 @@ from raftlab.core.commands import (
     TransferLeadership,
     Watch,
 )
-from raftlab.session.deeds import next_name
+from raftlab.session.actions import next_name
 from raftlab.tui.app import RaftlabApp
 from raftlab.tui.chooser import Chooser
 from raftlab.tui.columns import MembersScreen
@@ -43,7 +43,7 @@ PLACES = {
     "remove": ("up", "up", "enter"),
     "histories": ("up", "enter"),
 }
-"""The keys that choose a deed."""
+"""The keys that choose an action."""
 
 
 def line(app: RaftlabApp, text: str) -> str:
@@ -51,7 +51,7 @@ def line(app: RaftlabApp, text: str) -> str:
 
 
 @pytest.mark.parametrize(
-    ("deed", "keys", "command"),
+    ("action", "keys", "command"),
     [
         ("read", ("6", "enter"), Read("x")),
         ("read", ("3", "y", "enter"), Read("y", "n3")),
@@ -66,9 +66,9 @@ def line(app: RaftlabApp, text: str) -> str:
         ("remove", ("5",), Remove("n5")),
     ],
 )
-async def test_a_deed_ends_in_its_command(deed: str, keys: tuple[str, ...], command: object) -> None:
+async def test_an_action_ends_in_its_command(action: str, keys: tuple[str, ...], command: object) -> None:
     async with showing(watching) as (app, pilot):
-        await pilot.press("m", *PLACES[deed])
+        await pilot.press("m", *PLACES[action])
         await pilot.pause()
         await pilot.press(*(key if key != "." else "full_stop" for key in keys))
         await pilot.pause()

@@ -37,11 +37,11 @@ def test_debugger_with_breakpoints(snap_compare: Compare) -> None:
         screen = app.screen
         assert isinstance(screen, DebugScreen)
         for text in ("kind BecameLeader", "commit > 3", "invariant"):
-            screen.bench.breakpoints.add(text)
+            screen.workbench.breakpoints.add(text)
         screen.bring("breaks")
-        screen.bench.notes.put(42, screen.session.timeline.time_of(42), "from here n4 leads")
-        while screen.bench.tracks.behind:
-            screen.bench.tracks.catch_up(0.1)
+        screen.workbench.notes.put(42, screen.session.timeline.time_of(42), "from here n4 leads")
+        while screen.workbench.tracks.behind:
+            screen.workbench.tracks.catch_up(0.1)
         await pilot.press("r", "n", "n")
         await settle(pilot)
 

@@ -3,15 +3,15 @@
 from __future__ import annotations
 
 from raftlab.session.menus import Option
-from raftlab.tui.chooser import Chooser, Deed
+from raftlab.tui.chooser import Action, Chooser
 from tests.tui.screens import SMALL, showing, words_in
 
 
 async def test_a_list_keeps_its_columns_and_each_key_stays_with_its_words() -> None:
     options = [Option("a", "成员变更", "添加节点"), Option("b", "n1", "领导者")]
-    deeds = [Deed(key, "跳到下一个断点", print) for key in "abc"]
-    async with showing(lambda: Chooser("操作", options, 0, deeds), SMALL) as (app, pilot):
+    actions = [Action(key, "跳到下一个断点", print) for key in "abc"]
+    async with showing(lambda: Chooser("操作", options, 0, actions), SMALL) as (app, pilot):
         await pilot.pause()
         assert "成员变更   添加节点" in words_in(app, "#box-lines")
         assert "n1         领导者" in words_in(app, "#box-lines")
-        assert all(f"{it.key}: {it.words}" in words_in(app, "#box-foot") for it in deeds)
+        assert all(f"{it.key}: {it.words}" in words_in(app, "#box-foot") for it in actions)

@@ -539,9 +539,9 @@ def stands(it: LessonPlay) -> str:
     return " ".join([*words, *(f"{count} {name}" for name, count in counts.items() if count)])
 
 
-def does(it: LessonPlay, deed: str) -> str:
+def does(it: LessonPlay, action: str) -> str:
     """Let the learner do something, and return how the lesson stands then."""
-    word, _, rest = deed.partition(" ")
+    word, _, rest = action.partition(" ")
     commands = {"crash": Crash, "propose": Propose}
     try:
         if word in commands:
@@ -616,8 +616,8 @@ next: stop-it 0.255 s passed showing done 2 tries
 
 
 @pytest.mark.parametrize("begin", PLAYS)
-def test_how_a_lesson_stands_after_each_deed_of_the_learner(begin: str) -> None:
+def test_how_a_lesson_stands_after_each_action_of_the_learner(begin: str) -> None:
     it = play(at=begin)
-    deeds = [line.partition(":")[0] for line in PLAYS[begin].strip().splitlines()]
+    actions = [line.partition(":")[0] for line in PLAYS[begin].strip().splitlines()]
 
-    assert [f"{deed}: {does(it, deed)}" for deed in deeds] == PLAYS[begin].strip().splitlines()
+    assert [f"{action}: {does(it, action)}" for action in actions] == PLAYS[begin].strip().splitlines()

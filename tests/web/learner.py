@@ -123,7 +123,7 @@ class Learner(Reader):
         elif key.question:
             self.write(rest)
 
-    def deed(self, label, *answers):
+    def ask_for(self, label, *answers):
         is_menu = "More" in self.buttons()["m"].label
         self.press("m")
         self.choose(*[label] * is_menu, *answers)
@@ -154,17 +154,17 @@ class Learner(Reader):
                 self.press("o")
                 self.write(parameter_text(replace(cluster.parameters, **values), *self.play.step.parameters))
             case c.Read(key, node):
-                self.deed("read what a node has", node)
+                self.ask_for("read what a node has", node)
                 self.write(key)
             case c.TransferLeadership(node):
-                self.deed("hand over", node)
+                self.ask_for("hand over", node)
             case c.TakeSnapshot(node):
-                self.deed("take a snapshot", node)
+                self.ask_for("take a snapshot", node)
             case c.SetDisk(node):
-                self.deed("slow a disk", node)
+                self.ask_for("slow a disk", node)
                 self.write(f"{command.fsync_us // 1000}ms")
             case c.ChangeMembers(voters, learners):
-                self.deed("change the membership")
+                self.ask_for("change the membership")
                 self.press(*"a" * len({*voters, *learners} - {*cluster.nodes}))
                 for node in [it.label[:-7] for it in self.usable() if it.label.endswith(": voter")]:
                     self.choose(f"{node}: {'voter' if node in voters else 'learner' if node in learners else 'not'}")

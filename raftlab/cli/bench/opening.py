@@ -121,7 +121,7 @@ def _rate(timeline: Timeline, matcher: Matcher, way: int = 1) -> float:
 async def _pages(timeline: Timeline) -> dict[str, float]:
     """Measure the median time of PageDown in the debugger: for all panes, and for the list alone.
 
-    First, time one scan of the whole trace for the list's filters and the tape (`index_s`).
+    First, time one scan of the whole trace for the list's filters and the overview (`index_s`).
     """
     from raftlab.session import Lane, Session
     from raftlab.tui.app import RaftlabApp

@@ -48,7 +48,7 @@ def explain(
             return _too_old(old, when)
         if contradiction is not None:
             return _gave_way(contradiction, when)
-    fact, key = _timed(deed(offender), offender, when), offender.keys[0]
+    fact, key = _timed(operation_words(offender), offender, when), offender.keys[0]
     if values:
         return Reason(
             _joined(fact, tr("But {key} could only be {values} at that time", key=key, values=_either(values)))
@@ -56,7 +56,7 @@ def explain(
     return Reason(_joined(fact, tr("But no order of the requests so far gives this answer")))
 
 
-def deed(operation: Operation) -> str:
+def operation_words(operation: Operation) -> str:
     """Return what a client did and which answer it got: "c2 read x = 1"."""
     client, key, value = operation.client, operation.key, operation.value
     if operation.kind == WRITE:
@@ -101,7 +101,7 @@ def gave_up(keys: Sequence[str], steps: int, explained: int, place: Operation, w
         steps=steps,
         explained=explained,
     )
-    return _joined(result, _timed(deed(place), place, when))
+    return _joined(result, _timed(operation_words(place), place, when))
 
 
 def _never_written(
@@ -110,7 +110,7 @@ def _never_written(
     sources = [it for it in members if {read.output, UNSET} & set(left(it, read.key))]
     if initial.get(read.key) == read.output or any(it.invoke <= answered_at(read) for it in sources):
         return None
-    fact = _timed(deed(read), read, when)
+    fact = _timed(operation_words(read), read, when)
     if not sources:
         return Reason(_joined(fact, tr("But no client wrote this value")))
     source = min(sources, key=_asked)
@@ -130,7 +130,7 @@ def _never_written(
 def _too_old(found: Overwritten, when: When) -> Reason:
     read, source, newer = found.read, found.source, found.newer
     best = max(newer, key=lambda it: (it.kind != READ, answered_at(it)))
-    said = deed(best)
+    said = operation_words(best)
     if best.kind != READ:
         said = tr(
             "The cluster confirmed {equation} to {client}",
@@ -147,7 +147,7 @@ def _gave_way(found: Contradiction, when: When) -> Reason:
     read, before, first, last = found.offender, found.before, found.other_first, found.other_last
     assert first is not None
     assert last is not None
-    fact = _but_before(read, _timed(deed(first), first, when), when)
+    fact = _but_before(read, _timed(operation_words(first), first, when), when)
     earlier = tr("The run began with {equation}", equation=_equation(read.key, read.output))
     if before is not None:
         earlier = _answered(before, when)
@@ -155,7 +155,11 @@ def _gave_way(found: Contradiction, when: When) -> Reason:
         order = "" if before is None else tr("A third request ended even earlier")
         return Reason(_joined(fact, order, earlier), _present(first, before))
     text = _joined(
-        fact, tr("That value is newer"), earlier, tr("The next request began later"), _timed(deed(last), last, when)
+        fact,
+        tr("That value is newer"),
+        earlier,
+        tr("The next request began later"),
+        _timed(operation_words(last), last, when),
     )
     return Reason(text, _present(first, last, before))
 
@@ -222,11 +226,11 @@ def _timed(fact: str, operation: Operation, when: When) -> str:
 
 
 def _answered(operation: Operation, when: When) -> str:
-    return _joined(deed(operation), tr("The answer came at {time}", time=when(answered_at(operation))))
+    return _joined(operation_words(operation), tr("The answer came at {time}", time=when(answered_at(operation))))
 
 
 def _but_before(read: Operation, earlier: str, when: When) -> str:
-    return _joined(_timed(deed(read), read, when), tr("But another request ended before this read"), earlier)
+    return _joined(_timed(operation_words(read), read, when), tr("But another request ended before this read"), earlier)
 
 
 def _joined(*sentences: str) -> str:

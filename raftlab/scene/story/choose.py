@@ -39,7 +39,7 @@ ENOUGH: Final = 6
 """A beat of less weight is left out."""
 
 _SETUP: Final = {"elect.win": 8, "entry.send": 6, "entry.yes": 6, "entry.commit": 7}
-"""Before the first deed, it is enough to tell who leads and how an entry is committed."""
+"""Before the first action, it is enough to tell who leads and how an entry is committed."""
 _BY_ITSELF: Final = (
     "elect.",
     "entry.send",
@@ -50,7 +50,7 @@ _BY_ITSELF: Final = (
     "disk.wait",
     "client.ask",
 )
-"""Kinds that happen without a deed."""
+"""Kinds that happen without an action."""
 _CAUSES: Final = {
     "elect.split": "elect.two", "elect.pair": "elect.two", "elect.no": "elect.start", "elect.votes": "elect.start",
     "entry.yes": "entry.send", "entry.send": "entry.yes", "entry.copy": "entry.old",
@@ -224,7 +224,7 @@ def _find(timeline: Timeline, start: int, stop: int) -> tuple[list[Beat], Walk, 
     if is_log and not any(runs(cluster, name) for name in cluster.nodes):
         found, end = _without_shutdown(found, end)
         cluster = timeline.state(end)
-    return _merge_unrest(found, walk.deeds), walk, cluster, end
+    return _merge_unrest(found, walk.actions), walk, cluster, end
 
 
 def _without_roles(walk: Walk) -> None:
@@ -264,9 +264,9 @@ def _without_shutdown(found: list[Beat], end: int) -> tuple[list[Beat], int]:
     return [beat for beat in kept if beat.kind != "transfer" or beat.at_us < handed_over], stop.position - 1
 
 
-def _merge_unrest(found: list[Beat], deeds: Sequence[int]) -> list[Beat]:
-    """Between two deeds, the third new leader and all later ones become one beat."""
-    for start, stop in zip([0, *deeds], [*deeds, 1 << 62], strict=True):
+def _merge_unrest(found: list[Beat], actions: Sequence[int]) -> list[Beat]:
+    """Between two actions, the third new leader and all later ones become one beat."""
+    for start, stop in zip([0, *actions], [*actions, 1 << 62], strict=True):
         wins = [beat for beat in found if beat.kind == "elect.win" and start <= beat.position < stop]
         if len(wins) < 4:
             continue
@@ -288,9 +288,9 @@ def _weigh(found: list[Beat], about: tuple[str, ...], *, has_setup: bool) -> Non
 
     With `has_setup`, the first election only prepares the story. This is not so if a person has started it.
     """
-    deed = next((beat.position for beat in found if not beat.is_about(*_BY_ITSELF)), None)
+    action = next((beat.position for beat in found if not beat.is_about(*_BY_ITSELF)), None)
     contested = any(
-        beat.is_about("elect.split", "elect.lost", "elect.no") and deed is not None and beat.position < deed
+        beat.is_about("elect.split", "elect.lost", "elect.no") and action is not None and beat.position < action
         for beat in found
     )
     seen: dict[str, int] = defaultdict(int)
@@ -301,7 +301,7 @@ def _weigh(found: list[Beat], about: tuple[str, ...], *, has_setup: bool) -> Non
         beat.weight = TEXTS[kind][0] + 3 * beat.is_about(*about) - repeated
         seen[kind] += 1
         if kind == "fault":
-            # After a deed, an election is news again.
+            # After an action, an election is news again.
             for other in seen:
                 if not other.startswith(("fault", "entry", "read", "log")):
                     seen[other] = 0
@@ -313,7 +313,7 @@ def _weigh(found: list[Beat], about: tuple[str, ...], *, has_setup: bool) -> Non
             beat.is_about("elect.start", "elect.again", "pre.") and beat.facts["is_alone"]
         ):
             beat.weight = 0
-        if has_setup and deed is not None and beat.position < deed and not contested:
+        if has_setup and action is not None and beat.position < action and not contested:
             beat.weight = _SETUP.get(kind, 0)
             seen[kind] = 0
 

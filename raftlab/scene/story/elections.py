@@ -275,7 +275,7 @@ class Elections:
         return last.at_us <= first.end_us and last.at_us - first.at_us < close_us
 
     def _nothing_done(self, last: Beat, election: Election) -> bool:
-        return not any(last.position < deed < election.position for deed in self.walk.deeds)
+        return not any(last.position < action < election.position for action in self.walk.actions)
 
     def _note(self, kind: str, position: int, election: Election, **facts: Any) -> Beat:
         shared = {

@@ -296,7 +296,7 @@ class Entries:
             what = listed([entry_name(it) for it in lost])
         walk.note_return(name)
         beats = [beat for beat in walk.beats[-4:] if beat.kind == "log.drop" and beat.facts["what"] == what]
-        beats = [beat for beat in beats if beat.position > max(walk.deeds[-1:], default=0)]
+        beats = [beat for beat in beats if beat.position > max(walk.actions[-1:], default=0)]
         if beats:
             _add_node(beats[0], name, walk.position)
             return

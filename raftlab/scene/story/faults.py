@@ -55,7 +55,7 @@ _SETTINGS: Final = {"pre_vote": "PreVote", "check_quorum": "CheckQuorum"}
 
 
 class Faults:
-    """Collects the deeds of one moment, and notes them when the next moment comes."""
+    """Collects the actions of one moment, and notes them when the next moment comes."""
 
     def __init__(self, walk: Walk) -> None:
         self.walk = walk
@@ -72,7 +72,7 @@ class Faults:
         }
 
     def collect(self, event: e.Event) -> None:
-        """Keep a deed until its moment is over."""
+        """Keep an action until its moment is over."""
         if not self._now:
             self._first, self._config = self.walk.position, configuration(self.walk.cluster)
         self._last = self.walk.position
@@ -88,7 +88,7 @@ class Faults:
             self.collect(event)
 
     def link(self, event: e.LinkChanged) -> None:
-        """A cut or repaired link is a deed. A slower one has words of its own."""
+        """A cut or repaired link is an action. A slower one has words of its own."""
         before = self.walk.before.link
         if before is None or event.cut != before.cut:
             self.collect(event)
@@ -101,7 +101,7 @@ class Faults:
             self.finish()
 
     def finish(self) -> None:
-        """Note the deeds of this moment as one beat."""
+        """Note the actions of this moment as one beat."""
         if not self._now:
             return
         now, self._now = self._now, []
@@ -120,7 +120,7 @@ class Faults:
             text, because = sentences(*said[:-1]), said[-1]
         who = [str(event.node) for event, _ in now if event.node and not isinstance(event, e.LinkChanged)]
         back = not links and all(isinstance(event, _BACK) for event, _ in now)
-        self.walk.deeds.append(self._first)
+        self.walk.actions.append(self._first)
         self.walk.note(
             "fault", self._first, text=text, because=because, who=who, network=bool(links), back=back, last=self._last
         )

@@ -78,7 +78,7 @@ class Commits:
 class Walk:
     """The place in the run, and the beats so far.
 
-    `cluster` is the state after the current event, `before` what the event has changed. `situation` counts the deeds
+    `cluster` is the state after the current event, `before` what the event has changed. `situation` counts the actions
     and the new leaders: after each of them, the next commit is news again. `returned` are the nodes that may have
     missed entries, each with the last index that it can have missed.
     """
@@ -94,7 +94,7 @@ class Walk:
         self.now_us = 0
         self.situation = 0
         self.returned: dict[str, int] = {}
-        self.deeds: list[int] = []
+        self.actions: list[int] = []
         self.commits = Commits()
         for node in self.cluster.nodes.values():
             if node.commit_index is not UNKNOWN:

@@ -8,14 +8,14 @@ from raftlab.core.errors import RaftlabError
 from raftlab.language import shown, tr
 from raftlab.session.room.content import content
 from raftlab.session.room.game import Game, suspects
-from raftlab.session.room.panel import Offer, Panel, paragraphs
+from raftlab.session.room.panel import Button, Panel, paragraphs
 from raftlab.session.room.trial import Trial
 
-__all__ = ["Offer", "Panel", "Room"]
+__all__ = ["Button", "Panel", "Room"]
 
 
 class Room:
-    """A display draws `panel()`, calls `take` with the chosen offer, and calls `tick` while the room `is_moving`."""
+    """A display draws `panel()`, calls `take` with the chosen button, and calls `tick` while the room `is_moving`."""
 
     def __init__(self, name: str = "") -> None:
         self.game = Game(sample(suspects(), len(suspects())))
@@ -39,12 +39,12 @@ class Room:
         """Return what is to be seen now."""
         return self.trial.panel() if self.trial else self.game.panel() if self.name else _entrance()
 
-    def take(self, offer: Offer) -> None:
-        """Do what an offer says."""
-        if isinstance(offer.then, str):
-            self.open(offer.then)
+    def take(self, button: Button) -> None:
+        """Do what an button says."""
+        if isinstance(button.then, str):
+            self.open(button.then)
         else:
-            offer.then()
+            button.then()
 
     def is_moving(self) -> bool:
         """Return whether a search works, or a picture moves."""
@@ -61,14 +61,14 @@ class Room:
 
 def _entrance() -> Panel:
     about = tr("One rule is secretly off. Try experiments on a cluster, and find the rule.")
-    options = [Offer(tr("Which rule is off?"), "game", "g", about, tr("10 minutes"), "game", tr("Play the game"))]
+    options = [Button(tr("Which rule is off?"), "game", "g", about, tr("10 minutes"), "game", tr("Play the game"))]
     for name, it in content().famous.items():
-        options.append(Offer(it.title, name, note=it.about, look="famous", group=tr("See a famous mistake")))
+        options.append(Button(it.title, name, note=it.about, look="famous", group=tr("See a famous mistake")))
     for group, names in content().groups.items():
         for name in names:
             rule = content().rules[name]
             badge = tr("protects {guarantee}", guarantee=shown(rule.protects))
-            options.append(Offer(rule.title, name, "", rule.sentence, badge, "switch", group))
+            options.append(Button(rule.title, name, "", rule.sentence, badge, "switch", group))
     text = paragraphs(
         tr("Why does Raft need each of its rules? Switch one off, and raftlab searches for a run that goes wrong."),
         tr("The switches are rules from Figure 2 of the Raft paper."),

@@ -33,7 +33,7 @@ class Famous(Struct, frozen=True):
     about: str
 
 
-class Recipe(Struct, frozen=True):
+class Experiment(Struct, frozen=True):
     """An experiment. Its moves break a guarantee with the variant in `finds`. `answer` tells a good run."""
 
     title: str
@@ -51,7 +51,7 @@ class Content(Struct, frozen=True):
     groups: dict[str, list[str]]
     rules: dict[str, Switch]
     famous: dict[str, Famous]
-    experiments: list[Recipe]
+    experiments: list[Experiment]
 
 
 @cache

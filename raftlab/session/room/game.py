@@ -11,8 +11,8 @@ from raftlab.core.errors import CommandError
 from raftlab.core.model import Cluster
 from raftlab.explore import GUARANTEES
 from raftlab.language import shown, tr
-from raftlab.session.room.content import Recipe, content
-from raftlab.session.room.panel import Offer, Panel, is_last, paragraphs, step_on
+from raftlab.session.room.content import Experiment, content
+from raftlab.session.room.panel import Button, Panel, is_last, paragraphs, step_on
 from raftlab.session.room.secret_run import NODES, SecretRun
 
 ALLOWED: Final = ("timer", "propose", "read", "partition", "heal", "crash", "restart")
@@ -26,8 +26,8 @@ MOVES: Final[dict[str, tuple[str, Callable[[str, str], AnyCommand]]]] = {
     "crash": (tr("Crash {node}"), lambda node, _: Crash(node)),
     "restart": (tr("Restart {node}"), lambda node, _: Restart(node)),
 }
-_OWN: Final = Recipe(tr("Your own experiment"), tr("You decide everything. Can you make something go wrong?"))
-_LEAVE: Final = Offer(tr("Leave"), "", "L")  # not `escape`: one press too many must not end the game
+_OWN: Final = Experiment(tr("Your own experiment"), tr("You decide everything. Can you make something go wrong?"))
+_LEAVE: Final = Button(tr("Leave"), "", "L")  # not `escape`: one press too many must not end the game
 
 
 def suspects() -> list[str]:
@@ -35,10 +35,10 @@ def suspects() -> list[str]:
     return [name for name in content().rules if any(it.finds == name for it in content().experiments)]
 
 
-def moves_of(recipe: Recipe) -> list[tuple[str, AnyCommand]]:
+def moves_of(experiment: Experiment) -> list[tuple[str, AnyCommand]]:
     """Return the words and the command of each move."""
     moves, writes = [], 0
-    for word, node in map(str.split, recipe.moves):
+    for word, node in map(str.split, experiment.moves):
         writes += word == "write"
         label, command = MOVES[word]
         moves.append((label.format(node=node, text=f"x={writes}"), command(node, f"x={writes}")))
@@ -57,7 +57,7 @@ class Game:
     def _begin(self) -> None:
         self._secret = self._secrets.pop(0)
         self._secrets.append(self._secret)
-        self._results: dict[Recipe, str] = {}
+        self._results: dict[Experiment, str] = {}
         self._wrong: set[str] = set()
         self._hints = 0
         self._try(_OWN)
@@ -83,15 +83,15 @@ class Game:
         self.run, self._news = SecretRun(self._secret, [*self.run.commands, command]), ""
         left = self._moves_left()
         if self.run.broken or left == []:
-            self._results[_OWN if left is None else self._recipe] = self.run.broken
+            self._results[_OWN if left is None else self._experiment] = self.run.broken
 
     def _moves_left(self) -> list[tuple[str, AnyCommand]] | None:
         """Return the rest of the experiment. None: the player has done something else."""
-        moves, given = moves_of(self._recipe), self.run.commands
+        moves, given = moves_of(self._experiment), self.run.commands
         return moves[len(given) :] if moves and [it for _, it in moves[: len(given)]] == given else None
 
-    def _try(self, recipe: Recipe) -> None:
-        self._recipe, self.run = recipe, SecretRun(self._secret, [])
+    def _try(self, experiment: Experiment) -> None:
+        self._experiment, self.run = experiment, SecretRun(self._secret, [])
         self._show(self._running)
 
     def _undo(self) -> None:
@@ -99,29 +99,29 @@ class Game:
         self.hold()
 
     def _hint(self) -> None:
-        number, recipe = _recipe_for(self._secret)
+        number, experiment = _experiment_for(self._secret)
         guarantee = content().rules[self._secret].protects
         hints = (
             tr("**Hint:** Look for this problem. {symptom}", symptom=content().symptoms[guarantee]),
             tr("**Hint:** Try experiment {number}.", number=number),
-            tr("**Hint:** Watch the end of experiment {number}. {hint}", number=number, hint=recipe.hint),
+            tr("**Hint:** Watch the end of experiment {number}. {hint}", number=number, hint=experiment.hint),
         )
-        first_useful = 2 if self._results.get(recipe) else int(guarantee in self._results.values())
+        first_useful = 2 if self._results.get(experiment) else int(guarantee in self._results.values())
         position = max(self._hints % len(hints), first_useful)
         self._news, self._hints = hints[position], position + 1
 
     def _guess(self, variant: str) -> None:
-        number, recipe = _recipe_for(variant)
+        number, experiment = _experiment_for(variant)
         if variant == self._secret:
-            self.run = SecretRun(variant, [command for _, command in moves_of(recipe)])
+            self.run = SecretRun(variant, [command for _, command in moves_of(experiment)])
             self.hold()
             self._show(self._won)
             return
         self._wrong.add(variant)
-        if SecretRun(self._secret, [command for _, command in moves_of(recipe)]).broken:
+        if SecretRun(self._secret, [command for _, command in moves_of(experiment)]).broken:
             self._news = tr(
                 "**Not yet.** This rule could explain experiment {number}. But it can't explain experiment {other}.",
-                other=_recipe_for(self._secret)[0],
+                other=_experiment_for(self._secret)[0],
                 number=number,
             )
         else:
@@ -132,23 +132,23 @@ class Game:
 
     # -- what the player sees -----------------------------------------------------------------------------------------
 
-    def _guess_button(self) -> Offer:
-        return Offer(tr("Name the rule"), partial(self._show, self._guessing), "n")
+    def _guess_button(self) -> Button:
+        return Button(tr("Name the rule"), partial(self._show, self._guessing), "n")
 
-    def _hint_button(self) -> Offer:
-        return Offer(tr("Hint"), self._hint, "h")
+    def _hint_button(self) -> Button:
+        return Button(tr("Hint"), self._hint, "h")
 
-    def _back_button(self) -> Offer:
-        return Offer(tr("Experiments"), partial(self._show, self._experiments), "escape")
+    def _back_button(self) -> Button:
+        return Button(tr("Experiments"), partial(self._show, self._experiments), "escape")
 
     def _experiments(self) -> Panel:
         options = []
-        for number, recipe in enumerate([*content().experiments, _OWN], 1):
-            offer = partial(Offer, recipe.title, partial(self._try, recipe), str(number), recipe.question)
-            if self._results.get(recipe):
-                options.append(offer(tr("went wrong"), "bad"))
+        for number, experiment in enumerate([*content().experiments, _OWN], 1):
+            button = partial(Button, experiment.title, partial(self._try, experiment), str(number), experiment.question)
+            if self._results.get(experiment):
+                options.append(button(tr("went wrong"), "bad"))
             else:
-                options.append(offer(tr("nothing went wrong"), "good") if recipe in self._results else offer())
+                options.append(button(tr("nothing went wrong"), "good") if experiment in self._results else button())
         text = paragraphs(
             tr("All 3 nodes ignore the same rule of Raft. If they followed it, no experiment would go wrong."),
             tr("1. Try experiments until one goes wrong.\n2. Look at what the nodes did.\n3. Name the rule."),
@@ -160,34 +160,40 @@ class Game:
 
     def _running(self) -> Panel:
         player, left, news = self.run.player, self._moves_left(), ""
-        recipe = _OWN if left is None else self._recipe
+        experiment = _OWN if left is None else self._experiment
         guess = self._guess_button()
         if not is_last(player):
-            buttons = [Offer(tr("Next"), partial(step_on, player), "enter"), guess]
+            buttons = [Button(tr("Next"), partial(step_on, player), "enter"), guess]
         elif self.run.broken:
             question = "" if self._news else tr("Which node made a mistake? You can go back and look.")
             news = paragraphs(_explained(self.run.broken), question)
-            buttons = [Offer(guess.label, guess.then, "enter n")]
+            buttons = [Button(guess.label, guess.then, "enter n")]
         elif left:
-            buttons = [Offer(left[0][0], partial(self.give, left[0][1]), "enter"), guess]
+            buttons = [Button(left[0][0], partial(self.give, left[0][1]), "enter"), guess]
         elif left is None:
             buttons = [guess]
         else:
-            news = tr("**Nothing went wrong.** {answer}", answer=recipe.answer)
-            buttons = [Offer(tr("Try another experiment"), self._back_button().then, "enter"), guess]
+            news = tr("**Nothing went wrong.** {answer}", answer=experiment.answer)
+            buttons = [Button(tr("Try another experiment"), self._back_button().then, "enter"), guess]
         if self.run.commands:
-            buttons += [Offer(tr("Back"), player.back, "left"), Offer(tr("Undo"), self._undo, "u")]
+            buttons += [Button(tr("Back"), player.back, "left"), Button(tr("Undo"), self._undo, "u")]
         buttons += [self._hint_button(), self._back_button()]
         return Panel(
-            "running", recipe.title, recipe.question, paragraphs(news, self._news), buttons, player=player, can_act=True
+            "running",
+            experiment.title,
+            experiment.question,
+            paragraphs(news, self._news),
+            buttons,
+            player=player,
+            can_act=True,
         )
 
     def _guessing(self) -> Panel:
         options = []
         for number, name in enumerate(suspects(), 1):
             rule = content().rules[name]
-            offer = partial(Offer, rule.title, partial(self._guess, name), str(number), rule.sentence)
-            options.append(offer(tr("not this rule"), "good") if name in self._wrong else offer())
+            button = partial(Button, rule.title, partial(self._guess, name), str(number), rule.sentence)
+            options.append(button(tr("not this rule"), "good") if name in self._wrong else button())
         seen = [
             f"- {content().symptoms.get(name, shown(name))} ({it.title})" for it, name in self._results.items() if name
         ]
@@ -204,7 +210,7 @@ class Game:
             title=tr("You found it!"),
             text=tr("**That is right.**"),
             news=tr("**Why the rule exists:** {why}", why=rule.why),
-            buttons=[Offer(tr("Play again"), self._begin, "enter"), _LEAVE],
+            buttons=[Button(tr("Play again"), self._begin, "enter"), _LEAVE],
             switch=(rule.sentence, False),
             player=self.run.player,
         )
@@ -221,5 +227,5 @@ def _explained(guarantee: str) -> str:
     )
 
 
-def _recipe_for(variant: str) -> tuple[int, Recipe]:
+def _experiment_for(variant: str) -> tuple[int, Experiment]:
     return next(it for it in enumerate(content().experiments, 1) if it[1].finds == variant)

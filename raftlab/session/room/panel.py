@@ -10,7 +10,7 @@ from msgspec import Struct
 from raftlab.session.player import Player
 
 
-class Offer(Struct, frozen=True):
+class Button(Struct, frozen=True):
     """Something to choose. `then` is a function, or a name for `Room.open`. `badge` is a short fact beside it."""
 
     label: str
@@ -34,10 +34,10 @@ class Panel(Struct, frozen=True):
     title: str
     text: str = ""
     news: str = ""
-    buttons: Sequence[Offer] = ()
+    buttons: Sequence[Button] = ()
     switch: tuple[str, bool] | None = None
     heading: str = ""
-    options: Sequence[Offer] = ()
+    options: Sequence[Button] = ()
     bars: Sequence[tuple[str, int]] = ()
     player: Player | None = None
     can_act: bool = False

@@ -13,13 +13,13 @@ from raftlab.session.experiment import VARIANTS
 from raftlab.session.lane import Lane
 from raftlab.session.player import Player
 from raftlab.session.room.content import content
-from raftlab.session.room.panel import Offer, Panel, is_last, paragraphs, step_on
+from raftlab.session.room.panel import Button, Panel, is_last, paragraphs, step_on
 
 SLICE_S: Final = 0.04
 """After so much work, the search lets the display answer keys."""
 MOST_STATES: Final = 1_000_000
 """A phone has little memory."""
-_LEAVE: Final = Offer(tr("All rules"), "", "escape")
+_LEAVE: Final = Button(tr("All rules"), "", "escape")
 
 
 class Trial:
@@ -72,7 +72,7 @@ class Trial:
         if self._search:
             return self._searching(self._search)
         options = [
-            Offer(symptom, partial(self._predict, name), str(number))
+            Button(symptom, partial(self._predict, name), str(number))
             for number, (name, symptom) in enumerate(content().symptoms.items(), 1)
         ]
         text = paragraphs(
@@ -103,25 +103,25 @@ class Trial:
             )
         if result is None:
             news = tr("**raftlab is searching.**") if self.is_searching else tr("**The search is paused.**")
-            buttons = [Offer(tr("Pause") if self.is_searching else tr("Go on"), self._pause, "enter"), _LEAVE]
+            buttons = [Button(tr("Pause") if self.is_searching else tr("Go on"), self._pause, "enter"), _LEAVE]
         elif result.found:
             news = tr("**raftlab has found a run that goes wrong.**")
             if result.complete:
                 news = paragraphs(news, tr("Within the limits of this search, no shorter run has the same problem."))
-            buttons = [Offer(tr("Watch the run"), self._watch, "enter"), _LEAVE]
+            buttons = [Button(tr("Watch the run"), self._watch, "enter"), _LEAVE]
         else:
             text = self._rule.on_note if self._is_on else ""
             news = paragraphs(f"**{result.sentences[0]}**", sentences(*result.sentences[1:]))
-            buttons = [Offer(tr("Break another rule"), "", "enter"), _LEAVE]
+            buttons = [Button(tr("Break another rule"), "", "enter"), _LEAVE]
         if self._is_on:
-            buttons.insert(1, Offer(tr("Back"), self._switch_off, "left"))
+            buttons.insert(1, Button(tr("Back"), self._switch_off, "left"))
         stage = "searching" if result is None else "searched"
         return Panel(stage, self._title, text, news, buttons, self._switch(), heading=progress.words(), bars=bars)
 
     def _story(self, player: Player) -> Panel:
         symptoms = content().symptoms
         text, news = tr("Your prediction: {symptom}", symptom=symptoms[self._guess]), ""
-        main = Offer(tr("Next"), partial(step_on, player), "enter")
+        main = Button(tr("Next"), partial(step_on, player), "enter")
         if is_last(player):
             found = self._broken
             verdict = tr("**You were right.**") if found == self._guess else tr("**This run shows another problem.**")
@@ -129,8 +129,8 @@ class Trial:
                 verdict = tr("**Your prediction can happen, too.** This run shows another problem.")
             text = sentences(verdict, symptoms.get(found, ""))
             news = tr("**Why the rule exists:** {why}", why=self._rule.why)
-            main = Offer(tr("Search with the rule on"), self._switch_on, "enter")
+            main = Button(tr("Search with the rule on"), self._switch_on, "enter")
             if needs_clocks(self._variant):
-                main = Offer(tr("Break another rule"), "", "enter")
-        buttons = [main, Offer(tr("Back"), player.back, "left"), _LEAVE]
+                main = Button(tr("Break another rule"), "", "enter")
+        buttons = [main, Button(tr("Back"), player.back, "left"), _LEAVE]
         return Panel("why" if news else "story", self._title, text, news, buttons, self._switch(), player=player)

@@ -17,7 +17,7 @@ from raftlab.language import sentences, tr, tr_as
 from raftlab.scene.cells import BOLD
 from raftlab.session.clock import full_time, row_time
 from raftlab.session.debug_view import line_of, words_of
-from raftlab.tui.debug.bench import break_options, detail, note_lines, watch_options
+from raftlab.tui.debug.tools import break_options, detail, note_lines, watch_options
 from raftlab.tui.pane import Line, Said
 from raftlab.tui.state_diff import cluster_lines
 from raftlab.view.describe import section
@@ -125,7 +125,7 @@ def node(view: View) -> list[Line]:
 
 def diff(view: View) -> list[Line]:
     """Show what the event changed, or all changes since the mark if there is one."""
-    timeline, position, mark = view.timeline, view.position, view.bench.mark
+    timeline, position, mark = view.timeline, view.position, view.workbench.mark
     if mark is not None and mark != position:
         first, last = sorted((mark, position))
         if first < 0 and first == mark:

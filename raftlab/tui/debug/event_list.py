@@ -117,7 +117,7 @@ class EventList(Cells):
             canvas.fill(1, y, canvas.width - 1, 1, ground)
         elif is_cause:
             canvas.text(0, y, "┃", palette.lines[hue(view.term)], style=BOLD)
-        if signs := view.bench.signs(position):
+        if signs := view.workbench.signs(position):
             canvas.text(1, y, signs[-1], ink if ground else palette.gold, style=BOLD)
         faint = palette.muted if level > NOISE or is_cause else palette.slot
         if when != before or is_chosen:

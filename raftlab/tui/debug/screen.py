@@ -29,12 +29,12 @@ from raftlab.session.stepping import back_over, into, out, over
 from raftlab.session.workbench import Workbench
 from raftlab.tui.app import RaftlabApp
 from raftlab.tui.bars import TabLine, TitleLine
-from raftlab.tui.debug.bench import Breaks, Notes, Watches, words_after
 from raftlab.tui.debug.details import DETAILS, LABELS, LONGEST, diagnosis
 from raftlab.tui.debug.event_list import EventList
 from raftlab.tui.debug.keys import DEBUG_KEYS
 from raftlab.tui.debug.searches import NOT_FOUND, Searches
 from raftlab.tui.debug.time_scale import TimeScale
+from raftlab.tui.debug.tools import Breaks, Notes, Watches, words_after
 from raftlab.tui.fitting import join
 from raftlab.tui.follow import LOOK_EVERY_S, Follow
 from raftlab.tui.keys import KeyLine
@@ -97,7 +97,7 @@ class DebugScreen(Screen[None]):
         self.session = session
         self.seen = len(timeline)
         self.scan = Scan(timeline)
-        self.bench = Workbench(timeline, timeline.header.nodes, broken, notes)
+        self.workbench = Workbench(timeline, timeline.header.nodes, broken, notes)
         self.playing = Playing(self, session, self.show_frame)
         self._frames = 0
         self.searches = Searches(self)
@@ -137,7 +137,7 @@ class DebugScreen(Screen[None]):
             self.set_interval(LOOK_EVERY_S, self._follow.look)
 
     def on_unmount(self) -> None:
-        if (lines := self.bench.notes.save_again()) and isinstance(self.app, RaftlabApp):
+        if (lines := self.workbench.notes.save_again()) and isinstance(self.app, RaftlabApp):
             self.app.unsaved += lines
 
     def on_resize(self) -> None:
@@ -155,9 +155,9 @@ class DebugScreen(Screen[None]):
 
     def _load(self) -> None:
         """Load the rest of a large trace, and find out what went wrong in the files of a real cluster."""
-        if self.bench.notes.problem:
+        if self.workbench.notes.problem:
             self.bring("notes")
-            self.say(self.bench.notes.problem)
+            self.say(self.workbench.notes.problem)
         if not self.session.timeline.complete:
             self.session.timeline.load_in_background()
         self.update_views()
@@ -198,23 +198,23 @@ class DebugScreen(Screen[None]):
     @property
     def named(self) -> tuple[str, ...]:
         """All nodes that are known so far."""
-        return tuple(dict.fromkeys((*self.session.timeline.header.nodes, *self.scan.tape.nodes)))
+        return tuple(dict.fromkeys((*self.session.timeline.header.nodes, *self.scan.overview.nodes)))
 
     @property
     def view(self) -> View:
         """The event that was chosen, as all parts see it."""
         return look(
-            self.session.lane, self.scan, self.bench, self._down, level=self._level, listing=self._listing,
+            self.session.lane, self.scan, self.workbench, self._down, level=self._level, listing=self._listing,
             needle=self.searches.needle, node=self._node, diagnosis=self._diagnosis,
         )  # fmt: skip
 
     @property
     def tabs(self) -> tuple[str, ...]:
         """The details that have something to say, or that somebody has asked for."""
-        bench = self.bench
+        workbench = self.workbench
         full = {
-            "diagnosis": self._diagnosis is not None, "breaks": bool(bench.breakpoints.all),
-            "watches": bool(bench.watches.all), "notes": bool(len(bench.notes)),
+            "diagnosis": self._diagnosis is not None, "breaks": bool(workbench.breakpoints.all),
+            "watches": bool(workbench.watches.all), "notes": bool(len(workbench.notes)),
         }  # fmt: skip
         hidden = {name for name, is_full in full.items() if not is_full and name not in self._asked}
         more = ("space-time",) if "space-time" in self._asked else ()
@@ -262,16 +262,16 @@ class DebugScreen(Screen[None]):
 
     def _keep_up(self) -> None:
         """Follow the session to another timeline, and look at what is new."""
-        timeline, bench = self.session.timeline, self.bench
+        timeline, workbench = self.session.timeline, self.workbench
         if self.scan.timeline is not timeline:
             self.scan = Scan(timeline)
         self.scan.catch_up()
-        if bench.timeline is timeline:
-            bench.know(self.named)
+        if workbench.timeline is timeline:
+            workbench.know(self.named)
         else:
-            bench.move_to(timeline, self.named)
+            workbench.move_to(timeline, self.named)
             self.searches.stop()
-        old, criteria = self._listing, bench.criteria
+        old, criteria = self._listing, workbench.criteria
         if criteria is None:
             self._listing = None
         elif old is None or (old.timeline, old.criteria, old.weight) != (timeline, criteria, self._level):
@@ -285,7 +285,7 @@ class DebugScreen(Screen[None]):
                 if timeline.header.source == LIVE_ETCD and self._follow is None and self.session.position <= 0:
                     # Before the first action, the nodes only start.
                     self.session.seek(min(timeline.postings("CommandGiven"), default=self.session.position))
-            if moved := bench.notes.settle(timeline):
+            if moved := workbench.notes.settle(timeline):
                 self._said = tr_count(
                     "{count} note moved, because raftlab reads the trace differently now.",
                     "{count} notes moved, because raftlab reads the trace differently now.",
@@ -299,7 +299,7 @@ class DebugScreen(Screen[None]):
         timeline = view.timeline
         key = (timeline, len(timeline), view.scan.behind)
         if self._moments is None or self._moments[0] != key:
-            cuts = [mark.position for mark in view.scan.tape.marks if mark.kind == "partition"]
+            cuts = [mark.position for mark in view.scan.overview.marks if mark.kind == "partition"]
             self._moments = key, Moments(timeline, cuts)
         if view.event is None:
             return self._moments[1].scene(-1, view.sentence, tr("→ goes to the first event."))
@@ -309,13 +309,13 @@ class DebugScreen(Screen[None]):
             if origin is None
             else f"{origin.file.rpartition('/')[2]}:{origin.line}"
         )
-        note = self.bench.notes.at(view.position)
+        note = self.workbench.notes.at(view.position)
         said = (
             f"{place}   {short_time(view.event.at_us, unit)}",
             "" if note is None else f"✎ {note.text or tr('bookmark')}",
             tr("(written for {what})", what=note.what) if note and note.what not in ("", what_of(view.event)) else "",
-            tr("⚑ the mark") if self.bench.mark == view.position else "",
-            self.bench.breakpoints.hit_words(view.position),
+            tr("⚑ the mark") if self.workbench.mark == view.position else "",
+            self.workbench.breakpoints.hit_words(view.position),
         )
         return self._moments[1].scene(view.position, view.sentence, join(said, "   "), view.cluster)
 
@@ -371,7 +371,7 @@ class DebugScreen(Screen[None]):
         listing = self._listing is not None and self._listing.behind
         return (
             self._is_loading or self.searches.search is not None or self.scan.behind or listing
-            or self.bench.tracks.behind
+            or self.workbench.tracks.behind
         )  # fmt: skip
 
     def _work(self) -> None:
@@ -387,7 +387,7 @@ class DebugScreen(Screen[None]):
         elif self._listing is not None and self._listing.behind:
             self._listing.catch_up(SLICE_S)
         else:
-            self.bench.tracks.catch_up(SLICE_S, self.session.position)
+            self.workbench.tracks.catch_up(SLICE_S, self.session.position)
         self._slices += 1
         if self._is_behind and self._slices % SHOW_AFTER:
             self._show_foot()
@@ -454,14 +454,14 @@ class DebugScreen(Screen[None]):
         if cause is None:
             self.say(tr("raftlab doesn't know what caused this event."))
             return
-        self.bench.trail.went(position, cause)
+        self.workbench.trail.went(position, cause)
         self.seek(cause)
         self.say(tr("Press U to go back."))
 
     def action_out(self) -> None:
         """Go back to where `into` began, or else to the first event that this one caused."""
         position = self.session.position
-        back = self.bench.trail.back(position)
+        back = self.workbench.trail.back(position)
         effect = out(self.session.timeline, position) if back is None else back
         if effect is None:
             self.say(tr("As far as raftlab knows, this event caused nothing."))
@@ -522,8 +522,8 @@ class DebugScreen(Screen[None]):
 
     def action_stop(self) -> None:
         """Stop the current activity, or else list all events again."""
-        if not (self.searches.stop() or self.session.playing) and self.bench.criteria is not None:
-            self.bench.criteria = None
+        if not (self.searches.stop() or self.session.playing) and self.workbench.criteria is not None:
+            self.workbench.criteria = None
         self.session.playing, self._said = False, ""
         self.update_views()
 
@@ -583,10 +583,10 @@ class DebugScreen(Screen[None]):
 
     def action_only(self) -> None:
         """Ask which events to list."""
-        old = self.bench.criteria
+        old = self.workbench.criteria
 
         def take(text: str) -> None:
-            self.bench.criteria = parse_criteria(text, self.named) if text else None
+            self.workbench.criteria = parse_criteria(text, self.named) if text else None
             self.update_views()
             self.say(tr("Press esc to list all events again.") if text else "")
 
@@ -599,19 +599,19 @@ class DebugScreen(Screen[None]):
     def action_mark(self) -> None:
         """Mark this event, to see what changes from here on. If it is marked, take the mark away."""
         position = self.session.position
-        self.bench.mark = None if self.bench.mark == position else position
+        self.workbench.mark = None if self.workbench.mark == position else position
         self.update_views()
         self.say(
             tr("The mark is gone.")
-            if self.bench.mark is None
+            if self.workbench.mark is None
             else tr("The view `diff` shows what changes after this event.")
         )
 
     def action_to_mark(self) -> None:
-        if self.bench.mark is None:
+        if self.workbench.mark is None:
             self.say(tr("There is no mark. Press m to mark this event."))
         else:
-            self.seek(self.bench.mark)
+            self.seek(self.workbench.mark)
 
     def action_do(self, what: str, *arguments: int) -> None:
         """Call a part of this screen: "breaks.run" is `self.breaks.run`."""

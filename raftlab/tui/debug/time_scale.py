@@ -19,7 +19,7 @@ if TYPE_CHECKING:
 
     from raftlab.scene.cells import Canvas
     from raftlab.session.debug_view import View
-    from raftlab.view.tape import Span
+    from raftlab.view.overview import Span
 
 SIGNS: Final = {"crash": "×", "partition": "/", "cut": "/", "broken": "!"}
 """What went wrong. All other marks of a run are left out: a few signs can be read, many can't."""
@@ -48,8 +48,8 @@ class TimeScale(Cells):
             self._choose(self._view.timeline.index_at(start + round((end - start) * part)))
 
     def _bounds(self, view: View) -> tuple[int, int]:
-        tape = view.scan.tape
-        return tape.start_us, max(tape.end_us, view.now_us, tape.start_us + 1)
+        overview = view.scan.overview
+        return overview.start_us, max(overview.end_us, view.now_us, overview.start_us + 1)
 
     def _x(self, view: View, time_us: int) -> int:
         start, end = self._bounds(view)
@@ -59,14 +59,14 @@ class TimeScale(Cells):
         view = self._view
         if view is None:
             return None
-        canvas, tape = self.blank(), view.scan.tape
+        canvas, overview = self.blank(), view.scan.overview
         palette = self.palette
         canvas.text(1, 1, "─" * (canvas.width - 2), palette.faint)
-        for span in tape.spans:
+        for span in overview.spans:
             if span.term is not None:
                 self._span(canvas, view, span)
-        self._signs(canvas, view, view.bench.break_times(), "●", palette.gold)
-        self._signs(canvas, view, (note.at_us for note in view.bench.notes), "✎", palette.gold)
+        self._signs(canvas, view, view.workbench.break_times(), "●", palette.gold)
+        self._signs(canvas, view, (note.at_us for note in view.workbench.notes), "✎", palette.gold)
         for x, sign in self._faults(view).items():
             canvas.text(x, 0, sign, palette.bad, style=BOLD)
         canvas.text(self._x(view, view.now_us), 0, "▼", palette.ink, style=BOLD)
@@ -75,9 +75,9 @@ class TimeScale(Cells):
 
     def _faults(self, view: View) -> dict[int, str]:
         """Return what went wrong, by column. A long run has many marks, so they are only read if something is new."""
-        key = (len(view.scan.tape.marks), self._bounds(view), self.size.width)
+        key = (len(view.scan.overview.marks), self._bounds(view), self.size.width)
         if self._found[0] != key:
-            marks = (mark for mark in view.scan.tape.marks if mark.kind in SIGNS)
+            marks = (mark for mark in view.scan.overview.marks if mark.kind in SIGNS)
             self._found = key, {self._x(view, mark.at_us): SIGNS[mark.kind] for mark in marks}
         return self._found[1]
 

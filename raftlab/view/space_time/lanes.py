@@ -74,7 +74,7 @@ def lanes_that_fit(names: Sequence[str], most: int, taking_part: Iterable[str]) 
 
 
 def stations(cluster: Cluster, named: Iterable[str] = ()) -> tuple[str, ...]:
-    """Return all nodes that have a place: first those in `named` (from a header or a tape), then the others."""
+    """Return all nodes that have a place: first those in `named` (from a header or an overview), then the others."""
     configured = [
         name for node in cluster.nodes.values() if node.config is not UNKNOWN for name in node.config.members()
     ]

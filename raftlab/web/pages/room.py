@@ -9,7 +9,7 @@ from typing import Any
 from raftlab.language import tr
 from raftlab.scene.colours import term_colour
 from raftlab.session.player import Player
-from raftlab.session.room import Offer, Panel, Room
+from raftlab.session.room import Button, Panel, Room
 from raftlab.session.room.game import ALLOWED
 from raftlab.web.acting import Acting
 from raftlab.web.elements import Child, Element, header, marked, menu, tag
@@ -46,9 +46,9 @@ class RoomPage(Page):
     def tick(self, elapsed_ms: float) -> None:
         self.room.tick(elapsed_ms)
 
-    def _take(self, offer: Offer) -> None:
+    def _take(self, button: Button) -> None:
         self._acting.close()
-        self.room.take(offer)
+        self.room.take(button)
 
     def view(self) -> Element:
         panel = self.room.panel()
@@ -65,21 +65,21 @@ class RoomPage(Page):
             body = tag("main.entrance", words, (tag("section", tag("h2", it), self._options(*of)) for it, of in groups))
         return tag("div.break", header(menu("break")), body, id=f"break-{self.room.name}")
 
-    def _offer(self, look: str, offer: Offer, *children: Child, **more: Any) -> Element:
-        more = {"data_keys": offer.key or None, **more}
-        if isinstance(offer.then, str):
-            return tag(f"a.{look}", children, href=f"#/break/{offer.then}".rstrip("/"), **more)
-        return tag(f"button.{look}", children, on_click=partial(self._take, offer), **more)
+    def _element(self, look: str, button: Button, *children: Child, **more: Any) -> Element:
+        more = {"data_keys": button.key or None, **more}
+        if isinstance(button.then, str):
+            return tag(f"a.{look}", children, href=f"#/break/{button.then}".rstrip("/"), **more)
+        return tag(f"button.{look}", children, on_click=partial(self._take, button), **more)
 
-    def _button(self, offer: Offer, panel: Panel) -> Element:
-        if "enter" not in offer.key:
-            return self._offer("button", offer, offer.label)
-        keys = f"{offer.key} right" if panel.goes_on else offer.key  # not for people
-        return self._offer("button.main", offer, marked(offer.label), data_focus=offer.label, data_keys=keys)
+    def _button(self, button: Button, panel: Panel) -> Element:
+        if "enter" not in button.key:
+            return self._element("button", button, button.label)
+        keys = f"{button.key} right" if panel.goes_on else button.key  # not for people
+        return self._element("button.main", button, marked(button.label), data_focus=button.label, data_keys=keys)
 
-    def _options(self, *offers: Offer) -> Element:
+    def _options(self, *offers: Button) -> Element:
         tiles = (
-            self._offer(
+            self._element(
                 "tile", it, tag("i", it.key.isdigit() and it.key, aria_hidden="true"), tag("b", it.label), " ",
                 tag("span", marked(it.note)), " ", tag("small", it.badge),
                 data_look=it.look, style=f"--term:{term_colour(number)}",

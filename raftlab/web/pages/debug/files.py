@@ -22,7 +22,7 @@ from raftlab.web.finding import Findings, command, headline
 from raftlab.web.page import Browser, Page
 
 if TYPE_CHECKING:
-    from raftlab.web.pages.debug.run import Run
+    from raftlab.web.pages.debug.run import RunView
 
 EXAMPLE: Final = "example"
 LARGE_BYTES: Final = 50_000_000
@@ -45,7 +45,7 @@ class Debug(Page):
     def __init__(self, browser: Browser, name: str) -> None:
         self._browser, self._name = browser, name
         self._names: dict[str, str] = {}
-        self._run: Run | None = None
+        self._run: RunView | None = None
         self._notice = self._empty()
         self._files_read, self._shown_s = 0, 0.0
 
@@ -125,11 +125,11 @@ class Debug(Page):
             self._notice = self._refused(TraceError(tr("The browser has too little memory. Use `raftlab debug`")))
 
     def _show(self, opened: Opened, title: str = "") -> None:
-        from raftlab.web.pages.debug.run import Run  # the empty page comes sooner without it
+        from raftlab.web.pages.debug.run import RunView  # the empty page comes sooner without it
 
         if not len(opened.timeline):
             raise TraceError(tr("This trace has no events"))
-        self._run = Run(self._browser, opened, self._place, title)
+        self._run = RunView(self._browser, opened, self._place, title)
 
     def _place(self, file: str, line: int) -> str:
         return f"{self._names.get(file) or screen_text(Path(file).name)}:{line}"
@@ -242,8 +242,8 @@ def _is_log(path: str) -> bool:
 
 
 def _is_recording(path: str) -> bool:
+    from raftlab.importers.own_raft.reader import recognises
     from raftlab.importers.source import Source  # the empty page comes sooner without them
-    from raftlab.own_raft.reader import recognises
 
     try:
         return recognises(Source(path).head)

@@ -30,7 +30,7 @@ from raftlab.web.pages.debug.time_scale import TimeScale
 _MOST_COMMANDS: Final = 40
 
 
-class Run:
+class RunView:
     """Shows what happened. After a "what if?", it can also show what would have happened.
 
     Args:

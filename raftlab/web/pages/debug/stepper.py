@@ -46,7 +46,7 @@ class Stepper:
     def __init__(self, browser: Browser, lane: Lane, opened: Opened, place: Callable[[str, int], str]) -> None:
         self._browser, self._place, self._stage = browser, place, Stage(browser)
         self._has_lines = bool(opened.files)
-        self._bench = Workbench(lane.timeline, broken={it.position for it in opened.broken})
+        self._workbench = Workbench(lane.timeline, broken={it.position for it in opened.broken})
         self._search: Hunt | Search | None = None
         self._second_search: Hunt | None = None  # it starts at the other end
         self._level = 0
@@ -66,10 +66,10 @@ class Stepper:
         """Show another run. The breakpoints stay."""
         self.lane, self._scan = lane, Scan(lane.timeline)
         self._scan.catch_up(inf)
-        tape = self._scan.tape
-        self.nodes = tuple(dict.fromkeys((*lane.timeline.header.nodes, *tape.nodes)))
-        self._bench.move_to(lane.timeline, self.nodes)
-        self._moments = Moments(lane.timeline, [it.position for it in tape.marks if it.kind == "partition"])
+        overview = self._scan.overview
+        self.nodes = tuple(dict.fromkeys((*lane.timeline.header.nodes, *overview.nodes)))
+        self._workbench.move_to(lane.timeline, self.nodes)
+        self._moments = Moments(lane.timeline, [it.position for it in overview.marks if it.kind == "partition"])
         self.seek(lane.position)
 
     def seek(self, position: int) -> None:
@@ -80,7 +80,7 @@ class Stepper:
         if len(self._now.causes) == 1 and (effects := self._now.effects):
             lane = Lane(self.lane.timeline)
             lane.position = effects[-1]
-            later = look(lane, self._scan, self._bench)
+            later = look(lane, self._scan, self._workbench)
             if min(later.causes) < self._asked and self._asked in later.causes:
                 self._explained = later
 
@@ -89,7 +89,7 @@ class Stepper:
         timeline = self.lane.timeline
         self.lane.position = position = max(0, min(position, len(timeline) - 1))
         self._search, self._said = None, ""
-        self._now = look(self.lane, self._scan, self._bench, self.down, level=self._level)
+        self._now = look(self.lane, self._scan, self._workbench, self.down, level=self._level)
         when = short_time(self._now.now_us, timeline.header.unit)
         reason = tr("{when} · event {position:,} of {count:,}", when=when, position=position, count=len(timeline))
         self._scene = self._moments.scene(position, screen_text(self._now.sentence), reason, self._now.cluster)
@@ -121,13 +121,13 @@ class Stepper:
     @property
     def is_busy(self) -> bool:
         """Whether `work` has something to do."""
-        return self._search is not None or self._bench.tracks.behind
+        return self._search is not None or self._workbench.tracks.behind
 
     def work(self) -> None:
         """Search for a moment."""
         search, self._search = self._search, None  # an error ends the search
         if search is None:
-            self._bench.tracks.catch_up(0.02, self.lane.position)
+            self._workbench.tracks.catch_up(0.02, self.lane.position)
             return
         search.step()
         if not search.over:
@@ -144,7 +144,7 @@ class Stepper:
             self._said = tr("No later event matches.") if search.way > 0 else tr("No earlier event matches.")
         else:
             self.seek(search.found)
-            self._said = self._bench.breakpoints.hit_words(search.found)
+            self._said = self._workbench.breakpoints.hit_words(search.found)
 
     def _find(self, way: int) -> None:
         text = self._typed["find"].strip()
@@ -157,7 +157,7 @@ class Stepper:
         return Hunt(self.lane.timeline, text, start, way, in_lines=self._has_lines)
 
     def _run(self, way: int) -> None:
-        self._search = self._bench.breakpoints.search(self.lane.position, way)
+        self._search = self._workbench.breakpoints.search(self.lane.position, way)
 
     # -- what the reader sees -----------------------------------------------------------------------------------------
 
@@ -210,7 +210,7 @@ class Stepper:
         event = timeline.event(position)
         looks = {
             "cause": position in self._explained.causes, "routine": event.importance() < TURN,
-            "alarm": event.importance() >= ALARM, "hit": self._bench.breakpoints.at(position),
+            "alarm": event.importance() >= ALARM, "hit": self._workbench.breakpoints.at(position),
         }  # fmt: skip
         return tag(
             ".".join(["button.event", *(name for name, is_so in looks.items() if is_so)]),
@@ -294,7 +294,7 @@ class Stepper:
         return tag("div.scrolls", table([["", *nodes], *rows]), tabindex=0)
 
     def _breakpoints(self) -> Child:
-        breakpoints = self._bench.breakpoints
+        breakpoints = self._workbench.breakpoints
 
         def add() -> None:
             breakpoints.add(self._typed["break"])

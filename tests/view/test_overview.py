@@ -5,7 +5,7 @@ from __future__ import annotations
 from raftlab.core import events as e
 from raftlab.core.commands import Heal, Partition
 from raftlab.core.model import CRASHED, FOLLOWER, LEADER
-from raftlab.view.tape import Span, TermTape
+from raftlab.view.overview import Overview, Span
 
 NODES = ("n1", "n2", "n3")
 
@@ -33,9 +33,9 @@ def story() -> list[e.Event]:
 
 
 def test_spans_say_who_led() -> None:
-    tape = TermTape()
-    tape.extend(story())
-    assert tape.spans == [
+    overview = Overview()
+    overview.extend(story())
+    assert overview.spans == [
         Span(0, 120, None),
         Span(120, 320, 1, "n1"),
         Span(320, 500, 2, "n2"),
@@ -44,13 +44,13 @@ def test_spans_say_who_led() -> None:
 
 
 def test_marks_say_what_befell_the_cluster() -> None:
-    tape = TermTape()
-    tape.extend(story())
-    assert [mark.kind for mark in tape.marks] == ["partition", "heal", "crash"]
+    overview = Overview()
+    overview.extend(story())
+    assert [mark.kind for mark in overview.marks] == ["partition", "heal", "crash"]
 
 
-def test_slices_give_the_same_tape() -> None:
-    whole, sliced = TermTape(), TermTape()
+def test_slices_give_the_same_overview() -> None:
+    whole, sliced = Overview(), Overview()
     whole.extend(story())
     for event in story():
         sliced.extend([event])
@@ -59,14 +59,14 @@ def test_slices_give_the_same_tape() -> None:
 
 
 def test_the_clicker_skips_what_is_no_turn() -> None:
-    tape = TermTape()
-    tape.extend(story())
-    assert list(tape.turns) == [0, 2, 3, 4, 6, 9, 10, 11, 12, 14]
+    overview = Overview()
+    overview.extend(story())
+    assert list(overview.turns) == [0, 2, 3, 4, 6, 9, 10, 11, 12, 14]
 
 
 def test_an_imported_source_tells_roles_without_causes() -> None:
-    tape = TermTape()
-    tape.extend(
+    overview = Overview()
+    overview.extend(
         [
             e.NodeObserved(0, "a", None, None, role=LEADER, term=4),
             e.NodeObserved(10, "a", None, None, term=5),
@@ -76,7 +76,7 @@ def test_an_imported_source_tells_roles_without_causes() -> None:
             e.SourceNoted(50, "b", None, None, "gone"),
         ]
     )
-    assert [(span.from_us, span.term) for span in tape.spans] == [
+    assert [(span.from_us, span.term) for span in overview.spans] == [
         (0, 4),
         (10, 5),
         (20, None),

@@ -40,7 +40,7 @@ if TYPE_CHECKING:
     from raftlab.core.model import Cluster, Node
 
 
-class Deed(Struct, frozen=True):
+class Action(Struct, frozen=True):
     """One thing to do: its words in the list, and what lessons call its command.
 
     `command` makes the command from a node and a typed text. `question` asks for the node, if there must be one.
@@ -71,8 +71,8 @@ def _rate_ppm(text: str) -> int:
 
 
 _KEY: Final = tr("the name of a key. {} gets the request")
-DEEDS: Final = {
-    "read": Deed(
+ACTIONS: Final = {
+    "read": Action(
         tr("read a key"),
         tr("you get the newest value, or no answer"),
         "read",
@@ -80,7 +80,7 @@ DEEDS: Final = {
         tr("Which node should answer?"),
         (tr_as("a key", "read"), "", _KEY),
     ),
-    "read-old": Deed(
+    "read-old": Action(
         tr("read what a node has"),
         tr("the answer comes at once, but can be old"),
         "read",
@@ -88,7 +88,7 @@ DEEDS: Final = {
         tr("Which node should answer?"),
         (tr_as("a key", "read"), "", _KEY),
     ),
-    "watch": Deed(
+    "watch": Action(
         tr("watch a key"),
         tr("a node reports each change of the key"),
         "watch",
@@ -100,25 +100,25 @@ DEEDS: Final = {
             tr("the name of a key. {} gets the request. x* watches all keys that begin with x"),
         ),
     ),
-    "transfer": Deed(
+    "transfer": Action(
         tr("hand over"),
         tr("the leader asks another node to lead"),
         "transfer",
         lambda node, _: TransferLeadership(node),
         tr("Which node should lead?"),
     ),
-    "members": Deed(tr("change the membership"), tr("add or remove voters and learners"), "members"),
-    "leave-joint": Deed(
+    "members": Action(tr("change the membership"), tr("add or remove voters and learners"), "members"),
+    "leave-joint": Action(
         tr("leave joint consensus"), tr("use only the new list of voters"), "leave-joint", lambda _, __: LeaveJoint()
     ),
-    "snapshot": Deed(
+    "snapshot": Action(
         tr("take a snapshot"),
         tr("a snapshot replaces old entries"),
         "snapshot",
         lambda node, _: TakeSnapshot(node),
         tr("Which node should take a snapshot?"),
     ),
-    "disk": Deed(
+    "disk": Action(
         tr("slow a disk"),
         tr("you choose how long each fsync takes"),
         "disk",
@@ -126,7 +126,7 @@ DEEDS: Final = {
         tr("Which disk should be slow?"),
         (tr("fsync takes"), "20ms", tr("how long each fsync on {} takes, such as 20ms")),
     ),
-    "stall": Deed(
+    "stall": Action(
         tr("stop a disk"),
         tr("the disk writes nothing for a while"),
         "stall",
@@ -134,16 +134,16 @@ DEEDS: Final = {
         tr("Which disk should stop for a while?"),
         (tr("stop for"), "500ms", tr("how long the disk of {} writes nothing, such as 500ms")),
     ),
-    "timer": Deed(
+    "timer": Action(
         tr("start an election"),
         tr("the timer of a node runs out now"),
         "timer",
         lambda node, _: SetTimer(node, 0),
         tr("Which node should start an election?"),
     ),
-    "link": Deed(tr("cut or repair one link"), tr("both directions, or only one"), "link"),
-    "set": Deed(tr("change a parameter"), tr("timeouts, PreVote, CheckQuorum and others"), "set"),
-    "clock": Deed(
+    "link": Action(tr("cut or repair one link"), tr("both directions, or only one"), "link"),
+    "set": Action(tr("change a parameter"), tr("timeouts, PreVote, CheckQuorum and others"), "set"),
+    "clock": Action(
         tr("change a clock"),
         tr("a node's clock runs fast or slow"),
         "clock",
@@ -151,25 +151,25 @@ DEEDS: Final = {
         tr("Which clock should run fast or slow?"),
         (tr("run at"), "110%", tr("the clock speed of {}: 100% is normal, 110% is 10% too fast, 50% is half as fast")),
     ),
-    "keep-alive": Deed(
+    "keep-alive": Action(
         tr("keep a lease alive"),
         tr("the lease's timer starts again"),
         "keep-alive",
         lambda _, lease: KeepAlive(lease),
         field=(tr("keep alive"), "", tr("the name of a lease")),
     ),
-    "remove": Deed(
+    "remove": Action(
         tr("switch off for ever"),
         tr("the node never starts again"),
         "remove",
         lambda node, _: Remove(node),
         tr("Which node should never start again?"),
     ),
-    "histories": Deed(tr("check the answers"), tr("are the clients' answers linearizable?"), "histories"),
+    "histories": Action(tr("check the answers"), tr("are the clients' answers linearizable?"), "histories"),
 }
 """In the order in which they are offered."""
 WITH_KEY: Final = ("timer", "link", "set")
-"""These deeds also have a key of their own."""
+"""These actions also have a key of their own."""
 
 
 def refusal(cluster: Cluster, command: AnyCommand) -> str:
@@ -182,21 +182,21 @@ def refusal(cluster: Cluster, command: AnyCommand) -> str:
 
 
 def why_not(cluster: Cluster, name: str) -> str:
-    """Why a deed can't be done now; "" when it can."""
+    """Why an action can't be done now; "" when it can."""
     if name in ("transfer", "members", "leave-joint", "keep-alive") and cluster.leader() is None:
         return tr("there is no leader to ask")
     if name == "leave-joint" and not configuration(cluster).outgoing:
         return tr("there is only one list of voters")
     if name == "keep-alive" and not leases(cluster):
         return tr("there is no lease. First write: lease grant L1 10s")
-    if not DEEDS[name].question:
+    if not ACTIONS[name].question:
         return ""
     reasons = [node_refusal(cluster, name, node) for node in present(cluster)]
     return "" if not all(reasons) else (reasons[0] if len(set(reasons)) == 1 else tr("no node can do this now"))
 
 
 def node_refusal(cluster: Cluster, name: str, node: str) -> str:
-    """Why a deed can't be done to a node now; "" when it can."""
+    """Why an action can't be done to a node now; "" when it can."""
     if name == "timer" and cluster.nodes[node].status is not UP:
         return tr("doesn't run")
     if name == "timer" and cluster.nodes[node].role is LEADER:
@@ -207,9 +207,9 @@ def node_refusal(cluster: Cluster, name: str, node: str) -> str:
             return tr("is the leader already")
         if node not in configuration(cluster).voters:
             return tr("has no vote, so it can't lead")
-    deed = DEEDS[name]
-    assert deed.command is not None
-    return refusal(cluster, deed.command(node, deed.field[1] if deed.field else ""))
+    action = ACTIONS[name]
+    assert action.command is not None
+    return refusal(cluster, action.command(node, action.field[1] if action.field else ""))
 
 
 def leases(cluster: Cluster) -> list[str]:

@@ -14,7 +14,7 @@ from raftlab.session.clock import short_time
 from raftlab.session.criteria import message_of
 from raftlab.session.notes import what_of
 from raftlab.session.search import Search
-from raftlab.tui.chooser import Chooser, Deed, Option
+from raftlab.tui.chooser import Chooser, Option, RowAction
 from raftlab.tui.fitting import join
 from raftlab.tui.pane import Line, Said
 from raftlab.tui.prompt import Prompt
@@ -36,10 +36,10 @@ NODE_WORDS: Final = (
 """What can follow a node's name in a condition."""
 
 
-def place_words(bench: Workbench, position: int) -> str:
+def place_words(workbench: Workbench, position: int) -> str:
     """Return an event's number and time: "1,402 at 2.610 s"."""
-    unit = bench.timeline.header.unit
-    when = short_time(bench.timeline.time_of(position), unit)
+    unit = workbench.timeline.header.unit
+    when = short_time(workbench.timeline.time_of(position), unit)
     return f"{position:,}" if unit == "step" else tr("{position:,} at {when}", position=position, when=when)
 
 
@@ -60,7 +60,7 @@ class Breaks:
 
     def run(self, way: int) -> None:
         """Go to the nearest event after (way 1) or before (-1) at which a breakpoint stops."""
-        breakpoints = self.screen.bench.breakpoints
+        breakpoints = self.screen.workbench.breakpoints
         if not breakpoints.enabled:
             off = tr("All breakpoints are off.") if breakpoints.all else ""
             self.screen.say(sentences(tr("There is no breakpoint to run to."), off, tr("Press b to set one.")))
@@ -73,7 +73,7 @@ class Breaks:
 
     def ask(self, old: Breakpoint | None = None) -> None:
         """Ask where to stop."""
-        breakpoints = self.screen.bench.breakpoints
+        breakpoints = self.screen.workbench.breakpoints
 
         def take(text: str) -> None:
             if old is not None:
@@ -102,7 +102,7 @@ class Breaks:
 
     def all(self) -> None:
         """Show all breakpoints."""
-        breakpoints = self.screen.bench.breakpoints
+        breakpoints = self.screen.workbench.breakpoints
 
         def at(value: str) -> Breakpoint:
             return next(it for it in breakpoints.all if str(it.number) == value)
@@ -119,20 +119,20 @@ class Breaks:
             it = at(value)
             words = tr("breakpoint {number}: {words}", number=it.number, words=it.words)
             goal = tr("to breakpoint {number}: {words}", number=it.number, words=it.words)
-            search = Search(self.screen.bench.tracks, [it.track], self.screen.session.position, way, goal)
+            search = Search(self.screen.workbench.tracks, [it.track], self.screen.session.position, way, goal)
             nothing = tr("{words}: no later event matches.") if way > 0 else tr("{words}: no earlier event matches.")
             self.screen.searches.begin(search, nothing.format(words=words), lambda _: words)
 
-        deeds = (
-            Deed("right,n", tr_as("match", "next"), run),
-            Deed("left,p", tr_as("match", "previous"), lambda value: run(value, -1)),
-            Deed("space", tr("on, off"), switch, stays=True),
-            Deed("e", tr_as("key", "edit"), lambda value: self.ask(at(value))),
-            Deed("d,delete", tr_as("key", "delete"), delete, stays=True),
-            Deed("a", tr_as("key", "add"), lambda _: self.ask(), adds=True),
+        actions = (
+            RowAction("right,n", tr_as("match", "next"), run),
+            RowAction("left,p", tr_as("match", "previous"), lambda value: run(value, -1)),
+            RowAction("space", tr("on, off"), switch, stays=True),
+            RowAction("e", tr_as("key", "edit"), lambda value: self.ask(at(value))),
+            RowAction("d,delete", tr_as("key", "delete"), delete, stays=True),
+            RowAction("a", tr_as("key", "add"), lambda _: self.ask(), adds=True),
         )
         options = lambda: break_options(self.screen.view)  # noqa: E731
-        Chooser(tr("breakpoints"), options, 0, deeds, tr("There is no breakpoint.")).ask(self.screen, run)
+        Chooser(tr("breakpoints"), options, 0, actions, tr("There is no breakpoint.")).ask(self.screen, run)
 
 
 def break_options(view: View) -> list[Option]:
@@ -142,29 +142,31 @@ def break_options(view: View) -> list[Option]:
             str(it.number),
             f"{'●' if it.enabled else '○'} {it.number}  {it.words}",
             it.condition.problem
-            or join(["" if it.enabled else tr_as("switch", "off"), _hits(view.bench, it.track, view.position)], ", "),
+            or join(
+                ["" if it.enabled else tr_as("switch", "off"), _hits(view.workbench, it.track, view.position)], ", "
+            ),
         )
-        for it in view.bench.breakpoints.all
+        for it in view.workbench.breakpoints.all
     ]
 
 
-def _hits(bench: Workbench, track: Track, position: int) -> str:
+def _hits(workbench: Workbench, track: Track, position: int) -> str:
     """Say how often a breakpoint stops, and where it does so next."""
-    is_whole = bench.tracks.whole(track)
+    is_whole = workbench.tracks.whole(track)
     times = tr_count("{count:,} time", "{count:,} times", track.count)
     parts = [times if is_whole else tr("{count:,}+ times", count=track.count)]
     if track.has(position):
         parts.append(tr("here"))
     for arrow, way in (("←", -1), ("→", 1)):
-        near = bench.tracks.surely(track, position, way)
+        near = workbench.tracks.surely(track, position, way)
         if near is not None:
-            parts.append(f"{arrow} {place_words(bench, near)}")
+            parts.append(f"{arrow} {place_words(workbench, near)}")
     return "  ".join(parts)
 
 
 def words_after(screen: DebugScreen) -> dict[str, tuple[str, ...]]:
     """Return the words that can follow each word of a condition."""
-    found = screen.bench.suggestions()
+    found = screen.workbench.suggestions()
     for node in screen.named:
         found[f"{node}."] = tuple(f"{node}.{word}" for word in NODE_WORDS)
     return found
@@ -178,7 +180,7 @@ class Watches:
 
     def ask(self, old: Watch | None = None) -> None:
         """Ask for a value to watch."""
-        watches = self.screen.bench.watches
+        watches = self.screen.workbench.watches
 
         def take(text: str) -> None:
             if old is None:
@@ -197,7 +199,7 @@ class Watches:
 
     def go(self, way: int, watches: Sequence[Watch] = ()) -> None:
         """Go to the nearest event after (way 1) or before (-1) that changes a watched value."""
-        screen, watches = self.screen, watches or self.screen.bench.watches.all
+        screen, watches = self.screen, watches or self.screen.workbench.watches.all
         if not watches:
             screen.say(tr("No value is watched. Press v to add one."))
             return
@@ -210,14 +212,14 @@ class Watches:
                 if it.track.has(position)
             )
 
-        search = screen.bench.watches.search(watches, screen.session.position, way)
+        search = screen.workbench.watches.search(watches, screen.session.position, way)
         names = ", ".join(it.words for it in watches)
         nothing = tr("{names} doesn't change later.") if way > 0 else tr("{names} doesn't change earlier.")
         screen.searches.begin(search, nothing.format(names=names), arrived)
 
     def all(self) -> None:
         """Show all watched values."""
-        watches = self.screen.bench.watches
+        watches = self.screen.workbench.watches
 
         def delete(value: str) -> None:
             watches.remove(watches.all[int(value)])
@@ -226,15 +228,15 @@ class Watches:
         def go(value: str, way: int = -1) -> None:
             self.go(way, [watches.all[int(value)]])
 
-        deeds = (
-            Deed("right,n", tr("next change"), lambda value: go(value, 1)),
-            Deed("left,p", tr("previous change"), go),
-            Deed("e", tr_as("key", "edit"), lambda value: self.ask(watches.all[int(value)])),
-            Deed("d,delete", tr_as("key", "delete"), delete, stays=True),
-            Deed("a", tr_as("key", "add"), lambda _: self.ask(), adds=True),
+        actions = (
+            RowAction("right,n", tr("next change"), lambda value: go(value, 1)),
+            RowAction("left,p", tr("previous change"), go),
+            RowAction("e", tr_as("key", "edit"), lambda value: self.ask(watches.all[int(value)])),
+            RowAction("d,delete", tr_as("key", "delete"), delete, stays=True),
+            RowAction("a", tr_as("key", "add"), lambda _: self.ask(), adds=True),
         )
         options = lambda: watch_options(self.screen.view)  # noqa: E731
-        Chooser(tr_as("tab", "watches"), options, 0, deeds, tr("No value is watched.")).ask(self.screen, go)
+        Chooser(tr_as("tab", "watches"), options, 0, actions, tr("No value is watched.")).ask(self.screen, go)
 
 
 def watch_options(view: View) -> list[Option]:
@@ -242,8 +244,8 @@ def watch_options(view: View) -> list[Option]:
     timeline, position, found = view.timeline, view.position, []
     before = timeline.state(position - 1) if position >= 0 else view.cluster
     previous = timeline.event(position - 1) if position > 0 else None
-    width = max((cell_len(it.words) for it in view.bench.watches.all), default=0)
-    for place, it in enumerate(view.bench.watches.all):
+    width = max((cell_len(it.words) for it in view.workbench.watches.all), default=0)
+    for place, it in enumerate(view.workbench.watches.all):
         now, was = it.value(view.cluster, view.event), it.value(before, previous)
         changed = tr("before: {was}, ", was=was) if now != was and position >= 0 else ""
         found.append(Option(str(place), f"{padded(it.words, width)}  {now}", changed + _change(view, it)))
@@ -251,11 +253,13 @@ def watch_options(view: View) -> list[Option]:
 
 
 def _change(view: View, watch: Watch) -> str:
-    place = view.bench.watches.last_change(watch, view.position) if view.position >= 0 else None
+    place = view.workbench.watches.last_change(watch, view.position) if view.position >= 0 else None
     if place is None:
         return ""
     return (
-        tr("it changes here") if place == view.position else tr("since {event}", event=place_words(view.bench, place))
+        tr("it changes here")
+        if place == view.position
+        else tr("since {event}", event=place_words(view.workbench, place))
     )
 
 
@@ -271,7 +275,7 @@ class Notes:
         if position < 0:
             self.screen.say(tr("A note belongs to an event. Go to an event first."))
             return
-        old, at = self.screen.bench.notes.at(position), position
+        old, at = self.screen.workbench.notes.at(position), position
         hint = tr("A note at event {position:,}. A note without words is a bookmark.", position=position)
         prompt = Prompt(
             tr_as("key", "note"), value=old.text if old is not None else "", hint=hint, empty=True, select=False
@@ -281,7 +285,7 @@ class Notes:
     def mark(self) -> None:
         """Set a bookmark at this event, or take it away. A note stays."""
         position = self.screen.session.position
-        old = self.screen.bench.notes.at(position)
+        old = self.screen.workbench.notes.at(position)
         if position < 0:
             self.screen.say(tr("There is nothing to mark yet: go to an event first."))
         elif old is None:
@@ -292,7 +296,7 @@ class Notes:
             self._remove(position)
 
     def _put(self, position: int, text: str) -> None:
-        notes, timeline = self.screen.bench.notes, self.screen.session.timeline
+        notes, timeline = self.screen.workbench.notes, self.screen.session.timeline
         try:
             told = notes.put(position, timeline.time_of(position), text, what_of(timeline.event(position)))
         except RaftlabError as error:
@@ -308,7 +312,7 @@ class Notes:
 
     def _remove(self, position: int) -> None:
         try:
-            told = self.screen.bench.notes.remove(position)
+            told = self.screen.workbench.notes.remove(position)
         except RaftlabError as error:
             told = str(error)
         self.screen.update_views()
@@ -316,7 +320,7 @@ class Notes:
 
     def go(self, way: int) -> None:
         """Go to the next note (way 1), or to the last one before (-1)."""
-        note = self.screen.bench.notes.nearest(self.screen.session.position, way)
+        note = self.screen.workbench.notes.nearest(self.screen.session.position, way)
         if note is None or note.position >= len(self.screen.session.timeline):
             self.screen.say(
                 tr("There is no later note or bookmark.") if way > 0 else tr("There is no earlier note or bookmark.")
@@ -330,34 +334,34 @@ class Notes:
             self.screen.say(tr("That event is after the end of this trace."))
             return
         self.screen.seek(position)
-        note = self.screen.bench.notes.at(position)
+        note = self.screen.workbench.notes.at(position)
         self.screen.say((note and note.text) or tr("bookmark"))
 
     def all(self) -> None:
         """Show all notes."""
-        deeds = (
-            Deed("e", tr_as("key", "edit"), lambda value: self.ask(int(value))),
-            Deed("d,delete", tr_as("key", "delete"), lambda value: self._remove(int(value)), stays=True),
-            Deed("a", tr("add a note"), lambda _: self.ask(), adds=True),
+        actions = (
+            RowAction("e", tr_as("key", "edit"), lambda value: self.ask(int(value))),
+            RowAction("d,delete", tr_as("key", "delete"), lambda value: self._remove(int(value)), stays=True),
+            RowAction("a", tr("add a note"), lambda _: self.ask(), adds=True),
         )
         options = lambda: note_options(self.screen.view)  # noqa: E731
-        Chooser(tr_as("tab", "notes"), options, 0, deeds, tr("There is no note.")).ask(self.screen, self._go_to)
+        Chooser(tr_as("tab", "notes"), options, 0, actions, tr("There is no note.")).ask(self.screen, self._go_to)
 
 
 def note_options(view: View) -> list[Option]:
     """Return the notes with what happened there."""
     found = []
-    for note in view.bench.notes:
+    for note in view.workbench.notes:
         is_there = note.position < len(view.timeline)
         sentence = describe(view.timeline.event(note.position)) if is_there else tr("after the end of this trace")
-        where = place_words(view.bench, note.position) if is_there else f"{note.position:,}"
+        where = place_words(view.workbench, note.position) if is_there else f"{note.position:,}"
         found.append(Option(str(note.position), f"✎ {where}  {note.text or tr('bookmark')}", sentence))
     return found
 
 
 def note_lines(view: View) -> list[Line]:
     """Return the detail "notes"."""
-    notes = view.bench.notes
+    notes = view.workbench.notes
     lines = detail(
         note_options(view),
         tr(

@@ -29,7 +29,7 @@ _FAULTS_PER_SEQUENCE = 16
 
 
 class Sequences(Drawing):
-    """Sequences, each with up to two ordinary faults before it. A flavour says what its sequence is."""
+    """Sequences, each with up to two ordinary faults before it. A subclass says what its sequence is."""
 
     def chaos(self, now_us: int, faults: int) -> int:
         for _ in range(1 + faults // _FAULTS_PER_SEQUENCE):

@@ -1,4 +1,4 @@
-"""The term tape has the leaders, the faults and the key events of a whole run.
+"""The overview has the leaders, the faults and the key events of a whole run.
 
 `extend` fills it in slices. It reads each event once and needs no Cluster. So a million events take a few seconds, and
 the screen still answers keys.
@@ -41,7 +41,7 @@ class Mark(Struct, frozen=True, gc=False):
     position: int
 
 
-class TermTape:
+class Overview:
     """What is known of the events seen so far. `turns` are the positions of those that matter most."""
 
     def __init__(self) -> None:
@@ -76,7 +76,7 @@ class TermTape:
         """Who led when, without gaps, up to the last event."""
         return [*self._closed, Span(self._since_us, self.end_us, *self._led)] if self.length else []
 
-    # -- what each kind of event means for the tape -----------------------------------------------
+    # -- what each kind of event means for the overview -----------------------------------------------
 
     def _create(self, event: e.ClusterCreated) -> None:
         self._terms.update({name: history.term for name, history in event.histories.items()})
@@ -146,15 +146,15 @@ _MARKS: Final[dict[type[Any], str]] = {
     e.LinkChanged: "cut",
     e.InvariantBroken: "broken",
 }
-_LOOKS: Final[dict[type[e.Event], tuple[Callable[[TermTape, Any], None], ...]]] = {
-    e.ClusterCreated: (TermTape._create,),
-    e.NodeJoined: (TermTape._join,),
-    e.TermAdvanced: (TermTape._learn_term, TermTape._stop),  # nobody leads a term that it has just heard of
-    e.BecameFollower: (TermTape._learn_term, TermTape._stop),
-    e.BecameCandidate: (TermTape._learn_term, TermTape._stop),
-    e.BecameLeader: (TermTape._learn_term, TermTape._lead),
-    e.NodeCrashed: (TermTape._stop,),
-    e.NodeRestarted: (TermTape._stop,),
-    e.NodeRemoved: (TermTape._stop,),
-    e.NodeObserved: (TermTape._observe,),
+_LOOKS: Final[dict[type[e.Event], tuple[Callable[[Overview, Any], None], ...]]] = {
+    e.ClusterCreated: (Overview._create,),
+    e.NodeJoined: (Overview._join,),
+    e.TermAdvanced: (Overview._learn_term, Overview._stop),  # nobody leads a term that it has just heard of
+    e.BecameFollower: (Overview._learn_term, Overview._stop),
+    e.BecameCandidate: (Overview._learn_term, Overview._stop),
+    e.BecameLeader: (Overview._learn_term, Overview._lead),
+    e.NodeCrashed: (Overview._stop,),
+    e.NodeRestarted: (Overview._stop,),
+    e.NodeRemoved: (Overview._stop,),
+    e.NodeObserved: (Overview._observe,),
 }
