@@ -6,9 +6,9 @@ import re
 from collections import Counter, defaultdict
 from typing import TYPE_CHECKING, Final
 
-from raftlab.diagnose import conditions
 from raftlab.diagnose.case import Case
 from raftlab.diagnose.changes import version_change
+from raftlab.diagnose.conditions import CONDITIONS
 from raftlab.diagnose.history import EVER, OLD_NEWS, UNNAMED
 from raftlab.diagnose.playbook import Kind, kinds
 from raftlab.diagnose.signs import SECOND, Sign
@@ -69,7 +69,7 @@ def find_cases(history: History) -> list[Case]:
             if len(group) < kind.least or (found and name in kind.unless and _repeats(found[-1], name, group[0])):
                 continue
             case = Case(name, node, group, history)
-            if all(getattr(conditions, condition)(case) for condition in kind.when):
+            if all(CONDITIONS[condition](case) for condition in kind.when):
                 found.append(case)
     unused = {it.values.get("unused_id"): it.end_us + _MINUTE for it in found}
     silent = ("unreachable", "learner-missing")

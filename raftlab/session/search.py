@@ -315,13 +315,6 @@ class Search:
                 yield place
 
 
-def find_now(search: Search) -> int | None:
-    """Run a search to its end, without a pause."""
-    while not search.over:
-        search.step(1.0)
-    return search.found
-
-
 def times_of(tracks: Sequence[Track], most: int) -> list[int]:
     """Return the times of the tracks' hits, for marks. If there are many, return about `most` of them."""
     whole = sum(track.count for track in tracks)

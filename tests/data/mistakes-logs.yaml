@@ -113,9 +113,9 @@
 - file: raftlab/diagnose/history.py
   old: if it and not self.first("down", it.node, it.at_us)]
   new: if it]
-- file: raftlab/diagnose/conditions.py
+- file: raftlab/diagnose/conditions/data.py
   old: case.values["restored"] = all(
   new: case.values["restored"] = any(
-- file: raftlab/diagnose/conditions.py
+- file: raftlab/diagnose/conditions/data.py
   old: 'new.node in case.nodes and case.is_majority(len(case.nodes))):'
   new: 'new.node in case.nodes):'

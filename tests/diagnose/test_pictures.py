@@ -10,7 +10,7 @@ import pytest
 from raftlab.diagnose import diagnose
 from raftlab.diagnose.answer import history_of
 from raftlab.diagnose.changes import changes_before
-from raftlab.diagnose.conditions import _sides_or_links
+from raftlab.diagnose.conditions.processes import _sides_or_links
 from raftlab.diagnose.ending import state_at_the_end
 from raftlab.diagnose.periods import down_ranges, periods, shown_at
 from raftlab.session import open_traces

@@ -7,7 +7,8 @@ from pathlib import Path
 
 import pytest
 
-from raftlab.diagnose import Diagnosis, as_markdown, as_text, conditions, diagnose
+from raftlab.diagnose import Diagnosis, as_markdown, as_text, diagnose
+from raftlab.diagnose.conditions import CONDITIONS
 from raftlab.diagnose.playbook import kinds, pattern_of, system_of
 from raftlab.session import open_scenario
 from raftlab.trace import Timeline
@@ -38,7 +39,7 @@ def test_all_names_in_the_playbook_exist(source: str) -> None:
     for name, kind in kinds().items():
         earlier.add(name)
         assert set(kind.unless) <= earlier, name
-        assert all(hasattr(conditions, it) for it in kind.when)
+    assert {it for kind in kinds().values() for it in kind.when} == CONDITIONS.keys()
 
 
 @pytest.mark.parametrize(

@@ -13,10 +13,11 @@ from raftlab.core.events import BecameLeader, InvariantBroken, MessageDropped, V
 from raftlab.session import open_traces
 from raftlab.session.breakpoints import Breakpoints, Condition
 from raftlab.session.criteria import Criteria, is_criteria, message_of, parse_criteria
-from raftlab.session.search import Track, Tracks, find_now, look_through, times_of
+from raftlab.session.search import Track, Tracks, look_through, times_of
 from raftlab.trace import Timeline, TraceHeader
 from raftlab.trace.codec import BLOCK, VERSION
 from raftlab.trace.terms import event_terms
+from tests.session.searches import find_now
 from tests.session.test_session import DATA
 from tests.tui.screens import recorded
 

@@ -8,9 +8,10 @@ import pytest
 
 from raftlab.core.errors import QueryError
 from raftlab.core.log import UNKNOWN
-from raftlab.session.search import Tracks, find_now
+from raftlab.session.search import Tracks
 from raftlab.session.watches import Watches
 from raftlab.trace.expression import Expression, value_text
+from tests.session.searches import find_now
 from tests.tui.screens import recorded
 
 NODES = ("n1", "n2", "n3", "n4", "n5")

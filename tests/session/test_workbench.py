@@ -5,8 +5,8 @@ from __future__ import annotations
 from raftlab.session.breakpoints import Breakpoint
 from raftlab.session.criteria import KINDS, MESSAGES, WORDS, parse_criteria
 from raftlab.session.event_list import Listing
-from raftlab.session.search import find_now
 from raftlab.session.workbench import Workbench
+from tests.session.searches import find_now
 from tests.tui.screens import recorded
 
 NODES = ("n1", "n2", "n3", "n4", "n5")

@@ -11,12 +11,13 @@ from textual.widgets import Input
 from raftlab.core.events import BecameLeader, VoteGranted
 from raftlab.session import open_traces
 from raftlab.session.breakpoints import Breakpoints
-from raftlab.session.search import Tracks, find_now
+from raftlab.session.search import Tracks
 from raftlab.session.stepping import out
 from raftlab.tui.app import RaftlabApp
 from raftlab.tui.chooser import Chooser
 from raftlab.tui.debug import DebugScreen
 from raftlab.tui.prompt import Prompt, last_word, offers
+from tests.session.searches import find_now
 from tests.tui.screens import SMALL, debugger, recorded, showing, words_in, words_on
 from tests.tui.test_debug_screen import ETCD
 

@@ -17,6 +17,7 @@ from collections.abc import Sequence
 
 from msgspec import Struct
 
+from raftlab.core.linearizability.evidence import answered_at
 from raftlab.core.linearizability.operation import READ, WRITE, Operation, Value
 
 
@@ -67,7 +68,7 @@ def first_contradiction(operations: Sequence[Operation], initial: Value) -> Cont
     operations: a history that `names_its_writers`, without reads whose answer is unknown.
     """
     answered = [it for it in operations if it.complete is not None]
-    answered.sort(key=_answered)
+    answered.sort(key=answered_at)
     seen = {operation.output for operation in answered if operation.kind == READ}
     sources = {it.value: it for it in operations if it.kind == WRITE and it.value in seen}
     return _Pass(sources, initial).run(answered)
@@ -96,7 +97,7 @@ class _Pass:
             family = of_value.get(operation.output)
             if family is None:
                 source = sources.get(operation.output)  # type: ignore[arg-type]
-                if source is None or source.invoke > _answered(operation):
+                if source is None or source.invoke > answered_at(operation):
                     return Contradiction(operation, source)
                 last = operation if operation.invoke > source.invoke else source
                 of_value[operation.output] = self.add(operation, last)
@@ -113,7 +114,7 @@ class _Pass:
         """Add a family. Its first answer is the latest of all answers so far."""
         family = _Family(len(self.families), first, last, last.invoke)
         self.families.append(family)
-        self.answers.append(_answered(first))
+        self.answers.append(answered_at(first))
         self.latest.append(max(self.latest[-1], last.invoke))
         return family
 
@@ -136,8 +137,3 @@ class _Pass:
                 return other
             place -= 1
         return None
-
-
-def _answered(operation: Operation) -> int:
-    assert operation.complete is not None
-    return operation.complete

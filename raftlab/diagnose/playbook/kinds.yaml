@@ -4,7 +4,7 @@
 # about:    who has the trouble: the `node` that logs (default), the `peer` that it names, the `odd-one`, the `cluster`.
 # each:     `sign` makes a case of each sign. The name of a value makes a case for each different value.
 # least:    so many signs are needed.
-# when:     functions of conditions.py. All must be true.
+# when:     functions in the package `conditions`. All must be true.
 # unless:   an earlier case at the same time explains the sign: of these kinds, about the same `node`, or `any`.
 # together: the headline for several nodes. Cases for which it is the same become one finding.
 # symptom:  the kind names no cause, so its first advice is to check a recent change (changes.py).

@@ -1,0 +1,175 @@
+"""Conditions about the connections between nodes."""
+
+from __future__ import annotations
+
+import re
+
+from raftlab.diagnose.case import Case
+from raftlab.diagnose.history import EVER, MOMENT, OLD_NEWS
+from raftlab.diagnose.signs import SECOND, Sign
+
+
+def should_answer(case: Case) -> bool:
+    """The connection fails although both nodes have run for a while. Failures around a start are normal."""
+    history = case.history
+    signs = [it for it in case.signs if not _is_near_a_start(case, it)]
+    if not signs:
+        return False
+    case.start_us, case.others = signs[0].at_us, sorted({it.node for it in signs})
+    case.marks["first"] = next((it for it in signs[:4] if it.values.get("error")), signs[0])
+    case.values["error"] = case.marks["first"].values.get("error", "")
+    case.values["refused"] = "refused" in case.values["error"]
+    case.values["was_open"] = bool(re.match("read tcp .*timeout", case.values["error"]))
+    case.values["no_answer"] = case.values["was_open"] or not case.values["error"]
+    case.values["tls"] = bool(re.search("tls: |x509: ", case.values["error"]))
+    broke = history.all("connection-broke", "", case.start_us - 10 * SECOND, case.start_us)
+    if broken := next((it for it in broke if it.peer == case.node), None):
+        case.marks["broke"], case.start_us = broken, broken.at_us
+        case.mark_new_leader(case.node)
+    again = history.all("connected", start_us=max(case.start_us, case.end_us - 5 * SECOND))
+    case.mark("back", next((it for it in again if it.peer == case.node), None))
+    return case.start_us < history.end_us - SECOND // 2 or "EOF" not in case.values["error"]
+
+
+def _is_near_a_start(case: Case, sign: Sign) -> bool:
+    history, at_us = case.history, sign.at_us
+    if _waits_for_first_contact(case, sign):
+        return True
+    if any(it.peer == case.node for it in history.all("own-certificate", "", at_us, at_us + OLD_NEWS)):
+        return True  # the peer answers again, and its refusal is the finding
+    start = history.first("started", case.node, at_us - OLD_NEWS, at_us + 30 * SECOND)
+    if start and start.at_us > at_us:
+        return start is history.first("line", case.node) and not start.values.get("term")  # a new node
+    just_started = start and (start.values.get("term") or at_us < start.at_us + 4 * SECOND)
+    wait_us = (
+        2 * OLD_NEWS if "<nil>" in sign.values.get("text", "") else 2 * SECOND
+    )  # the first check has no result yet
+    return bool(just_started or history.first("started", sign.node, at_us - wait_us, at_us))
+
+
+def _waits_for_first_contact(case: Case, sign: Sign) -> bool:
+    """Whether a new node complains about a peer that connects within 30 s after the node's start."""
+    start = case.history.last("started", sign.node, end_us=sign.at_us)
+    if not start or start.values.get("term"):
+        return False
+    contacts = case.history.all("connected", sign.node, start.at_us, start.at_us + 30 * SECOND)
+    return next((it.at_us for it in contacts if it.peer == sign.peer), -EVER) > sign.at_us - MOMENT
+
+
+def only_one_link_fails(case: Case) -> bool:
+    """Two followers complain about each other. The leader's file is there, and nobody else misses a node."""
+    history, first = case.history, case.marks["first"]
+    case.nodes = sorted({case.node, first.node})
+    near = history.all("unreachable", "", first.at_us - OLD_NEWS, first.at_us + OLD_NEWS)
+    if {(it.node, it.peer) for it in near} != {(first.node, case.node), (case.node, first.node)}:
+        return False
+    if case.marks.get("broke", first).node not in case.nodes:
+        return False
+    case.marks["other"] = other = next(it for it in near if it.node == case.node)
+    case.end_us = max(case.end_us, case.marks.get("back", other).at_us)
+    leader = history.last("new-leader", end_us=case.end_us)
+    case.values["leader"] = name = leader.node if leader else ""
+    return name in set(history.files).difference(case.nodes) and near[0].node == first.node
+
+
+def gets_plain_http(case: Case) -> bool:
+    """The node closes these connections, and at the same time it refuses many connections without TLS."""
+    history, at_us = case.history, case.marks["first"].at_us
+    flags = history.last("flags", case.node, end_us=at_us)
+    rejected = history.all("connection-rejected", case.node, flags.at_us if flags else -EVER, case.end_us + OLD_NEWS)
+    plain = [it for it in rejected if "not look like a TLS" in it.values["error"]]  # not for people
+    if sum(abs(it.at_us - at_us) < SECOND for it in plain) < 3 or (flags and flags.values["url"].startswith("http:")):
+        return False
+    case.marks["plain"], case.start_us, case.end_us = plain[0], plain[0].at_us, plain[-1].at_us
+    return bool(re.search("EOF|reset by peer", case.values["error"]))
+
+
+def lookup_fails(case: Case) -> bool:
+    """Connections fail because DNS gives no address. This explains only the trouble with those nodes."""
+    hosts = {it: found[1] for it in case.signs if (found := re.search(r"lookup ([\w.-]+)", it.values.get("error", "")))}
+    if signs := list(hosts):
+        case.nodes = sorted({it.peer for it in signs})
+        case.values |= {"hosts": sorted(set(hosts.values())), "host": hosts[signs[0]]}
+        case.marks["lookup"], case.start_us, case.end_us = signs[0], signs[0].at_us, signs[-1].at_us
+    return bool(signs)
+
+
+def peer_runs(case: Case) -> bool:
+    """The address refuses connections, but the same process logs lines after that, or stays connected."""
+    history, node, at_us = case.history, case.node, case.marks["first"].at_us
+    after = history.first("line", node, at_us + MOMENT)
+    before = history.first("line", node, end_us=at_us - 4 * SECOND)
+    if not (before and case.values["refused"] and (after or _stays_connected(case))):
+        return False
+    case.start_us -= OLD_NEWS
+    if not after:
+        return True
+    return not history.period("down", node, after.at_us, after.at_us - at_us) and case.mark("runs", after)
+
+
+def _stays_connected(case: Case) -> bool:
+    """Whether the node has just restarted, and its new connection to the node that complains never breaks."""
+    history, first = case.history, case.marks["first"]
+    start = history.last("started", case.node, first.at_us - 3 * OLD_NEWS, first.at_us)
+    if not (start and start.values.get("term")) or history.first("down", case.node, start.at_us + 1):
+        return False
+    connected, broke = (
+        next((it for it in history.all(name, first.node, start.at_us) if it.peer == case.node), None)
+        for name in ("connected", "connection-broke")
+    )
+    return bool(connected and connected.at_us < first.at_us - OLD_NEWS and not broke) and case.mark(
+        "connected", connected
+    )
+
+
+def others_go_on(case: Case) -> bool:
+    """The node's own connections fail, and the other nodes elect a new leader."""
+    case.start_us -= OLD_NEWS
+    case.mark_new_leader(case.node)
+    return "new_leader" in case.marks and not case.history.period("down", case.node, case.first.at_us, OLD_NEWS)
+
+
+def reconnects_at_once(case: Case) -> bool:
+    """An open connection between two running nodes fails at least 3 times, and each time it is back within 1 s."""
+    links: dict[tuple[str, str], list[tuple[Sign, Sign]]] = {}
+    for sign in case.signs:
+        after = case.history.all("connected", sign.node, sign.at_us, sign.at_us + SECOND)
+        back = next((it for it in after if it.peer == sign.peer), None)
+        if back and "failed to read" in sign.values.get("text", ""):  # not for people
+            breaks = links.setdefault((sign.node, sign.peer), [])
+            if not breaks or sign.at_us > breaks[-1][1].at_us:
+                breaks.append((sign, back))
+    case.nodes = sorted({node for link, breaks in links.items() if len(breaks) >= 3 for node in link})
+    if not case.nodes:
+        return False
+    breaks = max(links.values(), key=len)
+    (first, connected), (last, _) = breaks[0], breaks[-1]
+    case.marks |= {"first": first, "connected": connected, "last": last}
+    case.start_us, case.end_us = first.at_us, last.at_us
+    case.values["interval_us"] = (last.at_us - first.at_us) // (len(breaks) - 1)
+    return not any(case.history.first("started", it, case.start_us, case.end_us) for it in case.nodes)
+
+
+def note_waiting_reads(case: Case) -> bool:
+    """Always true. Reads that wait for ReadIndex are slow before they touch any key."""
+    waits = sum("waiting for ReadIndex" in it.values.get("text", "") for it in case.signs)  # not for people
+    case.values["reads_wait"] = waits >= 3
+    return True
+
+
+def is_not_the_end(case: Case) -> bool:
+    """The files go on after this sign."""
+    return case.start_us < case.history.end_us - SECOND // 2
+
+
+def until_finished(case: Case) -> bool:
+    """The defragmentation takes more than 1 s."""
+    case.mark("back", case.history.first("defragmented", case.node, case.start_us))
+    case.end_us = case.marks["back"].at_us if "back" in case.marks else case.history.last_us[case.node]
+    return case.end_us - case.start_us > SECOND
+
+
+def in_many_groups(case: Case) -> bool:
+    """The signs name at least 2 Raft groups."""
+    case.values["groups"] = len({it.values["group"] for it in case.signs})
+    return bool(case.values["groups"] > 1)

@@ -1,0 +1,405 @@
+"""Conditions about the data and the identity of nodes."""
+
+from __future__ import annotations
+
+import re
+
+from raftlab.diagnose.case import Case
+from raftlab.diagnose.changes import changes_before
+from raftlab.diagnose.history import EVER, OLD_NEWS
+from raftlab.diagnose.signs import SECOND, Sign
+
+
+def empty_nodes_elect(case: Case) -> bool:
+    """A majority starts without data, and one of these nodes becomes the leader."""
+    history = case.history
+    case.nodes = sorted({it.node for it in case.signs})
+    case.voters = history.voters(at_us=case.start_us - 1) or history.voters()
+    new = history.first("new-leader", start_us=case.start_us)
+    case.values["seen"], case.values["unseen"] = case.nodes, _empty_without_a_file(case, new) if new else []
+    case.nodes = sorted(case.nodes + case.values["unseen"])
+    case.values["rest"] = [name for name in case.voters if name not in case.nodes]
+    changes = changes_before(history, case.start_us, case.end_us)
+    case.values["moved"] = {it.sign.node for it in changes if it.values.get("flag") == "data-dir"} >= set(case.nodes)
+    case.mark("before", history.last("new-leader", end_us=case.start_us))
+    if not (new and new.node in case.nodes and case.is_majority(len(case.nodes))):
+        return False
+    for name in case.values["rest"]:
+        case.mark("joins", history.first("follows", name, new.at_us))
+    case.end_us = history.end_us
+    return case.mark("new_leader", new)
+
+
+def _empty_without_a_file(case: Case, new: Sign) -> list[str]:
+    """Return the nodes without a log file that win or vote in a term which already had a leader."""
+    history = case.history
+    old = history.last("new-leader", end_us=case.start_us)
+    if not old or new.values.get("term", EVER) > old.values.get("term", 0):
+        return []
+    votes = history.all("yes", new.node, case.start_us, new.at_us)
+    return sorted({new.node, *(it.peer for it in votes)}.difference(history.files))
+
+
+def term_is_won_again(case: Case) -> bool:
+    """After a restart, the node sees a second election for its old term. The winner's log file is missing."""
+    history, node, start = case.history, case.node, case.first
+    roles = (history.last(it, node, end_us=start.at_us - 1) for it in ("follows", "leads"))
+    old = max(filter(None, roles), key=lambda it: it.at_us, default=None)
+    new = history.first("follows", node, start.at_us)
+    if not (history.is_etcd and old and new) or new.peer in history.files or start.values.get("restored"):
+        return False
+    term = new.values.get("term")
+    if not term or term != old.values.get("term") or start is not history.last("started", node, end_us=new.at_us):
+        return False
+    case.marks |= {"old": old, "new": new}
+    case.values["has_data"] = start.values.get("term") == term
+    broke = history.first("connection-broke", node, max(old.at_us, start.at_us - 60 * SECOND), start.at_us)
+    case.start_us, case.end_us = (broke or start).at_us, new.at_us
+    votes_again = start.values.get("term") == 0 and history.first("voted", node, start.at_us, new.at_us)
+    return bool(votes_again or (case.values["has_data"] and new.peer != old.peer))
+
+
+def first_request_fails(case: Case) -> bool:
+    """The node restarts and at once follows a leader of its old term. But it can't announce itself."""
+    history, node, start = case.history, case.node, case.first
+    follows = history.first("follows", node, start.at_us, start.at_us + SECOND)
+    errors = history.all("error", node, start.at_us, start.at_us + 30 * SECOND)
+    failed = next((it for it in errors if re.search("publish.*timed out", it.values["text"])), None)
+    if not (follows and failed) or follows.values.get("term") != start.values.get("term"):
+        return False
+    case.marks |= {"follows": follows, "failed": failed}
+    case.start_us = case.end_us = failed.at_us
+    reasons = ("election", "unreachable", "slow-disk", "lost-leader", "down")
+    return not any(history.first(it, node, follows.at_us, failed.at_us) for it in reasons)
+
+
+def several_lead_alone(case: Case) -> bool:
+    """At least two nodes lead, and each one is its only voter."""
+    leads = sorted(case.history.lone_leaders(), key=lambda it: it.position)
+    if len(leads) < 2 or leads[0] not in case.signs:
+        return False
+    case.nodes, case.start_us, case.end_us = sorted(it.node for it in leads), leads[1].at_us, case.history.end_us
+    case.marks = {"first": leads[0], "other": leads[1]}
+    starts = (case.history.last("started", it.node) for it in leads)
+    case.values["restored"] = all(it and it.values.get("restored") for it in starts)
+    return True
+
+
+def ids_are_swapped(case: Case) -> bool:
+    """Each of these nodes answers at the address of another one of them."""
+    owners = {it.peer: it.values["owner"] for it in case.signs if it.peer != it.values["owner"]}
+    case.nodes = sorted(owners)
+    panics = case.history.all("entries-missing", "", case.start_us - SECOND, case.end_us + OLD_NEWS)
+    case.mark("panic", next((it for it in panics if it.node in owners), None))
+    other = next((it for it in case.signs if it.peer != case.first.peer), None)
+    return bool(owners) and set(owners) == set(owners.values()) and case.mark("other", other)
+
+
+def has_another_id(case: Case) -> bool:
+    """A process has the id of another node. Its lines seem to come from that node, so they prove nothing about it."""
+    history, writer = case.history, case.first.node
+    case.nodes = sorted({case.node, writer})
+    if case.mark("panic", history.first("entries-missing", writer, case.start_us - SECOND, case.end_us + OLD_NEWS)):
+        again = history.first("started", case.node, case.end_us)
+        case.end_us = again.at_us if again else history.end_us
+    return case.values["owner"] != case.node and not history.first("removed", case.node, end_us=case.first.at_us)
+
+
+def note_a_single_file(case: Case) -> bool:
+    """Always true. In a single file, the copied id has the name of the process. So only the id itself is clear."""
+    if case.history.files == [case.values["owner"]]:
+        for start in case.history.all("started", end_us=case.start_us)[-1:]:
+            case.values |= {"single": True, "owner": start.values.get("id", start.node)}
+    return True
+
+
+def name_all_who_stop(case: Case) -> bool:
+    """Always true. Nodes that reach a forced new cluster learn that they were removed."""
+    for sign in case.signs[1:]:  # the cluster can grow again while the flag is still set
+        grown = case.history.last("voters", case.node, case.start_us, sign.at_us - 1)
+        if grown and len(grown.values["voters"]) > 1:
+            case.first = case.marks["first"] = sign
+            case.start_us = sign.at_us
+            case.marks.pop("stop", None)
+    told = case.history.all("removed-still-running", "", case.start_us, case.end_us + OLD_NEWS)
+    case.values["gone"] = sorted({it.node for it in told})
+    forced = {it.node for it in case.history.all("forced-new-cluster")}
+    case.values["only_one" if len(forced) == 1 else "several_forced"] = True
+    case.mark("told", told[0] if told else None)
+    return True
+
+
+def had_data(case: Case) -> bool:
+    """The node's own lines show that this id had a leader before."""
+    return bool(case.values.get("had_data", True))  # a sign from the playbook says so itself
+
+
+def log_is_empty(case: Case) -> bool:
+    """The node has no entries, or only those that it wrote itself at a start without data."""
+    wiped = case.history.last("started", case.node, case.start_us - 60 * SECOND, case.first.at_us)
+    case.start_us = case.marks.get("stop", case.first).at_us
+    return case.values.get("has") == "0" or bool(wiped and wiped.values.get("term") == 0)
+
+
+def find_new_directory(case: Case) -> bool:
+    """Find a flag that gave the node another directory at this start. The old data can still exist."""
+    for change in changes_before(case.history, case.start_us, case.first.at_us):
+        is_this_start = change.sign.node == case.node and change.sign.at_us >= case.first.at_us - 60 * SECOND
+        if is_this_start and change.values.get("flag") in ("data-dir", "wal-dir"):
+            case.values["directory_flag"] = change.values["flag"]
+    return True
+
+
+def was_restored(case: Case) -> bool:
+    """The node's last start was from a restored snapshot."""
+    start = case.history.last("started", case.node, end_us=case.first.at_us + SECOND)
+    case.values["unsure"] = set(case.others).isdisjoint(case.history.files)
+    return bool(start and start.values.get("restored")) and case.mark("start", start)
+
+
+def find_later_repair(case: Case) -> bool:
+    """Always true. After the last complaint, the node restarts, and then follows or leads another node."""
+    history = case.history
+    start = history.first("started", case.node, case.end_us)
+    if start and not history.first("other-cluster", start_us=start.at_us):
+        signs = (it for it in history.all("follows", start_us=start.at_us) if it.node != it.peer)
+        case.mark("back", next((it for it in signs if case.node in (it.node, it.peer)), None))
+    return True
+
+
+def find_unused_id(case: Case) -> bool:
+    """Always true. Find the new ID of a node that was added, or added again, but fails before it logs that ID.
+
+    This could be better, because it compares no addresses: the only new voter can be another machine.
+    """
+    history = case.history
+    voters = set(history.voters(at_us=case.first.at_us))
+    lists = (it.values["voters"] for it in reversed(history.all("voters", end_us=case.first.at_us)))
+    new = voters.difference(next((it for it in lists if case.node in it), voters))
+    changes = changes_before(history, case.start_us, case.end_us)
+    added = {it.values["node"] for it in changes if it.sign.name == "voters"}.difference(history.files, history.gone())
+    if len(added) == 1 and case.node not in set(case.voters) - added:
+        case.values["unused_id"] = added.pop()
+    elif len(new) == 1 and new.isdisjoint([*history.files, *(it.peer for it in history.all("connected"))]):
+        case.values["unused_id"] = new.pop()
+    return True
+
+
+def starts_empty_after_add(case: Case) -> bool:
+    """A leader adds a voter. Then this node starts without data, and that leader ignores it."""
+    history = case.history
+    start = history.last("started", case.node, case.start_us - OLD_NEWS, case.start_us + SECOND)
+    if not start or start.values.get("term") != 0:
+        return False
+    for name in case.others:
+        leads = history.last("leads", name, end_us=start.at_us)
+        added = leads and history.last("voters", name, leads.at_us + 1, start.at_us)
+        new = set(added.values["voters"]).difference(history.voters(name, added.at_us - 1)) if added else set()
+        if added and new and not any(it.peer in new for it in history.all("connected", name, added.at_us, start.at_us)):
+            case.marks |= {"start": start, "added": added}
+            case.values["unused_id"] = min(new) if len(new) == 1 else ""
+            if case.mark("gave_up", history.first("lost-majority", name, added.at_us, case.end_us)):
+                case.nodes += [name]
+            return True
+    return False
+
+
+def find_refused_add(case: Case) -> bool:
+    """Always true. Mark a `member add` that etcd refused in the 10 minutes before."""
+    for sign in case.history.all("member-change-refused", "", case.start_us - 600 * SECOND, case.start_us):
+        if "add" in sign.values:
+            case.mark("refusal", sign)
+    return True
+
+
+def both_were_restored(case: Case) -> bool:
+    """Both sides of a complaint have started from a restored snapshot. One side can have a leader for 10 minutes."""
+    leader = case.history.last("new-leader", end_us=case.start_us - 600 * SECOND)
+    starts = case.history.all("started", "", leader.at_us if leader else -EVER, case.end_us + SECOND)
+    restores = [it for it in starts if it.values["restored"]]
+    # If a node had a leader between two restores, they are two separate attempts.
+    led = (case.history.last("follows", it.node, end_us=min(it.at_us, case.start_us)) for it in restores)
+    since_us = max((it.at_us for it in led if it), default=-EVER)
+    starts = [it for it in starts if it.at_us > since_us]
+    restored = {it.node for it in restores if it in starts}
+    case.nodes = sorted({name for it in case.signs if {it.node, it.peer} <= restored for name in (it.node, it.peer)})
+    early = {it.node for it in starts if it.at_us < case.start_us + SECOND}  # a later restore can be the repair
+    # The restores were the repair if the complaints end before them, and all these nodes then have a leader.
+    again = [case.history.first("started", it, case.end_us + 1) for it in case.nodes]
+    if all(it and any(case.history.first(role, it.node, it.at_us) for role in ("leads", "follows")) for it in again):
+        early = {it.node for it in starts if it.at_us <= case.end_us} & early
+    return len(early.intersection(case.nodes)) > 1
+
+
+def waits_after_restore(case: Case) -> bool:
+    """The restored nodes are too few for a majority, and they ask for votes again and again."""
+    case.voters = case.history.voters(case.nodes[0])
+    case.values["rest"] = rest = [name for name in case.voters if name not in case.nodes]
+    elections = case.history.all("election", case.nodes[0], case.start_us)
+    return len(rest) >= len(case.nodes) and len(elections) >= 3 and case.mark("asks", elections[-1])
+
+
+def no_cluster_id_differs(case: Case) -> bool:
+    """No node reports another cluster ID from this time on."""
+    return not case.history.first("other-cluster", start_us=case.start_us)
+
+
+def learner_never_connects(case: Case) -> bool:
+    """The node is a learner, and the files show no connection with it."""
+    history = case.history
+    configs = history.all("voters", case.first.node, end_us=case.start_us)[-1:]
+    is_learner = any(case.node in it.values.get("learners", ()) for it in configs)
+    return is_learner and all(it.peer != case.node for it in history.all("connected"))
+
+
+def count_both_sides(case: Case) -> bool:
+    """Only a majority proves which node is wrong. Of two nodes that complain about each other, the first one counts."""
+    case.values["unsure"] = 2 * len(case.others) <= max(3, len(case.voters))
+    own = case.history.all(case.first.name, case.node, case.start_us - OLD_NEWS, case.start_us - 1)
+    return not any(case.others == [it.peer] for it in own)
+
+
+def find_start_with_defaults(case: Case) -> bool:
+    """Mark a process that starts without a data directory while the node is down, and then leads alone."""
+    history = case.history
+    if down := history.period("down", case.node, case.first.at_us):
+        alone = {it.node for it in history.lone_leaders() if history.first("stranger", it.node)}
+        starts = history.all("default-directory", "", down.at_us, case.first.at_us)
+        case.mark("defaults", next((it for it in starts if it.node in alone), None))
+    return True
+
+
+def some_were_restored(case: Case) -> bool:
+    """Some of these starts were from a restored snapshot."""
+    restored = [it for it in case.signs if it.values.get("restored")]
+    if restored:
+        case.nodes = sorted({it.node for it in restored})
+        case.marks["first"], case.start_us, case.end_us = restored[0], restored[0].at_us, restored[-1].at_us
+    return bool(restored)
+
+
+def revisions_differ(case: Case) -> bool:
+    """The last restores of these nodes gave them databases with different revisions."""
+    starts = {it.node: it.at_us for it in case.signs if it.values.get("restored")}
+    opened = (case.history.first("database-opened", node, at_us, at_us + 60 * SECOND) for node, at_us in starts.items())
+    found = {int(it.values["revision"]): it for it in opened if it}
+    return len(found) > 1 and case.mark("older", found[min(found)]) and case.mark("newer", found[max(found)])
+
+
+def meets_old_data(case: Case) -> bool:
+    """A majority was restored. Another node keeps its data from before, and one side follows the other."""
+    history = case.history
+    roles = (history.last(it, case.marks["first"].node, end_us=case.start_us - 1) for it in ("follows", "leads"))
+    before = max(filter(None, roles), key=lambda it: it.at_us, default=None)
+    if not (before and case.is_majority(len(case.nodes))):
+        return False
+    for sign in history.all("follows", "", case.start_us, case.end_us + 3600 * SECOND):
+        new, old = (sign.node, sign.peer) if sign.node in case.nodes else (sign.peer, sign.node)
+        start = history.last("started", new, case.start_us, sign.at_us)
+        if not (start and start.values["restored"] and history.first("line", old, end_us=case.start_us)):
+            continue
+        starts = history.all("started", old, before.at_us, sign.at_us)
+        if old not in case.nodes and starts and all(it.values["term"] > 1 for it in starts):
+            return case.mark("old", starts[-1]) and case.mark("meets", sign)
+    return False
+
+
+def is_the_writer(case: Case) -> bool:
+    """The node complains about the others, and none of them complains about it."""
+    return all(it.node == case.node for it in case.signs)
+
+
+def since_the_restart(case: Case) -> bool:
+    """Always true. etcd reports failed connections late, so the trouble begins with a restart just before them."""
+    case.start_us = case.marks.get("start", case.first).at_us
+    return True
+
+
+def was_added_again(case: Case) -> bool:
+    """The others expect a new id at the address of the removed node."""
+    history = case.history
+    asked = history.first("wrong-id", case.node, case.start_us - OLD_NEWS, case.end_us + SECOND)
+    if not asked or (asked.peer != case.node and asked.peer in history.files):
+        return False
+    case.mark("asked", asked)
+    case.mark("empty", history.last("wiped", case.node, case.start_us - OLD_NEWS, case.end_us))
+    start = history.first("started", case.node, case.end_us)  # the old process can still hear the leader for a moment
+    case.mark("back", back := start and history.first("follows", case.node, start.at_us))
+    case.nodes = sorted({case.node, asked.peer})
+    case.start_us = min(case.start_us, case.marks.get("empty", asked).at_us)
+    case.end_us = back.at_us if back else history.end_us
+    return True
+
+
+def address_was_updated(case: Case) -> bool:
+    """The failed address is new, and the node's flags don't name it. A node that starts repeats old updates."""
+    history, at_us = case.history, case.marks["first"].at_us
+    flags = history.last("flags", case.node, end_us=at_us)
+    for update in history.all("address-updated", "", at_us - 600 * SECOND, at_us):
+        is_repeated = history.last("restarted", update.node, update.at_us - OLD_NEWS, update.at_us)
+        if update.peer == case.node and update.values["address"] in case.values["error"] and not is_repeated:
+            case.values["new_url"] = url = update.values["url"]
+            return case.mark("update", update) and not (flags and flags.values["url"] == url)
+    return False
+
+
+def starts_after_removal(case: Case) -> bool:
+    """The node learns right after a start that it was removed."""
+    start = case.history.last("started", case.node, case.last.at_us - 3 * SECOND, case.last.at_us)
+    case.mark("refused", case.last)
+    case.mark("start", start)
+    if not start:
+        return False
+    # A node that was removed before its start can still get a message for its new ID, and so learn who leads.
+    is_out = bool(case.history.first("wrong-id", case.node, start.at_us, case.end_us + SECOND))
+    return is_out or not case.history.first("follows", case.node, start.at_us, case.end_us)
+
+
+def nobody_saw_a_removal(case: Case) -> bool:
+    """A majority hears that it was removed, but still has all these voters. A real removal needs one of them."""
+    history = case.history
+    case.nodes = sorted({it.node for it in case.signs})
+    return (
+        case.is_majority(len(case.nodes))
+        and all(set(case.nodes) <= set(history.voters(it.node, it.at_us)) for it in case.signs)
+        and not history.first("forced-new-cluster", end_us=case.end_us)
+    )
+
+
+def has_another_address(case: Case) -> bool:
+    """The node's flags name one IP address and port, and the failed connection names another."""
+    flags = case.history.last("flags", case.node, end_us=case.marks["first"].at_us)
+    own = flags and re.fullmatch(r"https?://([1-9][\d.]+:\d+)", flags.values["url"])
+    tried = re.search(r"dial tcp ([\d.]+:\d+)", case.values["error"])
+    if not (own and tried):
+        return False
+    case.values |= {"url": own[0], "address": own[1], "tried": tried[1]}
+    return own[1] != tried[1] and case.mark("flags", flags)
+
+
+def alarm_stays(case: Case) -> bool:
+    """Always true. An alarm lasts until somebody removes it."""
+    if not case.mark("back", case.history.first("alarm-removed", start_us=case.end_us)):
+        case.mark("removed", case.history.last("alarm-removed", start_us=case.start_us))
+        if "removed" not in case.marks:
+            case.mark("restart", case.history.last("started", start_us=case.start_us))
+            case.mark("defragmented", case.history.last("defragmented", start_us=case.start_us))
+    case.end_us = case.marks["back"].at_us if "back" in case.marks else case.history.end_us
+    return True
+
+
+def no_data_was_replaced(case: Case) -> bool:
+    """No node got empty or old data. Raft's rules don't hold after that, and the other findings say why."""
+    history = case.history
+    if not history.simulated and len(history.lone_leaders()) > 1:
+        return False
+    starts = history.all("started", end_us=case.end_us)
+    has_new_id = len({(it.node, it.values.get("id")) for it in starts}) > len({it.node for it in starts})
+    names = ("wiped", "entries-missing", "forced-new-cluster", "stranger", "other-cluster", "wrong-id")
+    return not (has_new_id or any(it.values.get("restored") for it in starts) or any(map(history.first, names)))
+
+
+def same_term_twice(case: Case) -> bool:
+    """The signs of one term name two different nodes."""
+    other = next((it for it in case.signs if it.peer != case.first.peer), None)
+    return "term" in case.values and case.mark("other", other)

@@ -1,0 +1,246 @@
+"""Conditions about elections and majorities."""
+
+from __future__ import annotations
+
+from itertools import pairwise
+from typing import Final
+
+from raftlab.diagnose.case import Case, is_handover
+from raftlab.diagnose.history import EVER, MOMENT, OLD_NEWS
+from raftlab.diagnose.signs import SECOND, Sign
+
+_ROLES: Final = ("leads", "follows", "follower", "election", "lost-majority", "started", "restarted")
+
+
+def _in_this_run(case: Case, name: str, node: str) -> list[Sign]:
+    """Return the signs from the start of the case's node until its process ends."""
+    end = case.history.first("down", case.node, case.start_us + SECOND)
+    return case.history.all(name, node, case.start_us, end.at_us if end else EVER)
+
+
+def doubts_running_leaders(case: Case) -> bool:
+    """The node asks for votes again and again, while other nodes still hear a leader."""
+    ignored = [it for it in _in_this_run(case, "refused-lease", "") if it.peer == case.node]
+    searches = _in_this_run(case, "search", case.node)
+    tries = sum(it.values["tries"] for it in searches)
+    if len(ignored) < 3 or tries < 3:
+        return False
+    case.marks |= {"asks": searches[0], "ignored": ignored[0]}
+    case.values["tries"], case.end_us = tries, searches[-1].end_us
+    return True
+
+
+def followers_lose_patience(case: Case) -> bool:
+    """Another node asks for votes within 3 s after this node becomes the leader."""
+    for leads in _in_this_run(case, "leads", case.node):
+        asks = case.history.first("search", "", leads.at_us + MOMENT, leads.at_us + 3 * SECOND)
+        if asks and not case.history.period("down", case.node, asks.at_us):
+            case.marks |= {"leads": leads, "asks": asks}
+            case.end_us = asks.end_us
+    case.mark_new_leader(case.node)
+    return "asks" in case.marks
+
+
+def writer_leads(case: Case) -> bool:
+    """The node that logs the sign is the leader at this moment, as far as the files show."""
+    history, sign = case.history, case.first
+    leader, _ = history.leaders_around(sign)
+    if leader and leader.node != sign.node and "answer" in sign.values:
+        return False
+    since = history.last("leads", sign.node, end_us=sign.at_us)
+    lines = history.all("line", sign.node, since.at_us if since else -EVER, sign.at_us)
+    roles = [it for it in lines if it.position < sign.position and it.name in _ROLES]
+    return not roles or (roles[-1].name in ("leads", "follows") and roles[-1].peer == sign.node)
+
+
+def term_has_no_leader(case: Case) -> bool:
+    """The higher term comes from lost elections. If the others had elected a leader, it would be only an effect."""
+    history, sign = case.history, case.first
+    leader, new = history.leaders_around(sign)
+    tries = sign.values.get("term", 0) - leader.values.get("term", EVER) if leader else 0
+    search = history.period("search", case.node, sign.at_us, 3 * SECOND)
+    is_won = new and "term" in sign.values and new.values.get("term") == sign.values["term"]
+    keeps_losing = leader and search and (tries > 2 or (search.values["tries"] > 2 and not is_won))
+    if (is_won or not sign.values.get("answer", True)) and not keeps_losing:
+        return False
+    case.marks = {"first": sign}
+    if search and case.mark("asks", search.marks.get("first_try")):
+        case.start_us = search.at_us
+        case.mark("gave_up", search.marks.get("gave_up"))
+        early = history.all("refused-lease", "", search.at_us, sign.at_us - SECOND)
+        is_heard = case.mark("heard", next((it for it in early if it.peer == case.node), None))
+        led_on = leader and leader.at_us < sign.at_us - 2 * SECOND
+        was_cut = (history.is_etcd and led_on) or history.first("healed", "", search.at_us + 1, sign.at_us)
+        case.values["away"] = was_cut and not is_heard and tries > 1
+    if new:
+        case.marks["new_leader"], case.end_us = new, new.at_us
+        if case.is_majority(len(history.files)):
+            case.values["leaderless_us"] = new.at_us - sign.at_us
+    return True
+
+
+def arrive_one_by_one(case: Case) -> bool:
+    """One node gets the requests at 3 different times. After a partition they arrive together."""
+    # A request can wait in the network until its sender has a leader again.
+    signs = [it for it in case.signs if case.history.period("search", case.node, it.at_us + MOMENT, 2 * MOMENT)]
+    signs = signs if len(signs) >= 3 else case.signs
+    times = [[it.at_us for it in signs if it.node == name] for name in case.others]
+    case.others = sorted({it.node for it in signs if it.at_us < signs[-1].at_us - 2 * MOMENT})
+    case.marks |= {"first": signs[0], "last": signs[-1]}
+    case.start_us, case.end_us = signs[0].at_us, signs[-1].at_us
+    leader = case.history.last("new-leader", end_us=case.end_us)
+    if leader and leader.node != case.node:
+        case.values["leader"] = leader.node
+    if search := case.history.period("search", case.node, case.start_us + MOMENT):
+        case.marks |= search.marks
+        case.start_us = search.at_us
+    return any(sum(later - earlier > MOMENT for earlier, later in pairwise(it)) >= 2 for it in times)
+
+
+def is_after_the_first_start(case: Case) -> bool:
+    """False for elections that begin and end within 3 s of the first leader of a new cluster."""
+    history = case.history
+    leaders = history.all("new-leader")
+    late_us = 0 if case.first.name == "search" else 2 * SECOND  # a refusal can come after the election
+    settled = history.first("new-leader", start_us=max(case.start_us, case.end_us - SECOND) - late_us)
+    if not settled or max(abs(it - leaders[0].at_us) for it in (case.start_us, settled.at_us)) > 3 * SECOND:
+        return True
+    starts = history.all("started", "", settled.at_us - 30 * SECOND, settled.at_us)
+    return {it.values.get("term") for it in starts} != {0}
+
+
+def keeps_asking(case: Case) -> bool:
+    """The node loses its majority, or loses elections. At a start it is normal to wait a little for the others."""
+    history, tries = case.history, case.values["tries"]
+    before = history.last("new-leader", end_us=case.start_us) or history.first("lost-leader")
+    if not before and "back" in case.marks and (history.simulated or history.first("started", case.node)):
+        return case.end_us - case.start_us > 30 * SECOND
+    won = "back" in case.marks and case.marks["back"].name == "leads"
+    return "gave_up" in case.marks or tries - won >= (2 if before else 3)
+
+
+def few_answer(case: Case) -> bool:
+    """The nodes that answer before the last election are not a majority."""
+    last = case.marks.get("last_try", case.first)
+    end_us = last.at_us - 1 if "back" in case.marks else case.end_us + SECOND
+    answered = {it.peer for it in _answers(case, end_us)}
+    failed = case.history.all("unreachable", case.node, case.start_us - OLD_NEWS, end_us)
+    case.mark("failed", next((it for it in reversed(failed) if it.values.get("error")), None))
+    if case.history.is_etcd:  # other systems don't log each answer
+        # With more than 3 voters, a leader can step down although some nodes answer. Only an election shows which.
+        if len(case.voters) <= 3 or case.history.first("election", case.node, case.start_us, end_us):
+            case.values["silent"] = [name for name in case.voters if name not in {case.node, *answered}]
+    elif "gave_up" not in case.marks and not failed:
+        return False
+    if answered and not case.voters and "gave_up" not in case.marks:  # these answers can be a majority
+        return False
+    return not case.is_majority(len(answered) + 1)
+
+
+def some_hear_nothing(case: Case) -> bool:
+    """Some voters get no request in the first half of this time. If all get one, the answers are only too late."""
+    start_us, end_us = case.start_us + 2 * SECOND, (case.start_us + case.end_us) // 2
+    names = ("voted", "higher-term", *(f"refused-{reason}" for reason in ("voted", "term", "log")))
+    hearing = {it.node for name in names for it in case.history.all(name, "", start_us, end_us)}
+    return not (case.voters and hearing.issuperset(case.voters))
+
+
+def needs_the_new_voter(case: Case) -> bool:
+    """The leader steps down soon after it adds a voter. Without this voter, it would still have a majority."""
+    history, silent = case.history, case.values.get("silent", ())
+    added = history.last("voters", case.node, case.start_us - 30 * SECOND, case.start_us)
+    if not (added and "gave_up" in case.marks and history.first("leads", case.node, end_us=added.at_us)):
+        return False
+    old = set(history.voters(case.node, added.at_us - 1))
+    new = case.values["new"] = [name for name in silent if name not in old]
+    if len(new) != 1 or any(it.peer in new for it in history.all("connected", "", added.at_us, case.start_us)):
+        return False
+    case.values["also"] = [name for name in silent if name in old]
+    return 2 * len(old.difference(silent)) > len(old) and case.mark("added", added)
+
+
+def _answers(case: Case, end_us: int) -> list[Sign]:
+    return [it for name in ("yes", "no") for it in case.history.all(name, case.node, case.start_us, end_us)]
+
+
+def others_have_a_leader(case: Case) -> bool:
+    """Another node leads while this one asks, and the files show that it still leads afterwards."""
+    history, last = case.history, case.marks.get("last_try", case.first)
+    leader = history.last("new-leader", end_us=last.at_us - (SECOND if "last_try" in case.marks else 0))
+    lost, back = history.first("lost-leader", case.node, case.start_us, case.end_us), case.marks.get("back")
+    if back and "real" not in last.values and back.values.get("term") == last.values.get("term"):
+        lost = back  # PreVote keeps the term, so this is the same leader as before
+    name = leader.node if leader else lost.peer if lost else case.node
+    if name == case.node or any(history.period(it, name, last.at_us, 2 * SECOND) for it in ("down", "search")):
+        return False
+    if leader and leader.at_us > case.start_us + 3 * SECOND:  # the others had no leader either
+        return False
+    # A node whose file is missing can have got the requests.
+    needed = {name} if "gave_up" in case.marks else {name, *case.voters}
+    case.values |= {"leader": name, "absent": not needed.issubset(history.files)}
+    if leader and leader.peer == case.node and leader.at_us > case.start_us - 3 * SECOND:
+        case.marks["new_leader"] = leader
+    if back and back.peer == name and back.values.get("term") == (leader or last).values.get("term"):
+        return True
+    return history.last_us.get(name, -EVER) >= last.at_us - SECOND and not _is_asleep(case, name, last)
+
+
+def _is_asleep(case: Case, leader: str, last: Sign) -> bool:
+    """Whether the leader's next line shows that it stood still or had ended."""
+    line = case.history.first("line", leader, case.start_us)
+    return bool(
+        line and line.at_us > last.at_us and line.name in ("heartbeat-late", "flags", "restarted", "higher-term")
+    )
+
+
+def name_all_who_search(case: Case) -> bool:
+    """Always true. Nodes that look for a leader at the same time are one case."""
+    case.nodes = sorted({it.node for it in case.history.all("search", "", case.start_us, case.end_us)})
+    return True
+
+
+def all_are_alone(case: Case) -> bool:
+    """Whether each voter asks for votes again and again in this time, and none hears another one."""
+    history, period = case.history, (case.start_us + SECOND, case.end_us - 2 * SECOND)
+    if not history.is_etcd or len(case.voters) < 2:  # other systems don't log each answer
+        return False
+    if any(history.first(name, "", *period) for name in ("yes", "no", "higher-term", "down", "started")):
+        return False
+    return all(len(history.all("election", it, *period)) > 2 for it in case.voters)
+
+
+def is_refused(case: Case) -> bool:
+    """Other nodes answer "no" at least 3 times, and the node finds no leader."""
+    refusals = case.history.all("no", case.node, case.start_us, case.end_us + SECOND)
+    case.others = sorted({it.peer for it in refusals})
+    return len(refusals) >= 3 and "back" not in case.marks and case.mark("refusal", refusals[0])
+
+
+def refusal_matters(case: Case) -> bool:
+    """Several nodes refuse the candidate, or no leader follows. One refusal alone is normal."""
+    new = case.history.first("new-leader", start_us=case.start_us)
+    case.mark("new_leader", new)
+    leader = case.history.last("new-leader", end_us=case.start_us)
+    start = case.history.first("started", case.node, case.start_us - 10 * SECOND, case.end_us)
+    if start and start.values.get("term") == 0 and (leader or new):
+        return False  # a new node is always behind
+    return all(it.node != case.node for it in (leader, new) if it) and (len(case.others) > 1 or not new)
+
+
+def no_leader_follows(case: Case) -> bool:
+    """The files show no leader after these signs."""
+    return not any(case.history.first(name, start_us=case.end_us) for name in ("leads", "follows"))
+
+
+def was_not_planned(case: Case) -> bool:
+    """There was a leader before. It didn't hand over its role, had no fatal error, and nobody removed it."""
+    history, new = case.history, case.first
+    voters = history.voters(new.node, new.at_us)
+    is_gone = (voters and case.node not in voters) or history.first(
+        "removed", case.node, new.at_us - 10 * SECOND, new.at_us
+    )
+    case.mark("election", history.last("election", new.node, end_us=new.at_us))
+    case.values["absent"] = case.node not in history.files
+    if (down := history.period("down", case.node, new.at_us)) and down.values["how"] == "fatal":
+        return False
+    return bool(case.node) and not is_gone and not is_handover(history, new)

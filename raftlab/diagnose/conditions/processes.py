@@ -1,0 +1,270 @@
+"""Conditions about processes that are slow, pause or stop."""
+
+from __future__ import annotations
+
+import re
+
+from raftlab.diagnose.case import Case
+from raftlab.diagnose.history import EVER, LOCK_WARNING, MOMENT, OLD_NEWS
+from raftlab.diagnose.signs import SECOND, Sign
+
+
+def logs_nothing_while_late(case: Case) -> bool:
+    """A heartbeat is more than 1 s late, and the node logs nothing in that time."""
+    lines = case.history.first("line", case.node, case.start_us + MOMENT, case.end_us - SECOND)
+    case.values["unsure"] = not case.history.first("line", case.node, end_us=case.start_us + MOMENT)
+    return case.end_us - case.start_us > SECOND and not lines
+
+
+def delay_matters(case: Case) -> bool:
+    """A heartbeat is at least 100 ms late, or this goes on for a while, or the node loses its role."""
+    goes_on = len(case.signs) >= 3 and case.last.at_us - case.first.at_us > MOMENT
+    is_small = "took" in case.values and case.values["took_us"] < SECOND // 10
+    return goes_on or not is_small or "new_leader" in case.marks
+
+
+def old_leader_sleeps(case: Case) -> bool:
+    """The old leader logs nothing long after the election. If it ran, etcd would step down by itself."""
+    history = case.history
+    wakes = case.node and history.first("line", case.node, case.start_us - SECOND // 2)
+    if not (history.is_etcd and wakes and wakes.at_us > case.start_us + 3 * SECOND // 2):
+        return False
+    case.end_us = wakes.at_us
+    return (
+        bool(history.first("line", case.node, end_us=case.start_us))
+        and not history.period("down", case.node, wakes.at_us, SECOND)
+        and not history.period("search", case.node, wakes.at_us, SECOND)
+        and case.mark("step_down", history.first("higher-term", case.node, wakes.at_us, wakes.at_us + SECOND))
+    )
+
+
+def old_leader_stays_silent(case: Case) -> bool:
+    """The old leader logs nothing more. The files don't show that its process ended."""
+    history = case.history
+    if not history.is_etcd or history.last_us.get(case.node, EVER) > case.start_us - 2 * SECOND:
+        return False
+    failed = [it for it in history.all("unreachable", "", case.start_us) if it.peer == case.node]
+    case.mark("failed", failed[0] if failed else None)
+    is_last_leader = case.first is history.last("new-leader") and case.first.node != case.node
+    return is_last_leader and "election" in case.marks and not history.period("down", case.node, history.end_us)
+
+
+def misses_a_step_down(case: Case) -> bool:
+    """The node gets 3 vote requests of its own leader at once. If it had run, it would have started an election."""
+    leader = case.history.last("follows", case.node, end_us=case.start_us)
+    requests = case.history.all(case.first.name, case.node, case.start_us, case.start_us + MOMENT)
+    if not leader or leader.peer != case.first.peer or sum(it.peer == leader.peer for it in requests) < 3:
+        return False
+    earlier = case.history.all(case.first.name, case.node, case.start_us - MOMENT, case.start_us)
+    if any(it.peer == leader.peer and it.position < case.first.position for it in earlier):
+        return False  # these requests belong to one pause
+    if search := case.history.period("search", leader.peer, case.start_us):
+        case.marks["asks"], case.start_us = search, search.at_us
+    if case.history.first("started", case.node, case.start_us, case.first.at_us):  # the requests waited for its start
+        return False
+    return not case.history.first("election", case.node, leader.at_us, case.first.at_us - MOMENT)
+
+
+def note_if_all_sleep(case: Case) -> bool:
+    """Always true. In a long pause of the leader, followers that run start an election."""
+    history, period = case.history, (case.start_us + MOMENT, case.end_us - SECOND)
+    if case.end_us - case.start_us > 5 * SECOND and "new_leader" not in case.marks:
+        present = {it for it in case.voters if it in history.files and it != case.node}
+        present -= {it for it in present if history.first("line", it, *period)}
+        case.values["quiet"] = sorted(it for it in present if not history.period("down", it, case.end_us))
+    return True
+
+
+def peer_sleeps(case: Case) -> bool:
+    """The peer doesn't answer and logs nothing, but it goes on later. A node that is cut off would start elections."""
+    history, node = case.history, case.node
+    error = case.marks["first"].values.get("error", "timeout")
+    # A paused process still gets connections.
+    if not history.is_etcd or "timeout" not in error or "dial tcp" in error:  # not for people
+        return False
+    wakes = history.first("line", node, case.start_us - 3 * SECOND)
+    wakes_us = wakes.at_us if wakes else history.last_us.get(node, -EVER)
+    case.mark("wakes", wakes)
+    # After a long pause, all connections of the node time out at once.
+    is_long = wakes_us > case.start_us + OLD_NEWS and not history.period(
+        "search", node, wakes_us + 3 * SECOND, OLD_NEWS
+    )
+    is_long = is_long and not history.first("heartbeat-late", "", wakes_us - SECOND, wakes_us + SECOND)  # all slept
+    timed_out = {it.peer for it in history.all("unreachable", node, wakes_us, wakes_us + MOMENT) if is_long}
+    case.end_us = min(wakes_us, case.end_us + 2 * OLD_NEWS)
+    return (
+        bool(history.first("line", node, end_us=case.start_us))
+        and wakes_us > max(case.start_us + SECOND, case.last.at_us - OLD_NEWS)
+        and not history.period("down", node, wakes_us, SECOND)
+        and not history.first("already-running", node, wakes_us, wakes_us + LOCK_WARNING)  # another process logs this
+        and (len(timed_out) > 1 or not _writer_is_cut_off(case))
+    )
+
+
+def all_time_out_at_once(case: Case) -> bool:
+    """After a silence, a follower misses its leader and other nodes, but only for a moment. Their files are missing."""
+    history, at_us = case.history, case.start_us
+    signs = [it for it in case.signs if it.at_us < at_us + 2 * OLD_NEWS]
+    case.others, case.end_us = sorted({it.peer for it in signs}), signs[-1].at_us
+    leader = history.last("follows", case.node, end_us=at_us)
+    return (
+        bool(history.is_etcd and leader and leader.peer in case.others)
+        and len(set(case.others).difference(history.files)) > 1
+        and all(
+            it.at_us < at_us + MOMENT and re.match("$|read tcp .*timeout", it.values.get("error", "")) for it in signs
+        )
+        and not history.first("line", case.node, at_us - 2 * OLD_NEWS, at_us - MOMENT)
+        and not history.period("search", case.node, at_us + 3 * SECOND, OLD_NEWS)
+    )
+
+
+def _writer_is_cut_off(case: Case) -> bool:
+    """Whether only one node complains, and it isn't the leader. Then the trouble can be its own."""
+    leader, _ = case.history.leaders_around(case.marks["first"])
+    return len(case.others) == 1 and (not leader or leader.node not in case.others)
+
+
+def until_resumed(case: Case) -> bool:
+    """Always true. A pause or a cut in the simulator lasts until it ends, or to the end of the run."""
+    history = case.history
+    if case.node:
+        back = history.end_of_pause(case.first)
+    else:
+        ends = {(it.values["source"], it.peer): it for it in reversed(history.all("healed", "", case.end_us + 1))}
+        links = {(it.values["source"], it.peer) for it in case.signs}
+        back = max((ends[link] for link in links), key=lambda it: it.position) if links <= ends.keys() else None
+        case.values |= _sides_or_links(links)
+    case.mark("crash" if back and back.name == "ended" else "back", back)
+    case.end_us = back.at_us if back else history.end_us
+    leader = history.last("new-leader", end_us=case.start_us)
+    case.mark_new_leader(case.node or (leader.node if leader else ""))
+    if not case.node and (new := case.marks.get("new_leader")) and case.start_us < new.at_us <= case.end_us:
+        case.values["until_leader_us"] = new.at_us - case.start_us
+    if crash := case.marks.get("crash"):  # a later election belongs to the crash
+        case.marks = {name: it for name, it in case.marks.items() if it.position <= crash.position}
+    return True
+
+
+def _sides_or_links(links: set[tuple[str, str]]) -> dict[str, str]:
+    far = sorted({b for a, b in links if a == min(links)[0]})
+    near = sorted({name for link in links for name in link}.difference(far))
+    if links == {link for a in near for b in far for link in ((a, b), (b, a))}:
+        return {"near": "+".join(near), "far": "+".join(far)}
+    arrows = (f"{a}↔{b}" if (b, a) in links else f"{a}→{b}" for a, b in sorted(links) if a < b or (b, a) not in links)
+    return {"links": ", ".join(arrows)}
+
+
+def all_end_together(case: Case) -> bool:
+    """All voters end suddenly, and none of them logs anything before the first one restarts."""
+    history, back = case.history, case.marks.get("back")
+    downs = [history.first("down", name, case.start_us) for name in case.voters]
+    if history.simulated or not back or len(downs) < 2:
+        return False
+    for down in downs:
+        if not down or down.values["how"] != "sudden":
+            return False
+        if history.first("line", down.node, case.start_us + MOMENT, down.at_us - MOMENT):
+            return False
+        if down.at_us > min(case.start_us + MOMENT, back.at_us) and "unseen" not in down.values:
+            return False
+    case.nodes, case.end_us = case.voters, max(it.end_us for it in downs if it)
+    case.marks.pop("stop", None)  # an earlier end of this node is a case of its own
+    case.mark("leader_again", history.first("new-leader", start_us=back.at_us))
+    return True
+
+
+def too_few_run(case: Case) -> bool:
+    """With this node, so many voters are down that the rest is no majority."""
+    history = case.history
+    downs = [it for name in case.voters if (it := history.period("down", name, case.start_us))]
+    if len(case.voters) < 2 or case.node not in case.voters or case.is_majority(len(case.voters) - len(downs)):
+        return False
+    needed = _until_a_majority_runs(case)
+    later = [it for it in history.all("down", "", case.start_us, needed.end_us) if it.node in case.voters]
+    case.values["failed"] = [name for name in case.voters if _fails_to_start(case, name)]
+    case.marks = {"first": case.first}
+    case.mark("back", needed.marks.get("back"))
+    case.mark("stop", min((it for it in downs if it is not case.first), key=lambda it: it.at_us, default=None))
+    # A leader that stops still votes for the next one. That election finds a majority.
+    searches = history.all("search", "", case.start_us, needed.end_us)
+    case.mark("alone", next((it for it in searches if "back" not in it.marks or it.end_us >= needed.end_us), None))
+    config = history.last("voters", case.node, end_us=case.start_us)
+    case.values["learners"] = config and config.values.get("learners")
+    case.values["signalled"] = sorted({it.node for it in downs + later if it.values["how"] == "signal"})
+    case.values["ended"] = sorted({it.node for it in downs + later if it.values["how"] != "signal"})
+    case.mark("removed", _recent_removal(case))
+    case.nodes, case.end_us = sorted({it.node for it in downs + later}), needed.end_us
+    return case.end_us - case.start_us > (0 if history.simulated else SECOND // 2)
+
+
+def _recent_removal(case: Case) -> Sign | None:
+    """Return the last removal by a command. A forced start logs removals too, and a new node repeats old ones."""
+    history = case.history
+    sign = history.last("removed", "", case.start_us - 600 * SECOND, case.start_us)
+    if not sign or history.first("forced-new-cluster", "", sign.at_us - OLD_NEWS, case.start_us):
+        return None
+    leader = history.leaders_around(sign)[0]
+    before = leader and history.last("voters", leader.node, end_us=sign.at_us - OLD_NEWS)
+    return None if before and sign.node not in before.values["voters"] else sign
+
+
+def removal_costs_the_majority(case: Case) -> bool:
+    """A majority runs with the removed node, but not without it. The leader steps down."""
+    history, rest = case.history, [name for name in case.voters if name != case.node]
+    downs = [it for name in rest if (it := history.period("down", name, case.start_us))]
+    gave_up = history.first("lost-majority", "", case.start_us - SECOND, case.start_us + 30 * SECOND)
+    if not (downs and gave_up) or 2 * len(downs) != len(rest) or history.period("down", case.node, case.start_us):
+        return False
+    needed = min(downs, key=lambda it: it.end_us)
+    case.marks = {"first": case.first, "stop": needed, "gave_up": gave_up}
+    case.mark("back", needed.marks.get("back"))
+    case.values["down"] = [it.node for it in downs]
+    case.nodes, case.end_us = [name for name in rest if name not in case.values["down"]], needed.end_us
+    return gave_up.at_us <= needed.end_us
+
+
+def _until_a_majority_runs(case: Case) -> Sign:
+    """Return the period "down" after which a majority runs again, or one that never ends. Failed starts don't count."""
+    history, needed, at_us = case.history, case.first, case.start_us
+    while True:
+        downs = [it for name in case.voters if (it := history.period("down", name, at_us))]
+        if case.is_majority(len(case.voters) - len(downs)):
+            again = history.first("down", needed.node, at_us + 1, at_us + SECOND)
+            if not again or again.values["how"] != "fatal":
+                return needed
+            at_us = again.at_us
+            continue
+        needed = min(downs, key=lambda it: (it.end_us, "back" not in it.marks))
+        if "back" not in needed.marks:
+            return needed
+        at_us = needed.end_us + 1
+
+
+def _fails_to_start(case: Case, node: str) -> bool:
+    """Whether the node stays down with a fatal error."""
+    down = case.history.last("down", node)
+    lines = case.history.all("line", node, down.at_us) if down and "back" not in down.marks else []
+    return any(it.values.get("fatal") for it in lines)
+
+
+def until_restarted(case: Case) -> bool:
+    """Always true. Go prints this line without a time, so the real end can be at any time before the next start."""
+    case.end_us = case.marks["back"].at_us if "back" in case.marks else case.history.end_us
+    case.mark_new_leader(case.node)
+    return True
+
+
+def by_signal(case: Case) -> bool:
+    """The node got a signal to stop."""
+    return bool(case.values["how"] == "signal")
+
+
+def without_a_word(case: Case) -> bool:
+    """The node logged neither a signal nor a fatal error."""
+    case.values["begins_later"] = not case.history.first("line", case.node, end_us=case.start_us)
+    return bool(case.values["how"] == "sudden")
+
+
+def done_by_raftlab(case: Case) -> bool:
+    """The fault is part of a simulation, or a command of `raftlab etcd up`."""
+    return case.history.simulated or case.first.position in case.history.commanded
