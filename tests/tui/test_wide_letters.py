@@ -3,13 +3,13 @@
 from __future__ import annotations
 
 from raftlab.session.menus import Option
-from raftlab.tui.chooser import Action, Chooser
+from raftlab.tui.chooser import Chooser, RowAction
 from tests.tui.screens import SMALL, showing, words_in
 
 
 async def test_a_list_keeps_its_columns_and_each_key_stays_with_its_words() -> None:
     options = [Option("a", "成员变更", "添加节点"), Option("b", "n1", "领导者")]
-    actions = [Action(key, "跳到下一个断点", print) for key in "abc"]
+    actions = [RowAction(key, "跳到下一个断点", print) for key in "abc"]
     async with showing(lambda: Chooser("操作", options, 0, actions), SMALL) as (app, pilot):
         await pilot.pause()
         assert "成员变更   添加节点" in words_in(app, "#box-lines")
