@@ -361,7 +361,7 @@ class _Sheet:
             self.write(x + 12, y + 4, words, "muted")
             x += 30 + 7.2 * cells(words)
         said = tr(
-            "wide band: leads · striped: stands for election · dotted: down · colour and number: term · "
+            "wide band: leads · striped: candidate · dotted: down · colour and number: term · "
             "✕: lost · ?: the other end isn’t told · drawn by raftlab"
         )
         self.write(20, y + 24, said, "muted")

@@ -22,7 +22,7 @@ text {{ font-family: "DejaVu Sans", Verdana, Arial, sans-serif; font-size: 12px;
 )
 
 LEGEND: Final = (
-    ("♛", tr('becomes leader')), ("◆", tr('stands for election')), ("✕", tr("crashes")),
+    ("♛", tr('becomes leader')), ("◆", tr('starts an election')), ("✕", tr("crashes")),
     ("↑", tr("restarts")), ("✓", tr("commits")),
     ("●", tr('anything else')),
 )  # fmt: skip

@@ -1,6 +1,6 @@
 """Draws a space-time diagram in terminal cells: time runs down, a row a moment, a column a lane.
 
-    ▸ 0.158 s   ◆ stands            │             here, what caused it (▲), what came before (△) or after (▽) it,
+    ▸ 0.158 s   ◆ election          │             here, what caused it (▲), what came before (△) or after (▽) it,
     ▼ 0.169 s   │⠑⠒⠤⢄⡀              │             what it led to (▼), and what nothing orders with it (∥, ○)
     ∥ 0.171 s   │    ⠈⠑⠒⠤▸● vote? 1 │
 
