@@ -88,6 +88,11 @@ APART = "partition: [[n1, n2], [n3]]"
             "200 link: {from: n3, to: n2, latency: 400ms}|201 timer: {node: n3, after: 1ms}|210 heal:|"
             "580 clock: {node: n2, rate: 1}", "does not vote", "is in a higher term",
         ),
+        (
+            5, "", "100 crash: n5|110 propose: x=1|200 link: {from: n2, to: n3, cut: true}|200 restart: n5|"
+            "200 link: {from: n5, to: n3, latency: 100ms}|201 timer: {node: n2, after: 1ms}|"
+            "201 timer: {node: n5, after: 2ms}|245 timer: {node: n3, after: 2s}", "n5's log is empty", "newer log",
+        ),
     ],
 )  # fmt: skip
 def test_a_caption_says_only_what_happens(nodes: int, parameters: str, script: str, true: str, false: str) -> None:

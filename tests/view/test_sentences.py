@@ -130,7 +130,7 @@ def test_a_snapshot_says_what_stays_in_the_log() -> None:
 def test_a_read_goes_from_the_follower_to_its_leader_and_back() -> None:
     context = "c1/3@n2"
     assert at(e.ReadStarted, context, "x", "c1", 3, node="n2", rule="follower_read") == (
-        "n2 gets read 3 of client c1 (key `x`). It first asks for the leader's commit index."
+        "n2 wants to answer read 3 of client c1 (key `x`). It first asks for the leader's commit index."
     )
     assert at(e.ReadStarted, context, "", "", 0, 7, 30, "n2", rule="read_index") == (
         "n1 hears that n2 wants to answer read 3 of client c1. The answer must contain all changes up to entry 7."

@@ -10,7 +10,7 @@ from msgspec import Struct
 from raftlab.core import events as e
 from raftlab.core.log import UNKNOWN
 from raftlab.core.messages import RequestVote, TimeoutNow
-from raftlab.core.model import CANDIDATE, LEADER
+from raftlab.core.model import CANDIDATE, FOLLOWER, LEADER
 from raftlab.core.origin import LIVE_ETCD, OWN_RAFT
 from raftlab.language import sentences, tr, tr_count
 from raftlab.scene.reach import config_of, enough, weakest
@@ -150,6 +150,8 @@ class Elections:
         if event.node not in [it.node for it in election.no]:
             voter, candidate = (self.walk.cluster.nodes[name] for name in (event.node, event.candidate))
             reason = event.reason
+            if reason == "log" and candidate.role is FOLLOWER:
+                return  # the request is late, and the candidate's log can have changed since then
             if reason == "lease" and (voter.role is LEADER or (voter.heard_us is None and voter.leader is None)):
                 reason = "leads" if voter.role is LEADER else "restarted"
             logs = _compare(voter, candidate) if reason == "log" else ""

@@ -144,9 +144,10 @@ def _read_started(event: e.ReadStarted) -> str:
     read = read_name(event.context, event.origin or event.node)
     if event.key:
         read = tr("{read} (key {key})", read=read, key=code(event.key))
-    if event.rule == "follower_read":
-        then = tr("It first asks for the leader's commit index")
-    elif event.read_index is UNKNOWN:
+    if event.rule == "follower_read":  # also when the follower asks again
+        fact = tr("{node} wants to answer {read}", node=event.node, read=read)
+        return followed_by(fact, tr("It first asks for the leader's commit index"))
+    if event.read_index is UNKNOWN:
         then = tr("{node} must first commit an entry of its own term", node=event.node) if event.rule else ""
     else:
         then = tr("The answer must contain all changes up to entry {read_index}", read_index=event.read_index)

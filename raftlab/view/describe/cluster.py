@@ -109,7 +109,7 @@ def _change_refused(event: e.ConfigRefused) -> str:
     if event.rule == "leave_joint":
         reasons = {
             "same": tr("there is no such configuration"),
-            "pending": tr("this configuration is not committed yet"),
+            "pending": tr("the newest configuration in its log is not committed yet"),
         }
         why = reasons.get(event.reason, why)
         fact = tr("{node} refuses to leave the joint configuration", node=event.node)
