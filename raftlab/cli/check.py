@@ -100,7 +100,7 @@ def command(
     First add a recorder to your code: see `raftlab adapter --help`. Exit code 1 means that a rule is broken or a test
     has failed.
     """
-    if bool(files) == bool(test_command) or (files and (times or names or output)):
+    if bool(files) == bool(test_command) or test_command[:1] == [""] or (files and (times or names or output)):
         raise click.UsageError(tr("Name a recording, or write your command after `--`: raftlab check -n 20 -- go test"))
     for file in files:
         check_readable(file, TraceError)

@@ -55,6 +55,8 @@ def in_one_message() -> Iterator[None]:
     except OSError as error:
         _forget_output()
         reason = error.strerror or str(error) or type(error).__name__
+        if isinstance(error, FileExistsError) and os.path.isfile(error.filename or ""):
+            reason = tr("raftlab needs a folder here, but this is a file. Choose another name")
         _say(f"{error.filename}: {reason}" if error.filename else reason)
         raise SystemExit(MISTAKE) from None
 

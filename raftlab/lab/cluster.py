@@ -194,6 +194,12 @@ class EtcdCluster:
                 line = lines[0] if any(line.startswith("Usage") for line in lines) else lines[-1]
                 raise NodeExitedError(
                     tr("etcd stopped on {node} with this message: {line}", node=node.name, line=line[:400])
+                    if line
+                    else tr(
+                        "etcd stopped on {node} with exit code {code} and no message",
+                        node=node.name,
+                        code=node.process.returncode,
+                    )
                 )
 
     # --- leaders and membership --------------------------------------------------------------------------------------
