@@ -96,9 +96,9 @@ def up(
         else:
             _print_events(news, seconds, form)
     if not flags and live.timeline.postings("LinkChanged"):
-        say(tr("With PreVote, a node starts an election only if a majority would vote for it."), err=True)
+        say(tr("With etcd's option PreVote, a node starts an election only if a majority would vote for it."), err=True)
         if live.timeline.postings("BecamePreCandidate"):
-            say(tr("To try the same without PreVote: raftlab etcd up -- --pre-vote=false"), err=True)
+            say(tr("PreVote was on. To try the same without it: raftlab etcd up -- --pre-vote=false"), err=True)
         else:
             say(tr("To try the same with PreVote: raftlab etcd up -- --pre-vote=true"), err=True)
 

@@ -72,14 +72,15 @@ class KeyHelp(Modal[None]):
 def _signs(of_screen: Iterable[tuple[str, str]]) -> list[Line]:
     """What the signs mean."""
     signs = [
-        ("n1  2", tr("node n1, in term 2")),
+        ("n1  2", tr("node n1, in term 2. The colour shows the term")),
         (CROWN, tr("the leader")),
+        ("■ ■ ┃ □", tr("a majority fills the boxes up to the line")),
         ("×", tr("crashed")),
         ("║", tr("paused")),
         ("┆n4  2┆", tr("a node without a vote")),
         ("3 x=5", tr("an entry from term 3")),
         *of_screen,
-        (tr("filled"), tr("a committed entry")),
+        (tr("filled"), tr("a committed entry: it is safe for ever")),
         (tr("dashed"), tr("an entry that isn't committed yet")),
         ("● ✎ ⚑", tr("a breakpoint, a note, the mark")),
     ]

@@ -54,7 +54,7 @@ TEXTS: Final[dict[str, tuple[int, str, str]]] = {
         "{text}",
         tr("A leader leads only in the term that it has won. {node} hasn't won term {term}."),
     ),
-    "down.quorum": (8, tr("{node} steps down."), tr("For a whole election timeout, no majority has answered {node}.")),
+    "down.quorum": (8, tr("{node} steps down."), tr("{node} has waited long enough, and no majority has answered.")),
     "down.left": (7, tr("{node} steps down. It isn't a voter any more."), ""),
     "down.seen": (6, tr("{node} isn't the leader any more."), ""),
     "transfer": (
