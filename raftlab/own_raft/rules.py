@@ -136,7 +136,10 @@ RULES: Final = {
         tr("A leader commits older entries only together with an entry from its own term."),
         _LOSS,
         _LEADER_COMMIT,
-        tr("A majority is not enough. The entry at the new commit index must also be from the current term."),
+        tr(
+            "A majority is not enough. The entry at the new commit index must also be from the current term. "
+            "An earlier leader may have committed the older entry already, but counting copies can't show that."
+        ),
     ),
     "Quorum Commit": Rule(
         "5.3",
@@ -154,8 +157,8 @@ RULES: Final = {
         _DIFFERENT,
         _FOLLOWER_COMMIT,
         tr(
-            "A heartbeat must pass the check of `prevLogIndex`, too. Then commit at most up to `prevLogIndex` "
-            "plus the number of entries in the request."
+            "First check that the entry at `prevLogIndex` has the term `prevLogTerm`, even for a heartbeat. "
+            "Then commit at most up to `prevLogIndex` plus the number of entries in the request."
         ),
     ),
     "Commit Within Log": Rule(
