@@ -37,7 +37,7 @@ if TYPE_CHECKING:
 
     from raftlab.tutor.course import Entry
 
-_WIDE: Final = 100
+_WIDE: Final = 106
 """From this width on, the chosen lesson is described beside the list, else below it."""
 _RAFT: Final = tr(
     "**Raft** lets several computers agree on the same data, even if some of them crash. You learn it "
