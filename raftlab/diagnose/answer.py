@@ -187,7 +187,10 @@ def _words(value: object) -> str:
     text = text.replace("\n", " ")
     while text.endswith(")") and text.count(")") > text.count("("):
         text = text[:-1]
-    return text if len(text) <= _LONGEST_VALUE else f"{text[:100]} … {text[-50:]}"
+    if len(text) <= _LONGEST_VALUE:
+        return text
+    start, end = re.sub(r" \S{0,30}$", "", text[:101]), re.sub(r"^\S{0,30} ", "", text[-50:])  # whole words
+    return f"{start} … {end}"
 
 
 def _times(count: int) -> str:

@@ -352,3 +352,21 @@ def test_your_own_command_needs_no_cause():
     stepper.seek(0)
 
     assert "No cause" not in tag("div", stepper.panels["why"][1]()).text
+
+
+def test_a_whole_new_set_of_files_replaces_a_single_open_file():
+    reader = dropped(OUTAGES / "disc-35" / "n1.log.gz")
+
+    reader.use("Add a log file", "files", [str(it) for it in LOGS])
+
+    assert "(2)" not in reader.view.text
+
+
+def test_why_explains_the_lines_of_a_node_that_cannot_start():
+    reader = dropped(OUTAGES / "disc-35" / "n1.log.gz")
+    assert "n1 counts as down" in reader.view.text
+
+    reader.use("Next event")
+    reader.use("Next event")
+
+    assert "This event is a step of the diagnosis" in reader.view.text

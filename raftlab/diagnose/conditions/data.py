@@ -315,6 +315,14 @@ def since_the_restart(case: Case) -> bool:
     return True
 
 
+def note_a_promotion(case: Case) -> bool:
+    """Always true. Mark where the learner becomes a voter later."""
+    later = case.history.all("voters", "", case.end_us) if case.marks["first"].peer else []
+    case.mark("promoted", next((it for it in later if case.node in it.values.get("voters", ())), None))
+    case.values["still_learner"] = "promoted" not in case.marks
+    return True
+
+
 def was_added_again(case: Case) -> bool:
     """The others expect a new id at the address of the removed node."""
     history = case.history

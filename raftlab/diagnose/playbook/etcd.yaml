@@ -486,7 +486,7 @@ advice:  # a list inside a list is a group of actions that several kinds share
   snapshot-fails: &smaller
     - {text: "Check the bandwidth, and make the database smaller with `etcdctl compact` and `etcdctl defrag`.", reason: "Risk: a node doesn't answer during its `defrag`."}
   snapshot-slow: *smaller
-  learner-not-ready: [{text: "Check that the learner runs. Promote it when its `RAFT INDEX` is near the leader's.", command: etcdctl endpoint status --cluster -w table}]
+  learner-not-ready: [{text: "{node} became a voter at {promoted.time}, so this needs no repair."}, {text: "{?still_learner}Check that the learner runs. Promote it when its `RAFT INDEX` is near the leader's.", command: etcdctl endpoint status --cluster -w table}]
   member-change-refused:
     - {text: "Wait 10 s, check all nodes, and try again.", command: etcdctl endpoint health --cluster, reason: Remove a broken node before you add a new one.}
   send-buffer-full: [{text: "Check that {peer} runs, and measure the traffic.", command: sar -n DEV 1}]

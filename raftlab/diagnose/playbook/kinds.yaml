@@ -884,6 +884,7 @@ snapshot-fails:
   steps: *error-steps
 learner-not-ready:
   about: peer
+  when: [note_a_promotion]
   headline: ["Somebody tried to promote learner {node} before it had caught up.", "etcd refused a request about a learner."]
   effect: "etcd refused the request at {time}. This does no harm to the cluster."
   steps: *error-steps

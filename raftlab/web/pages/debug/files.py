@@ -101,9 +101,9 @@ class Debug(Page):
             self._notice = self._large(round(size / _BYTES_A_MINUTE))
 
     def _add(self, paths: Sequence[str]) -> None:
-        """Add files. If there is a new file for each of several open names, the new files replace the open ones."""
+        """Add files. New files with several names, among them all open names, replace the open ones."""
         old, new = ({Path(it).name for it in files} for files in (self._names, paths))
-        self.take_files(paths if len(old) > 1 and old <= new else [*self._names, *paths])
+        self.take_files(paths if len(new) > 1 and old <= new else [*self._names, *paths])
 
     def _read(self, skip: float = 0) -> None:
         kind = next((it for it in self._names if it.endswith((".yaml", ".yml")) and not it.endswith(ENDING)), None)

@@ -70,7 +70,7 @@ class RunView:
         self._proofs: dict[Step, int] = {}
         found = replace(found, findings=tuple(self._as_shown(it, history) for it in found.findings))
         self._findings = Findings(found, self._proof, self._go)
-        self.stepper.finding = lambda: self._findings.chosen
+        self.stepper.findings = lambda: sorted(found.findings, key=lambda it: it is not self._findings.chosen)
         self.stepper.down = down_ranges(history, timeline, found.findings)
         self._scale = TimeScale(self._browser, timeline, lanes, periods(history, found.findings, timeline.end_us))
 

@@ -10,7 +10,8 @@ from typing import Final
 
 from msgspec.structs import replace
 
-from raftlab.core.events import ALARM, TURN, CommandGiven, Event, NodeObserved
+from raftlab.core.events import ALARM, TURN, CommandGiven, Event, NodeObserved, SourceNoted
+from raftlab.core.model import Status
 from raftlab.core.screen_text import screen_text
 from raftlab.diagnose.answer import Finding
 from raftlab.language import tr
@@ -52,7 +53,7 @@ class Stepper:
         self._level = 0
         self._typed = {"find": "", "break": ""}
         self.down: list[tuple[Event, range]] = []
-        self.finding: Callable[[], Finding | None] = lambda: None
+        self.findings: Callable[[], list[Finding]] = list
         self.front = "why"
         self.panels: dict[str, tuple[str, Callable[[], Child]]] = {
             "why": (tr("Why?"), self._why),
@@ -227,9 +228,17 @@ class Stepper:
     def _why(self) -> Child:
         explained, here = self._explained, self.lane.position
         effects = [self._row(it, self._visit) for it in explained.effects]
-        causes, finding = explained.causes, self.finding()
+        causes, event = explained.causes, self.lane.timeline.event(here)
+        chains = ({it.event: it.text for it in finding.steps} for finding in self.findings())
+        nodes = with_ends(self.lane.state(), here, self.down).nodes
+        writer = nodes.get(event.node or "") if isinstance(event, SourceNoted) else None
+        down = (
+            writer is not None
+            and writer.status is Status.CRASHED
+            and tr("{node} counts as down until its log file shows that Raft runs.", node=event.node)
+        )
         remark = len(causes) == 1 and tr("No cause of this event is known.")
-        if remark and finding and self._asked in (steps := {it.event: it.text for it in finding.steps}):
+        if remark and (steps := next((it for it in chains if self._asked in it), None)):
             causes, remark = steps, tr("This event is a step of the diagnosis:")
         elif remark and isinstance(self.lane.timeline.event(next(iter(causes))), CommandGiven):
             remark = False
@@ -239,7 +248,11 @@ class Stepper:
             bool(effects) and tag("p.muted", tr("It led to")),
             effects,
         )
-        return rows, here != self._asked and tag("div", button(tr("Explain this event"), partial(self.seek, here)))
+        return (
+            down and tag("p.muted", down),
+            rows,
+            here != self._asked and tag("div", button(tr("Explain this event"), partial(self.seek, here))),
+        )
 
     def _events(self) -> Child:
         def choose(level: str) -> None:
