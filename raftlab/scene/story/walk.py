@@ -55,9 +55,12 @@ class Commits:
     def add(self, position: int, log: Log, index: int) -> None:
         """A node's commit index rises."""
         highest = self.highest
+        if 0 < log.snapshot_index <= index and log.snapshot_term:
+            self._terms.setdefault(log.snapshot_index, log.snapshot_term)
         at = min(index, highest)
-        while at and (term := log.term_at(at)) and self._terms.get(at, term) != term:
-            self._second.setdefault((at, term), position)
+        while at and (term := log.term_at(at)) and (self._terms.get(at) != term or at - 1 not in self._terms):
+            if self._terms.setdefault(at, term) != term:  # this log can know terms that a snapshot has hidden
+                self._second.setdefault((at, term), position)
             at -= 1
         if index <= highest:
             return
