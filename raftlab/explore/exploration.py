@@ -71,7 +71,7 @@ class AllRuns(SearchedRuns):
         """Return the answer so far. A found run is played in a simulation first."""
         path = self.search.path()
         name = self.model.broken(path[-1]) if path else None
-        timeline, sentences = self._found(path, name) if name else (None, list(self._not_found()))
+        timeline, sentences = self._found(path, name) if name else (None, list(self.not_found()))
         if self.guarantee:
             sentences.append(tr("This search checks only {guarantee}.", guarantee=shown(self.guarantee)))
         sentences += [tr("The limits are `{limits}`.", limits=self.limits.text()), STEPS[self.limits.step]]
@@ -109,7 +109,8 @@ class AllRuns(SearchedRuns):
             ]
         return timeline, [tr("A run breaks {name}: {text}.", name=shown(name), text=shown(texts[0])), shortest]
 
-    def _not_found(self) -> Iterator[str]:
+    def not_found(self) -> Iterator[str]:
+        """Say what it means that the search has found nothing."""
         if not self.done:
             yield tr("The answer is partial: the search stopped early, and has found nothing so far.")
             yield tr("The search has checked all runs up to step {count}.", count=len(self.search.levels) - 1)

@@ -56,7 +56,7 @@ class KeyHelp(Modal[None]):
         for owner in self._owners:
             for binding in bindings_of(owner):
                 words = binding.tooltip or binding.description
-                if not words or binding.key in said or binding.key in getattr(owner, "UNUSED_KEYS", ()):
+                if not words or binding.key in said or binding.key in getattr(owner, "unused_keys", ()):
                     continue
                 said.add(binding.key)
                 title = binding.group.description if binding.group is not None else ""

@@ -73,7 +73,7 @@ class _Growing(Following):
 class RealEtcdScreen(WatchScreen):
     """Has the keys of a simulation, except those that a real cluster can't obey."""
 
-    UNUSED_KEYS: Final = ("e", "o", "u")
+    unused_keys: Final = ("e", "o", "u")
     SIGNS: Final = (
         ("–", tr("an empty entry")),
         ("n1 up", tr("an entry with the address of n1")),  # not for people

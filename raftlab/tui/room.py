@@ -5,6 +5,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, ClassVar, Final
 
 from rich.cells import cell_len
+from textual.actions import parse
 from textual.binding import Binding, BindingType
 from textual.containers import Container
 
@@ -17,7 +18,7 @@ from raftlab.session.room.game import ALLOWED
 from raftlab.tui.acting import Acting
 from raftlab.tui.bars import TitleLine
 from raftlab.tui.cells import REVERSE
-from raftlab.tui.keys import KeyLine, hidden, shown
+from raftlab.tui.keys import KeyLine, bindings_of, hidden, shown
 from raftlab.tui.pane import Line, Pane, Said
 from raftlab.tui.playing import Clock
 from raftlab.tui.prose import ProsePane, prose
@@ -54,6 +55,11 @@ class RoomScreen(Acting):
         shown("m", "ask_for('read')", tr_as("key", "read"), tr("read a key")),
         shown("q", "app.go_back", tr_as("key", "quit"), tr("go back, or leave")),
     ]
+    SIGNS: Final = (
+        ("–", tr("an empty entry")),
+        ("+n4 -n4", tr("an entry that adds or removes n4")),
+        (tr("grey crown"), tr("an old leader")),
+    )
 
     def __init__(self, room: Room) -> None:
         super().__init__()
@@ -130,6 +136,11 @@ class RoomScreen(Acting):
             shown("enter", "press('enter')", tr_as("key", "choose")),
         ]
         return keys if self.room.panel().options else []
+
+    @property
+    def unused_keys(self) -> list[str]:
+        """The keys whose action is off now. The help leaves them out."""
+        return [it.key for it in bindings_of(self) if not self.check_action(*parse(it.action)[1:])]
 
     def check_action(self, action: str, parameters: tuple[object, ...]) -> bool:
         if action == "ask_for":

@@ -36,7 +36,7 @@ def test_each_rule_protects_a_guarantee_that_its_variant_breaks() -> None:
         assert rule.protects in content().symptoms
 
 
-@pytest.mark.parametrize(("guess", "verdict"), [("two leaders", "You were right"), ("old value", "another problem")])
+@pytest.mark.parametrize(("guess", "verdict"), [("two leaders", "You were right"), ("old value", "not what")])
 def test_a_reader_predicts_watches_and_checks_the_true_rule(guess: str, verdict: str) -> None:
     reader = Reader("#/break/double-vote")
     reader.use(guess)
@@ -48,6 +48,7 @@ def test_a_reader_predicts_watches_and_checks_the_true_rule(guess: str, verdict:
     reader.use("with the rule on")
     reader.wait()
     assert "No run within the limits breaks" in reader.view.text
+    assert "with 3 nodes" in reader.view.text
     reader.use("Back")
     assert verdict in reader.view.text
 

@@ -120,7 +120,7 @@ class Commits:
         self._report(
             "Leader Completeness",
             stored(
-                "{name} leads term {term} without entry {index}, which was committed in term {commit_term}",
+                "{name} leads term {term} without the entry {index} that was committed in term {commit_term}",
                 name=name,
                 term=term,
                 index=index,

@@ -91,7 +91,7 @@ class Trial:
         if isinstance(search, AllRuns):
             text = tr(
                 "raftlab tries runs of 1 step, then of 2 steps, and so on. Each bar counts the newly found "
-                "cluster states."
+                "cluster states. One step can have several events."
             )
             counts = search.search.levels[1:]
             counts.append(progress.distinct - 1 - sum(counts))
@@ -111,7 +111,16 @@ class Trial:
             buttons = [Button(tr("Watch the run"), self._watch, "enter"), _LEAVE]
         else:
             text = self._rule.on_note if self._is_on else ""
-            news = paragraphs(f"**{result.sentences[0]}**", sentences(*result.sentences[1:]))
+            answer, *notes = result.sentences
+            if isinstance(search, AllRuns):
+                answer, *notes = search.not_found()
+                limits = tr(
+                    "The search tries only simple runs with {nodes} nodes, up to term {term}.",
+                    nodes=search.limits.nodes + search.limits.learners,
+                    term=search.limits.terms,
+                )
+                notes.append(limits)
+            news = paragraphs(f"**{answer}**", sentences(*notes))
             buttons = [Button(tr("Break another rule"), "", "enter"), _LEAVE]
         if self._is_on:
             buttons.insert(1, Button(tr("Back"), self._switch_off, "left"))
@@ -124,7 +133,7 @@ class Trial:
         main = Button(tr("Next"), partial(step_on, player), "enter")
         if is_last(player):
             found = self._broken
-            verdict = tr("**You were right.**") if found == self._guess else tr("**This run shows another problem.**")
+            verdict = tr("**You were right.**") if found == self._guess else tr("**This is not what you predicted.**")
             if found != self._guess and self._guess in VARIANTS[self._variant].breaks:
                 verdict = tr("**Your prediction can happen, too.** This run shows another problem.")
             text = sentences(verdict, symptoms.get(found, ""))
