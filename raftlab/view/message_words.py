@@ -194,7 +194,7 @@ def _snapshot_answer(message: m.InstallSnapshotReply) -> str:
     return (
         tr("ok, {stored} characters are stored", stored=message.stored)
         if message.stored
-        else tr("no, nothing is stored")
+        else tr("no, I did not store this")
     )
 
 
@@ -207,7 +207,7 @@ def _read_answer(message: m.ReadIndexReply) -> str:
 def _vote_answer(message: m.RequestVoteReply) -> str:
     if message.granted:
         return by_term(message.term, tr("I vote yes in term {term}"), tr("I vote yes"))
-    return by_term(message.term, tr("no vote in term {term}"), tr_as("message", "no vote"))
+    return by_term(message.term, tr("no to this vote request, my term is {term}"), tr_as("message", "no vote"))
 
 
 def _vote_parts(message: m.RequestVote | m.PreVote) -> tuple[str, str]:

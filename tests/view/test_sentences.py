@@ -53,7 +53,7 @@ def test_a_configuration_is_told_whole_in_a_sentence_and_in_a_word_in_a_slot() -
         (Result("ok", None, (Change("x", "3"), Change("y", None))), ": `x` is now `3`, `y` is deleted."),
         (Result("else", None, (Change("z", "1"),)), ": the condition is false, so `z` is now `1`."),
         (Result("else"), ": the condition is false, so nothing changes."),
-        (Result("repeated", "7"), ": the client has sent this before, so nothing changes."),
+        (Result("repeated", "7"), ": this request is a copy, so nothing changes."),
         (Result("error", "x is not an integer"), ": error, x is not an integer."),
         (Result("ok", "7"), ": the answer is `7`."),
         (Result("nothing"), ": no key changes."),
@@ -107,7 +107,7 @@ def test_sections_of_other_books() -> None:
 
 def test_a_round_of_catching_up() -> None:
     assert at(e.CatchUpRound, "n4", 0, 9).startswith("n4 has caught up with n1")
-    assert at(e.CatchUpRound, "n4", 2, 9) == "n1 sends n4 all entries up to entry 9 (round 2)."
+    assert at(e.CatchUpRound, "n4", 2, 9) == "n1 starts catch-up round 2: n4 must have all entries up to entry 9."
     assert at(e.CatchUpEnded, "slow", "n4") == "n1 gives up the membership change: n4 is too slow to catch up."
 
 
@@ -162,7 +162,7 @@ def test_disks_and_clocks() -> None:
 
 def test_a_lease_counts_on_its_leaders_clock() -> None:
     renewed = e.LeaseRenewed(40, "n1", None, None, "L1", 90)
-    assert describe(renewed) == "n1 keeps lease L1 until its own clock shows 0.000090 s."
+    assert describe(renewed) == "n1 plans to end lease L1 when its own clock shows 0.000090 s."
 
 
 @pytest.mark.parametrize(

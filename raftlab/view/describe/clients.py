@@ -129,7 +129,7 @@ def _lease(event: e.LeaseRenewed) -> str:
     if event.due_us is None:
         return tr("{node} stops the timer of lease {lease}", node=event.node, lease=event.lease)
     return tr(
-        "{node} keeps lease {lease} until its own clock shows {due}",
+        "{node} plans to end lease {lease} when its own clock shows {due}",
         node=event.node,
         lease=event.lease,
         due=format_us(event.due_us),
@@ -175,7 +175,7 @@ def _read_forwarded(event: e.ReadForwarded) -> str:
     follower = event.context.partition("@")[2] or tr("the follower")
     read = read_name(event.context, follower)
     return tr(
-        "{node} sends the commit index to {follower}, which needs it to answer {read}",
+        "{node} tells {follower} which entry must be applied before {read}",
         node=event.node,
         follower=follower,
         read=read,

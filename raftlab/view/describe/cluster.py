@@ -142,13 +142,13 @@ def _catch_up_round(event: e.CatchUpRound) -> str:
         )
     if event.up_to == 0:
         return tr(
-            "{node} waits for another answer from {new_node} (round {round})",
+            "{node} starts catch-up round {round} for {new_node}",
             node=event.node,
             new_node=event.new_node,
             round=event.round,
         )
     return tr(
-        "{node} sends {new_node} all entries up to entry {up_to} (round {round})",
+        "{node} starts catch-up round {round}: {new_node} must have all entries up to entry {up_to}",
         node=event.node,
         new_node=event.new_node,
         up_to=event.up_to,

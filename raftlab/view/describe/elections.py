@@ -16,7 +16,7 @@ from raftlab.view.describe.phrases import Words, short
 
 _NEW_TERMS: Final = {
     "take_over": tr("{node} is now in term {term}, because the leader asked it to start an election"),
-    "vote_once": tr("{node} is now in term {term} and has forgotten its vote"),
+    "vote_once": tr("{node} is in term {term} and does not remember if it has voted"),
 }
 
 
@@ -48,7 +48,7 @@ def _follower(event: e.BecameFollower) -> str:
 _HIGHER: Final = re.compile(r"(\w+) of a higher term from (\S+)")
 """The reason in a log of etcd."""
 _STEPS_DOWN: Final = {
-    "check_quorum": tr("no majority has answered it for an election timeout"),
+    "check_quorum": tr("too few voters have answered it during the last election timeout"),
     "leave_cluster": tr("it is no longer a voter"),
     "count_vote": tr("a majority refused to vote for it"),
 }
@@ -114,8 +114,8 @@ def _refused(event: e.VoteRefused) -> str:
     else:
         fact = by_term(
             event.term,
-            tr("{node} does not vote for {candidate} in term {term}"),
-            tr("{node} does not vote for {candidate}"),
+            tr("{node} refuses a vote request from {candidate} for term {term}"),
+            tr("{node} refuses a vote request from {candidate}"),
             node=event.node,
             candidate=event.candidate,
         )

@@ -40,7 +40,7 @@ def _sent_text(node: str, to: str, fate: str, is_answer: bool, message: str, sai
 def _doubled(event: e.MessageDuplicated) -> str:
     message, said = message_parts(event.message)
     fact = tr(
-        "The network sends a second copy of {message} from {node} to {to}",
+        "The network sends another copy of {message} from {node} to {to}",
         message=message,
         node=event.node,
         to=event.to,
@@ -57,7 +57,7 @@ def _received_text(node: str, sender: str, message: str, said: str) -> str:
     return with_detail(tr("{node} receives {message} from {sender}", node=node, message=message, sender=sender), said)
 
 
-_LOSSES: Final = {"cut": tr("the link is cut"), "down": tr("{node} does not run"), "command": tr("a command drops it")}
+_LOSSES: Final = {"cut": tr("the link was cut"), "down": tr("{node} does not run"), "command": tr("a command drops it")}
 
 
 def _dropped(event: e.MessageDropped) -> str:
@@ -105,15 +105,11 @@ def link_text(model: LinkModel) -> str:
 
 
 def _timer_set(event: e.TimerSet) -> str:
-    return _timer_text(
-        event.node, timer_name(event.timer), format_span(max(0, event.due_us - event.at_us)), event.drawn
-    )
+    return _timer_text(event.node, timer_name(event.timer), format_span(max(0, event.due_us - event.at_us)))
 
 
 @lru_cache(maxsize=1024)
-def _timer_text(node: str, timer: str, time: str, drawn: bool) -> str:
-    if drawn:
-        return tr("{node} sets its {timer} to {time}, a random time", node=node, timer=timer, time=time)
+def _timer_text(node: str, timer: str, time: str) -> str:
     return tr("{node} sets its {timer} to {time}", node=node, timer=timer, time=time)
 
 

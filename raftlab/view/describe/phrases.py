@@ -77,7 +77,7 @@ def change_text(key: str, value: str | None) -> str:
 def result_text(result: Result) -> str:
     """Return what an applied entry has done, or "" if it has done nothing."""
     if result.outcome == "repeated":
-        return tr("the client has sent this before, so nothing changes")
+        return tr("this request is a copy, so nothing changes")
     if result.outcome == "error":
         return tr("error, {answer}", answer=shown(str(result.answer)))
     parts = [change_text(change.key, change.value) for change in result.changes]
