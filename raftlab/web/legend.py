@@ -10,7 +10,8 @@ from raftlab.web.prose import inline
 def legend() -> Element:
     """Return a button and the legend that it opens. The browser opens and closes the legend without our help."""
     signs = (
-        tr("A **circle** is a node. A leader has a crown. A node with a dashed border isn't a voter."),
+        tr("A **circle** is a node. A leader has a crown. A dashed circle without a crown isn't a voter."),
+        tr("An **empty crown** marks an old leader. It doesn't know about the higher term yet."),
         tr("The **colour and small number of a node** show its term. Each election starts a higher term."),
         tr("The **boxes** beside a node are the entries of its log. The number above an entry is its index."),
         tr(
