@@ -1,7 +1,8 @@
 """Which entries a picture shows as committed."""
 
 from raftlab.core.log import Entry, Log
-from raftlab.scene.story.walk import Commits
+from raftlab.scene.story.walk import Commits, Walk
+from tests.scene.shows import show
 
 
 def test_a_snapshot_does_not_make_conflicting_entries_committed() -> None:
@@ -12,3 +13,12 @@ def test_a_snapshot_does_not_make_conflicting_entries_committed() -> None:
     commits.add(0, Log([Entry(1, 1), Entry(2, 3), Entry(3, 4)]), 3)
     assert commits.has(2, 3)
     assert not commits.has(2, 2)
+
+
+def test_a_story_that_starts_after_all_snapshots_knows_the_entries_in_them() -> None:
+    timeline = show("tests/data/stories/conflict-below-snapshot.yaml").timeline
+    commits = Walk(timeline, timeline.index_at(1_800_000)).commits
+
+    assert not commits.has(2, 1)
+    assert commits.has(2, 2)
+    assert commits.has(1, 1)

@@ -627,3 +627,9 @@ def test_a_joint_change_that_only_adds_a_learner_tells_of_no_new_voters() -> Non
     beats = told_with("", "1s, members: {voters: [n1, n2, n3], learners: [n4]}").beats
 
     assert [beat.sentence for beat in beats if beat.is_about("conf.")] == ["n4 joins as a learner."]
+
+
+def test_a_read_is_refused_at_the_time_of_the_answer() -> None:
+    beats = show("tests/data/stories/read-from-removed-leader.yaml").beats
+
+    assert [beat.at_us for beat in beats if beat.kind == "read.no"] == [2_700_000]

@@ -382,6 +382,8 @@ class Clients:
             because = tr("It isn't the leader.")
         # The reason comes first: in the same step, the leader steps down.
         last = min(self.walk.position + 1, self.walk.stop - 1)
+        if self.walk.timeline.event(last).starts_step:
+            last = self.walk.position
         text = tr("The client gets no answer.") if outcome == "nobody" else tr("{name} refuses the read.", name=name)
         if outcome == "unknown":
             text = tr("{name} can't answer the read.", name=name)

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from bisect import bisect_left, bisect_right
 from collections import defaultdict
+from functools import partial
 from typing import TYPE_CHECKING, Any, Final
 
 from raftlab.core import events as e
@@ -39,9 +40,13 @@ class Before:
 
 
 class Commits:
-    """What the cluster had committed, and when. It is enough that one node knew it."""
+    """What the cluster had committed, and when. It is enough that one node knew it.
 
-    def __init__(self) -> None:
+    `earlier` returns committed entries from an index on, if snapshots replaced them before the story began.
+    """
+
+    def __init__(self, earlier: Callable[[int], tuple[Entry, ...]] | None = None) -> None:
+        self._earlier = earlier
         self._positions: list[int] = []
         self._indices: list[int] = []
         self._terms: dict[int, int] = {}
@@ -71,11 +76,23 @@ class Commits:
 
     def has(self, index: int, term: int, position: int | None = None) -> bool:
         """Whether an entry was committed when the event at `position` had happened, or at all."""
-        if self._terms.get(index, term) != term:  # entries inside a snapshot have no term of their own
+        if self._earlier and index <= self.highest and index not in self._terms:
+            for entry in self._earlier(index):
+                self._terms.setdefault(entry.index, entry.term)
+        if self._terms.get(index, term) != term:  # log files don't show the term of every entry
             second = self._second.get((index, term))
             return second is not None and (position is None or second <= position)
         place = len(self._positions) if position is None else bisect_right(self._positions, position)
         return place > 0 and self._indices[place - 1] >= index
+
+
+def _before_snapshot(timeline: Timeline, index: int) -> tuple[Entry, ...]:
+    """Find the first snapshot that contains an index, and return its entries from this index on."""
+    for position in timeline.postings("SnapshotTaken"):
+        event = timeline.event(position)
+        if isinstance(event, e.SnapshotTaken) and event.index >= index:
+            return timeline.state(position - 1).nodes[event.node].log.between(index, event.index)
+    return ()
 
 
 class Walk:
@@ -98,7 +115,7 @@ class Walk:
         self.situation = 0
         self.returned: dict[str, int] = {}
         self.actions: list[int] = []
-        self.commits = Commits()
+        self.commits = Commits(partial(_before_snapshot, timeline) if timeline.header.source == "raftlab" else None)
         for node in self.cluster.nodes.values():
             if node.commit_index is not UNKNOWN:
                 self.commits.add(start - 1, node.log, node.commit_index)
