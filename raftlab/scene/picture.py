@@ -129,6 +129,7 @@ class Picture(Struct, frozen=True):
     longest: int = 0
     joint: Config | None = None  # the old and new voters during a joint change
     is_from_log_files: bool = False  # a node can be down before any line shows it
+    without_roles: bool = False  # every node looks like a follower, even a leader
 
     def row(self, name: str) -> Row | None:
         """Return a node's row."""
@@ -157,7 +158,14 @@ class Picture(Struct, frozen=True):
             )
             columns = tuple(numbers.values())
         bars = () if hidden else self.bars
-        return replace(self, rows=rows, columns=columns, bars=bars, without_terms="terms" in hidden)
+        return replace(
+            self,
+            rows=rows,
+            columns=columns,
+            bars=bars,
+            without_terms="terms" in hidden,
+            without_roles="crowns" in hidden,
+        )
 
 
 class Knowledge(Protocol):

@@ -24,6 +24,7 @@ _WIDE: Final = (30, 190, 1860, 790)
 _WIDE_WITHOUT_LOGS: Final = (30, 210, 1160, 810)
 _NARROW: Final = (0, 10, 820, 960)
 _STATES: Final = {
+    "up": tr("{name} runs."),
     "follower": tr("{name} is a follower."),
     "former": tr("{name} is a follower."),
     "candidate": tr("{name} is a candidate."),
@@ -168,6 +169,8 @@ def _row_in_words(row: Row, shown: Picture) -> Iterator[str]:
     role = "learner" if row.is_learner and row.role == "follower" else row.role
     if role == "leader" and shown.is_from_log_files:
         role = "last-leader"
+    if shown.without_roles and role == "follower":
+        role = "up"
     state = role if row.status == "up" else "new" if row.never_ran else row.status
     yield _STATES[state].format(name=row.name)
     if row.term is not None and not shown.without_terms:

@@ -247,3 +247,7 @@ def test_the_number_12_opens_the_real_database_which_shows_its_partition():
     assert "scene=12" in reader.now["address"]
     assert "no connection" in str(Reader("#/present/lecture?scene=12&step=3").now)
     assert "no connection" not in str(Reader("#/present/lecture?scene=12&step=6").now)
+
+
+def test_the_hall_tells_a_screen_reader_no_role_while_crowns_are_hidden():
+    assert "n1 runs." in Reader("#/present/lecture").view.text
