@@ -29,9 +29,10 @@ def heard_nobody(past: Past, name: str | None) -> list[Reason]:
     heard = past.last(e.MessageReceived, node=name, where=from_leader)
     last_heard = [at for at in (heard, learned) if at is not None]
     since = max(last_heard, default=0)
-    last = [Reason(since, tr("after this, {name} heard no leader for a while", name=name), True)] if last_heard else []
+    began = past.last(e.NodeRestarted, node=name, since=since) or since
+    last = [Reason(began, tr("after this, {name} heard no leader for a while", name=name), True)] if last_heard else []
     away = [] if leader is None else _kept_away(past, leader, name, learned or 0, since)
-    return [*last, *away, *_failed_election(past, name, since)]
+    return [*last, *away, *_failed_election(past, name, began)]
 
 
 def from_leader(event: e.MessageReceived) -> bool:

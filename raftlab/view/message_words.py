@@ -41,7 +41,9 @@ def is_reply(message: m.Message | None) -> bool:
 
 def is_heartbeat(message: m.Message | None) -> bool:
     """Return whether a message only says that the leader still leads."""
-    return isinstance(message, m.Heartbeat) or (isinstance(message, m.AppendEntries) and not message.entries)
+    if isinstance(message, m.AppendEntries):  # A log line without the commit index doesn't show the entries either.
+        return not message.entries and message.leader_commit is not UNKNOWN
+    return isinstance(message, m.Heartbeat)
 
 
 def message_label(message: m.Message | None) -> str:
@@ -120,6 +122,8 @@ def _or_mark(value: Any) -> str:
 
 
 def _entries_label(entries: tuple[Entry, ...]) -> str:
+    if not entries:
+        return "?"
     first, last = entries[0], entries[-1]
     if len(entries) > 1:
         return f"{first.index}-{last.index}"
@@ -135,7 +139,7 @@ def _append_reply_label(message: m.AppendEntriesReply) -> str:
 
 def _append_parts(message: m.AppendEntries) -> tuple[str, str]:
     if not message.entries:
-        return tr("a heartbeat"), ""
+        return tr("a heartbeat") if is_heartbeat(message) else "AppendEntries", ""
     previous = _place(message.prev_log_index, message.prev_log_term)
     entries = indices(message.entries[0].index, message.entries[-1].index)
     return "AppendEntries", entries if message.prev_log_index == 0 else tr(
@@ -234,7 +238,7 @@ _LABELS: dict[type[m.Message], Callable[[Any], str]] = {
     m.RequestVoteReply: lambda message: tr("vote yes") if message.granted else tr("vote no"),
     m.PreVote: lambda message: tr_as("message", "pre? {term}", term=_or_mark(message.term)),
     m.PreVoteReply: lambda message: tr("pre yes") if message.granted else tr("pre no"),
-    m.AppendEntries: lambda message: f"AE {_entries_label(message.entries) if message.entries else HEART}",
+    m.AppendEntries: lambda message: f"AE {HEART if is_heartbeat(message) else _entries_label(message.entries)}",
     m.AppendEntriesReply: _append_reply_label,
     m.InstallSnapshot: _snapshot_label,
     m.InstallSnapshotReply: _snapshot_reply_label,

@@ -55,7 +55,8 @@ def test_labels() -> None:
     one = Entry(7, 4, "normal", "x=9")
     assert message_label(m.RequestVote(5)) == "vote? 5"
     assert message_label(m.AppendEntries(4, 6, 4, (one,))) == "AE 7:x=9"
-    assert message_label(m.AppendEntries(4, 6, 4)) == "AE \u2665"
+    assert message_label(m.AppendEntries(4, 6, 4, (), 6)) == "AE \u2665"
+    assert message_label(m.AppendEntries(4, 6, 4)) == "AE ?"
     assert message_label(m.AppendEntriesReply(4, True, 7)) == "ok 7"
     assert message_label(m.AppendEntriesReply(4, False, 0, 5)) == "no 5"
 

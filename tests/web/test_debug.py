@@ -370,3 +370,27 @@ def test_why_explains_the_lines_of_a_node_that_cannot_start():
     reader.use("Next event")
 
     assert "This event is a step of the diagnosis" in reader.view.text
+
+
+def test_a_step_shows_the_line_that_proves_it():
+    reader = dropped(*sorted((OUTAGES / "disk-35").glob("*.gz")))
+
+    reader.use("starts a write to disk")
+
+    assert "slow fdatasync" in texts(reader, "raw")[-1]
+
+
+def test_a_message_with_unknown_entries_is_not_called_a_heartbeat():
+    reader = dropped(*sorted((OUTAGES / "frozen-35").glob("*.gz")))
+
+    reader.use("sees the higher term")
+
+    assert "receives AppendEntries" in texts(reader, "cause")[-2]
+
+
+def test_the_silence_before_an_election_begins_at_the_restart():
+    reader = dropped(*sorted((OUTAGES / "emptymajority-35").glob("*.gz")))
+
+    reader.use("n1 leads the empty cluster")
+
+    assert "n1 starts" in next(it for it in texts(reader, "cause") if "heard no leader" in it)

@@ -67,7 +67,7 @@ class RunView:
         if history.simulated:
             lanes = dict.fromkeys(self.stepper.nodes, True)
             found = replace(found, findings=tuple(map(_simulated, found.findings)))
-        self._proofs: dict[Step, int] = {}
+        self.stepper.proofs = {}
         found = replace(found, findings=tuple(self._as_shown(it, history) for it in found.findings))
         self._findings = Findings(found, self._proof, self._go)
         self.stepper.findings = lambda: sorted(found.findings, key=lambda it: it is not self._findings.chosen)
@@ -78,11 +78,11 @@ class RunView:
         """Move each step to the event at which the picture shows it."""
         moved = {it.event: shown_at(it, history, self.stepper.lane.timeline) for it in finding.steps}
         proofs = {replace(it, event=moved[it.event]): it.event for it in finding.steps}
-        self._proofs |= proofs
+        self.stepper.proofs |= proofs
         return replace(finding, steps=tuple(proofs), main=moved.get(finding.main, finding.main))
 
     def _proof(self, step: Step) -> str:
-        return self.stepper.place(self._proofs[step])
+        return self.stepper.place(self.stepper.proofs[step])
 
     def _go(self, position: int) -> None:
         self.stepper.seek(position)

@@ -13,7 +13,7 @@ from msgspec.structs import replace
 from raftlab.core.events import ALARM, TURN, CommandGiven, Event, NodeObserved, SourceNoted
 from raftlab.core.model import Status
 from raftlab.core.screen_text import screen_text
-from raftlab.diagnose.answer import Finding
+from raftlab.diagnose.answer import Finding, Step
 from raftlab.language import tr
 from raftlab.scene.colours import term_line
 from raftlab.scene.moment import Moments
@@ -54,6 +54,7 @@ class Stepper:
         self._typed = {"find": "", "break": ""}
         self.down: list[tuple[Event, range]] = []
         self.findings: Callable[[], list[Finding]] = list
+        self.proofs: dict[Step, int] = {}
         self.front = "why"
         self.panels: dict[str, tuple[str, Callable[[], Child]]] = {
             "why": (tr("Why?"), self._why),
@@ -180,7 +181,7 @@ class Stepper:
             tag("div.panel-names", tabs),
             tag("div.row", tag("b", self._said, role="status"), stop),
             tag("div.panel", self.panels[self.front][1](), id=f"panel-{self.front}"),
-            self._line(),
+            (self.front == "why" and self._proof()) or self._line(self.lane.position),
             self._name_note(),
         )
         moment = tag("div.card", tag("div.moment", caption(self._scene), steps), picture)
@@ -199,12 +200,22 @@ class Stepper:
                 return tag("p.muted", screen_text(text))
         return None
 
-    def _line(self) -> Child:
-        origin = self.lane.timeline.origin(self.lane.position)
+    def _proof(self) -> Child:
+        """Return the line that proves the step at this event, if it is another line."""
+        here = self.lane.position
+        for finding in self.findings()[:1]:
+            for number, step in enumerate(finding.steps, 1):
+                proof = self.proofs[step]
+                if step.event == here and self.place(proof) != self.place(here) and (line := self._line(proof)):
+                    return tag("p.muted", tr("Step {number} comes from this line:", number=number)), line
+        return None
+
+    def _line(self, position: int) -> Child:
+        origin = self.lane.timeline.origin(position)
         if origin is None or not self._has_lines:  # a trace can name any file
             return None
         text = screen_text(line_of(origin.file, origin.line)[:_LONGEST_LINE])
-        return tag("p.raw", tag("b", self.place(self.lane.position)), " ", text, tabindex=0)
+        return tag("p.raw", tag("b", self.place(position)), " ", text, tabindex=0)
 
     def _row(self, position: int, go: Callable[[int], None], note: str = "", **attributes: object) -> Element:
         timeline, is_here = self.lane.timeline, position == self.lane.position
