@@ -12,7 +12,7 @@ from msgspec.structs import replace
 from raftlab.scene.acts import Flight
 from raftlab.scene.cells import BOLD, UNDERLINE, Canvas, CellDrawing, drawing
 from raftlab.scene.cells.canvas import CROWN, between
-from raftlab.scene.cells.painting import Painting
+from raftlab.scene.cells.painting import Painting, _wrapped
 from raftlab.scene.cells.palette import palette
 from raftlab.scene.cells.places import places
 from raftlab.scene.cells.ways import place_on, way
@@ -403,3 +403,11 @@ def test_a_joint_entry_keeps_the_right_edge_of_its_frame(width: int) -> None:
     lines = CellDrawing(width, 26, DARK).draw(still(picture)).lines()
 
     assert any(f"{word}┆" in line.replace(" ", "") for line in lines for word in ("old+new", "joint", "both")), lines
+
+
+@pytest.mark.parametrize(
+    ("command", "width", "lines"),
+    [("1904", 3, ["…04"]), ("1904", 4, ["1904"]), ("x=1904", 3, ["x=", "…04"]), ("op1904", 4, ["op", "1904"])],
+)
+def test_a_number_in_an_entry_stays_in_one_line(command: str, width: int, lines: list[str]) -> None:
+    assert _wrapped(command, width, 3) == lines

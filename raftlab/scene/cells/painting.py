@@ -316,8 +316,18 @@ def _wrapped(text: str, width: int, most: int) -> list[str]:
         return ["…" + text[1 - width :]]  # the value tells such entries apart
     if most > 1:
         text = " ".join(re.sub("(=+)", r"\1 ", word) if cells(word) > width else word for word in text.split())
+        text = " ".join(_with_number_apart(word, width) for word in text.split())
     lines = wrap(text, width) or [""]
     return [*lines[: most - 1], cut(" ".join(lines[most - 1 :]) + "…", width)] if lines[most:] else lines
+
+
+def _with_number_apart(word: str, width: int) -> str:
+    """Return a word that breaks before the number at its end. In two lines, a number would look like two numbers."""
+    start = word.rstrip("0123456789")
+    number = word[len(start) :]
+    if cells(word) <= width or not number:
+        return word
+    return f"{start} {number if len(number) <= width else '…' + number[1 - width :]}".lstrip()
 
 
 def _shown(picture: Picture, count: int) -> tuple[int, ...]:
