@@ -221,7 +221,7 @@ def test_a_node_with_the_name_of_a_word_is_called_a_node() -> None:
 
 def test_a_sentence_is_true_when_a_rule_is_broken() -> None:
     """A broken follower deletes entries without a conflict, and a broken leader is wrong about its followers."""
-    assert at(e.LogTruncated, 4, 5) == "n1 deletes entries 4 to 5 to match the leader's message."
+    assert at(e.LogTruncated, 4, 5) == "n1 deletes entries 4 to 5."
     assert "believes that n2 has all entries up to entry 3" in at(e.ProgressChanged, "n2", 3, 4)
 
 

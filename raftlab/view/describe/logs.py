@@ -63,13 +63,13 @@ def _some(words: list[str]) -> list[str]:
 def _truncated(event: e.LogTruncated) -> str:
     if event.last_index is UNKNOWN:
         return tr(
-            "{node} deletes its entries from entry {from_index} on to match the leader's message",
+            "{node} deletes its entries from entry {from_index} on",
             node=event.node,
             from_index=event.from_index,
         )
     entries = indices(event.from_index, event.last_index)
-    # A broken rule can delete entries without a conflict, so the sentence doesn't speak of one.
-    return tr("{node} deletes {entries} to match the leader's message", node=event.node, entries=entries)
+    # A broken rule can delete entries without a conflict, so the sentence gives no reason.
+    return tr("{node} deletes {entries}", node=event.node, entries=entries)
 
 
 def _refused(event: e.AppendRefused) -> str:
