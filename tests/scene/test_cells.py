@@ -411,3 +411,14 @@ def test_a_joint_entry_keeps_the_right_edge_of_its_frame(width: int) -> None:
 )
 def test_a_number_in_an_entry_stays_in_one_line(command: str, width: int, lines: list[str]) -> None:
     assert _wrapped(command, width, 3) == lines
+
+
+@pytest.mark.parametrize("height", range(13, 25))
+@pytest.mark.parametrize(("count", "cuts"), [(3, (1,)), (3, (2,)), (3, (1, 2)), (4, (2,)), (5, (2,))])
+def test_no_node_covers_the_line_of_a_partition(height: int, count: int, cuts: tuple[int, ...]) -> None:
+    picture = Picture(tuple(Row(f"n{it + 1}", "leader") for it in range(count)), cuts=cuts)
+
+    lines = CellDrawing(80, height, DARK).draw(still(picture)).lines()
+
+    assert sum("━━━ " * 15 in line for line in lines) == len(cuts), "\n".join(lines)
+    assert sum(CROWN in line for line in lines) == count

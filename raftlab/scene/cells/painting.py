@@ -217,8 +217,9 @@ class Painting:
         canvas, width = self.canvas, self.places.forward_width
         colour = {"leader": palette.gold, "old": palette.muted}.get(row.role, palette.ink)
         near = {self.y[other.name] - y for other in self.picture.rows if other.role != "follower"}
+        above = -3 in near or y - 2 in self.places.cuts
+        below = 4 in near or y + 2 in self.places.cuts or y + 2 >= self.canvas.height
         if self.places.high:
-            above, below = -3 in near, 4 in near or y + 2 >= self.canvas.height
             canvas.text(x, y - 1 if above else y - 2, ("▔" if above else "▁") * width, colour)
             canvas.text(x, y + 1 if below else y + 2, ("▁" if below else "▔") * width, colour)
         for line in (y - 1, y, y + 1) if self.places.high else (y,):
@@ -229,7 +230,7 @@ class Painting:
             canvas.text(x, y + 1, "▔" * width, colour)
         if row.role != "candidate" and (self.places.high or -1 not in near):
             crown = palette.crown if row.role == "leader" else palette.slot
-            is_tight = self.places.high and -3 in near
+            is_tight = self.places.high and above
             if is_tight:  # the crown takes the node's own first line, not its neighbour's last one
                 canvas.fill(x, y - 1, width + 1, 1, palette.ground)
             canvas.text(x + width // 2 - 2, y - (2 if self.places.high and not is_tight else 1), CROWN, crown)

@@ -78,15 +78,15 @@ def places(picture: Picture, width: int, height: int, *, flat: bool = False) -> 
     free, steps = last - first, max(1, count - 1)
     pitch = (free - 2) // steps if (free - 2) // steps >= 3 else free // steps
     pitch = min(pitch, 7 if count < 4 else 5)
-    high = pitch >= 3 and not flat
+    high = pitch >= 3 and not flat and free + 1 >= 3 * steps + len(picture.cuts)  # each cut needs its own line
     if not high:
         first -= 1
         free = last + 1 - first
         pitch = max(1, min(3, free // steps))
     spare = free - pitch * steps
-    cut = min(max(0, 6 - pitch), spare + 1) if high else int(pitch == 1)
+    cut = min(max(0, 6 - pitch), spare + 1) if high else int(pitch < 3)
     y = first + max(0, spare - cut) // 2
-    cut = min(cut, max(int(not high), (spare + 1) // max(1, len(picture.cuts))))
+    cut = min(cut, max(int(pitch == 1), (spare + 1) // max(1, len(picture.cuts))))
     ys: list[int] = []
     cuts: list[int] = []
     for place in range(len(picture.rows)):
