@@ -59,6 +59,7 @@ class RoomScreen(Acting):
         ("–", tr("an empty entry")),
         ("+n4 -n4", tr("an entry that adds or removes n4")),
         (tr("grey crown"), tr("an old leader")),
+        ("━ ━ ━", tr("a link of this node is broken")),
     )
 
     def __init__(self, room: Room) -> None:
@@ -176,6 +177,8 @@ class RoomScreen(Acting):
         if button in panel.options:
             place = panel.options.index(button) + (panel.id == "experiments")  # there, the next one waits
             self._cursors[panel.id] = place % len(panel.options)
+        elif panel.id == "won":
+            self._cursors.update(experiments=0, guessing=0)
         self.room.take(button)
         self._words.top = 0
         self.update_views()
