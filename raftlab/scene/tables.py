@@ -156,11 +156,11 @@ def _keys(table: Table, timeline: Timeline, position: int) -> Iterator[tuple[Box
 
 def _time_left(cluster: Cluster, lease: str) -> str:
     leader = cluster.leader()
-    if leader is None or lease not in leader.leases:
-        return tr("no leader counts the time")
-    waiting = leader.log.between(leader.last_applied + 1, leader.log.last_index)
+    waiting = leader.log.between(leader.last_applied + 1, leader.log.last_index) if leader else ()
     if any(entry.text == f"lease revoke {lease}" for entry in waiting):  # not for people
         return tr("it ends now")
+    if leader is None or lease not in leader.leases:
+        return tr("no leader counts the time")
     return tr("{seconds:.1f} s left", seconds=max(0, leader.leases[lease] - leader.clock(cluster.now_us)) / 1e6)
 
 

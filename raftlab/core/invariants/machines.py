@@ -275,6 +275,9 @@ class _Store:
 
 
 def _command(entry: Entry) -> str:
+    match entry.kind, entry.text.split():
+        case "config", ["voters", names]:
+            return stored("the list of voters {names}", names=names)
     return f"`{entry.text}`" if entry.text else stored("an empty entry")
 
 
