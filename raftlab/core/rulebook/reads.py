@@ -49,8 +49,8 @@ READING: tuple[Rule, ...] = (
         "confirm_lead",
         "dissertation 6.4",
         tr(
-            "A leader sends a message to all other nodes. If a majority answers, this node was still the "
-            "leader when it sent the message."
+            "A leader sends a message to all other nodes. If a majority answers in the same term, this node "
+            "was still the leader when it sent the message."
         ),
         "Linearizable Read",
     ),

@@ -126,7 +126,7 @@ TEXTS: Final[dict[str, tuple[int, str, str]]] = {
     "read.proof": (
         5,
         tr("{node} first asks the others if it still leads."),
-        tr("If a majority answers, {node} was still the leader when it asked."),
+        tr("If a majority answers in the same term, {node} still led when it asked."),
     ),
     "read.index": (
         6,
