@@ -33,7 +33,7 @@ def diagnose_recording(timeline: Timeline, name: str) -> Diagnosis:
         event = timeline.event(position)
         if isinstance(event, InvariantBroken) and event.proofs and (rule := RULES.get(event.invariant)):
             effect = tr(
-                "This breaks the rule {invariant}: {sentence}", invariant=shown(event.invariant), sentence=rule.sentence
+                "The rule {invariant} says: {sentence}", invariant=shown(event.invariant), sentence=rule.sentence
             )
             action = Action(rule.look_at, reason=rule.advice)
             return found("broken-rule", _sentence(event.text), effect, event.proofs, position, action)

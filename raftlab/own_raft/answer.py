@@ -156,6 +156,7 @@ def _notes(recording: Recording, trace: Imported) -> tuple[str, ...]:
             tr(
                 "The nodes start again with no state, so raftlab reads this file as {count} clusters. "
                 "If you open it in the debugger, you see the cluster from line {line}. "
+                "If your test starts several clusters, this is normal. To run each subtest alone, use `--test`. "
                 "If your test has only one cluster, its nodes have lost their saved state.",
                 count=recording.clusters,
                 line=recording.states[0].line,

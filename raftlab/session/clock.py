@@ -81,7 +81,8 @@ def scale_time(time_us: int, unit: str, step_us: int) -> str:
     return f"{seconds // 1_000_000} s" if step_us < 60_000_000 else tr("{minutes} min", minutes=seconds // 60_000_000)
 
 
-def round_times(start_us: int, end_us: int, least_us: int) -> range:
+def round_times(start_us: int, end_us: int, least_us: int, unit: str) -> range:
     """Return round times for a scale. They are at least `least_us` apart."""
+    least_us = max(least_us, 1 if unit == "step" else 1000)  # A scale shows only whole milliseconds.
     step = next((it for it in STEPS_US if it >= least_us), least_us)
     return range(-(-start_us // step) * step, end_us + 1, step)

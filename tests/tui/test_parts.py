@@ -7,7 +7,7 @@ import pytest
 from raftlab.core.errors import RaftlabError
 from raftlab.core.events import BecameCandidate, CommitAdvanced
 from raftlab.scene.cells import BOLD
-from raftlab.session.clock import parse_place, short_time
+from raftlab.session.clock import parse_place, round_times, scale_time, short_time
 from raftlab.session.hunt import Hunt
 from raftlab.session.scan import LEVELS, Scan
 from raftlab.trace import Timeline, TraceHeader
@@ -171,3 +171,9 @@ def test_a_chain_of_causes_leads_back_to_what_began_it() -> None:
 
 def test_a_paragraph_that_begins_with_a_number_is_no_item() -> None:
     assert flow(prose("2 of 3 nodes have it.")[0], 12)[1][0].text == "have it."
+
+
+def test_the_scale_of_a_very_short_run_shows_each_time_once():
+    times = round_times(100, 2900, 400, "clock")
+
+    assert [scale_time(it, "clock", times.step) for it in times] == ["0.001 s", "0.002 s"]

@@ -105,7 +105,7 @@ class TimeScale(Cells):
         start, end = self._bounds(view)
         unit = view.timeline.header.unit
         least = (end - start) * ROOM // max(1, canvas.width)
-        times = round_times(start, end, least)
+        times = round_times(start, end, least, unit)
         for time_us in times:
             x, words = self._x(view, time_us), scale_time(time_us, unit, times.step)
             if x + cell_len(words) < canvas.width:

@@ -129,8 +129,7 @@ class TimeScale:
 
     def _times(self) -> Iterator[Child]:
         unit, least_us = self._timeline.header.unit, self._length_us * 120 // (self._width - self._left)
-        least_us = max(least_us, 1 if unit == "step" else 1000)
-        times = round_times(self._start_us, self._start_us + self._length_us, least_us)
+        times = round_times(self._start_us, self._start_us + self._length_us, least_us, unit)
         for time_us in times:
             words = scale_time(time_us, unit, times.step)
             if unit == "clock":
