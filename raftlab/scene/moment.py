@@ -97,7 +97,7 @@ class Moments:
             start = max(1, lit - len(columns) + 1)
             columns = tuple(range(start, start + len(columns)))
         rows = tuple(
-            replace(row, last=UNTOLD) if cluster.nodes[row.name].log.last_index is UNKNOWN else row
+            replace(row, last=UNTOLD) if cluster.nodes[row.name].log.last_index is UNKNOWN and not row.snapshot else row
             for row in self._stage.rows(cluster, position, columns)
         )
         is_from_log_files = self.timeline.header.unit == "clock" and not is_recording

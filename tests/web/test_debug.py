@@ -394,3 +394,12 @@ def test_the_silence_before_an_election_begins_at_the_restart():
     reader.use("n1 leads the empty cluster")
 
     assert "n1 starts" in next(it for it in texts(reader, "cause") if "heard no leader" in it)
+
+
+def test_why_connects_late_heartbeats_with_the_diagnosis():
+    reader = dropped(*(OUTAGES / "longfreeze-35").glob("n*"))
+    reader.use("Next event")
+
+    for _ in range(2):
+        reader.use("Next event")
+        assert "The diagnosis for this time: n1 was paused" in reader.view.text

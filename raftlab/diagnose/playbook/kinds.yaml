@@ -173,7 +173,7 @@ restored-differently:
   when: [both_were_restored]
   headline: "{nodes} were restored with different settings, so their cluster IDs differ."
   effect: "From {time} on, they can't form one cluster. `--initial-cluster` or `--initial-cluster-token` was not the same in each restore."
-  steps: {first: "{first} talks to a node with a different cluster ID, and this node ignores it.", last: "The nodes have logged this {times}."}
+  steps: {first: "{first} talks to a node with a different cluster ID and is ignored.", last: "The nodes have logged this {times}."}
 restore-mistake:
   unless: [restored-differently]
   sign: other-cluster
@@ -184,7 +184,7 @@ restore-mistake:
     - "{node} was restored from a snapshot without the others, so they ignored it."
   effect: &mismatch ["{?one_moment}At {time}, the cluster IDs differ.", "The cluster IDs differ from {time} to at least {end}."]
   steps: &mismatch-steps
-    first: "{first} talks to a node with a different cluster ID, and this node ignores it."
+    first: "{first} talks to a node with a different cluster ID and is ignored."
     start: "{node} starts from a restored snapshot."
     back: "After a restart, {node} is in one cluster with another node again."
     stop: *stops
@@ -634,7 +634,7 @@ paused:
     - "{node} was paused for {took}, so {new_leader} replaced it as the leader."
     - "{node} was paused for {took}. {quiet} logged no election, and <quiet:was|were> perhaps paused, too."
     - "{node} was paused for {took}."
-  effect: "From {time} to {end}, {node} sent no heartbeats. These lines show no slow disk and no restart."
+  effect: "From {time} to {end}, {node} sent no heartbeats. No line shows a restart or measures a slow disk."
   steps:
     first_begins: "{node} is paused. Its next heartbeat is {took} late."
     <<: *takeover

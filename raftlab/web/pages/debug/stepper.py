@@ -240,7 +240,10 @@ class Stepper:
         explained, here = self._explained, self.lane.position
         effects = [self._row(it, self._visit) for it in explained.effects]
         causes, event = explained.causes, self.lane.timeline.event(here)
+        asked = self.lane.timeline.event(self._asked)
         chains = ({it.event: it.text for it in finding.steps} for finding in self.findings())
+        # A warning comes once for each peer, so the last one can be a moment after the end.
+        ongoing = next((it for it in self.findings() if it.from_us <= asked.at_us <= it.to_us + 10_000), None)
         nodes = with_ends(self.lane.state(), here, self.down).nodes
         writer = nodes.get(event.node or "") if isinstance(event, SourceNoted) else None
         down = (
@@ -251,6 +254,8 @@ class Stepper:
         remark = len(causes) == 1 and tr("No cause of this event is known.")
         if remark and (steps := next((it for it in chains if self._asked in it), None)):
             causes, remark = steps, tr("This event is a step of the diagnosis:")
+        elif remark and ongoing and isinstance(asked, SourceNoted):
+            remark = tr("The diagnosis for this time: {headline}", headline=screen_text(ongoing.headline))
         elif remark and isinstance(self.lane.timeline.event(next(iter(causes))), CommandGiven):
             remark = False
         rows = self._list(
