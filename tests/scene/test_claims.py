@@ -220,3 +220,23 @@ def test_the_captions_of_random_runs_are_true(full: bool) -> None:
     seeds = range(150) if full else [*range(20), 26, 44, 49, 226, 227, 582]
 
     assert [(seed, beat.at_us, text) for seed in seeds for text, beat in false_claims(run(seed))] == []
+
+
+def told(text: str) -> list[Beat]:
+    lane = Lane.begin(read_scenario(text, "corner", "corner.yaml"))
+    lane.move_to(2_000_000)
+    return list(tell(lane.timeline, "reads", most=99).beats)
+
+
+def test_a_leader_that_reads_at_once_asks_nobody() -> None:
+    text = "nodes: 3\nscript: [{at: 800ms, propose: x=1}, {at: 1s, read: {key: x}}]\n"
+    assert "read.proof" in [it.kind for it in told(text)]
+    assert "read.proof" not in [it.kind for it in told(text + "off: [read-at-once]")]
+
+
+def test_entries_in_a_snapshot_do_not_come_from_the_log() -> None:
+    script = ["{at: 0s, timer: {node: n1, after: 10ms}}", "{at: 100ms, crash: n3}"]
+    script += [f"{{at: {at}ms, propose: x={at}}}" for at in range(200, 400, 10)]
+    script += ["{at: 900ms, restart: n3}", "{at: 1s, snapshot: n1}", "{at: 1500ms, propose: y=1}"]
+    beats = told(f"nodes: 3\nparameters: {{max-entries-per-message: 1}}\nscript: [{', '.join(script)}]")
+    assert [it.kind for it in beats if it.is_about("snap.have", "log.catchup")] == ["snap.have"]

@@ -135,7 +135,8 @@ MEMBERS: tuple[Rule, ...] = (
         tr(
             "A leader steps down after committing a configuration in which it is not a voter. In etcd, this "
             "node then starts no elections. With `config-on: apply`, raftlab makes one exception. If the node "
-            "refuses a candidate because the candidate's log is behind, the node can start an election."
+            "refuses a candidate because the candidate's log is behind, the node can start an election. "
+            "For this, the node must have entries after its commit index."
         ),
         "Liveness",
     ),

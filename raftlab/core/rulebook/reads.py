@@ -11,7 +11,8 @@ READING: tuple[Rule, ...] = (
         "dissertation 6.4",
         tr(
             "When a read arrives, the leader notes its commit index. Then a majority must confirm that this "
-            "node still leads. The leader applies its log up to the noted index, and answers."
+            "node still leads. The leader applies its log up to the noted index, and answers. With a valid "
+            "read lease, the leader doesn't have to ask the others."
         ),
         "Linearizable Read",
         (

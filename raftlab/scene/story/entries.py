@@ -327,6 +327,7 @@ class Entries:
 
     def install_snapshot(self, event: e.SnapshotInstalled) -> None:
         """A follower goes on from a snapshot."""
+        self._missing.pop(str(event.node), None)  # these entries don't come from the leader's log
         self.walk.note("snap.have", node=event.node, index=event.index)
 
 

@@ -274,6 +274,8 @@ class Clients:
         if node.role is not LEADER:
             if node.leader and not has_stopped_leading(cluster, node.leader):
                 self.walk.once("read.index", node=event.node, leader=node.leader)
+        elif "read-at-once" in cluster.off:
+            return  # this leader asks nobody
         elif cluster.parameters.read_mode == "read_index" and not is_quorum(config_of(cluster, node.name), [node.name]):
             self.walk.once("read.proof", "situation", node=event.node, situation=self.walk.situation)
 
