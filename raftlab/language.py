@@ -42,12 +42,23 @@ LANGUAGE: Final = WANTED if (getattr(sys.stdout, "encoding", None) or "utf").low
 def tr(text: str, /, **values: object) -> str:
     """Return a text in the reader's language. Without values, its `{names}` stay as they are."""
     found = _catalog().gettext(text) if LANGUAGE != "en" and text else text
-    return found.format_map(values) if values else found
+    return _filled(found, values) if values else found
 
 
 def tr_count(one: str, many: str, count: int, /, **values: object) -> str:
     """Return the text for one or for many. `{count}` is the number."""
-    return _catalog().ngettext(one, many, count).format(**{"count": count, **values})
+    return _filled(_catalog().ngettext(one, many, count), {"count": count, **values})
+
+
+def _filled(text: str, values: Mapping[str, object]) -> str:
+    """Return a text with its values. A Chinese sentence has no space next to a Chinese value."""
+    for name, value in values.items() if text.endswith(("。", "？")) else ():
+        if isinstance(value, str) and not value.isascii():
+            if "\u4e00" <= value[0] <= "\u9fff":
+                text = re.sub(rf"(?<=[^ -~]) (?=\{{{name}\}})", "", text)
+            if "\u4e00" <= value[-1] <= "\u9fff":
+                text = re.sub(rf"(?<=\{{{name}\}}) (?=[^ -~])", "", text)
+    return text.format_map(values)
 
 
 def tr_as(context: str, text: str, /, **values: object) -> str:

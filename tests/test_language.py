@@ -195,3 +195,22 @@ def test_an_empty_file_in_the_cache_is_compiled_again(tmp_path, monkeypatch):
     next(tmp_path.rglob("*.mo")).write_bytes(b"")
 
     assert len(compiled("zh")) == len(catalog)
+
+
+def test_values_fit_into_a_chinese_sentence():
+    program = """
+from raftlab.core.invariants.machines import _command
+from raftlab.core.log import Entry
+from raftlab.language import shown, tr
+for nodes in ("4 个节点", "n2"):
+    print(tr("{leader} leads. It gets no answers from {nodes}.", leader="n1", nodes=nodes))
+for rest in ("learners n3", "outgoing n2 auto", "outgoing n2 learners n3 learners_next n2"):
+    print(shown(_command(Entry(1, 1, "config", "voters n1 " + rest))))
+"""
+    environment = {**os.environ, "RAFTLAB_LANG": "zh", "PYTHONUTF8": "1"}
+
+    output = subprocess.check_output([sys.executable, "-c", program], env=environment, encoding="utf-8")
+
+    assert "收不到 4 个节点的回复" in output
+    assert "收不到 n2 的回复" in output
+    assert not re.search("[a-z]{2}", output)

@@ -473,7 +473,7 @@ short-timeout:
   steps:
     first: "{node} starts with this timeout."
     asks: "{node} asks for votes."
-    ignored: "{ignored} still hears a leader or leads itself, so it ignores {node}'s request."
+    ignored: "{ignored} thinks that the cluster still has a leader, so it ignores {node}'s request."
     stop: *stops
 rare-heartbeats:
   when: [followers_lose_patience]
@@ -782,7 +782,7 @@ one-way-network:
   headline: ["{node} could not hear leader {leader}, but its own messages reached {others}.", "{node} heard no leader, but {others} still had one."]
   effect: "From {time} to {end}, {node} asked for votes without success."
   steps:
-    first: "{first} still hears a leader or leads itself, so it ignores {node}'s request."
+    first: "{first} thinks that the cluster still has a leader, so it ignores {node}'s request."
     first_try: "{node} hears no leader and asks for votes."
     last: "{last} ignores one more request."
     back: &follows "{node} has a leader again: {back.peer}."
