@@ -129,7 +129,9 @@ def _notes(recording: Recording, trace: Imported) -> tuple[str, ...]:
         notes = [
             tr("The recording has only one node. If your cluster has more, check the files of all nodes together.")
         ]
-    needs_all = any(it.invariant in ("Election Quorum", "Quorum Commit") for it in recording.violations[:1])
+    needs_all = any(
+        it.invariant in ("Step Down", "Election Quorum", "Quorum Commit") for it in recording.violations[:1]
+    )
     if needs_all and Claim.NUMBERED in recording.claims:
         notes.append(
             tr("A missing line can also cause this result. Each node must record its state before it sends a message.")

@@ -61,6 +61,13 @@ RULES: Final = {
         tr("Look at the code that starts an election."),
         tr("It must add 1 to the term before it asks for votes."),
     ),
+    "Step Down": Rule(
+        "5.1",
+        tr("A leader that sees a higher term becomes a follower."),
+        _TWO_LEADERS,
+        tr("Look at the code that handles a higher term."),
+        tr("It must also make the node a follower. Do this for requests and for answers."),
+    ),
     "Election Quorum": Rule(
         "5.2",
         tr("A leader needs votes from a majority, all in its own term."),

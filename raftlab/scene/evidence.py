@@ -33,7 +33,7 @@ def evidence(stage: Stage, broken: e.InvariantBroken, position: int) -> Picture:
     cluster, node = timeline.state(position), str(timeline.event(position).node)
     term, voters = cluster.nodes[node].current_term, timeline.header.nodes
     bars: list[Bar] = []
-    if broken.invariant in ("Vote Once", "Election Quorum", "Election Safety"):
+    if broken.invariant in ("Vote Once", "Step Down", "Election Quorum", "Election Safety"):
         votes = _votes(timeline, position, term)
         mine = [candidate for candidate, yes in votes.items() if node in yes]
         twice = node if len(mine) > 1 else ""

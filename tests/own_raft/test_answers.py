@@ -186,3 +186,19 @@ def test_the_picture_has_the_wrong_term_of_a_snapshot(path, log):
     scene = broken_scene(path, f"{STORED}; a commit=1 log={log}; a first=2 before=7")
 
     assert "term 7" in "".join(CellDrawing(80, 13, DARK).draw(scene).lines())
+
+
+@pytest.mark.parametrize(
+    ("changes", "part"),
+    [("a term=2 vote=b", "code that handles a higher term"), ("c term=2 vote=b; c role=leader", "0 of 3 votes")],
+)
+def test_a_leader_that_voted_for_another_node_is_explained(path, changes, part):
+    path.write_text(recording(f"{STORED}; b term=2 role=candidate vote=b; {changes}"))
+
+    assert part in run("check", path).stdout
+
+
+def test_a_candidate_that_only_keeps_its_role_starts_no_election(path):
+    path.write_text(recording("a term=1 role=candidate vote=a; b term=2 role=candidate vote=b; a term=2 vote=b"))
+
+    assert len(open_traces([str(path)]).timeline.postings("BecameCandidate")) == 2

@@ -21,6 +21,7 @@ BUGS = [
     ("Monotonic Term", "a term=2; a term=1"),
     ("Candidate Term", f"{STORED}; c term=1 log=1; c role=candidate vote=c"),
     ("Election Quorum", f"{ELECTED}; c term=1 role=candidate vote=c; c role=leader"),
+    ("Step Down", f"{ELECTED}; b term=2 role=candidate vote=b; a term=2 vote=b"),
     ("Election Safety", "a term=1 role=leader; b term=1 role=leader"),
     ("Leader Append-Only", f"{STORED}; a log="),
     ("Needless Truncation", f"{STORED}; a commit=1; b commit=1; b log="),

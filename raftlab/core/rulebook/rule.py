@@ -37,6 +37,6 @@ PROPERTY_NAMES = (
     tr("Joint Quorum"), tr("Quorum Commit"), tr("Own Term"), tr("Monotonic Term"), tr("Monotonic Commit"),
     tr("Monotonic Match"), tr("Commit Is Final"), tr("Commit Within Log"), tr("Needless Truncation"),
     tr("Snapshot Term"), tr("Saved Before Seen"), tr("Persistent State"), tr("At Most Once"), tr("Linearizable Read"),
-    tr("Linearizability"), tr("Liveness"), tr("Order"), tr("Only committed values"),
+    tr("Linearizability"), tr("Liveness"), tr("Order"), tr("Only committed values"), tr("Step Down"),
 )  # fmt: skip
 """Events and rules keep the English name of a property. This list puts it in the catalog, for `tr(name)`."""

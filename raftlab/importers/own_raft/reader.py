@@ -150,7 +150,9 @@ class _Trace:
         new_role = role is not (FOLLOWER if state.restarted else old.role) or (
             term != old.term and role is not FOLLOWER
         )
-        if new_role and role is not LEADER:
+        if new_role and role is old.role is CANDIDATE and state.vote not in (None, state.node):
+            self.emit(e.NodeObserved, cause, role=role)  # It has kept its role, but the election is not its own.
+        elif new_role and role is not LEADER:
             position = self.emit(_BECAME[role], cause, term)
             if role is CANDIDATE:
                 cause = self._elections[term, state.node] = position

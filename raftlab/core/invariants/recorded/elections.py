@@ -1,4 +1,4 @@
-"""Monotonic Term, Vote Once, Vote Up To Date, Candidate Term, Election Quorum and Election Safety."""
+"""Monotonic Term, Vote Once, Vote Up To Date, Candidate Term, Step Down, Election Quorum and Election Safety."""
 
 from __future__ import annotations
 
@@ -158,7 +158,19 @@ class Elections:
     def _leads(self, state: State) -> None:
         node, term, old = state.node, state.term, state.previous
         votes = len(self._found.nodes_until(state, self.voters[term, node]) | {node})
-        if 2 * votes <= self.size and self._found.proves_minority(self._against(state)):
+        has_minority = 2 * votes <= self.size and self._found.proves_minority(self._against(state))
+        needs = (Claim.EVERY_CHANGE, Claim.VOTERS, Claim.VOTES)
+        if has_minority and old.role is LEADER and term > old.term and not state.restarted:
+            self._found.add(
+                "Step Down",
+                stored("{node} moves to term {term}, but doesn't step down.", node=node, term=term),
+                Proof(old, "role", stored("{node} leads term {term}.", node=node, term=old.term)),
+                Proof(state, "role", stored("{node} leads term {term}, too.", node=node, term=term)),
+                needs=needs,
+            )
+        elif has_minority:
+            if state.vote is not None and node not in self.voters[term, node]:
+                votes -= 1  # Its own vote went to another node.
             start = Proof(old, "term", stored("{node} is in term {term}.", node=node, term=old.term))
             if (old.term, old.vote) == (term, node):
                 start = _vote(old.since_vote())
@@ -182,7 +194,7 @@ class Elections:
                         term=term,
                     ),
                 ),
-                needs=(Claim.EVERY_CHANGE, Claim.VOTERS, Claim.VOTES),
+                needs=needs,
             )
         first = self.leaders.setdefault(term, state)
         if first.node != node:
