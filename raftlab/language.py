@@ -41,7 +41,9 @@ LANGUAGE: Final = WANTED if (getattr(sys.stdout, "encoding", None) or "utf").low
 
 def tr(text: str, /, **values: object) -> str:
     """Return a text in the reader's language. Without values, its `{names}` stay as they are."""
-    found = _catalog().gettext(text) if LANGUAGE != "en" and text else text
+    if LANGUAGE == "en" or not text:
+        return text.format_map(values) if values else text
+    found = _catalog().gettext(text)
     return _filled(found, values) if values else found
 
 

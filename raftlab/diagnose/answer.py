@@ -189,7 +189,7 @@ def _words(value: object) -> str:
         text = text[:-1]
     if len(text) <= _LONGEST_VALUE:
         return text
-    start, end = re.sub(r" \S{0,30}$", "", text[:101]), re.sub(r"^\S{0,30} ", "", text[-50:])  # whole words
+    start, end = re.sub(r" \S{0,30}$", "", text[:100]), re.sub(r"^\S{0,30} ", "", text[-50:])  # whole words
     return f"{start} … {end}"
 
 

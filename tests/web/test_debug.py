@@ -351,7 +351,7 @@ def test_your_own_command_needs_no_cause():
 
     stepper.seek(0)
 
-    assert "No cause" not in tag("div", stepper.panels["why"][1]()).text
+    assert "does not link" not in tag("div", stepper.panels["why"][1]()).text
 
 
 def test_a_whole_new_set_of_files_replaces_a_single_open_file():

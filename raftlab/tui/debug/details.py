@@ -87,7 +87,7 @@ def why(view: View) -> list[Line]:
         _event(view.timeline, place, words, is_here=place == view.position) for place, words in view.causes.items()
     ]
     if len(lines) == 1 and not isinstance(view.timeline.event(view.position), CommandGiven):
-        lines += [(), *_muted(tr("No cause of this event is known."))]
+        lines += [(), *_muted(tr("The trace does not link this event to an earlier one."))]
     effects = view.effects
     if effects:
         lines += [(), (Said(tr("It led to"), "muted"),), *(_event(view.timeline, place) for place in effects)]

@@ -251,7 +251,7 @@ class Stepper:
             and writer.status is Status.CRASHED
             and tr("{node} counts as down until its log file shows that Raft runs.", node=event.node)
         )
-        remark = len(causes) == 1 and tr("No cause of this event is known.")
+        remark = len(causes) == 1 and tr("The trace does not link this event to an earlier one.")
         if remark and (steps := next((it for it in chains if self._asked in it), None)):
             causes, remark = steps, tr("This event is a step of the diagnosis:")
         elif remark and ongoing and isinstance(asked, SourceNoted):
