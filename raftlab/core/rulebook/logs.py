@@ -39,7 +39,7 @@ LOGS: tuple[Rule, ...] = (
         tr(
             "A leader sends each follower the next entries, starting at `nextIndex`. The message also names "
             "the index and term of the entry before them. With pipelining, the leader does not repeat an "
-            "entry while it waits for the answer. Pipelining starts when the follower accepts such a message, "
+            "entry while it waits for the answer. Pipelining starts when the follower accepts an AppendEntries, "
             "and stops when it refuses one."
         ),
         "Log Matching",
