@@ -68,7 +68,8 @@ def places(picture: Picture, width: int, height: int, *, flat: bool = False) -> 
     least = 4 if many else 7 if narrow else 8
     if picture.longest > 5 and not many:  # fewer entries, so that one can read their commands
         least = max(least, min(picture.longest + 4, (room - LEAST_FAN) // (2 if narrow else 3)))
-    columns = max(1, min(wanted, (room - LEAST_FAN) // least))
+    fewest = 2 if room >= 3 * least else 1  # It takes two entries to show where logs begin to differ.
+    columns = min(wanted, max(fewest, (room - LEAST_FAN) // least))
     column = max(least, min(11, (room - 20) // columns))
     line_x = forward_x + forward_width + 1 + min(MOST_FAN, room - columns * column + 1)
 
