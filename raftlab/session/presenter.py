@@ -339,6 +339,9 @@ class Presenter:
         assert self._cut is not None
         if key in ("down", "up"):
             self._cut = max(1, min(len(names) - 1, self._cut + (1 if key == "down" else -1)))
+        elif key.isdecimal():  # the line goes below this node, or above the last one
+            if name := self._node_for(key):
+                self._cut = max(1, min(len(names) - 1, names.index(name) + 1))
         elif key == "enter":
             place, self._cut = self._cut, None
             self._do(self._partition(names[:place]))

@@ -91,6 +91,8 @@ def test_escape_goes_back_one_level_and_never_ends_the_lecture() -> None:
         (("1", "c"), Crash("n1")),
         (("w",), Propose("z=2")),
         (("/", "down", "enter"), Partition((("n1", "n2", "n3"), ("n4", "n5")))),
+        (("/", "3", "enter"), Partition((("n1", "n2", "n3"), ("n4", "n5")))),
+        (("/", "5", "9", "0", "enter"), Partition((("n1", "n2", "n3", "n4"), ("n5",)))),
         (("3", "/"), Partition((("n3",), ("n1", "n2", "n4", "n5")))),
     ],
 )
@@ -300,7 +302,8 @@ escape: one 0
 up: one 0 cut 1 ↑ ↓ enter
 down: one 0 cut 2 ↑ ↓ enter
 down: one 0 cut 2 ↑ ↓ enter
-1: one 0
+1: one 0 cut 1 ↑ ↓ enter
+q: one 0
 /: one 0 cut 1 ↑ ↓ enter
 down: one 0 cut 2 ↑ ↓ enter
 escape: one 0
