@@ -31,7 +31,7 @@ _MOST_SAVED_BYTES: Final = 256 << 20
 _MANY_UNPACKED: Final = 72 << 20
 _MOST_TIMES: Final = 200
 
-_FULL: Final = (errno.ENOSPC, errno.EDQUOT, errno.EFBIG)
+_FULL: Final = (errno.ENOSPC, errno.EDQUOT)
 
 
 # -- reading -----------------------------------------------------------------------------------------------------
@@ -193,7 +193,7 @@ def whole_file(path: Path | str) -> Iterator[IO[bytes]]:
     except BaseException as error:
         with suppress(OSError):
             part.unlink()
-        if isinstance(error, OSError) and (error.errno in _FULL or error.filename == str(part)):
+        if isinstance(error, OSError) and (error.errno in (*_FULL, errno.EFBIG) or error.filename == str(part)):
             is_full = error.errno in _FULL
             words = tr("the disk is full: free some space, or write to another disk") if is_full else error.strerror
             raise OSError(error.errno, words, str(path)) from None

@@ -194,3 +194,8 @@ def test_a_process_that_is_stopped_stops_nobody_else(tmp_path: Path, monkeypatch
 
     os.close(descriptor)
     assert (tmp_path / "list").read_bytes() == b"written"
+
+
+def test_a_file_that_is_too_large_is_not_a_full_disk(tmp_path: Path) -> None:
+    with pytest.raises(OSError, match=r"File too large.*run\.trace"), whole_file(tmp_path / "run.trace"):
+        raise OSError(errno.EFBIG, "File too large")

@@ -44,6 +44,11 @@ def in_one_message() -> Iterator[None]:
         raise SystemExit(0) from None
     except (KeyboardInterrupt, click.Abort):
         raise SystemExit(INTERRUPTED) from None
+    except click.ClickException as error:
+        from raftlab.core.screen_text import screen_text
+
+        vars(error)["message"] = "\n".join(map(screen_text, error.message.split("\n")))
+        raise
     except RaftlabError as error:
         _say(str(error))
         raise SystemExit(MISTAKE) from None

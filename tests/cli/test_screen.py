@@ -139,3 +139,10 @@ def test_output_to_a_full_disk_is_one_message() -> None:
         ran = subprocess.run(command, stdout=full, stderr=subprocess.PIPE, text=True)
 
     assert (ran.returncode, ran.stderr) == (2, "raftlab: No space left on device\n")
+
+
+def test_an_extra_argument_cannot_command_the_terminal() -> None:
+    output = raftlab("rules", HOSTILE, code=2).output
+
+    assert "mine" in output
+    assert is_harmless(output)
