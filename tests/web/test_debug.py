@@ -403,3 +403,13 @@ def test_why_connects_late_heartbeats_with_the_diagnosis():
     for _ in range(2):
         reader.use("Next event")
         assert "The diagnosis for this time: n1 was paused" in reader.view.text
+
+
+def test_files_that_repeat_several_open_names_replace_the_open_files(tmp_path):
+    for name in ("n1.log", "n2.log"):
+        (tmp_path / name).write_bytes(gzip.decompress((OUTAGES / "wipenew-35" / f"{name}.gz").read_bytes()))
+    reader = dropped(*tmp_path.glob("*.log"))
+
+    reader.use("Add a log file", "files", [str(it) for it in LOGS])
+
+    assert reader.view.text == dropped(*LOGS).view.text

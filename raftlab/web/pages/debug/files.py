@@ -101,9 +101,12 @@ class Debug(Page):
             self._notice = self._large(round(size / _BYTES_A_MINUTE))
 
     def _add(self, paths: Sequence[str]) -> None:
-        """Add files. New files with several names, among them all open names, replace the open ones."""
-        old, new = ({Path(it).name for it in files} for files in (self._names, paths))
-        self.take_files(paths if len(new) > 1 and old <= new else [*self._names, *paths])
+        """Add files. Several new files replace the open ones if they repeat all open names, or at least two."""
+        old, new = (
+            {Path(it).name.removesuffix(".gz").removesuffix(".zst") for it in files} for files in (self._names, paths)
+        )
+        is_new_set = len(new) > 1 and (old <= new or len(old & new) > 1)
+        self.take_files(paths if is_new_set else [*self._names, *paths])
 
     def _read(self, skip: float = 0) -> None:
         kind = next((it for it in self._names if it.endswith((".yaml", ".yml")) and not it.endswith(ENDING)), None)

@@ -242,8 +242,8 @@ class Stepper:
         causes, event = explained.causes, self.lane.timeline.event(here)
         asked = self.lane.timeline.event(self._asked)
         chains = ({it.event: it.text for it in finding.steps} for finding in self.findings())
-        # A warning comes once for each peer, so the last one can be a moment after the end.
-        ongoing = next((it for it in self.findings() if it.from_us <= asked.at_us <= it.to_us + 10_000), None)
+        # A warning comes once for each peer, so it can be a moment before the start or after the end.
+        ongoing = next((it for it in self.findings() if it.from_us - 10_000 <= asked.at_us <= it.to_us + 10_000), None)
         nodes = with_ends(self.lane.state(), here, self.down).nodes
         writer = nodes.get(event.node or "") if isinstance(event, SourceNoted) else None
         down = (
