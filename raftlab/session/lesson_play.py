@@ -400,6 +400,7 @@ class LessonPlay:
         played = self._current
         if not played.judge.done:
             self.reset()
+            played.judge.solution_shown = True  # the learner may have given another answer
             self.follow(played.step.solution)
             self.conclude()
         played.kept = True

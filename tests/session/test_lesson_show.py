@@ -295,3 +295,16 @@ def test_a_follower_with_a_longer_log_is_not_called_behind() -> None:
     show = course_step("log-replication", "repair")
 
     assert show.players[0].scene().sentence == "n1 leads, but the logs have different entries."
+
+
+def test_after_a_return_a_wrong_answer_is_not_shown_as_a_right_one() -> None:
+    (lesson, words), progress = open_lesson("why-logs"), Progress()
+    first = LessonPlay(lesson, words, progress, lesson.steps[1].id)
+    first.answer("1")
+    first.conclude()
+    first.next()
+
+    again = LessonPlay(lesson, words, progress)
+    again.back()
+
+    assert again.solution_shown
