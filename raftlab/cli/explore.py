@@ -78,7 +78,7 @@ def command(
     """Search all runs within limits, and show the shortest one that breaks a guarantee of Raft.
 
     Each variant has its own limits. If a variant needs clocks, raftlab tries random runs instead.
-    The exit code is 1 if a guarantee breaks.
+    Without --reach, the exit code is 1 if a guarantee breaks.
     """
     from raftlab.explore import AllRuns, default_limits, reference
     from raftlab.jobs.question import Question

@@ -1,4 +1,4 @@
-"""The limits in which each broken variant breaks a guarantee. With one term less, it breaks none."""
+"""The limits in which each broken variant breaks a guarantee. With one term less, this guarantee holds."""
 
 from __future__ import annotations
 

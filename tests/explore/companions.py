@@ -42,7 +42,7 @@ def true_rules_are_clean(variant: str) -> Result:
     if needs_clocks(variant):
         result = finished(RandomRuns((), SETTINGS[variant]))
     else:
-        result = finished(explore((), default_limits((variant,)), AIMS.get((variant,))))
+        result = finished(explore((), default_limits((variant,))))
     assert not result.found, (variant, result.sentences)
     return result
 
