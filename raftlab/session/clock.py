@@ -49,16 +49,26 @@ def parse_place(text: str, timeline: Timeline) -> int:
     unit = timeline.header.unit
     if unit == "step":
         raise RaftlabError(tr("These logs have no times. Type the number of an event."))
+    if (position := position_at(text, timeline)) is not None:
+        return position
+    advice = tr("Type the number of an event, or a time such as 2.5s or 250ms.")
+    if unit == "clock":
+        advice = tr("Type the number of an event, or 19:50:36.070, or 2.5s since the first event.")
+    raise RaftlabError(sentences(tr("{text!r} is neither an event nor a time.", text=text), advice))
+
+
+def position_at(text: str, timeline: Timeline) -> int | None:
+    """Return the last event up to a time, or None if the text is not a time of this source."""
+    unit = timeline.header.unit
+    if unit == "step":
+        return None
     clock = unit == "clock"
     with suppress(ValueError):
         return timeline.index_at(parse_duration(text) + (timeline.time_of(0) if clock else 0))
     with suppress(ValueError):
         if clock:
             return timeline.index_at(moment_us(text, timeline))
-    advice = tr("Type the number of an event, or a time such as 2.5s or 250ms.")
-    if clock:
-        advice = tr("Type the number of an event, or 19:50:36.070, or 2.5s since the first event.")
-    raise RaftlabError(sentences(tr("{text!r} is neither an event nor a time.", text=text), advice))
+    return None
 
 
 def row_time(time_us: int, unit: str) -> str:

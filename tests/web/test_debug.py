@@ -413,3 +413,13 @@ def test_files_that_repeat_several_open_names_replace_the_open_files(tmp_path):
     reader.use("Add a log file", "files", [str(it) for it in LOGS])
 
     assert reader.view.text == dropped(*LOGS).view.text
+
+
+def test_the_search_takes_an_impossible_time_as_a_text():
+    reader = Reader("#/debug/example")
+    reader.use("All events")
+
+    reader.use("Find a text or a time", "enter", "99:99")
+    reader.wait()
+
+    assert "No event matches." in reader.view.text

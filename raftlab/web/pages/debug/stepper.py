@@ -20,7 +20,7 @@ from raftlab.scene.moment import Moments
 from raftlab.scene.scene import Scene
 from raftlab.session import Lane, Opened
 from raftlab.session.breakpoints import Breakpoint
-from raftlab.session.clock import parse_place, row_time, short_time
+from raftlab.session.clock import position_at, row_time, short_time
 from raftlab.session.debug_view import FILTERS, line_of, look, with_ends, words_of
 from raftlab.session.hunt import Hunt
 from raftlab.session.scan import Scan
@@ -150,8 +150,8 @@ class Stepper:
 
     def _find(self, way: int) -> None:
         text = self._typed["find"].strip()
-        if _TIME.fullmatch(text):
-            self.seek(parse_place(text, self.lane.timeline))
+        if _TIME.fullmatch(text) and (position := position_at(text, self.lane.timeline)) is not None:
+            self.seek(position)
         elif text:
             self._search = self._hunt(text, self.lane.position, way)
 
