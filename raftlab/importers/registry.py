@@ -23,13 +23,13 @@ from raftlab.importers.etcd.trace import build_trace
 from raftlab.importers.etcd.wal import reader as etcd_wal
 from raftlab.importers.etcd.wire import reader as etcd_wire
 from raftlab.importers.imported import FileReport, Imported, without_collector
-from raftlab.importers.own_raft import reader as own_raft
 from raftlab.importers.pasted import clean_head
 from raftlab.importers.patterns.events import check_samples, read_with
 from raftlab.importers.patterns.format_file import read_detect, read_format
 from raftlab.importers.source import Source, Unread, gather_sources, head_of
 from raftlab.importers.text_log import INCOMPLETE
 from raftlab.language import sentences, shown, stored, tr
+from raftlab.own_raft import reader as own_raft
 
 if TYPE_CHECKING:
     from collections.abc import Sequence

@@ -11,11 +11,11 @@ from msgspec import Struct
 from raftlab.core.events import InvariantBroken
 from raftlab.core.invariants.recorded import Claim, Proof, Violation
 from raftlab.importers.imported import without_collector
-from raftlab.importers.own_raft.reader import trace_of
-from raftlab.importers.own_raft.recording import Recording, read_recording
 from raftlab.importers.source import Source
 from raftlab.language import sentences, shown, tr
 from raftlab.own_raft import timers
+from raftlab.own_raft.reader import trace_of
+from raftlab.own_raft.recording import Recording, read_recording
 from raftlab.own_raft.rules import RULES, Rule
 
 if TYPE_CHECKING:

@@ -245,8 +245,8 @@ def _is_log(path: str) -> bool:
 
 
 def _is_recording(path: str) -> bool:
-    from raftlab.importers.own_raft.reader import recognises
     from raftlab.importers.source import Source  # the empty page comes sooner without them
+    from raftlab.own_raft.reader import recognises
 
     try:
         return recognises(Source(path).head)
