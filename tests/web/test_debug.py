@@ -423,3 +423,15 @@ def test_the_search_takes_an_impossible_time_as_a_text():
     reader.wait()
 
     assert "No event matches." in reader.view.text
+
+
+def test_why_names_no_diagnosis_that_a_newer_one_has_replaced():
+    reader = dropped(*sorted((OUTAGES / "tls-35").glob("*.gz")))
+    reader.use("All events")
+
+    reader.use("Find a text or a time", "enter", "10.99.0.3:36324")
+    reader.wait()
+    reader.use("Why?")
+
+    assert "10.99.0.3:36324" in texts(reader, "raw")[-1]
+    assert "for this time: n1 and n2 refused" not in reader.view.text

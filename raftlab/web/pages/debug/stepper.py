@@ -243,7 +243,10 @@ class Stepper:
         asked = self.lane.timeline.event(self._asked)
         chains = ({it.event: it.text for it in finding.steps} for finding in self.findings())
         # A warning comes once for each peer, so it can be a moment before the start or after the end.
-        ongoing = next((it for it in self.findings() if it.from_us - 10_000 <= asked.at_us <= it.to_us + 10_000), None)
+        begun = [it for it in self.findings() if it.from_us - 10_000 <= asked.at_us]
+        # After a newer finding about the same nodes, a warning can belong to either one.
+        newest = (it for it in begun if not any(new.nodes == it.nodes and new.from_us > it.from_us for new in begun))
+        ongoing = next((it for it in newest if asked.at_us <= it.to_us + 10_000), None)
         nodes = with_ends(self.lane.state(), here, self.down).nodes
         writer = nodes.get(event.node or "") if isinstance(event, SourceNoted) else None
         down = (
@@ -259,7 +262,7 @@ class Stepper:
         elif remark and isinstance(self.lane.timeline.event(next(iter(causes))), CommandGiven):
             remark = False
         rows = self._list(
-            remark and tag("p.muted", remark),
+            remark and tag("p.muted", marked(remark)),
             (self._row(position, self._visit, words) for position, words in causes.items()),
             bool(effects) and tag("p.muted", tr("It led to")),
             effects,
