@@ -1,6 +1,5 @@
-"""The words of raftlab: what a cluster is, what can happen to it, and what you can ask of it.
+"""This package defines the state of a cluster, the events that change this state, and the commands.
 
-Here are the model (the state of a cluster), the events (each knows how it changes the state), messages, commands,
-scenarios, the rulebook, chance and the invariants. The engine decides what a node does, not this package. Nothing here
-uses a clock, a file, a thread or random numbers.
+It also has messages, scenarios, the rulebook, random draws and the invariants. The rules that a node follows are
+implemented in the engine. Nothing here uses a clock, a file, a thread or random numbers.
 """

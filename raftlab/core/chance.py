@@ -30,7 +30,7 @@ class Stream:
         self.words: tuple[int, ...] = ()
 
     def turn(self, number: int) -> tuple[int, ...]:
-        """Go to a block and return its words."""
+        """Make block `number` the current block, and return its eight draws."""
         begun = self._begun.copy()
         begun.update(b"%d" % number)
         self.number = number
@@ -45,10 +45,10 @@ class Chance:
 
     def __init__(self, seed: int) -> None:
         self._key = (b"%d" % seed)[:64]
-        self._streams: dict[str, dict[str, Stream]] = {}  # by purpose, by owner
+        self._streams: dict[str, dict[str, Stream]] = {}  # The keys are the purpose and then the owner.
 
     def stream(self, purpose: str, who: str) -> Stream:
-        """Return the stream of a purpose and an owner. Keep it if you need many draws."""
+        """Return the stream of a purpose and an owner. Keep the stream if you need many draws."""
         owners = self._streams.setdefault(purpose, {})
         found = owners.get(who)
         if found is None:

@@ -6,11 +6,11 @@ from msgspec import Struct
 
 
 class Workload(Struct, frozen=True):
-    """A client that sends requests at a steady pace. `{n}` in its text is the number of the request, from 1.
+    """A client that sends requests at a steady pace. `{n}` in `text` is the number of the request, from 1.
 
     With `reads` ("linearizable" or "serializable"), it reads the key `text` instead of writing. With `retry_us`, it
     opens a session, sends one request at a time, follows hints to the leader, and repeats a request that gets no answer
-    for so long (dissertation 6.3). It sends its requests to `node` (None: to the leader).
+    within `retry_us` (dissertation 6.3). It sends its requests to `node` (None: to the leader).
     """
 
     every_us: int
@@ -25,7 +25,7 @@ class Workload(Struct, frozen=True):
 class Request(Struct, frozen=True, gc=False):
     """A request without an answer, and the node that the client chose last without a hint (`asked`).
 
-    The client repeats it after `retry_us` (None: never).
+    The client repeats the request after `retry_us` (None: never).
     """
 
     sequence: int
@@ -36,7 +36,7 @@ class Request(Struct, frozen=True, gc=False):
 
 
 class Client(Struct, frozen=True, gc=False):
-    """A client: how many requests it has sent, which have no answer, and when it sends or repeats the next one."""
+    """The state of a client: its number of requests, its unanswered requests, and the times of its next attempts."""
 
     sequence: int = 0
     outstanding: tuple[Request, ...] = ()

@@ -1,4 +1,4 @@
-"""What a person, a lesson or a scenario can do to a cluster.
+"""The commands that a person, a lesson or a scenario can give to a cluster.
 
 A command only asks for something. The events after its CommandGiven show what happened. `node=None` means the leader
 that clients find. Durations are in microseconds. The groups of a partition are lists of node names.
@@ -18,7 +18,8 @@ class Command(Struct, frozen=True, tag_field="do", tag=True, omit_defaults=True)
 class Propose(Command, frozen=True):
     """A client asks a node to write `text` (such as "x=3").
 
-    With `retry_us`, the client has a session and repeats the request if no answer comes for so long (dissertation 6.3).
+    With `retry_us`, the client has a session and repeats the request if no answer comes within this time (dissertation
+    6.3).
     """
 
     text: str
@@ -37,7 +38,7 @@ class Read(Command, frozen=True):
 
 
 class Crash(Command, frozen=True):
-    """Crash a node. What is on its disk survives, except for the last `lose` entries.
+    """Crash a node. The data on its disk survives, except for the last `lose` entries.
 
     With `never_ran`, a new node is called "not started". For Raft, this makes no difference.
     """
@@ -92,7 +93,7 @@ class SetLink(Command, frozen=True):
 
 
 class DropMessage(Command, frozen=True):
-    """Lose one message on its way. `flight` is the position of the event that sent it."""
+    """Lose one message on its way. `flight` is the position of the event that sent the message."""
 
     flight: int
 
@@ -104,7 +105,10 @@ class DuplicateMessage(Command, frozen=True):
 
 
 class SetTimer(Command, frozen=True):
-    """Let a running timer of a node fire `after_us` from now. This replaces chance, and never changes other state."""
+    """Let a running timer of a node fire `after_us` from now.
+
+    This time replaces the random timeout. The rest of the node's state stays the same.
+    """
 
     node: str
     after_us: int

@@ -59,7 +59,7 @@ class QueryError(RaftlabError):
 
 
 class CommandError(RaftlabError):
-    """This cluster can't carry out a command. An event can store the English message, `args[0]`."""
+    """The cluster can't run a command. An event can store the English message, `args[0]`."""
 
     def __str__(self) -> str:
         return shown(super().__str__())

@@ -25,4 +25,4 @@ OTHER_NAMES: Final = {  # not for people
     "quota-size-bytes": "quota-backend-bytes",
     "listening-for-peers": "listen-peer-urls",
 }
-"""The flag for a setting that has another name in the log file."""
+"""Log files use other names for some settings. This table gives the flag for each such name."""

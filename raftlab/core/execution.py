@@ -1,10 +1,10 @@
-"""Apply an entry to a state machine, and return what it changes.
+"""Compute the result of applying an entry to a state machine.
 
-The result depends only on the entry and on the machine before it. That is why the machines of all nodes stay equal
-(5.3). So a strange command raises no error here: the error is a result, too.
+The result depends only on the entry and on the state of the machine. That is why the machines of all nodes stay equal
+(5.3). An invalid command raises no exception: it gives a result with the outcome "error".
 
-A client that gets no answer repeats its request, so the log can contain it twice. That is why the machine remembers the
-last request of each client and its answer, and doesn't apply a request again (dissertation 6.3).
+A client that gets no answer repeats its request, so the log can contain the request twice. That is why the machine
+remembers the last request of each client and its answer, and doesn't apply a request again (dissertation 6.3).
 """
 
 from __future__ import annotations
@@ -90,9 +90,9 @@ def _transaction(machine: Machine, transaction: Transaction) -> Result:
 
 
 def _all_of(machine: Machine, outcome: str, operations: tuple[Simple, ...]) -> Result:
-    """Do all operations in one revision, or none of them. A get sees what the same transaction wrote before it.
+    """Do all operations in one revision, or none of them. A get sees the earlier writes of its transaction.
 
-    The answer to one get is its value. The answer to several is `x=3; y missing`.
+    The answer to one get is its value. The answer to several gets looks like `x=3; y missing`.
     """
     changes: dict[str, Change] = {}
     read: list[tuple[str, str | None]] = []

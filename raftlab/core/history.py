@@ -2,14 +2,16 @@
 
 A History only grows. It stores the results, and all versions of each key, as etcd does: a change adds a version with
 its revision and never overwrites one. For each client, lease and compaction, it stores the positions of their results.
-A Machine (see machine.py) knows how many of the results are its own, and finds by bisection what a key contained then.
+A Machine (see machine.py) knows how many of the results are its own, and finds by bisection the value of a key at its
+revision.
 
 Positions count from 0. Revisions count from 1 (an empty store), and each result that changes a key makes the next
 revision.
 
 One thread can write while others read, because a result is added to `results` last. If two threads want to write at the
-same time, only the one that gets the token in `pen` can do so. The other one continues with its own copy. If an
-interrupt stops a thread in the middle of a result, the token doesn't come back, so nobody writes after half a result.
+same time, only the thread that takes the token from the list `pen` can write. The other thread continues with its own
+copy. If an interrupt stops a thread in the middle of a result, the token is never returned. So no thread writes after
+an incomplete result.
 """
 
 from __future__ import annotations
@@ -28,7 +30,7 @@ if TYPE_CHECKING:
 
 
 class Change(Struct, frozen=True, gc=False, array_like=True, omit_defaults=True):
-    """A key gets a new value and lease. Value None: the key is deleted."""
+    """A key gets a new value and lease. If `value` is None, the key is deleted."""
 
     key: str
     value: str | None
@@ -36,14 +38,14 @@ class Change(Struct, frozen=True, gc=False, array_like=True, omit_defaults=True)
 
 
 class LeaseChange(Struct, frozen=True, gc=False, array_like=True, omit_defaults=True):
-    """A lease begins and lasts ttl_us microseconds. ttl_us None: it has ended."""
+    """A lease begins and lasts ttl_us microseconds. If ttl_us is None, the lease ends."""
 
     lease: str
     ttl_us: int | None
 
 
 class Result(Struct, frozen=True, gc=False, array_like=True, omit_defaults=True):
-    """What one applied entry changed, and the answer for the client.
+    """The changes that one applied entry made, and the answer for the client.
 
     The outcome is "ok", "else" (a comparison of the transaction was false), "repeated" (the client's request had been
     applied before, so nothing changes and the stored answer comes back), "nothing" (noop and config entries) or "error"
@@ -68,8 +70,8 @@ NOTHING: Final = Result("nothing")
 class KeyValue(Struct, frozen=True, gc=False, array_like=True):
     """One version of a key, with the numbers that etcd gives it.
 
-    They are the revision that created the key, the revision that changed it last, and the number of changes since then
-    (0: the key is deleted).
+    `create_revision` created the key, and `mod_revision` changed it last. `version` counts the writes since the key was
+    created, from 1. A deleted key has version 0.
     """
 
     value: str
@@ -83,7 +85,7 @@ _NEVER: Final = KeyValue("", 0, 0, 0)
 
 
 class History:
-    """A record that only grows. Only a Machine writes to it."""
+    """The results of a state machine, and all versions of its keys. Only a Machine adds to a History."""
 
     __slots__ = (
         "attached", "base", "born_empty", "compactions", "entries", "leases", "pen", "results", "sessions", "sizes",
@@ -94,22 +96,22 @@ class History:
         """Begin with a store at revision `base`. `versions` are its keys, each with one version."""
         self.pen = [True]
         self.base = base
-        self.born_empty = True  # False for a history that began with a snapshot
+        self.born_empty = True  # A history that begins with a snapshot sets this to False.
         self.results: list[Result] = []
-        # The entry of each result. The next node that applies this entry finds the result here.
+        # Each result has its entry here, if known. So the next node that applies the entry can reuse the result.
         self.entries: list[Entry | None] = []
         self.versions = versions if versions is not None else {}
-        # The number of keys at each revision since the base.
+        # This list has the number of keys at each revision, from `base` on.
         self.sizes = [len(self.versions)]
         self.sessions: dict[str, list[int]] = {}
         self.leases: dict[str, list[int]] = {}
         self.compactions: list[int] = []
-        # All keys that ever had this lease. Their versions tell if they still have it.
+        # Each lease lists all keys that it ever had. The versions of a key tell if the key still has the lease.
         self.attached: dict[str, dict[str, None]] = {}
         self.snapshots: dict[str, Machine] = {}
 
     def key_value(self, key: str, revision: int) -> KeyValue | None:
-        """Return what a key contained at a revision, or None if it didn't exist."""
+        """Return the version of a key at a revision, or None if the key didn't exist then."""
         versions = self.versions.get(key)
         if versions is None:
             return None
@@ -134,7 +136,7 @@ class History:
         return self.results[place]
 
     def write(self, result: Result) -> None:
-        """Add a result at the end. The caller must have the pen."""
+        """Add a result at the end. The caller must have the token from `pen`."""
         if result.changes:
             self._write_changes(result)
         assert not result.revision or 0 <= result.revision - self.base < len(self.sizes), "a revision is missing"
@@ -150,7 +152,7 @@ class History:
         self.results.append(result)
 
     def put(self, key: str, value: str, revision: int) -> None:
-        """Add the result of a plain put at the end. The caller must have the pen."""
+        """Add the result of a plain put at the end. The caller must have the token from `pen`."""
         result = Result("ok", None, (Change(key, value),), revision)
         versions = self.versions.get(key)
         if versions is None:
@@ -167,7 +169,7 @@ class History:
         self.results.append(result)
 
     def remember(self, start: int, entries: Sequence[Entry]) -> None:
-        """Store the entries of the results from position `start` on. The caller must have the pen."""
+        """Store the entries of the results from position `start` on. The caller must have the token from `pen`."""
         missing = start - len(self.entries)
         if missing > 0:
             self.entries.extend([None] * missing)

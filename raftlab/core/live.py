@@ -1,4 +1,4 @@
-"""What a running cluster offers, so that a session needs no details of a simulation or a real cluster."""
+"""The interface of a running cluster. A session uses it for both simulated and real clusters."""
 
 from __future__ import annotations
 
@@ -9,20 +9,20 @@ if TYPE_CHECKING:
 
 
 class Live(Protocol):
-    """A source of new events, such as a simulation. It adds them to its timeline by itself."""
+    """A source of new events, such as a simulation. The source itself adds the events to its timeline."""
 
     def can(self, command: AnyCommand) -> bool:
         """Return whether a command is possible now."""
 
     def do(self, command: AnyCommand, at_us: int) -> None:
-        """Carry out a command, now or later.
+        """Give a command to the cluster at the time `at_us`.
 
         Raises:
             CommandError: the command is not possible.
         """
 
     def run(self, until_us: int) -> None:
-        """Run until a time."""
+        """Let the cluster run until the time `until_us`."""
 
     def next_due_us(self) -> int | None:
         """Return the time of the next event if nobody gives a command, or None if there is none."""

@@ -1,8 +1,9 @@
 """The Raft log: the list of entries that the nodes replicate (section 5.3).
 
 Several Logs can share one list of entries, so a copy costs the same for ten entries as for a million. This makes saved
-states cheap. It is safe because a Log never reads past its own length. A Log that is shorter than the list uses the
-next entry of the list again if it is equal. If it is not, the Log copies its part of the list first.
+states cheap. Sharing is safe because a Log never reads past its own length. When a Log appends an entry, the list can
+already have an entry in that place. If the two entries are equal, the Log keeps sharing the list. Otherwise, the Log
+copies its part of the list first.
 
 Indices count from 1. A snapshot has replaced the entries up to `snapshot_index` (section 7). An imported log can have
 holes, if the source showed only entries 7 and 12. So each entry knows its own index, and `last_index` and `last_term`
@@ -21,7 +22,10 @@ if TYPE_CHECKING:
     from collections.abc import Iterator
 
 UNKNOWN: Final[Any] = msgspec.UNSET
-"""A value that a source doesn't tell. It is left out of JSON and never guessed. None means nobody, which is known."""
+"""Marks a value that the source of a trace doesn't give. Such a value is left out of JSON and never guessed.
+
+None is different: it is a known value, and means "nobody".
+"""
 
 
 class Entry(Struct, frozen=True, gc=False, array_like=True, omit_defaults=True):
@@ -113,7 +117,7 @@ class Log:
         stop = start + last - first + 1
         entries = self._entries
         if start >= 0 and stop <= self._length and entries[start].index == first and entries[stop - 1].index == last:
-            return tuple(entries[start:stop])  # no holes, as always in our own runs
+            return tuple(entries[start:stop])  # The range has no holes. Simulated logs never have any.
         return tuple(self._entries[self._place(first) : min(self._place(last + 1), self._length)])
 
     def tail(self, count: int) -> tuple[Entry, ...]:
@@ -125,7 +129,7 @@ class Log:
         entries, length = self._entries, self._length
         if length == len(entries):
             entries.append(entry)
-            # Another thread can append to the shared list in the meantime. Then our entry is in another place.
+            # Another thread can have appended to the shared list first. Then the new entry is in the wrong place.
             if entries[length] is not entry and entries[length] != entry:
                 self._entries = [*entries[:length], entry]
         elif entries[length] != entry:
@@ -173,7 +177,7 @@ class Log:
             self.last_index, self.last_term = index, term
 
     def observe_end(self, last_index: int, last_term: int) -> None:
-        """Set the end of the log as a source tells it. Entries after that end are deleted."""
+        """Set the end of the log to the values that a source reports. Entries after that end are deleted."""
         if last_index is not UNKNOWN:
             self._length = min(self._place(last_index + 1), self._length)
             self.last_index, self.last_term = last_index, last_term
@@ -185,7 +189,7 @@ class Log:
         if place < 0:
             return 0
         if place < length and entries[place].index == index:
-            return place  # no holes before it, as always in our own runs
+            return place  # The log has no holes before this index. Simulated logs never have any.
         if length == 0 or entries[length - 1].index < index:
             return length
         return bisect_left(entries, index, 0, length, key=_index_of)

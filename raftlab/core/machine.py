@@ -1,13 +1,13 @@
 """The replicated state machine (5.3): a small etcd with revisions, transactions, leases and client sessions.
 
-The machines of all nodes share one History. A Machine only stores how many results of it are its own, and its revision.
+The machines of all nodes share one History. A Machine stores only its revision and its number of results.
 So a copy costs the same for ten keys as for a hundred thousand. All nodes apply the same entries, so the next result is
 usually in the History already, and the Machine only moves forward. If another result is there, the Machine continues
 with its own copy of the History.
 
-`plan` returns what entries would change, an event carries these results, and `record` stores them. `record` decides
-nothing, so a trace from a file leads to the same machine. `plan` already writes its results to the shared History,
-where the next node finds them. A Machine doesn't see them before it has recorded them.
+`plan` returns the results that entries would have, an event carries these results, and `record` stores them. `record`
+decides nothing, so a trace from a file leads to the same machine. `plan` already writes its results to the shared
+History, where the next node finds them. A Machine doesn't see these results until it has recorded them.
 """
 
 from __future__ import annotations
@@ -37,7 +37,10 @@ class Lease(Struct, frozen=True, gc=False):
 
 
 class Refusal(Struct, frozen=True, gc=False):
-    """Why a revision can't be read: it was "compacted" (`revision` is the oldest one left) or is in the "future"."""
+    """The reason why a revision can't be read.
+
+    For "compacted", `revision` is the oldest revision that is left. For "future", it is the current revision.
+    """
 
     reason: str
     revision: int
@@ -53,7 +56,7 @@ class Store:
         self.revision = revision
 
     def get(self, key: str) -> KeyValue | None:
-        """Return what a key contained, or None if it didn't exist."""
+        """Return the version of a key at this revision, or None if the key doesn't exist."""
         return self._history.key_value(key, self.revision)
 
     def value(self, key: str) -> str | None:
@@ -111,7 +114,7 @@ class Machine(Store):
 
     @property
     def has_leases(self) -> bool:
-        """Whether there ever was a lease. This is faster than `leases`."""
+        """Whether any machine with this history ever had a lease. This is faster than `leases`."""
         return bool(self._history.leases)
 
     def __len__(self) -> int:
@@ -140,7 +143,7 @@ class Machine(Store):
         """Return the results of applying these entries. The machine doesn't change."""
         history, start = self._history, self._length
         if len(entries) == 1 and start < len(history.entries) and history.entries[start] is entries[0]:
-            return (history.results[start],)  # another node has just applied this entry
+            return (history.results[start],)  # Another node has already applied this entry.
         stop = start + len(entries)
         if history.entries[start:stop] == [*entries]:
             return tuple(history.results[start:stop])
@@ -189,12 +192,13 @@ class Machine(Store):
             self.record((result,))
 
     def _continue(self, entries: Sequence[Entry]) -> tuple[Result, ...]:
-        """Apply entries at the end of the history. The caller must have the pen."""
+        """Apply entries at the end of the history. The caller must have the token from `History.pen`."""
         history, start = self._history, self._length
         for entry in entries:
             if entry.client is None and entry.kind == "normal":
                 key, _, value = entry.text.partition("=")
-                if key.isalnum() and value.isalnum():  # `x=3`: as execute and write would do, in one go
+                # This shortcut for a put such as `x=3` does the work of `execute` and `write`.
+                if key.isalnum() and value.isalnum():
                     self.revision += 1
                     self._length += 1
                     history.put(key, value, self.revision)
@@ -232,7 +236,7 @@ class Machine(Store):
         return 0 if found is None else found.compacted
 
     def at(self, revision: int) -> Store | Refusal:
-        """Return the store at an older revision, or why it can't be read."""
+        """Return the store at an older revision, or the reason why this revision can't be read."""
         oldest = max(self.compacted_revision, self._oldest)
         if revision < oldest:
             return Refusal("compacted", oldest)
@@ -291,7 +295,7 @@ class Machine(Store):
         for key, found in content.keys:
             if found.lease is not None:
                 history.attached.setdefault(found.lease, {})[key] = None
-        # Leases, sessions and compactions are found through results, so the new history begins with some of them.
+        # Leases, sessions and compactions are found through results, so the new history needs a result for each.
         told = [Result("nothing", lease=LeaseChange(lease, ttl_us)) for lease, ttl_us in content.leases]
         told += [Result("nothing", answer, (), 0, client, number) for client, number, answer in content.sessions]
         if content.compacted:
@@ -307,7 +311,7 @@ class Machine(Store):
         return machine
 
     def install(self, text: str) -> None:
-        """Become the machine of a snapshot (section 7). Only events can call this.
+        """Replace the state of this machine with a snapshot (section 7). Only events can call this.
 
         If the snapshot came from this history, the history stays shared.
 
@@ -348,7 +352,7 @@ _decoder = msgspec.json.Decoder(_Content)
 
 
 def _take(pen: list[bool]) -> bool:
-    """Take the pen, and return whether that worked. Another thread can be faster."""
+    """Take the token that allows writing to a history. Return False if the token is already taken."""
     try:
         pen.pop()
     except IndexError:

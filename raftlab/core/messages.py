@@ -21,12 +21,12 @@ class Message(Struct, frozen=True, gc=False, tag_field="type", tag=True, omit_de
 
     @property
     def is_routine(self) -> bool:
-        """Whether such messages come all the time, so that lists can leave them out."""
+        """Whether such messages come all the time, so that lists of events can hide them."""
         return False
 
 
 class RequestVote(Message, frozen=True, gc=False):
-    """A candidate asks for a vote (5.2, 5.4.1). `transfer`: the leader asked for this election."""
+    """A candidate asks for a vote (5.2, 5.4.1). If `transfer` is set, the leader asked for this election."""
 
     last_log_index: int = UNKNOWN
     last_log_term: int = UNKNOWN
@@ -55,8 +55,8 @@ class PreVoteReply(Message, frozen=True, gc=False):
 class AppendEntries(Message, frozen=True, gc=False):
     """A leader sends the entries after (prev_log_index, prev_log_term), or none as a heartbeat (5.3, 5.2).
 
-    `clock_us` is the time on the leader's own clock. The answer returns it, and so proves that the leader was still
-    followed at that time (dissertation 6.4).
+    `clock_us` is the time on the leader's own clock. The answer repeats this time, and so proves that the follower
+    still accepted the leader then (dissertation 6.4).
     """
 
     prev_log_index: int = UNKNOWN
@@ -148,21 +148,27 @@ class ReadIndex(Message, frozen=True, gc=False):
 
 
 class ReadIndexReply(Message, frozen=True, gc=False):
-    """The last entry to apply before a read (dissertation 6.4). UNKNOWN: the leader can't tell yet."""
+    """The leader names the last entry that a follower must apply before a read (dissertation 6.4).
+
+    `read_index` is UNKNOWN if the leader can't name the entry yet.
+    """
 
     read_index: int = UNKNOWN
     context: str = ""
 
 
 class Proposal(Message, frozen=True, gc=False):
-    """A follower forwards a client's request to the leader (etcd's MsgProp). `session`: the client has a session."""
+    """A follower forwards a client's request to the leader (etcd's MsgProp).
+
+    If `session` is set, the client has a session.
+    """
 
     entries: tuple[Entry, ...] = ()
     session: bool = False
 
 
 class OtherMessage(Message, frozen=True, gc=False):
-    """A message of another system that raftlab doesn't have. `name` is its name there."""
+    """A kind of message that only another system has. `name` is the name that this system uses."""
 
     name: str = ""
 

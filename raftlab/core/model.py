@@ -5,7 +5,7 @@ at any position. Only an event's `evolve` changes a Cluster. Other modules get a
 changes by itself.
 
 None and UNKNOWN are different: None means nobody (no vote, no leader), and UNKNOWN means that the source can't tell.
-UNKNOWN has the type Any on purpose: in our own runs nothing is unknown, and the engine doesn't have to check.
+UNKNOWN has the type Any on purpose: in a simulation nothing is unknown, and the engine doesn't have to check.
 
 Times are integer microseconds since the start (imported traces: since the Unix epoch, or steps). Raft indices
 count from 1, positions in a trace from 0.
@@ -55,7 +55,7 @@ __all__ = [
 
 
 _NONE: Final[dict[str, Any]] = {}
-"""An empty table. Nodes can share it, because such a table is replaced and never changed."""
+"""An empty table. All nodes can share it, because a node replaces such a table and never changes it."""
 
 
 class Role(Enum):
@@ -97,23 +97,25 @@ class Scheduled(Struct, frozen=True):
 class Node(Struct):
     """One node. The first half of the fields belongs to the algorithm (Figure 2), the second half to its machine.
 
-    `config` is the configuration that counts, and `config_index` its entry (0: the first one, or the snapshot's).
-    `votes` has the answers that a candidate has counted, with its own vote. `acked[peer]` is the latest moment, on this
-    leader's own clock, of a message that the peer has answered: the node still led then. `lease_broken`: the leader has
+    `config` is the configuration that the node uses. `config_index` is the index of its entry, or 0 for the first
+    configuration and for one from a snapshot.
+    `votes` has the answers that a candidate has counted, with its own vote. `acked[peer]` is when this leader sent the
+    latest message that the peer has answered, on the leader's own clock. If `lease_broken` is set, the leader has
     started a transfer in this term, so another node can lead before the lease is over. `started_us` is when the process
     started, and `heard_us` when the node last heard a leader of any term (both in simulated time).
     `active_us[peer]` is when the peer's answer arrived or the peer became a voter. `blocked_us` is when this node last
     refused a candidate whose log was behind (both in simulated time, too). Only messages that the leader sent after
     `lease_after_us`, on its own clock, give it a read lease.
     `committed_at_crash` is the commit index that the node forgot in a crash. Only pictures need it.
-    `reads` and `watches` are by context. `catch_up` belongs to a leader. `waiting` has the requests that a leader will
-    answer, by log index, and `leases` the end of each lease.
+    `reads` and `watches` have the pending reads and the watches, by their IDs. Only a leader has a `catch_up`.
+    `waiting` has the requests that a leader will answer, by log index, and `leases` the end of each lease.
 
     `first_config` is the configuration at the start. `timers` are the running timers by name ("election", "heartbeat",
     "quorum", "transfer", "batch", "lease"). `disk` is None if writes are durable at once. `disk_model` is None if the
-    disk is like all others. Until `stalled_us` the disk does nothing. `held` are the messages that wait for it. `sent`
-    says what each outgoing link has carried: (messages, due time of the last one, when the link is free again).
-    The node's clock shows `clock_us + (now - clock_set_us) * clock_rate_ppm`.
+    disk is like all others. Until `stalled_us` the disk does nothing. `held` are the messages that wait for the disk.
+    `sent` has three values for each outgoing link: the number of messages, the due time of the last message, and the
+    time when the link is free again.
+    The node's clock shows `clock_us + (now - clock_set_us) * clock_rate_ppm // 1_000_000`.
     Tables that change rarely (reads, watches, leases, held) are replaced, never changed.
     """
 
@@ -173,7 +175,7 @@ class Node(Struct):
 
     @classmethod
     def unseen(cls, name: str) -> Node:
-        """Return a node of which the source has told only the name."""
+        """Return a node that has only a name. Its term, role, log and other Raft state are UNKNOWN."""
         log = Log()
         log.last_index = log.last_term = UNKNOWN
         node = cls.blank(name, UNKNOWN)
@@ -212,12 +214,12 @@ class Node(Struct):
 
 
 class Nodes(dict[str, Node]):
-    """The nodes by name. A node that no event has named yet starts as unseen."""
+    """The nodes by name. Looking up a new name adds a node with `Node.unseen`."""
 
     if TYPE_CHECKING:
 
         def __getitem__(self, name: str | None) -> Node:
-            """Return the node of an event. (An event without a node never asks.)"""
+            """Return the node with this name. The type allows None only because `Event.node` does."""
 
     def __missing__(self, name: str | None) -> Node:
         if name is None:
@@ -227,14 +229,15 @@ class Nodes(dict[str, Node]):
 
 
 class Cluster:
-    """The whole: what the fold of a trace's events up to some position is.
+    """The state of the whole cluster after the events of a trace, up to some position.
 
-    `position` is that of the NEXT event (so: how many have been folded). `flights` are the messages in flight, by the
-    position of the event that sent (or doubled) them. `links[a][b]` is the direction from a to b; the table is
-    replaced, never changed, when a link changes; `link_model` is how a link behaves that nobody described.
-    `script[script_done:]` are the commands still to be given.
+    `position` is the position of the next event, and so the number of events so far. `flights` are the messages on
+    their way, by the position of the event that sent or duplicated them. `links[a][b]` is the link from a to b. When a
+    link changes, the table is replaced, never changed. `link_model` describes the links that are not in the table.
+    `script[script_done:]` are the commands that have not been given yet.
 
-    A plain class with slots: every event writes here, and a Struct's attribute takes five times as long to set.
+    This is a plain class with slots, because every event writes here. Setting an attribute of a Struct takes five times
+    as long.
     """
 
     __slots__ = (
@@ -259,7 +262,7 @@ class Cluster:
 
     @classmethod
     def empty(cls) -> Cluster:
-        """Return the state before event 0: nothing at all."""
+        """Return the state before event 0, which has no nodes."""
         return cls()
 
     def copy(self) -> Cluster:
@@ -292,7 +295,7 @@ class Cluster:
         return DiskModel(it.disk_write_us, it.disk_fsync_us, it.disk_fsync_jitter_us)
 
     def spin_up(self, node: Node) -> None:
-        """Give a node a disk that has everything the node has: the node starts, or its disk starts to need time."""
+        """Give a node a Disk with its term, vote and log, if its disk needs time and the node has no Disk yet."""
         if node.disk is None and (node.stalled_us or self.disk_model(node) is not None):
             node.disk = Disk(node.current_term, node.voted_for, node.log.last_index)
 
@@ -306,21 +309,21 @@ class Cluster:
             self.position = position
 
     def node(self, name: str) -> Node:
-        """Return the node with this name. A node that no event has named yet starts as unseen."""
+        """Return the node with this name. If there is none yet, add one with `Node.unseen`."""
         return self.nodes[name]
 
     def link(self, source: str, target: str) -> Link:
-        """Return the link from one node to another. Without a description it works normally."""
+        """Return the link from one node to another. A link that is not in `links` uses `link_model` and is not cut."""
         ways = self.links.get(source)
         found = None if ways is None else ways.get(target)
         return Link(self.link_model) if found is None else found
 
     def is_cut(self, source: str, target: str) -> bool:
-        """Return whether no message can get from source to target."""
+        """Return whether the link from source to target is cut."""
         return self.link(source, target).cut
 
     def leaders(self) -> list[Node]:
-        """Return the running nodes in the role of leader, highest term first and unknown terms last."""
+        """Return the leaders that are up or paused, highest term first and unknown terms last."""
         found = [node for node in self.nodes.values() if node.role is LEADER and node.status in (UP, PAUSED)]
         return sorted(found, key=lambda node: -1 if node.current_term is UNKNOWN else node.current_term, reverse=True)
 

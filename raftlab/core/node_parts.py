@@ -1,4 +1,4 @@
-"""The parts of a node's state, such as its configuration, timers and disk. They never change: a node replaces them."""
+"""The parts of a node's state, such as its configuration, timers and disk. A part is replaced, never changed."""
 
 from __future__ import annotations
 
@@ -26,7 +26,7 @@ class Config(Struct, frozen=True, gc=False):
 
     `outgoing` are the old voters in a joint configuration. `learners` get entries and have no vote. `learners_next`
     still vote as old voters, and become learners at the end of the joint configuration. With `auto_leave`, the leader
-    ends it by itself. (Both are from etcd.)
+    ends the joint configuration by itself. `learners_next` and `auto_leave` come from etcd.
     """
 
     voters: tuple[str, ...] = ()
@@ -124,7 +124,10 @@ class Disk(Struct, frozen=True, gc=False):
 
 
 class Held(Struct, frozen=True, gc=False):
-    """A message that waits until what it confirms is on disk: after the running fsync, or after the `next` one."""
+    """A message that waits until the data that it confirms is on disk.
+
+    If `next` is set, the message waits for the fsync after the running one. Otherwise, it waits for the running fsync.
+    """
 
     to: str
     message: AnyMessage
@@ -137,7 +140,7 @@ class PendingRead(Struct, frozen=True, gc=False):
 
     First the leader must prove that it was still the leader at `since_us` on its own clock. Then the node must apply
     the entries up to `index`. `origin` is the follower that asked for the index (None: the client asked this node).
-    `asked_us` is when the read began, or when a follower last asked the leader about it (simulated time).
+    `asked_us` is when the read began, or when a follower last asked the leader about the read (simulated time).
     """
 
     key: str
@@ -153,7 +156,7 @@ class CatchUp(Struct, frozen=True, gc=False):
     """New nodes that copy the log before they get a vote (dissertation 4.2.1).
 
     `target` is the configuration that comes next. `rounds` has for each new node the number of its round, the last
-    entry of this round, and when it began.
+    entry of this round, and the time when the round began.
     """
 
     target: Config

@@ -64,7 +64,7 @@ class Add(Struct, frozen=True, gc=False):
 
 
 class Comparison(Struct, frozen=True, gc=False):
-    """One question of a transaction. `subject` is "value", "revision" or "existence".
+    """One condition of a transaction. `subject` is "value", "revision" or "existence".
 
     `relation` is ==, !=, <, >, <= or >=. For "existence", == means that the key exists, and != that it is missing.
     """
@@ -114,7 +114,7 @@ class Revoke(Struct, frozen=True, gc=False):
 
 
 class Compact(Struct, frozen=True, gc=False):
-    """Delete all older versions before a revision."""
+    """Make the revisions before `revision` unreadable."""
 
     revision: int
 
@@ -137,7 +137,7 @@ _RELATIONS: Final[dict[str, Callable[[Any, Any], bool]]] = {
 }  # fmt: skip
 _MOST_DIGITS: Final = 100
 _LONGEST_US: Final = 2**53
-"""Some JSON readers lose digits beyond this number. It is 285 years."""
+"""Some JSON readers lose digits beyond this number. In microseconds, it is 285 years."""
 
 _OPAQUE: Final = Opaque()
 _KEY = r"([\w./:#-]+)"
@@ -166,7 +166,7 @@ def parse(text: str) -> AnyOperation:
     text = text.strip()
     words = text.split(None, 2)
     reader = _READERS.get(words[0]) if words else None
-    if reader is not None and not text[len(words[0]) :].lstrip().startswith("="):  # `get = 5` puts
+    if reader is not None and not text[len(words[0]) :].lstrip().startswith("="):  # `get = 5` writes the key `get`.
         return reader(text, words)
     if ";" in text:
         return _several(text)
@@ -201,7 +201,7 @@ def _read_simple(text: str, words: list[str]) -> AnyOperation:
 
 
 def _several(text: str) -> AnyOperation:
-    """Read `x=3; del y`. If no part is an operation, the text is Opaque."""
+    """Parse several operations, such as `x=3; del y`. If no part is an operation, the text is Opaque."""
     found = _operations(text)
     if isinstance(found, Malformed):
         return found if any(_simple(part.strip()) for part in text.split(";")) else _OPAQUE
@@ -268,7 +268,10 @@ def _comparison(text: str) -> Comparison | None:
 
 
 def _operations(text: str) -> tuple[Simple, ...] | Malformed:
-    """Read a branch. As in etcd, it can't write a key twice, because both writes would have the same revision."""
+    """Parse the operations of one branch of a transaction.
+
+    As in etcd, a branch can't write a key twice, because both writes would have the same revision.
+    """
     found: list[Simple] = []
     written: set[str] = set()
     for part in filter(None, map(str.strip, text.split(";"))):

@@ -21,4 +21,4 @@ class Origin(Struct, frozen=True, gc=False):
 
 
 FOUND_RUN = "shortest run"  # not for people
-"""The scenario in the header of a run that a search has found. There, a plan has replaced chance."""
+"""The scenario name in the header of a run that a search has found. Such a run follows a plan, not random draws."""

@@ -1,6 +1,6 @@
-"""A scenario: a cluster, a seed, and commands with their times. It is data, and a simulation plays it.
+"""A scenario: a cluster, a seed, and commands with their times. A simulation runs the scenario.
 
-The same scenario with the same seed gives the same bytes on every computer.
+The same scenario with the same seed gives the same trace, byte for byte, on every computer.
 """
 
 from __future__ import annotations
@@ -27,13 +27,14 @@ TOPICS: Final = (  # not for people
 
 
 class StoryLine(Struct, frozen=True):
-    """One beat that an author writes, for a scenario or a lecture.
+    """An author's instruction for one beat of a scenario or a lecture. A beat is one picture with its caption.
 
     `see` is the kind of the next beat to show, such as "elect.win"; `at_us` is a time to show instead. `message` is a
     sender and a receiver: the next message between them that arrives. `say` and `why` replace the words of the beat.
-    With `ask`, the beat is a question: `options`, the number of the `right` one from 1, and `because` for the answer.
+    With `ask`, the beat is a question with `options`. `right` is the number of the right option, from 1, and `because`
+    explains the answer.
     `check` is a condition that must hold in the picture, so that no sentence becomes false. `skip` leaves out the beats
-    of a kind, such as "elect.votes" or "elect."; with `at_us`, only the next one.
+    of a kind, such as "elect.votes" or "elect.". With `at_us`, it leaves out only the next such beat.
     """
 
     see: str = ""
@@ -50,12 +51,12 @@ class StoryLine(Struct, frozen=True):
 
 
 class Scenario(Struct, frozen=True):
-    """What to simulate.
+    """The description of a run to simulate.
 
     `teaches` says in two sentences what the run shows. `topic` is one of TOPICS, or "". Nodes can start with a term, a
     vote and a log (`histories`). `script` has the commands in the order of their times. The run ends at `end_us` (None:
-    it has no end). `off` names the broken variants. `links`, `clocks` and `disks` are only those that differ from the
-    others. `beats` are added to the story that raftlab tells by itself.
+    it has no end). `off` names the broken variants. `links`, `clocks` and `disks` list only the links, clocks and disks
+    with their own settings. `beats` are added to the story that raftlab tells by itself.
     """
 
     name: str = "scenario"

@@ -1,7 +1,7 @@
-"""Text from outside, made safe to show on a screen.
+"""Make text from outside safe to show on a screen.
 
-A log or a trace may hold control characters. A terminal would obey them: clear the screen, change its title, turn the
-text around. Text is cleaned where it leaves for a screen, and nowhere before.
+A log or a trace can contain control characters. A terminal would obey them: clear the screen, change its title, reverse
+the text. raftlab cleans a text only when it sends the text to a screen.
 """
 
 from __future__ import annotations
@@ -9,10 +9,10 @@ from __future__ import annotations
 from typing import Final
 
 _TURNS_TEXT: Final = (0x061C, 0x200E, 0x200F, *range(0x2028, 0x202F), *range(0x2066, 0x206A))
-"""Marks that change the direction of a text, and the two other ends of line."""
+"""These characters change the direction of a text, or separate lines or paragraphs."""
 
 _SHOWN: Final = {
-    **{code: chr(0x2400 + code) for code in range(0x20)},  # Unicode has a picture of each: ESC is ␛
+    **{code: chr(0x2400 + code) for code in range(0x20)},  # Unicode has a symbol for each of these codes: ESC is ␛.
     0x7F: "␡",
     **dict.fromkeys((*range(0x80, 0xA0), *_TURNS_TEXT, *range(0xD800, 0xE000)), "�"),
     ord("\t"): " ",
@@ -20,5 +20,5 @@ _SHOWN: Final = {
 
 
 def screen_text(text: str) -> str:
-    """Return the text with a visible character for each one that a terminal would obey; as long as before."""
+    """Return the text with each control character replaced by a harmless character. The length stays the same."""
     return text if text.isprintable() else text.translate(_SHOWN)

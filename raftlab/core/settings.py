@@ -21,25 +21,26 @@ class Parameters(Struct, frozen=True):
     """The parameters of a cluster. Scenarios and `--set` change them by these names.
 
     The defaults are the paper's: election timeouts of 150-300 ms (section 9.3), no empty entry at the start of a term,
-    and nothing that the dissertation or etcd added. `ETCD` has etcd's. Only `vote_heeds_leader` is off here and on in
-    `PAPER`: a script must be able to start an election at any time.
+    and nothing that the dissertation or etcd added. `ETCD` has the defaults of etcd. Only `vote_heeds_leader` is off
+    here and on in `PAPER`: a script must be able to start an election at any time.
 
     Elections: `pre_vote` (dissertation 9.6). With `pre_vote_heeds_leader`, a node that hears a leader refuses a PreVote
     (dissertation 9.6; etcd does this only with check_quorum). With `vote_heeds_leader`, a node that hears a leader
-    ignores vote requests (end of section 6; dissertation 4.2.3). `check_quorum`: a leader without a majority steps down
-    (dissertation 6.2), and nodes ignore vote requests as with vote_heeds_leader (etcd). `noop_on_election`: a new
-    leader starts with an empty entry (dissertation 6.4; etcd).
+    ignores vote requests (end of section 6; dissertation 4.2.3). With `check_quorum`, a leader without a majority steps
+    down (dissertation 6.2), and nodes ignore vote requests as with vote_heeds_leader (etcd). With `noop_on_election`, a
+    new leader starts with an empty entry (dissertation 6.4; etcd).
     Replication: a leader sends up to `max_inflight` messages to a node before the first one is answered. With 0,
-    nextIndex moves only with the answers, as in the paper. `batch_delay_us`: a leader waits so long for more commands
-    before it sends. `separate_heartbeats`: as in etcd, heartbeats carry no entries and skip the consistency check.
-    Membership: `membership` is "joint" or "single". `auto_leave`: a joint configuration ends by itself.
-    `catch_up_rounds`: how many rounds a new node can take before it gets its vote (0: it votes at once). `config_on`:
-    a configuration counts from its "append" on (the paper) or from its "apply" on (etcd).
+    nextIndex moves only with the answers, as in the paper. A leader waits `batch_delay_us` for more commands before it
+    sends. With `separate_heartbeats` (as in etcd), heartbeats carry no entries and skip the consistency check.
+    Membership: `membership` is "joint" or "single". With `auto_leave`, a joint configuration ends by itself.
+    `catch_up_rounds` says how many rounds a new node can take before it gets its vote (0: it votes at once).
+    `config_on` says when a node starts to use a configuration: at the "append" of its entry (the paper) or at the
+    "apply" (etcd).
     Reads: `read_mode` is "log", "read_index" or "lease". A lease allows for clocks that differ by `clock_drift_ppm`.
     Log: a node takes a snapshot after `snapshot_count` applied entries (0: never). `catch_up_entries` of them stay in
     the log. A message carries `snapshot_chunk` characters of a snapshot (0: all). `max_request_bytes` limits a command.
-    Disk: the time to write one entry, the time of an fsync, and the most that chance adds to an fsync. With all three
-    at 0, everything is on disk at once.
+    Disk: writing one entry takes `disk_write_us`. An fsync takes `disk_fsync_us`, plus a random time of up to
+    `disk_fsync_jitter_us`. With all three at 0, everything is on disk at once.
     """
 
     election_timeout_min_us: int = 150_000
@@ -74,11 +75,11 @@ class Parameters(Struct, frozen=True):
 class LinkModel(Struct, frozen=True):
     """How one direction of a link behaves.
 
-    A message takes latency_us and a random part. The link loses or repeats messages with these probabilities, in parts
-    per million, so that no float ever decides. Messages keep their order unless `reorder` lets the random part change
-    it. The random part's `distribution` is "uniform" (up to jitter_us), "exponential" (jitter_us on average), "normal"
-    (jitter_us is the deviation) or "pareto" (a few messages take much longer than jitter_us). `bandwidth` is in bytes
-    per second (0: no limit): a message waits until the ones before it are sent.
+    A message takes latency_us and a random part. `loss_ppm` and `duplicate_ppm` are the probabilities that the link
+    loses or repeats a message. They are in parts per million, so that no result depends on a float. Messages keep their
+    order unless `reorder` is set. The random part's `distribution` is "uniform" (up to jitter_us), "exponential"
+    (jitter_us on average), "normal" (jitter_us is the deviation) or "pareto" (a few messages take much longer than
+    jitter_us). `bandwidth` is in bytes per second (0: no limit): a message waits until the ones before it are sent.
     """
 
     latency_us: int = 10_000
@@ -91,7 +92,7 @@ class LinkModel(Struct, frozen=True):
 
 
 class DiskModel(Struct, frozen=True, gc=False):
-    """How long a disk takes to write one entry and to do an fsync, and the most that chance adds to an fsync."""
+    """The speed of a disk: the time to write one entry, the time of an fsync, and its longest random delay."""
 
     write_us: int = 0
     fsync_us: int = 0
@@ -136,7 +137,7 @@ CHOICES: Final = {
     "config_on": ("append", "apply"),
     "read_mode": ("log", "read_index", "lease"),
 }
-"""The words that a parameter can have."""
+"""The allowed values of each parameter that is a word."""
 
 PAPER: Final = Parameters(vote_heeds_leader=True)
 """The paper's parameters: election timeouts of 150-300 ms, and nothing that came after the paper."""
@@ -167,8 +168,9 @@ ETCD: Final = Parameters(
 
 heartbeat-interval is 100 and election-timeout 1000: a follower waits for one to two seconds. snapshot-count is 10,000
 (etcd 3.2 to 3.5: 100,000). PreVote and CheckQuorum are on, 512 messages can be unanswered, 5,000 entries stay in the
-log after a snapshot, and max-request-bytes is 1.5 MiB. A new voter votes at once. Two values are ours: etcd limits a
-message by bytes, not by entries, and the speed of the disk depends on your machine.
+log after a snapshot, and max-request-bytes is 1.5 MiB. A new voter votes at once. raftlab chooses the size of a message
+and the speed of the disk itself: etcd limits a message by bytes, not by entries, and the speed of the disk depends on
+your machine.
 """
 
 PRESETS: Final = {"paper": PAPER, "etcd": ETCD}

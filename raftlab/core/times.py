@@ -1,7 +1,7 @@
 """Read and write times.
 
-Our times are integer microseconds since the start. People type them as `12.345s`, `250ms`, `40us` or a bare integer
-(microseconds). Times from other clocks are microseconds since the Unix epoch, typed as ISO 8601 with a zone.
+raftlab's own times are integer microseconds since the start. People type them as `12.345s`, `250ms`, `40us` or a bare
+integer (microseconds). Times from other clocks are microseconds since the Unix epoch, typed as ISO 8601 with a zone.
 """
 
 from __future__ import annotations
@@ -30,7 +30,7 @@ def parse_duration(text: str) -> int:
 
 
 def format_us(time_us: int) -> str:
-    """Return a time since the start for people, such as 12.430 s, with three digits or six."""
+    """Return a time since the start for people, such as 12.430 s, with three or six decimal places."""
     seconds, rest = divmod(time_us, 1_000_000)
     digits = f"{rest:06d}"
     return f"{seconds}.{digits[:3] if digits.endswith('000') else digits} s"

@@ -1,4 +1,4 @@
-"""Measures, cuts and wraps texts. A Chinese character is two cells wide, and a line can end after most of them."""
+"""Measure, cut and wrap texts. A Chinese character is two cells wide, and a line can end after most such characters."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ CHINESE: Final = r"[\u3001-\u9fff\uff01-\uff60]"
 BREAK: Final = rf"(?:(?<={CHINESE})|(?={CHINESE}))(?<![（《「【“‘(\[])(?![，。、；：？！）》」】”’…—,.;:?!)\]%])"
 """A pattern for a place without a space where a line can end. Punctuation stays with its word."""
 WORD: Final = rf"\S(?:(?!{BREAK})\S)*"
-"""A pattern for what stays on one line."""
+"""A pattern for a word: a piece of text without a place where a line can end."""
 _SECOND_CELL: Final = "\uffff"
 
 
@@ -24,7 +24,7 @@ def cells(text: str) -> int:
 
 
 def cut(text: str, width: int, mark: str = "…") -> str:
-    """Return a text in at most `width` cells. If its end is missing, it has a mark there."""
+    """Return a text in at most `width` cells. If the text had to be cut, it ends with `mark`."""
     if cells(text) <= width:
         return text
     text = text[: max(0, width - len(mark))]

@@ -1,9 +1,9 @@
-"""What can happen to a cluster: one small class for each thing, and what it does to the state.
+"""The events of a cluster. Each kind of event has a small class that says how the event changes the state.
 
 An event records a decision and its result. For example, the event that sets a timer contains the timeout that was
 drawn. So `evolve` never decides, draws or counts votes. It only writes down what happened. The cluster's state is the
 result of all events up to a moment, in our own runs and in traces of real systems. Importers use the same classes, and
-UNKNOWN is what a log can't tell.
+UNKNOWN marks a value that a log file doesn't give.
 
 Every event has four fields. `at_us` is its time, which never goes back along a trace. `node` is the node that it
 belongs to, or None for the whole cluster. `cause` is the position of the event that led to it, if known. `rule` is the
@@ -12,7 +12,7 @@ foreign log).
 """
 
 # A new event needs a class in one of these modules and a sentence in raftlab/view/describe, nothing else: each module
-# gives all its classes, so that no list has to be kept.
+# exports all its classes, so there is no list to update.
 # ruff: noqa: F403
 from __future__ import annotations
 

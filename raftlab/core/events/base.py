@@ -15,15 +15,16 @@ TURN: Final = 3
 ALARM: Final = 4
 """How much an event matters to a reader.
 
-NOISE: timers and heartbeats. DETAIL: a message, a counted vote. STEP: a stored entry, a vote. TURN: an election, a
-commit, a fault. ALARM: a broken invariant."""
+Timers and heartbeats are NOISE. A message or a counted vote is a DETAIL. A stored entry or a vote is a STEP. An
+election, a commit or a fault is a TURN. A broken invariant is an ALARM.
+"""
 
 
 class Event(Struct, frozen=True, gc=False, tag_field="kind", tag=True, omit_defaults=True):
     """The base of all events.
 
-    A class says all that is true for every event of its kind: `weight` is how much it matters (NOISE to ALARM),
-    `section` is where the paper speaks of it, and `follows` is the rule behind it where only one rule can be.
+    Three class variables describe a kind of event. `weight` says how much the kind matters (NOISE to ALARM). `section`
+    is its section in the paper. `follows` names its rule, if only one rule can cause this kind of event.
     """
 
     weight: ClassVar[int] = DETAIL
@@ -36,19 +37,19 @@ class Event(Struct, frozen=True, gc=False, tag_field="kind", tag=True, omit_defa
     rule: str | None
 
     def evolve(self, cluster: Cluster) -> None:
-        """Change the cluster's state. An event that only informs leaves it as it is."""
+        """Change the cluster's state. By default, an event changes nothing."""
 
     @property
     def starts_step(self) -> bool:
-        """Whether a step begins here. All events up to the next such event follow from it, at the same moment."""
+        """Whether this event begins a step. The other events of the step are its effects, at the same moment."""
         return False
 
     def importance(self) -> int:
-        """Return how much this very event matters to a reader, from NOISE to ALARM."""
+        """Return how much this single event matters to a reader, from NOISE to ALARM."""
         return self.weight
 
     def rule_id(self) -> str:
-        """Return the rule that this event follows, or "" if nobody decided. Foreign logs don't name their rules."""
+        """Return the rule that this event follows, or "" if there is none. Foreign logs don't name their rules."""
         return self.rule or self.follows
 
 

@@ -8,7 +8,9 @@ from raftlab.core.model import Client, Cluster, PendingRead, Request, Watch
 
 
 class ClientAsked(Event, frozen=True, gc=False):
-    """A client asks `node` to run the command `text`, or to read the key `text`. node None: it knows no node to ask.
+    """A client asks `node` to run the command `text`, or to read the key `text`.
+
+    If `node` is None, the client knows no node to ask.
 
     `reads` is the consistency of a read ("linearizable" or "serializable"), or None for a command. A sequence number
     that was used before is a retry. `retry_us` is how long the client waits before it asks again, or None if it never
@@ -59,9 +61,9 @@ class RequestAccepted(Event, frozen=True, gc=False):
 class ClientAnswered(Event, frozen=True, gc=False):
     """A client gets an answer. `answer` is the result of the state machine.
 
-    Outcomes: "ok", "refused" (this node isn't the leader; `leader` is, if known), "unknown" (the node stopped leading
-    before it could tell if the command takes effect), "nobody" (the client found no leader), "too large",
-    "transferring" (a leadership transfer is under way).
+    Outcomes: "ok", "refused" (this node isn't the leader; `leader` names the leader, if known), "unknown" (the node
+    stopped leading before it could tell if the command takes effect), "nobody" (the client found no leader), "too
+    large", "transferring" (a leadership transfer is under way).
     """
 
     client: str
@@ -113,8 +115,10 @@ class RetryDue(Event, frozen=True, gc=False):
 
 
 class TurnSkipped(Event, frozen=True, gc=False):
-    """A client with a session still waits for an answer, so it sends nothing this time (dissertation 6.3: one request
-    at a time). `next_due_us` is its next turn."""
+    """A client with a session skips a request, because it still waits for an answer.
+
+    Such a client sends one request at a time (dissertation 6.3). `next_due_us` is the time of its next request.
+    """
 
     weight = NOISE
     section = "dissertation 6.3"
@@ -134,11 +138,13 @@ class TurnSkipped(Event, frozen=True, gc=False):
 
 
 class ReadStarted(Event, frozen=True, gc=False):
-    """A node accepts a read. It can answer after two things: the leader has proved that it still leads, and the node
-    has applied all entries up to `read_index` (dissertation 6.4).
+    """A node accepts a read.
 
-    `since_us` is the time on the leader's own clock. A proof must be newer. `origin` is the follower that asked for its
-    client.
+    Before the node answers, the leader must prove that it still leads. The node must also apply all entries up to
+    `read_index` (dissertation 6.4).
+
+    `since_us` is the time on the leader's own clock. The leader must prove that it still led at this time. `origin` is
+    the follower that asked for its client.
     """
 
     weight = STEP
@@ -161,8 +167,10 @@ class ReadStarted(Event, frozen=True, gc=False):
 
 
 class ReadConfirmed(Event, frozen=True, gc=False):
-    """The leader still led when the read arrived. So the node can answer after it has applied all entries up to
-    `read_index` (dissertation 6.4)."""
+    """The leader has proved that it still led when the read arrived.
+
+    So the node can answer after it has applied all entries up to `read_index` (dissertation 6.4).
+    """
 
     section = "dissertation 6.4"
 
@@ -235,7 +243,7 @@ class WatchStarted(Event, frozen=True, gc=False):
 
 
 class WatchNotified(Event, frozen=True, gc=False):
-    """A watching client hears that a key has changed. value None: the key was deleted."""
+    """A watching client hears that a key has changed. If `value` is None, the key was deleted."""
 
     section = "etcd"
     follows = "notify_watches"
@@ -248,7 +256,10 @@ class WatchNotified(Event, frozen=True, gc=False):
 
 
 class LeaseRenewed(Event, frozen=True, gc=False):
-    """A leader keeps an etcd lease until its own clock shows `due_us`. None: it no longer looks after the lease."""
+    """A leader keeps an etcd lease until its own clock shows `due_us`.
+
+    If `due_us` is None, the node no longer tracks when the lease ends.
+    """
 
     section = "etcd"
 

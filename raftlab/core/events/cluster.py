@@ -1,4 +1,4 @@
-"""The cluster: its nodes and links, what people do to them, and what runs."""
+"""The events of the whole cluster: its creation, commands, crashes, pauses, and changes to links and clocks."""
 
 from __future__ import annotations
 
@@ -42,8 +42,8 @@ class History(Struct, frozen=True):
 class ClusterCreated(Event, frozen=True, gc=False):
     """The first event of every trace: the nodes and all settings.
 
-    `links`, `clocks` and `disks` are those that differ from the rest: models by source and target, clock rates in
-    parts per million, disks by node. `learners` are the nodes that begin as learners.
+    `links`, `clocks` and `disks` list only the exceptions. `links` has models by source and target. `clocks` has rates
+    in parts per million, and `disks` has models, both by node. `learners` are the nodes that begin as learners.
     """
 
     weight = STEP
@@ -69,7 +69,7 @@ class ClusterCreated(Event, frozen=True, gc=False):
         whole = Link(self.link)
         cluster.link_model = self.link
         cluster.nodes = Nodes({name: Node.blank(name, config) for name in self.nodes})
-        shared = Machine()  # all nodes apply the same entries, so they share one history
+        shared = Machine()  # All nodes apply the same entries, so they share one history.
         for node in cluster.nodes.values():
             node.machine = shared.copy()
         cluster.links = {a: {b: whole for b in self.nodes if b != a} for a in self.nodes}
@@ -121,7 +121,7 @@ class NodeJoined(Event, frozen=True, gc=False):
 
 
 class CommandGiven(Event, frozen=True, gc=False):
-    """A person or the scenario (`scripted`) does something to the cluster. `refused` says why it has no effect."""
+    """A person or the scenario (`scripted`) does something to the cluster. `refused` says why nothing happens."""
 
     weight = TURN
 
@@ -174,11 +174,12 @@ class ParameterSet(Event, frozen=True, gc=False):
 class NodeCrashed(Event, frozen=True, gc=False):
     """A node crashes. It keeps its term, vote and log (Figure 2: persistent state) and forgets all else.
 
-    It also loses what was not on disk yet: `last_index` is the new end of its log, `term` and `vote` are the older ones
-    on its disk. `torn`: the disk lost data after an fsync, so the node won't start again (see DiskFoundTorn).
-    `never_ran`: this is no real crash, because nobody has started the node yet.
-    `stopped`: this is no real crash either, because the process got a signal to stop.
-    `earlier`: only the restart shows the crash, so its real time is unknown.
+    The node also loses the data that was not on disk yet. `last_index` is the new end of its log. `term` and `vote` are
+    the values on its disk.
+    If `torn` is set, the disk lost data after an fsync, so the node won't start again (see DiskFoundTorn).
+    If `never_ran` is set, this is no real crash: nobody has started the node yet.
+    If `stopped` is set, this is no real crash either: the process got a signal to stop.
+    If `earlier` is set, only the restart shows the crash, so the real time of the crash is unknown.
     """
 
     weight = TURN
@@ -224,7 +225,7 @@ class NodeRestarted(Event, frozen=True, gc=False):
 
 
 class NodePaused(Event, frozen=True, gc=False):
-    """A node pauses. Messages wait for it, and its timers run out unseen."""
+    """A node pauses. It handles no messages and no timers until it resumes."""
 
     weight = TURN
 
@@ -286,9 +287,9 @@ class ClockChanged(Event, frozen=True, gc=False):
 
 
 def _forget_volatile(node: Node, cluster: Cluster) -> None:
-    """Forget Figure 2's volatile state. What a log never told stays unknown.
+    """Forget Figure 2's volatile state. If the commit index was UNKNOWN, it stays UNKNOWN.
 
-    With `config_on: apply` (etcd), the node stores its commit index together with each new configuration. Without it, a
+    With `config_on: apply` (etcd), the node stores its commit index together with each new configuration. Otherwise, a
     restarted leader could start a second membership change too early.
     """
     known = node.commit_index is not UNKNOWN

@@ -13,7 +13,7 @@ from raftlab.core.model import Cluster, Disk, DiskModel, Fsync, Held
 class FsyncStarted(Event, frozen=True, gc=False):
     """A node starts an fsync for its term, its vote and its log up to an index.
 
-    All that it writes during this fsync waits for the next one. This is called group commit.
+    Data that the node writes during this fsync waits for the next one. This is called group commit.
     """
 
     weight = NOISE
@@ -44,7 +44,7 @@ class FsyncDone(Event, frozen=True, gc=False):
 
     def evolve(self, cluster: Cluster) -> None:
         node = cluster.nodes[self.node]
-        # The node can have installed a snapshot during the fsync. Then its disk is already further.
+        # The node can have installed a snapshot during the fsync. Then more entries are already on disk.
         durable = self.up_to if node.disk is None else max(self.up_to, node.disk.index)
         node.disk = Disk(self.term, self.vote, durable)
 
@@ -63,7 +63,7 @@ class DiskFoundTorn(Event, frozen=True, gc=False):
 class MessageHeld(Event, frozen=True, gc=False):
     """A message waits for the disk, because it confirms data that is not on disk yet.
 
-    `next`: it waits for the fsync after the current one.
+    If `next` is set, the message waits for the fsync after the current one.
     """
 
     weight = NOISE
@@ -90,7 +90,7 @@ class HeldReleased(Event, frozen=True, gc=False):
 
 
 class DiskChanged(Event, frozen=True, gc=False):
-    """A node's disk gets other speeds. Until `stalled_us` it hangs."""
+    """A node's disk gets other speeds. The disk hangs until `stalled_us`."""
 
     weight = STEP
 
@@ -103,7 +103,7 @@ class DiskChanged(Event, frozen=True, gc=False):
             node.disk_model = self.model
         disk = node.disk
         if self.stalled_us < node.stalled_us and disk is not None and disk.pending is not None:
-            # The disk works again earlier. From then on, the waiting fsync takes at most its normal time.
+            # The disk stops hanging earlier than planned. Then the waiting fsync takes at most its normal time.
             model = cluster.disk_model(node) or DiskModel()
             longest_us = max(1, disk.pending.up_to - disk.index) * model.write_us + model.fsync_us + model.jitter_us
             due_us = min(disk.pending.due_us, max(self.at_us, self.stalled_us) + longest_us)

@@ -31,7 +31,7 @@ class BecameFollower(Event, frozen=True, gc=False):
     reason: str = ""
 
     def importance(self) -> int:
-        """A leader that gives up by itself is a turn. A node that sees a higher term is a detail."""
+        """Return TURN if a leader steps down by itself, and DETAIL otherwise."""
         return TURN if self.rule in ("check_quorum", "leave_cluster") else DETAIL
 
     def evolve(self, cluster: Cluster) -> None:
@@ -100,7 +100,7 @@ class BecameLeader(Event, frozen=True, gc=False):
 
 
 class LeaderLearned(Event, frozen=True, gc=False):
-    """A node hears who leads its term. None: the node no longer knows (5.2)."""
+    """A node learns which node leads its term (5.2). If `leader` is None, the node no longer knows a leader."""
 
     section = "5.2"
 
@@ -172,7 +172,7 @@ class VoteCounted(Event, frozen=True, gc=False):
 
 
 class TransferStarted(Event, frozen=True, gc=False):
-    """A leader starts to transfer its leadership. None: it has given up the transfer (dissertation 3.10)."""
+    """A leader starts to transfer its leadership. If `target` is None, it gives up (dissertation 3.10)."""
 
     weight = TURN
     section = "dissertation 3.10"

@@ -10,8 +10,11 @@ from raftlab.core.model import CatchUp, Cluster, Config
 
 
 class ConfigChanged(Event, frozen=True, gc=False):
-    """A node uses another configuration from now on (section 6). `index` is its entry, or 0 for the node's first
-    configuration and for one from a snapshot. `starting`: a new process goes through its old membership changes."""
+    """A node uses another configuration from now on (section 6).
+
+    `index` is the entry of the configuration, or 0 for the node's first configuration and for one from a snapshot. If
+    `starting` is set, a new process is repeating its old membership changes.
+    """
 
     weight = STEP
     section = "6"
@@ -32,10 +35,11 @@ class ConfigChanged(Event, frozen=True, gc=False):
 class ConfigRefused(Event, frozen=True, gc=False):
     """A node refuses a membership change.
 
-    Reasons: "pending" (another change isn't committed yet), "leader" (this node isn't the leader; `leader` is, if
-    known), "own term" (the leader hasn't committed an entry of its own term yet), "several" (without joint consensus,
-    only one voter can change at a time), "joint" (the cluster must leave the joint configuration first), "same"
-    (nothing would change), "empty" (no voter would be left), "transferring" (a leadership transfer is under way).
+    Reasons: "pending" (another change isn't committed yet), "leader" (this node isn't the leader; `leader` names the
+    leader, if known), "own term" (the leader hasn't committed an entry of its own term yet), "several" (without joint
+    consensus, only one voter can change at a time), "joint" (the cluster must leave the joint configuration first),
+    "same" (nothing would change), "empty" (no voter would be left), "transferring" (a leadership transfer is under
+    way).
     """
 
     weight = TURN
@@ -46,7 +50,7 @@ class ConfigRefused(Event, frozen=True, gc=False):
     leader: str | None = None
 
     def rule_id(self) -> str:
-        """The reason names the rule more exactly than the engine's stamp does."""
+        """Return the rule for the reason, if there is one. That rule is more exact than the field `rule`."""
         rules = {  # not for people
             "pending": "one_change_pending", "several": "one_at_a_time", "own term": "commit_before_change",
             "joint": "leave_joint",
@@ -66,7 +70,7 @@ class CatchUpStarted(Event, frozen=True, gc=False):
     follows = "catch_up"
 
     target: Config
-    new_nodes: tuple[str, ...] = field(name="servers")  # old traces spell it so
+    new_nodes: tuple[str, ...] = field(name="servers")  # Old traces use this name.
     up_to: int
 
     def evolve(self, cluster: Cluster) -> None:
@@ -75,7 +79,10 @@ class CatchUpStarted(Event, frozen=True, gc=False):
 
 
 class CatchUpRound(Event, frozen=True, gc=False):
-    """A new node has all entries of a round, and the next round starts (dissertation 4.2.1). Round 0: it is ready."""
+    """A new node has all entries of a round, and the next round starts (dissertation 4.2.1).
+
+    If `round` is 0, the new node is ready.
+    """
 
     weight = STEP
     section = "dissertation 4.2.1"
@@ -93,7 +100,11 @@ class CatchUpRound(Event, frozen=True, gc=False):
 
 
 class CatchUpEnded(Event, frozen=True, gc=False):
-    """All new nodes are up to date ("done"), or `new_node` needs too much time ("slow") or is "silent"."""
+    """A leader ends the catch-up of new nodes.
+
+    `outcome` is "done" if all new nodes are up to date. It is "slow" if `new_node` needs too much time, and "silent" if
+    `new_node` doesn't answer.
+    """
 
     weight = TURN
     section = "dissertation 4.2.1"

@@ -1,4 +1,4 @@
-"""What an importer or the checker has seen."""
+"""The events that report an observation of an importer or of the checker."""
 
 from __future__ import annotations
 
@@ -27,7 +27,7 @@ class NodeObserved(Event, frozen=True, gc=False):
     unknown: tuple[str, ...] = ()
 
     def importance(self) -> int:
-        """A new role or status is a step, all else a detail."""
+        """Return STEP if the event gives a role or a status, and DETAIL otherwise."""
         return DETAIL if self.role is UNKNOWN and self.status is UNKNOWN else STEP
 
     def evolve(self, cluster: Cluster) -> None:
@@ -65,8 +65,9 @@ class SourceNoted(Event, frozen=True, gc=False):
 class InvariantBroken(Event, frozen=True, gc=False):
     """The checker has found a broken invariant.
 
-    In a recording, `proofs` are the positions of the events that show it, each with a sentence. `index` is the entry
-    that it is about, or 0. `snapshot_term` is the wrong term that a snapshot gives this entry, or 0.
+    In a recording, `proofs` are the positions of the events that prove the violation, each with a sentence. `index` is
+    the entry that the violation is about, or 0. `snapshot_term` is the wrong term that a snapshot gives this entry, or
+    0.
     """
 
     weight = ALARM

@@ -1,4 +1,4 @@
-"""The log: entries are stored, committed and applied, and a leader follows how far each node is (5.3, 5.4.2)."""
+"""The log: entries are stored, committed and applied, and a leader tracks each node's progress (5.3, 5.4.2)."""
 
 from __future__ import annotations
 
@@ -61,7 +61,7 @@ class CommitAdvanced(Event, frozen=True, gc=False):
     index: int
 
     def importance(self) -> int:
-        """A leader's commit is a turn. A follower only learns of it."""
+        """Return STEP if a follower only learns of a commit, and TURN otherwise."""
         return STEP if self.rule == "follow_commit" else TURN
 
     def evolve(self, cluster: Cluster) -> None:
@@ -146,8 +146,10 @@ class PeerForgotten(Event, frozen=True, gc=False):
 
 
 class LeadConfirmed(Event, frozen=True, gc=False):
-    """A node has answered a message that the leader sent at `sent_us` on its own clock, so it still led then
-    (dissertation 6.4)."""
+    """A node has answered a message that the leader sent at `sent_us` on its own clock.
+
+    So this node still accepted the leader at that time (dissertation 6.4).
+    """
 
     weight = NOISE
     section = "dissertation 6.4"

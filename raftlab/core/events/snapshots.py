@@ -11,7 +11,7 @@ class SnapshotTaken(Event, frozen=True, gc=False):
     """A node saves its state machine as a snapshot and deletes old entries from its log (section 7).
 
     It deletes entries up to `compacted_index` only, so that a node that is a little behind can still get entries.
-    UNKNOWN: up to the snapshot's own index.
+    If `compacted_index` is UNKNOWN, the node deletes the entries up to `index`.
     """
 
     weight = STEP
@@ -35,8 +35,10 @@ class SnapshotTaken(Event, frozen=True, gc=False):
 
 
 class SnapshotChunkStored(Event, frozen=True, gc=False):
-    """A follower stores a piece of the leader's snapshot. The first piece (offset 0) replaces an older snapshot
-    (Figure 13)."""
+    """A follower stores a piece of the leader's snapshot.
+
+    The first piece (offset 0) replaces the pieces that the follower has received so far (Figure 13).
+    """
 
     section = "7"
     follows = "install_snapshot"
@@ -53,8 +55,10 @@ class SnapshotChunkStored(Event, frozen=True, gc=False):
 
 
 class SnapshotInstalled(Event, frozen=True, gc=False):
-    """A follower installs the leader's snapshot (section 7). `machine` is the state machine in it as text, or UNKNOWN
-    if a log doesn't tell it."""
+    """A follower installs the leader's snapshot (section 7).
+
+    `machine` is the snapshot's state machine as text, or UNKNOWN if a log file doesn't give it.
+    """
 
     weight = TURN
     section = "7"
@@ -76,6 +80,6 @@ class SnapshotInstalled(Event, frozen=True, gc=False):
             node.config, node.config_index = self.config, 0
             node.snapshot = Snapshot(self.index, self.term, self.config, node.machine.copy())
         if node.disk is not None:
-            # A node writes a snapshot to disk before it uses it, so all entries up to it are on disk.
+            # A node writes a snapshot to disk before using it. So all entries up to `index` are on disk.
             disk = node.disk.without(node.log.last_index + 1)
             node.disk = Disk(disk.term, disk.vote, max(disk.index, self.index), disk.pending)

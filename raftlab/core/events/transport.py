@@ -31,7 +31,7 @@ class MessageSent(Event, frozen=True, gc=False):
 
 
 class MessageDuplicated(Event, frozen=True, gc=False):
-    """The network delivers a message a second time. `original` is the position of the event that sent it."""
+    """The network delivers a message a second time. `original` is the position of the event that sent the message."""
 
     to: str
     message: AnyMessage
@@ -84,7 +84,7 @@ class MessageDropped(Event, frozen=True, gc=False):
 
 
 class TimerSet(Event, frozen=True, gc=False):
-    """A node starts a timer. `drawn`: its length is random (5.2)."""
+    """A node starts a timer. If `drawn` is set, the timeout is random (5.2)."""
 
     weight = NOISE
 
@@ -98,8 +98,8 @@ class TimerSet(Event, frozen=True, gc=False):
         if self.drawn:
             node.timeouts_drawn += 1
             if node.leader is not None:
-                # A follower that knows its leader draws a timeout when it hears that leader. (It draws one, too, when
-                # it votes for a late candidate of the same term. Then it keeps to its leader a little longer.)
+                # A follower that knows its leader draws a timeout when it hears that leader. (It also draws one when
+                # it votes for a late candidate of the same term. Then `heard_us` is a little too late.)
                 node.heard_us = self.at_us
 
 

@@ -15,8 +15,8 @@ remembers the past. These are its invariants:
 - Linearizable Read: a read never returns an older state than a client already knew when the read began;
 - At Most Once: a request takes effect only once, even if the client sends it several times.
 
-`branches` has the logs, and `mirror` what is known about one node. Each of the other files has some of the invariants,
-and `checker` puts them together.
+`branches` has the logs, and `mirror` has the checker's view of one node. Each of the other files has some of the
+invariants, and `checker` puts them together.
 
 An imported trace doesn't tell everything: its ClusterCreated names no nodes. There the checker looks only at the
 paper's five invariants and at Vote Once. `recorded` has the rules for recordings of somebody's own Raft.

@@ -1,4 +1,4 @@
-"""All logs that ever existed, without copies of equal parts; and Log Matching (5.3).
+"""Store all logs that ever existed, without copies of equal parts, and check Log Matching (5.3).
 
 A log is a branch and a last index. Nodes with equal logs share a branch. If a node appends an entry that the branch
 already has, only its last index moves. If it appends another entry, it gets a branch of its own.
@@ -6,7 +6,7 @@ already has, only its last index moves. If it appends another entry, it gets a b
 Each branch has a number for each index. Two logs are equal up to an index if their numbers there are equal. So
 comparing two whole logs takes constant time.
 
-This could be better, because a new branch copies the part that it shares with the old one. But that happens rarely.
+This could be better, because a new branch copies the part that it shares with the old one. But new branches are rare.
 """
 
 from __future__ import annotations
@@ -56,12 +56,13 @@ class Forest:
         self._report = report
         self.root = Branch(0, [_NO_ENTRY], [0])
         self._next = 1
-        self._forks: dict[int, list[Branch]] = {}  # the number of a log -> branches that go on from it
-        self._runs: dict[int, _Run] = {}  # by term
-        self._strays: set[tuple[int, int]] = set()  # (index, term) of entries that fit into no run
+        # For the number of a log, this table has the branches that continue the log.
+        self._forks: dict[int, list[Branch]] = {}
+        self._runs: dict[int, _Run] = {}  # The key is the term.
+        self._strays: set[tuple[int, int]] = set()  # These (index, term) pairs are outside the _Run of their term.
 
     def floating(self, base: int) -> Branch:
-        """Return a branch whose entries up to `base` are unknown. It is equal to no other."""
+        """Return a branch whose entries up to `base` are unknown. Its number differs from all other numbers."""
         number = self._next
         self._next = number + 1
         return Branch(base, [_NO_ENTRY], [number])
@@ -71,7 +72,7 @@ class Forest:
         return term in self._runs
 
     def extend(self, name: str, branch: Branch, entry: Entry) -> Branch:
-        """Put an entry on a branch, or on another one if the place is taken. Return the branch that has it.
+        """Put an entry on a branch, or on another branch if its index is taken. Return the branch with the entry.
 
         The branch must have all entries before this one. `name` is the node with this log.
         """
@@ -118,7 +119,7 @@ class Forest:
         return self.extend(name, other, entry)
 
     def _note(self, name: str, entry: Entry) -> None:
-        """Log Matching: check a new entry. No other entry can have the same index and term."""
+        """Check Log Matching for a new entry: no other entry can have the same index and term."""
         index, term = entry.index, entry.term
         run = self._runs.get(term)
         if run is None:

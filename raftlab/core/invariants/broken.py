@@ -16,4 +16,4 @@ class Broken(Struct, frozen=True):
 
 
 Report = Callable[[str, str], None]
-"""Reports a broken invariant: its name, and a sentence that says why."""
+"""A function that reports a broken invariant. It takes the name of the invariant and a sentence with the reason."""

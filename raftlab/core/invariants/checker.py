@@ -54,8 +54,8 @@ from raftlab.core.model import LEADER, Config
 class Checker:
     """Watches a trace, event by event.
 
-    `observe` takes an event. It is faster to set `position` and to call the event's handler. `broken` has the findings,
-    one for each event that breaks an invariant.
+    Pass each event to `observe`. A faster way is to set `position` and call the event's function in `handlers`.
+    `broken` has the findings, in the order of the events.
     """
 
     def __init__(self) -> None:
@@ -93,7 +93,7 @@ class Checker:
         }
 
     def observe(self, position: int, event: Event) -> list[Broken]:
-        """Look at the event at `position`. Return what it has broken (mostly nothing)."""
+        """Check the event at `position`, and return the invariants that this event breaks."""
         handler = self.handlers.get(type(event))
         if handler is None:
             return []
@@ -154,7 +154,7 @@ class Checker:
         self._nodes[event.node].use(event.config)
 
     def _crashed(self, event: NodeCrashed) -> None:
-        """Keep the term, the vote and the log as far as they were on disk (Figure 2)."""
+        """Keep only the term, the vote and the entries that were on disk (Figure 2)."""
         mirror = self._nodes[event.node]
         self._forget(mirror)
         self._elections.crashed(event)
@@ -189,7 +189,7 @@ class Checker:
             mirror.leads = False
 
     def _forget(self, mirror: Mirror) -> None:
-        """Forget what was only in memory. The node starts again from its snapshot."""
+        """Reset the node's role, commit index and applied index. The node starts again from its snapshot."""
         mirror.leads = False
         mirror.commit = mirror.applied = mirror.snapshot
 
@@ -199,7 +199,7 @@ class Checker:
         self._nodes[event.node].snapshot = event.index
 
     def _installed(self, event: SnapshotInstalled) -> None:
-        """Replace the log up to the snapshot with the committed one. Entries after it stay if they fit."""
+        """Replace a node's log with the committed log up to the snapshot, unless the log matches the snapshot."""
         mirror = self._nodes[event.node]
         index = event.index
         committed = self._commits.up_to(index)
@@ -218,7 +218,7 @@ class Checker:
 
 
 def _has_term(branch: Branch, index: int, term: int) -> bool:
-    """Return whether the entry at an index is from a term, as far as both are known."""
+    """Return whether the entry at an index can be from a term. An UNKNOWN term matches every known entry."""
     if index <= branch.base:
         return index == branch.base
     return term is UNKNOWN or branch.entries[index - branch.base].term == term

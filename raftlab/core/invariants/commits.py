@@ -3,7 +3,8 @@
 Leader Completeness is about the term IN WHICH an entry was committed, not about the entry's own term. The leader of
 term 4 can lack an entry from term 2 if that entry commits only in term 5.
 
-Only a leader commits. A follower repeats the leader's commit index. If it makes a mistake, its state machine shows it.
+Only a leader commits. A follower repeats the leader's commit index. State Machine Safety finds a follower's wrong
+commit.
 """
 
 from __future__ import annotations
@@ -43,7 +44,7 @@ class _Commit:
 
 
 class Commits:
-    """Remembers what was committed in each term, and which log its leader started with."""
+    """Remembers the commits of each term, and the log that each leader started with."""
 
     def __init__(self, nodes: Mirrors, report: Report) -> None:
         self.whole = False
@@ -51,7 +52,8 @@ class Commits:
         self._report = report
         self._commits: list[_Commit] = []
         self._furthest: _Commit | None = None
-        self._led_with: dict[int, tuple[str, int, Branch]] = {}  # term -> (leader, its last index then, its log)
+        # For each term, this table has the leader, and the leader's last index and log at its election.
+        self._led_with: dict[int, tuple[str, int, Branch]] = {}
         self._latest_led = 0
 
     def became_leader(self, mirror: Mirror) -> None:
@@ -78,13 +80,13 @@ class Commits:
             self._committed(mirror, index)
 
     def installed(self, mirror: Mirror, index: int) -> None:
-        """Check the commit index after a snapshot. It can't fall there, either."""
+        """Check the commit index after a snapshot. A snapshot must not lower the commit index."""
         if index < mirror.commit and self.whole:
             self._falls(mirror, index)
         mirror.commit = index
 
     def up_to(self, index: int) -> Branch | None:
-        """Return the committed log up to an index, or None if no leader has committed so far."""
+        """Return the committed log up to an index, or None if no leader has committed this index yet."""
         furthest = self._furthest
         return None if furthest is None or furthest.index < index else furthest.branch
 
@@ -144,9 +146,9 @@ class Commits:
             )
 
     def _quorum(self, mirror: Mirror, index: int) -> None:
-        """Check that a majority has the entry on disk and has told the leader so (two, in a joint configuration).
+        """Check that a majority has the entry on disk and has confirmed the entry to the leader.
 
-        If the trace doesn't say what the leader was told, only the disks count.
+        A joint configuration needs two majorities. If the trace shows no confirmations, only the disks count.
         """
         branch, match, halves = mirror.branch, mirror.match, mirror.halves
         if halves is None:
@@ -199,5 +201,5 @@ class Commits:
                 )
 
     def peer_forgotten(self, event: PeerForgotten) -> None:
-        """Forget a removed node. If it is added again later, it starts from 0."""
+        """Forget a removed node. If the node is added again, its match index starts at 0."""
         self._nodes[event.node].match.pop(event.peer, None)

@@ -1,4 +1,4 @@
-"""What is on the disks (Figure 2's persistent state), as the events say."""
+"""Track the data on each disk (Figure 2's persistent state) from the events."""
 
 from __future__ import annotations
 
@@ -27,14 +27,14 @@ class Disks:
             self.spin_up(self._nodes[name])
 
     def parameter_set(self, event: ParameterSet) -> None:
-        """Take a new parameter: disks can start or stop to need time."""
+        """Handle a new parameter, which can make the disks slow or instant."""
         if event.name in _COSTS:
             self._costs[event.name] = int(event.value)
             for mirror in self._nodes.values():
                 self._turn(mirror)
 
     def changed(self, event: DiskChanged) -> None:
-        """Take a new speed of a node's disk."""
+        """Record that a node's disk has a new speed or hangs."""
         mirror = self._nodes[event.node]
         if event.model is not None:
             mirror.disk_model = event.model
@@ -43,19 +43,19 @@ class Disks:
         self._turn(mirror)
 
     def spin_up(self, mirror: Mirror) -> None:
-        """Start a node: everything that it has comes from its disk."""
+        """Record that the term, the vote and the whole log of a starting node are on disk."""
         mirror.durable = mirror.last if self._takes_time(mirror) else None
         mirror.syncing = 0
         mirror.saved = (mirror.term, mirror.votes.get(mirror.term))
         mirror.torn = None
 
     def fsync_started(self, event: FsyncStarted) -> None:
-        """Note what this fsync will make durable."""
+        """Record the last index that this fsync will make durable."""
         mirror = self._nodes[event.node]
         mirror.syncing = min(event.up_to, mirror.last)
 
     def fsync_done(self, event: FsyncDone) -> None:
-        """Note what is durable now: everything written before the fsync, without entries that were deleted since."""
+        """Mark the data from before the fsync as durable, except for entries that were deleted during the fsync."""
         mirror = self._nodes[event.node]
         if mirror.durable is not None:
             mirror.durable = max(mirror.durable, min(event.up_to, mirror.syncing))

@@ -24,14 +24,14 @@ if TYPE_CHECKING:
 
 
 class Elections:
-    """Remembers terms, votes and leaders. `whole`: the trace is complete."""
+    """Remembers terms, votes and leaders. If `whole` is set, the trace is complete."""
 
     def __init__(self, nodes: Mirrors, forest: Forest, report: Report) -> None:
         self.whole = False
         self._nodes = nodes
         self._forest = forest
         self._report = report
-        self._leaders: dict[int, list[str]] = {}  # term -> its first leader in each cluster
+        self._leaders: dict[int, list[str]] = {}  # Each term lists the first leader of each cluster.
         self._known_voters: dict[str | None, set[str]] = {}
         self._votes_are_told = False
 
@@ -44,7 +44,7 @@ class Elections:
         return first not in ours or second not in theirs or not ours.isdisjoint(theirs)
 
     def term_advanced(self, event: TermAdvanced) -> None:
-        """Check a new term. If it were lower, the node could vote again in a term."""
+        """Check that a node's term doesn't fall. Otherwise, the node could vote twice in a term."""
         mirror = self._nodes[event.node]
         if event.term < mirror.term and self.whole:
             self._report(
@@ -61,7 +61,7 @@ class Elections:
     def became_candidate(self, event: BecameCandidate) -> None:
         """Start to count votes for a candidate. Its log must have no entry from its term.
 
-        Other logs can have one: then another node has already won this term. See became_leader.
+        Other logs can have such an entry: then another node has already won this term. See became_leader.
         """
         mirror = self._nodes[event.node]
         term = mirror.term if event.term is UNKNOWN else event.term
@@ -82,10 +82,10 @@ class Elections:
                 )
 
     def became_leader(self, event: BecameLeader) -> bool:
-        """Check a new leader. Return whether its term had no other leader before."""
+        """Check a new leader. Return False if its term is unknown or already has another leader in this cluster."""
         mirror = self._nodes[event.node]
         if event.term is UNKNOWN and not self.whole:
-            return False  # nobody knows which term
+            return False  # The trace doesn't give the term.
         term = mirror.term if event.term is UNKNOWN else event.term
         mirror.leads = True
         mirror.term = term
@@ -150,7 +150,7 @@ class Elections:
             self._twice(mirror.name, first, event.candidate, term)
 
     def vote_counted(self, event: VoteCounted) -> None:
-        """Note a counted vote. It counts as given, even if the voter's disk has lost it since."""
+        """Record a vote that a candidate has counted. The vote stays valid, even if the voter's disk has lost it."""
         if event.pre or not event.granted or (event.term is UNKNOWN and not self.whole):
             return
         self._votes_are_told = True
@@ -168,13 +168,13 @@ class Elections:
     def crashed(self, event: NodeCrashed) -> None:
         """Keep the term and the votes that survive a crash.
 
-        A crash can lose a vote that was not on disk. Then the vote was never given, because a voter answers only after
-        the fsync. But if a candidate has counted it, it was given. So was a candidate's own vote, if the candidate has
-        won.
+        A crash can lose a vote that was not on disk. Such a vote normally doesn't count, because a voter answers only
+        after the fsync. But the vote counts if a candidate has counted it. A candidate's own vote counts if the
+        candidate has won.
         """
         mirror = self._nodes[event.node]
         if self.whole and (event.term is UNKNOWN or mirror.durable is None):
-            lost = []  # all of them must survive
+            lost = []  # All votes must survive this crash.
         else:
             lost = [(term, vote) for term, vote in mirror.votes.items() if not self._stands(mirror, term, vote)]
         for term, vote in lost:
@@ -184,7 +184,7 @@ class Elections:
             mirror.term = event.term
 
     def _stands(self, mirror: Mirror, term: int, vote: str) -> bool:
-        """Return whether a vote is on disk, or was counted."""
+        """Return whether a vote is on disk, or a candidate has counted it, or the voter has won this term."""
         saved_term, saved_vote = mirror.saved
         saved = term < saved_term or (term == saved_term and vote == saved_vote)
         return saved or mirror.counted_by.get(term) == vote or mirror.name in self._leaders.get(term, ())

@@ -1,4 +1,4 @@
-"""The logs: what each node stores and deletes; Leader Append-Only (5.3). Log Matching is in `branches`."""
+"""Track the log of each node, and check Leader Append-Only (5.3). `branches` checks Log Matching."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ class Logs:
         self._report = report
 
     def appended(self, event: EntryAppended) -> None:
-        """Take a new entry. Mostly it is on the branch already, because another node has it."""
+        """Add an entry to a node's log. Usually the branch already has the entry from another node."""
         mirror = self._nodes[event.node]
         entry = event.entry
         branch = mirror.branch
@@ -36,7 +36,7 @@ class Logs:
             self.append(mirror, entry)
 
     def several_appended(self, event: EntriesAppended) -> None:
-        """Take several new entries. This is fast if they are on the branch already, or come at its end."""
+        """Add several entries to a node's log. This is fast if the branch has them, or ends just before them."""
         mirror = self._nodes[event.node]
         new = event.entries
         count = len(new)
@@ -54,7 +54,7 @@ class Logs:
             self.append(mirror, entry)
 
     def truncated(self, event: LogTruncated) -> None:
-        """Take a deletion. A leader must never delete entries."""
+        """Delete entries from a node's log. If the node is a leader, report a violation."""
         mirror = self._nodes[event.node]
         if mirror.leads:
             self._report(
@@ -82,7 +82,7 @@ class Logs:
         mirror.last = entry.index
 
     def cut(self, mirror: Mirror, from_index: int) -> None:
-        """Delete the entry at an index and all after it."""
+        """Delete the entry at an index and all later entries."""
         if from_index > mirror.branch.base:
             mirror.last = min(mirror.last, from_index - 1)
         else:

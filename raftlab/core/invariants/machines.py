@@ -2,7 +2,7 @@
 
 The checker remembers the entry and the result of the first node that applies an index. All other nodes must apply the
 same entry with the same result. With these results the checker builds a store of its own, and compares snapshots with
-it (section 7).
+this store (section 7).
 """
 
 from __future__ import annotations
@@ -30,22 +30,24 @@ MOST_REQUESTS: Final = 4096
 
 
 class Machines:
-    """Remembers what was applied at each index. `whole`: the trace is complete."""
+    """Remembers what was applied at each index. If `whole` is set, the trace is complete."""
 
     def __init__(self, nodes: Mirrors, forest: Forest, report: Report) -> None:
         self.whole = False
         self._nodes = nodes
         self._report = report
-        # What was applied up to `_last`: a log, and the results by index (UNKNOWN: the trace doesn't say).
+        # The entries of `_branch` up to `_last` are applied. `_results` has their results by index, or UNKNOWN.
         self._branch = forest.root
         self._last = 0
         self._results: list[Result] = [UNKNOWN]
-        self._loose: dict[int, Entry] = {}  # applied by nodes whose first entries are unknown
-        self._effects: dict[str, dict[int, int]] = {}  # client -> sequence -> index at which it took effect
+        # These applied entries could not be added to `_branch`, for example because earlier entries are unknown.
+        self._loose: dict[int, Entry] = {}
+        # For each client and sequence number, this table has the index at which the request took effect.
+        self._effects: dict[str, dict[int, int]] = {}
         self._replayed = _Store()
 
     def applied(self, event: EntryApplied) -> None:
-        """Take an applied entry. Mostly another node has applied it before."""
+        """Check an applied entry. Usually another node has already applied the same entry."""
         mirror = self._nodes[event.node]
         index = event.index
         if index <= mirror.applied and self.whole:
@@ -60,7 +62,7 @@ class Machines:
             self._apply(mirror, index, (event.result,))
 
     def several_applied(self, event: EntriesApplied) -> None:
-        """Take several applied entries."""
+        """Check several applied entries."""
         mirror = self._nodes[event.node]
         first, results = event.first, event.results
         last = first + len(results) - 1
@@ -83,7 +85,7 @@ class Machines:
         return self._results[index].revision
 
     def installed(self, mirror: Mirror, event: SnapshotInstalled) -> None:
-        """Check that a snapshot has the same store as the same entries on other nodes, as far as that is known."""
+        """Check that a snapshot has the store that its entries gave on other nodes, if all their results are known."""
         mirror.applied = mirror.snapshot = event.index
         if event.machine is UNKNOWN or event.index > self._last:
             return
@@ -104,7 +106,7 @@ class Machines:
             )
 
     def _apply(self, mirror: Mirror, first: int, results: Sequence[Result]) -> None:
-        """Take applied entries in any case: new ones together, and others one by one."""
+        """Check applied entries without a shortcut. If all are new, record them together, and otherwise one by one."""
         if first > self._last and not self._loose and self._goes_on(mirror, first + len(results) - 1):
             self._first_applied(mirror, first, results)
             return
@@ -141,7 +143,7 @@ class Machines:
             self._differs(mirror, index, result)
 
     def _apply_loose(self, mirror: Mirror, index: int) -> None:
-        """Compare one entry without its log."""
+        """Compare an entry with the first entry that was applied at its index, and ignore the entries before it."""
         place = index - mirror.branch.base
         if place <= 0 or index > mirror.last:
             return
@@ -217,7 +219,7 @@ class Machines:
 
 
 class _Store:
-    """The keys and values that the results up to an index make."""
+    """The keys and values after the results up to `index`."""
 
     def __init__(self) -> None:
         self.index = 0
@@ -225,7 +227,7 @@ class _Store:
         self.values: dict[str, str] = {}
 
     def replay(self, results: list[Result], index: int) -> bool:
-        """Go on up to an index. Return False if a result before it is unknown."""
+        """Apply the results up to and including `index`. Stop and return False at the first unknown result."""
         while self.index < index:
             result = results[self.index + 1]
             if result is UNKNOWN:
@@ -240,7 +242,7 @@ class _Store:
         return True
 
     def difference(self, text: str) -> str | None:
-        """Return how the dump of a machine differs, as the end of a sentence (None: not at all)."""
+        """Return the first difference between a snapshot and this store, as the end of a sentence, or None."""
         try:
             content: dict[str, Any] = msgspec.json.decode(text)
             revision, keys = content["revision"], {key: found[0] for key, found in content["keys"]}

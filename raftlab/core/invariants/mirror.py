@@ -18,13 +18,14 @@ class Mirror:
     """One node, as its events describe it.
 
     Its log is the beginning of `branch`, up to `last`. `durable` is the last index on disk (None: a write is durable at
-    once). `syncing` is the last index that the running fsync will make durable, and `saved` the term and the vote on
-    disk. `torn` is a durable log that the disk has lost.
+    once). `syncing` is the last index that the running fsync will make durable, and `saved` has the term and the vote
+    on disk. `torn` is a durable log that the disk has lost.
 
-    `votes` are by term. `lost` has the votes that a crash deleted before the node told them to anybody. `counted_by`
-    has the candidates that have counted a vote of this node. `granted` are the votes that it counts itself, as a
-    candidate. `halves` are the voters of its configuration: one group, or two groups in a joint one (None: unknown).
-    `match` has the match index of each follower, if it leads.
+    `votes` has the node's vote in each term. `lost` has the votes that a crash deleted before the node told them to
+    anybody. `counted_by` has the candidates that have counted a vote of this node. `granted` has the voters whose votes
+    this node has counted as a candidate. `halves` are the voters of its configuration: one group, or two groups in a
+    joint one (None: unknown).
+    `match` has the match index of each follower, if this node leads.
     """
 
     __slots__ = (
@@ -52,21 +53,24 @@ class Mirror:
         self.match: dict[str, int] = {}
 
     def use(self, config: Config) -> None:
-        """Take a new configuration."""
+        """Set `halves` to the voters of a new configuration."""
         if config is UNKNOWN:
             self.halves = None
         else:
             self.halves = (config.voters, config.outgoing) if config.outgoing else (config.voters,)
 
     def has_on_disk(self, index: int, branch: Branch) -> bool:
-        """Return whether this node has a branch up to an index on disk. Unknown entries count as durable."""
+        """Return whether this node has the entries of a branch up to an index on disk.
+
+        Unknown entries count as equal.
+        """
         if self.torn is not None and agree(*self.torn, index, branch):
-            return True  # the disk lost durable data, and the node couldn't know that
+            return True  # The disk lost durable data, and the node couldn't know that.
         return (self.durable is None or self.durable >= index) and agree(self.branch, self.last, index, branch)
 
 
 class Mirrors(dict[str | None, Mirror]):
-    """The nodes by name. An unknown name makes a new node."""
+    """The nodes by name. Looking up a new name adds a node."""
 
     def __init__(self, forest: Forest) -> None:
         super().__init__()

@@ -20,7 +20,7 @@ MOST_READS: Final = 4096
 
 
 class Reads:
-    """Remembers the highest revision that a client knows, now and when each read began."""
+    """Remembers the highest revision that any client knows now, and the highest one at the start of each read."""
 
     def __init__(self, machines: Machines, report: Report) -> None:
         self._machines = machines
@@ -29,14 +29,14 @@ class Reads:
         self._asked: dict[tuple[str, int], int] = {}
 
     def asked(self, event: ClientAsked) -> None:
-        """Start a read. Its answer must include everything that is known now."""
+        """Record the highest known revision when a linearizable read begins. The answer must not be older."""
         if event.reads == "linearizable":
             self._asked.setdefault((event.client, event.sequence), self._known)
             if len(self._asked) > MOST_READS:
                 self._asked = dict(list(self._asked.items())[MOST_READS // 2 :])
 
     def answered(self, event: ClientAnswered) -> None:
-        """Take the answer to a write. Now the client knows the revision that it made."""
+        """Record the revision that a client knows after the answer to its write."""
         if event.outcome == "ok" and event.index:
             revision = self._machines.revision_at(event.index)
             if revision > self._known:

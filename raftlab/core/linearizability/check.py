@@ -1,11 +1,11 @@
 """Check if a history of client operations is linearizable (Herlihy and Wing, 1990).
 
-It is, if each operation can get one moment between its request and its answer, so that a single store that runs the
-operations in this order gives the same answers. Each key can be checked alone. Only keys in one transaction are checked
-together.
+A history is linearizable if each operation can get one moment between its request and its answer, so that a single
+store that runs the operations in this order gives the same answers. Each key can be checked alone. Only keys in one
+transaction are checked together.
 
-An operation without an answer can take effect at any time after its request, or never. Those that no client can have
-noticed are left out before the search.
+An operation without an answer can take effect at any time after its request, or never. If no client can have noticed
+such an operation, it is left out before the search.
 """
 
 from __future__ import annotations
@@ -23,7 +23,7 @@ STEPS = 2_000_000
 """The most choices that a search tries for each group of keys. This takes about ten seconds."""
 
 PATIENCE = 2_000
-"""After so many steps without progress, raftlab tries to prove that the search can't get further."""
+"""After this number of steps without progress, raftlab tries to prove that the search can't get further."""
 
 
 def check(
@@ -37,7 +37,7 @@ def check(
     operations: in any order, without refused ones.
     steps: the most steps for each group. If the search needs more, the verdict is UNKNOWN.
     initial: the values of the keys at the start. Other keys don't exist.
-    when: writes a moment in a sentence.
+    when: a function that returns a moment as text for a sentence.
     """
     begin = initial or {}
     return tuple(_check(keys, members, steps, begin, when) for keys, members in partitions(operations))
@@ -132,7 +132,7 @@ def _telling(members: list[Operation]) -> list[Operation]:
         elif operation.kind == SWAP and operation.succeeded:
             wanted.add(operation.expected)
         elif operation.kind != WRITE:
-            return [it for it in members if not _tells_nothing(it)]  # It can have noticed any value.
+            return [it for it in members if not _tells_nothing(it)]  # This operation can have seen any value.
     return [it for it in members if not _tells_nothing(it) and not _is_lost_write(it, wanted)]
 
 

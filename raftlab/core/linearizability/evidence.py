@@ -1,4 +1,4 @@
-"""What one operation proves about a key: the values that it can have left there, and the value that it surely left."""
+"""Find the values that an operation can have written to a key, and the value that the key surely had afterwards."""
 
 from __future__ import annotations
 
@@ -13,9 +13,9 @@ from raftlab.core.operations import Get, Put, Transaction, parse
 class Overwritten(Struct, frozen=True):
     """A read that returned an old value.
 
-    `source` is the last operation that could have written this value (None: it was there at the start). The operations
-    in `newer` began after `source` had ended, and were answered before the read began. They are in the order of their
-    answers, so they show how old the value was.
+    `source` is the last operation that could have written this value (None: the value was there at the start). The
+    operations in `newer` began after `source` had ended, and were answered before the read began. They are in the order
+    of their answers, so they show how old the value was.
     """
 
     read: Operation

@@ -16,7 +16,7 @@ from raftlab.core.linearizability.unique_values import Contradiction
 from raftlab.language import tr, tr_as
 
 When = Callable[[int], str]
-"""Writes a moment."""
+"""A function that returns a moment as text."""
 
 
 class Reason(Struct, frozen=True):
@@ -37,7 +37,8 @@ def explain(
     """Return the reason why the offender's answer fits no order.
 
     members: all operations of its group of keys. values: the possible values of its key at that time, if they are
-    known. initial: the values at the start. contradiction: the result of `unique_values`, if it found one.
+    known. initial: the values at the start. contradiction: the result of `unique_values`, if that check found a
+    contradiction.
     """
     if offender.kind == READ:
         reason = _never_written(offender, members, initial, when)
@@ -93,7 +94,7 @@ def agrees(keys: Sequence[str], count: int) -> str:
 
 
 def gave_up(keys: Sequence[str], steps: int, explained: int, place: Operation, when: When) -> str:
-    """Return the sentence for a search that needed too many steps. `place` is the operation where it stopped."""
+    """Return the sentence for a search that needed too many steps. The search stopped at the operation `place`."""
     result = tr(
         "{keys}: no result after {steps} steps. The first {explained} answers fit one order. It is not "
         "known if the next one does",

@@ -4,7 +4,7 @@ A repeated request is one operation, from the first attempt to the first final a
 operation never took effect and is left out. Any other operation without an answer can have taken effect.
 
 Logs can contain entries that no client requested: the run began with them, or a leader created them. They count as
-unanswered operations of `NOBODY`, because clients can read what they wrote.
+unanswered operations of `NOBODY`, because clients can read the values of these entries.
 
 Two kinds of keys can't be checked: keys with a lease, which change without a request, and keys in a transaction that
 compares revisions. They are left out, with all keys that share a transaction with them. `left_out` says why.
@@ -52,8 +52,8 @@ class History:
     """The operations of a trace, for `check`. Their moments are positions in the trace.
 
     Pass each event to `observe`. It is faster to call the function in `handlers` for the event's class directly.
-    `serializable` has the reads that can return old values. They are not checked, and `overwritten` says how old they
-    are.
+    `serializable` has the reads that can return old values. These reads are not checked, and `overwritten` says how old
+    their values are.
     """
 
     def __init__(self) -> None:
@@ -72,7 +72,7 @@ class History:
         self._times: dict[int, int] = {}
 
     def observe(self, position: int, event: Event) -> None:
-        """Take the next event and its position in the trace."""
+        """Update the history with the next event, which is at `position` in the trace."""
         handler = self.handlers.get(type(event))
         if handler is not None:
             handler(position, event)
@@ -137,7 +137,7 @@ class History:
         name = (event.client, event.sequence)
         request = self._open.get(name)
         if request is None:
-            return  # It already has its answer.
+            return  # The request already has its final answer.
         if event.outcome == "ok":
             self._settle(position, event, name, event.answer)
         elif event.outcome != "unknown":

@@ -18,7 +18,7 @@ What = tuple[str, object]
 
 
 class Demand:
-    """For each value: where a client reads it, and which operations write it, as places in the history."""
+    """Knows for each value the places in the history at which operations read or write this value."""
 
     def __init__(self, moments: Sequence[int], rules: Sequence[Rule]) -> None:
         self.rules = rules
@@ -38,8 +38,10 @@ class Demand:
                 self.brought.setdefault(what, []).append(place)
 
     def of(self, waiting: Iterable[int], lost: Iterable[int]) -> tuple[dict[What, int], dict[What, int]]:
-        """Return the values that open operations read, with the place of the answer, and how many of them write each
-        value.
+        """Return two tables about the values of the open operations.
+
+        The first table has the place of the first answer that reads each value. The second table has the number of
+        operations that can write each value.
 
         waiting: the open operations that get an answer, in the order of their answers.
         """
@@ -61,7 +63,7 @@ class Demand:
 
         until: the place of the first answer that needs the value, among the open operations (None: there is none).
         """
-        # A sum that no client was told can be any value.
+        # An `add` with an unknown result can have written any value.
         bringing = (what, (what[0], UNSET))
         if any(supply.get(each) for each in bringing):
             return False

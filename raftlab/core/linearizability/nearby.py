@@ -1,9 +1,9 @@
-"""Prove a violation with only the operations near it.
+"""Prove a violation with only the operations near the wrong answer.
 
 A failed search has to try all choices, also very old ones. But usually only a few operations cause the violation. So
-this module starts a new search a little before the answer that fits no order. It starts in every state that was
-possible there, and open operations can take effect or not. This covers every order of the whole history. If no start
-gets past the answer, the history is not linearizable.
+this module starts a new search a little before the answer that fits no order. The new search starts in every state that
+was possible there, and open operations can take effect or not. This covers every order of the whole history. If no
+start gets past the answer, the history is not linearizable.
 """
 
 from __future__ import annotations
@@ -21,10 +21,10 @@ from raftlab.core.linearizability.search import Found, Search
 from raftlab.core.operations import as_integer
 
 WINDOW = 8
-"""The first try begins so many moments before the farthest place."""
+"""The first try begins this number of moments before the farthest place."""
 
 MOST_STATES = 4096
-"""With more possible states, no proof is tried."""
+"""If more states than this are possible at the start, the proof fails."""
 
 
 def prove(
@@ -40,7 +40,7 @@ def prove(
     Each try begins earlier than the one before and takes `patience` steps at most.
 
     operations: the operations of the search.
-    steps: the most steps that the search can have taken in total after this.
+    steps: the limit for `search.steps`, which also counts the steps of these tries.
     """
     window = WINDOW
     while window < search.farthest and search.steps < steps:
@@ -73,7 +73,7 @@ def _from(
         [search.rules[it] for it in numbers],
         search.places,
         states,
-        # There can be hundreds of open operations. Repeating one is harmless, except for sums, which would grow.
+        # There can be hundreds of open operations. Each can safely repeat, except `add`: its sum would grow.
         [place for place, it in enumerate(flying) if operations[it].kind != ADD],
     )
     found = nearby.run(steps, steps)
@@ -90,10 +90,10 @@ def _states(
     keys: Sequence[str],
     initial: Mapping[str, Value],
 ) -> list[State]:
-    """Return all states that were possible at a place, and perhaps more, or none if there are too many."""
+    """Return a list that includes every possible state at the place `begin`. Return [] if there are too many."""
     choices: list[list[Value]] = []
     for key in keys:
-        # Operations that ended before a proven value of the key have no effect after it.
+        # If an operation proves the value of the key, operations that ended before it began no longer matter.
         sure = [it for it in before if answered.get(it, begin) < begin and held(operations[it], key) is not UNSET]
         since = max((asked[it] for it in sure), default=-1)
         values: dict[Value, None] = {} if sure else {initial.get(key): None}

@@ -22,19 +22,19 @@ WRITE, DELETE, READ, ADD, SWAP, TRANSACTION = "write", "delete", "read", "add", 
 class Operation(Struct, frozen=True, gc=False, omit_defaults=True):
     """What a client requested, when, and which answer it got.
 
-    `complete` None: there was no answer, so the operation takes effect at any moment after `invoke`, or never. Refused
-    operations never take effect, so they are not in a history.
+    If `complete` is None, there was no answer, so the operation takes effect at any moment after `invoke`, or never.
+    Refused operations never take effect, so they are not in a history.
 
     - "write": `key` becomes `value`.
-    - "delete": `key` holds nothing any more; `succeeded` tells whether it held something.
-    - "read": `output` is the value that it saw.
-    - "add": the integer in `key` grows by `value`; `output` is the new one. A key that holds nothing counts as 0.
-      `succeeded` False: it holds no integer, and stays as it is.
+    - "delete": `key` holds nothing any more; `succeeded` tells whether the key had a value.
+    - "read": `output` is the value that the client got.
+    - "add": the integer in `key` grows by `value`; `output` is the new integer. A key that holds nothing counts as 0.
+      If `succeeded` is False, the value is not an integer and doesn't change.
     - "swap" (compare and swap): if `key` holds `expected`, it becomes `value`; `succeeded` tells whether it did.
     - "transaction": what `text` says (see raftlab.core.operations); `key` is empty, `output` is the answer, and
       `succeeded` tells whether its comparisons held.
 
-    `output` UNSET and `succeeded` None: this is unknown, so every value fits.
+    If `output` is UNSET or `succeeded` is None, that part of the answer is unknown, so every value fits.
     """
 
     client: str
@@ -60,7 +60,7 @@ class Operation(Struct, frozen=True, gc=False, omit_defaults=True):
 
 
 class Outcome(Enum):
-    """The result of a check. UNKNOWN: the search needed too many steps."""
+    """The result of a check. UNKNOWN means that the search needed too many steps."""
 
     LINEARIZABLE = "linearizable"
     VIOLATED = "not linearizable"  # not for people

@@ -1,7 +1,7 @@
-"""What each operation needs from a store and changes in it, prepared for the search.
+"""Prepare operations for the search: which values each operation needs, and which values it writes.
 
 The state of a group of keys is a tuple with one value for each key, or only the value if there is one key. The search
-keeps thousands of states, so they never change.
+keeps thousands of states, so a state is never changed in place.
 """
 
 from __future__ import annotations
@@ -20,7 +20,7 @@ IMPOSSIBLE = object()
 """The result of `apply` if the client's answer is impossible in this state."""
 
 ANY = object()
-"""In `Rule.uses`: any value."""
+"""In `Rule.uses`, this marker means that the operation can read any value."""
 
 Apply = Callable[[State], object]
 
@@ -28,9 +28,10 @@ Apply = Callable[[State], object]
 class Rule:
     """One operation, prepared for the search.
 
-    apply(state) returns the state after it, or IMPOSSIBLE. An `observer` changes no state. A `blind` operation writes
-    one (key, value) and doesn't read. `uses` has the (key, value) or (key, ANY) that the operation reads, and `leaves`
-    what it writes, if that is known. Two operations with the same `signature` do the same and got the same answer.
+    `apply(state)` returns the state after the operation, or IMPOSSIBLE. If `observer` is set, the operation changes no
+    state. If `blind` is set, the operation writes one value to one key and reads nothing. `uses` has the pairs (key,
+    value) or (key, ANY) that the operation reads. `leaves` has the pairs that it can write, with UNSET for an unknown
+    value. Two operations with the same `signature` have the same effect and got the same answer.
     """
 
     __slots__ = ("apply", "blind", "leaves", "observer", "signature", "uses")
@@ -98,7 +99,7 @@ def _lift(single: Callable[[Value], object], places: Mapping[str, int], key: str
 
 
 _Single = tuple[Callable[[Value], object], object, bool]
-"""A rule for one value, the value that it reads, and whether it never changes the value."""
+"""The function that applies an operation to one value, the value that it needs, and whether it is an observer."""
 
 
 def _read(operation: Operation) -> _Single:
@@ -174,7 +175,7 @@ def _transaction(operation: Operation, places: Mapping[str, int]) -> Rule:
 
 
 def _follow(branch: Sequence[Simple], values: list[Value], places: Mapping[str, int]) -> Value:
-    """Run a branch on these values, and return its answer in the words of the state machine."""
+    """Run a branch on these values, and return the answer in the format of the state machine."""
     told: list[tuple[str, Value]] = []
     for it in branch:
         place = places[it.key]

@@ -9,9 +9,9 @@ answer. A configuration is a place in the history, the state, and the open opera
 answer to an operation that has not taken effect, the search tries some of the open ones, one after the other. Four
 rules keep the choices few without missing an order:
 
-1. An operation that changes nothing takes effect as soon as the state fits. It can't disturb another one. 2. Another
-write that took effect while a write was open could have overwritten it before any read. So the write is `covered`:
-   it can take effect visibly, or be skipped at its answer.
+1. An operation that changes nothing takes effect as soon as the state fits. It can't disturb another operation.
+2. If a write takes effect while another write to the same key is open, the open write is `covered`. Its value can
+   have been overwritten before any read. So a covered write can take effect visibly, or be skipped at its answer.
 3. A write is tried before another write only if an open operation reads its value.
 4. Of two open operations with the same effect and the same answer, the one that is answered first takes effect first.
 
@@ -37,7 +37,8 @@ writes."""
 class Found(Struct, frozen=True):
     """The progress of a search.
 
-    `place` is the farthest place that the search could not pass (None: it found an order). `states` are possible there.
+    `place` is the farthest place that the search could not pass (None: it found an order). `states` are the possible
+    states at this place.
     `proved` means that no order gets past this place. Otherwise, the search can continue. `steps` counts all steps so
     far.
     """
@@ -70,12 +71,12 @@ class Search:
         self.moments = _moments(asked, answered)
         self.bits = _bits(self.moments, answered)
         for number in endless:
-            self.bits[number] = 0  # Nothing is noted when it takes effect.
+            self.bits[number] = 0  # Without a bit, the operation is never marked as done, so it can repeat.
         self.demand = Demand(self.moments, rules)
         self.places = places
         self.lost = [moment >> 1 for moment in self.moments if not moment & 1 and answered[moment >> 1] is None]
-        # What is in flight at a place doesn't depend on the path to it: those that will be answered, and how many of
-        # `lost` have begun. It is noted where the search may come back to.
+        # The open operations at a place don't depend on the path to this place. `flying` has those that get an answer.
+        # `lost_count` counts the operations of `lost` that have begun. `noted` saves both for each place with a choice.
         self.flying: dict[int, None] = {}
         self.lost_count = 0
         self.noted: dict[int, tuple[list[int], int]] = {0: ([], 0)}
@@ -126,7 +127,7 @@ class Search:
         return self.found(proved=True)
 
     def take_hopeless(self) -> bool:
-        """Try the hopeless choices at the farthest place now, and return whether there are any."""
+        """Move the postponed (`hopeless`) choices at the farthest place to the stack. Return whether there were any."""
         urgent = [configuration for configuration in self.hopeless if configuration[0] == self.farthest]
         if urgent:
             self.hopeless = [configuration for configuration in self.hopeless if configuration[0] != self.farthest]
@@ -188,7 +189,7 @@ class Search:
             (self.hopeless if missed else self.stack).append(passed_over)
 
     def after(self, number: int, waiting: list[int], configuration: _Configuration) -> _Configuration:
-        """Return the configuration after an operation, with the observers that also fit."""
+        """Return the configuration after an operation, in which all open observers that fit have taken effect, too."""
         place, state, done, covered = configuration
         rules, bits = self.rules, self.bits
         done |= bits[number]
@@ -213,7 +214,7 @@ class Search:
         return False
 
     def candidates(self, asked: int, waiting: list[int], lost: list[int]) -> Iterator[int]:
-        """Yield the operations worth trying now, each signature once. The answered one comes last."""
+        """Yield the operations worth trying now, each signature once. The operation `asked` comes last."""
         rules = self.rules
         used: set[What] = set()
         for number in (*waiting, *lost):

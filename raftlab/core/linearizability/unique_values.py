@@ -1,10 +1,11 @@
 """Check a key whose values were written only once each. This takes one pass, about as long as sorting the history.
 
-Each read then names its write, so no search is needed. A write and all reads of its value form a family. No other write
-can be between them. So the value is there at the latest from the family's first answer, and at least until its last
-request. Two families contradict each other if each has an answer before the last request of the other: each would have
-to end first. A history without such a pair is linearizable, if also no read was answered before the request of its
-write. The theorem is from Gibbons and Korach, "Testing shared memories" (SIAM J. Comput., 1997).
+The value of each read then shows which write it saw, so no search is needed. A write and all reads of its value form a
+family. No other write can be between them. So the value is there at the latest from the family's first answer, and at
+least until its last request. Two families contradict each other if each has an answer before the last request of the
+other: each family would have to end before the other. A history without such a pair is linearizable, if also no read
+was answered before the request of its write. The theorem is from Gibbons and Korach, "Testing shared memories" (SIAM J.
+Comput., 1997).
 
 The pass goes through the answers in their order, so it finds the first answer that makes a contradiction. This is
 always the answer to a read, because a write can always come last.
@@ -26,7 +27,8 @@ class Contradiction(Struct, frozen=True):
 
     `source` is the write of its value, or None if there is none. If this write began in time, the read contradicts
     another family. `before` is the first answered operation of the read's own family (None: the value was there at the
-    start). `other_last` began after it, and `other_first` was answered before the read began.
+    start). In the other family, `other_last` began after this answer, and `other_first` was answered before the read
+    began.
     """
 
     offender: Operation
@@ -37,7 +39,7 @@ class Contradiction(Struct, frozen=True):
 
 
 class _Family:
-    """The answered write and reads of one value."""
+    """The write of one value and all reads of this value, as far as they are answered."""
 
     __slots__ = ("began", "first", "last", "place")
 
@@ -65,7 +67,7 @@ def names_its_writers(operations: Sequence[Operation], initial: Value) -> bool:
 def first_contradiction(operations: Sequence[Operation], initial: Value) -> Contradiction | None:
     """Return the first read whose answer fits no order, or None if the history is linearizable.
 
-    operations: a history that `names_its_writers`, without reads whose answer is unknown.
+    operations: a history for which `names_its_writers` is true, without reads whose answer is unknown.
     """
     answered = [it for it in operations if it.complete is not None]
     answered.sort(key=answered_at)
@@ -90,7 +92,7 @@ class _Pass:
             if operation.kind == WRITE:
                 value: object = operation.value
                 if value not in sources:
-                    self.add(operation, operation)  # No client reads this value, so the family needs no name.
+                    self.add(operation, operation)  # No client reads this value, so `of_value` doesn't need the family.
                 elif value not in of_value:
                     of_value[value] = self.add(operation, operation)
                 continue
@@ -127,8 +129,10 @@ class _Pass:
             place += 1
 
     def against(self, family: _Family) -> _Family | None:
-        """Return a family with an answer before this one's last request, and a request after this one's first
-        answer."""
+        """Return another family that contradicts `family`, or None.
+
+        Two families contradict each other if each has an answer before the last request of the other.
+        """
         first_answer = self.answers[family.place]
         place = bisect_left(self.answers, family.began) - 1
         while place >= 0 and self.latest[place] > first_answer:

@@ -34,4 +34,4 @@ SNAPSHOTS: tuple[Rule, ...] = (
         "Log Matching",
     ),
 )
-"""They have no broken variants yet."""
+"""The rules of snapshots have no broken variants yet."""

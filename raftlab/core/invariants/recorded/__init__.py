@@ -1,7 +1,8 @@
-"""The invariants for a recording: it shows the states of the nodes, but no messages.
+"""Check the invariants in a recording. A recording shows the states of the nodes, but no messages.
 
 Many things can happen between two states of a node, in an unknown order. So these rules compare states, and not events.
-A rule reports only what no correct Raft can show. If it needs a `Claim`, it counts only if the recording supports it.
+A rule reports only what no correct Raft can show. If a violation needs a `Claim`, the violation counts only if the
+recording supports this claim.
 """
 
 from __future__ import annotations

@@ -1,4 +1,4 @@
-"""Give each state to the rules. On one line, the rule for a cause comes before the rules for its effects."""
+"""Check each state with the rules. For one recorded line, causes are checked before their effects."""
 
 from __future__ import annotations
 
@@ -27,7 +27,7 @@ def check_states(states: Sequence[State], claims: set[Claim]) -> list[Violation]
                 disks.killed_us.setdefault(state.node, state.at_us)
             continue
         if not old.line and logs.commits and Claim.ORDER in claims:
-            claims.discard(Claim.VOTERS)  # This can be a membership change.
+            claims.discard(Claim.VOTERS)  # A node that appears after a commit can be a new voter.
         if not old.line and state.commit and not logs.commits:
             claims.discard(Claim.EVERY_CHANGE)  # The recording begins in the middle of a run.
         if state.restarted:

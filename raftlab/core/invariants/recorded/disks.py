@@ -13,7 +13,7 @@ if TYPE_CHECKING:
     from raftlab.core.invariants.recorded.logs import Logs
 
 _KILL_US: Final = 5_000
-"""A test first takes a node's network and disk away, and then kills it. The node can run for so long in between."""
+"""A test first disconnects a node's network and disk, and then kills the node. This is the longest time in between."""
 
 
 class Disks:
@@ -27,7 +27,7 @@ class Disks:
         """Report a state that is not on disk."""
         old, node = state.previous, state.node
         if state.has_new_snapshot or state.restarted or not state.term:
-            return  # Other code saves snapshots, and often it doesn't tell the recorder.
+            return  # Other code saves snapshots, and that code often doesn't call the recorder.
         if state.role is LEADER and state.added and state.term == old.term:
             return  # A leader can save its entries while it sends them (dissertation 10.2.1). See `committed`.
         if state.has_new_vote and state.vote == node:
@@ -55,7 +55,7 @@ class Disks:
             return
         storing = state.since(entry)
         is_unsaved = storing.unsaved and storing.log.snapshot_index == state.log.snapshot_index
-        # While newer entries wait for the disk, `unsaved` says nothing about this one.
+        # While newer entries wait for the disk, `unsaved` says nothing about the committed entry.
         if (
             is_unsaved
             and entry.index == state.log.last_index
@@ -108,7 +108,7 @@ class Disks:
         elif state.log.last_index < old.log.snapshot_index:
             self._lost_entry(state, state.log.last_index + 1)
         elif entry is not None and not state.log.snapshot_index > old.log.snapshot_index:
-            # The first line can come late. Then a leader can have deleted the entry since the restart.
+            # The first line after a restart can come late. A leader can have deleted the entry before that line.
             if entry.index <= old.commit or (state.term == old.term and self._logs.leader_has(state.term, entry)):
                 self._lost_entry(state, entry.index)
             elif state.term == old.term and not state.added and state.term not in self._elections.leaders:
@@ -149,7 +149,8 @@ class Disks:
             if leader is not None and leader.node == state.vote:
                 return False
             if state.role is CANDIDATE and len(self._elections.voters[state.term, state.node]) == 1:
-                return state.term > 1  # An empty disk is no accident.
+                # A node that loses term 1 restarts with an empty disk, so it probably saves nothing.
+                return state.term > 1
         # A leader can write to its disk while it sends the entries (dissertation 10.2.1).
         return while_killed or state.role is LEADER or _saved(state) == _saved(state.previous)
 

@@ -14,18 +14,19 @@ if TYPE_CHECKING:
     from collections.abc import Sequence
 
 _LATE_US: Final = 100_000
-"""A vote that comes so long after the end of an election probably answers a heartbeat."""
+"""If a vote appears more than this time after the election was won, it is probably a reaction to a heartbeat."""
 
 
 class Elections:
-    """Remembers votes and leaders. The keys are a term, or a term and a node."""
+    """Remembers votes and leaders. The key of each table is a term, or a term and a node."""
 
     def __init__(self, found: Findings, states: Sequence[State]) -> None:
         self._nodes = {it.node for it in states}
         self.size = len(self._nodes)
         self.leaders: dict[int, State] = {}
         self.votes: dict[tuple[int, str], State] = {}
-        self.voters: defaultdict[tuple[int, str], dict[str, State]] = defaultdict(dict)  # also those that come later
+        # `voters` is filled in advance, so it also has the votes of lines that are not checked yet.
+        self.voters: defaultdict[tuple[int, str], dict[str, State]] = defaultdict(dict)
         self._found = found
         for state in states:  # A killed process can still answer, so its votes count, too.
             if state.vote is not None and (state.vote != state.previous.vote or state.term != state.previous.term):
@@ -144,7 +145,10 @@ class Elections:
         return others | {it.node for it in later if it.term < term or (it.term == term and it.vote is None)}
 
     def _old_vote(self, leader: State) -> Proof | None:
-        """Return a vote for this leader from the term before, if nobody won that term. Its answer can arrive late."""
+        """Return a vote for this leader from the term before, if nobody won that term.
+
+        The answer with this old vote can have arrived late.
+        """
         node, term = leader.node, leader.term - 1
         voters = self._found.nodes_until(leader, self.voters[leader.term, node]) | {node}
         for other in sorted(self._nodes - voters):
@@ -170,7 +174,7 @@ class Elections:
             )
         elif has_minority:
             if state.vote is not None and node not in self.voters[term, node]:
-                votes -= 1  # Its own vote went to another node.
+                votes -= 1  # The leader has voted for another node.
             start = Proof(old, "term", stored("{node} is in term {term}.", node=node, term=old.term))
             if (old.term, old.vote) == (term, node):
                 start = _vote(old.since_vote())

@@ -17,29 +17,30 @@ if TYPE_CHECKING:
     from raftlab.core.log import Entry, Log
 
 _CUT_AT: Final = 60
-"""Recorders write only so many characters of a command."""
+"""Recorders cut a command after this number of characters."""
 
 
 class Logs:
-    """Remembers all entries, by index and term. `commits` are the states that committed more than all before them."""
+    """Remembers all entries, by index and term. `commits` has each state that raised `highest_commit`."""
 
     def __init__(self, found: Findings, elections: Elections, states: Sequence[State]) -> None:
         self._copies: defaultdict[tuple[int, int], dict[str, State]] = defaultdict(dict)
         self.commits: list[State] = []
         self.highest_commit = 0
         self._found, self._elections = found, elections
-        self._stored: dict[tuple[int, int], tuple[Entry, int | None, State]] = {}  # with the term of the entry before
+        # Each value has an entry, the term of the entry before it, and the first state with the entry.
+        self._stored: dict[tuple[int, int], tuple[Entry, int | None, State]] = {}
         self._committed: dict[int, tuple[Entry, State]] = {}
         for state in states:  # A killed process can still answer, so its copies count, too.
             for entry in state.added:
                 self._copies[entry.index, entry.term].setdefault(state.node, state)
 
     def copies(self, entry: Entry, now: State) -> int:
-        """Return how many nodes have stored an entry until now."""
+        """Return how many nodes can have stored an entry before the state `now`."""
         return len(self._found.nodes_until(now, self._copies[entry.index, entry.term]))
 
     def leader_has(self, term: int, entry: Entry) -> bool:
-        """Return whether it is sure that the leader of a term has an entry."""
+        """Return whether the recording proves that the leader of a term has an entry."""
         leader = self._elections.leaders.get(term)
         return entry.term == term or (leader is not None and leader.log.term_at(entry.index) == entry.term)
 
@@ -138,7 +139,8 @@ class Logs:
             self.leader_has(state.term, entry) and not state.has_new_snapshot and state.log.term_at(index) != entry.term
         ):
             text = stored("{node} deletes entry {index}, but its leader has the same entry.", node=node, index=index)
-            needs = () if state.term == old.term else (Claim.EVERY_CHANGE,)  # A leader in between can delete it.
+            # If the term has changed, the leader of a term in between can have deleted the entry.
+            needs = () if state.term == old.term else (Claim.EVERY_CHANGE,)
             self._found.add("Needless Truncation", text, has, deletes, needs=needs, index=index)
         if index <= old.commit:
             has = Proof(old, "commit", stored("{node} has committed entry {index}.", node=node, index=index))
@@ -154,7 +156,7 @@ class Logs:
         index, term = state.log.snapshot_index, state.log.snapshot_term
         if term and index in self._committed:
             entry, first = self._committed[index]
-            # If the node commits a wrong entry in this line, its snapshot is only an effect.
+            # If the node commits a wrong entry in this line, the wrong snapshot is only an effect of this commit.
             if entry.term != term and not (
                 state.previous.commit < index <= state.commit and self._differs(state, index)
             ):
@@ -201,7 +203,7 @@ class Logs:
         """Check a new commit index."""
         old, node, commit, log = state.previous, state.node, state.commit, _committed_log(state)
         if commit < old.commit:
-            # Figure 2's min(leaderCommit, index of last new entry) can lower it, but only if the leader is ahead.
+            # Figure 2's min(leaderCommit, index of last new entry) can lower `commit`, but only if the leader is ahead.
             if not state.restarted and (state.role is old.role is LEADER or self.highest_commit <= old.commit):
                 text = stored(
                     "{node} lowers its commit index from {commit} to {lower}.",
@@ -221,7 +223,7 @@ class Logs:
             )
             self._found.add("Commit Within Log", text, _commit_index(old), _commit_index(state))
             commit = log.last_index
-        # After any other state, the node can have learned this commit index as a follower.
+        # A new leader can have learned this commit index as a follower. So check only commits that it made as leader.
         if (
             state.role is LEADER
             and (entry := log.entry(commit))
@@ -261,7 +263,7 @@ class Logs:
                         "{node} commits this entry, but no entry from its own term {term}.", node=node, term=state.term
                     ),
                 ),
-                needs=(Claim.VOTERS,),  # The only voter can commit each entry.
+                needs=(Claim.VOTERS,),  # In a cluster with one voter, the leader can safely commit any entry.
                 index=index,
             )
         copies = self.copies(entry, state)
@@ -287,7 +289,7 @@ class Logs:
 def commands_differ(one: str, other: str) -> bool:
     """Return whether two texts can't be the same command.
 
-    After its way through the network, a command can print with other addresses, brackets or order of keys.
+    After the network has carried a command, its text can have other memory addresses, brackets or order of keys.
     """
     if not one or not other or max(len(one), len(other)) == _CUT_AT:
         return False
@@ -300,7 +302,10 @@ def _lacks(log: Log, entry: Entry) -> bool:
 
 
 def _committed_log(state: State) -> Log:
-    """Return the log with the entries that a state commits. The same line can already move them into a snapshot."""
+    """Return the log with the entries that a state commits.
+
+    One recorded line can both commit entries and move them into a snapshot.
+    """
     old, new = state.previous.log, state.log
     if new.snapshot_index > old.snapshot_index and (term := new.term_at(state.commit)):
         return old if old.term_at(state.commit) == term else new

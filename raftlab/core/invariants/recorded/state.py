@@ -17,7 +17,7 @@ _WRITING_US: Final = 900
 
 
 class Claim(Enum):
-    """Something that is true for some recordings only."""
+    """An assumption that a rule needs, and that is true only for some recordings."""
 
     EVERY_CHANGE = auto()  # Each new term, vote and entry has a line.
     NUMBERED = auto()  # The numbers in the lines prove that no line is missing.
@@ -30,9 +30,10 @@ class Claim(Enum):
 
 
 class State(Struct, gc=False):
-    """A node after one line. `previous` is its state before. A node's first state follows an empty one, on line 0.
+    """The state of a node after one recorded line.
 
-    `added` are the new entries, and `deleted` is the first entry that is gone. `dead`: the test has killed the process.
+    `previous` is the node's state before this line. A node's first state follows an empty state on line 0. `added` are
+    the new entries, and `deleted` is the first entry that is gone. If `dead` is set, the test has killed the process.
     """
 
     node: str
@@ -53,7 +54,7 @@ class State(Struct, gc=False):
 
     @property
     def has_new_vote(self) -> bool:
-        """Whether the line before didn't show this vote."""
+        """Whether the node has a vote that its previous state didn't have in this term."""
         return self.vote is not None and (self.vote != self.previous.vote or self.term != self.previous.term)
 
     @property
@@ -85,7 +86,7 @@ class Proof(Struct, frozen=True):
 
 
 class Violation(Struct, frozen=True):
-    """A broken rule. It breaks in the state of the last proof. `index` is the entry that it is about, or 0."""
+    """A broken rule. The rule breaks in the state of the last proof. `index` names the entry concerned, or is 0."""
 
     invariant: str
     text: str
@@ -99,7 +100,7 @@ class Violation(Struct, frozen=True):
 
 
 class Findings:
-    """The violations so far. A later line can still disprove a claim that one of them needs."""
+    """The violations so far. A later line can still disprove a claim that a violation needs."""
 
     def __init__(self, claims: set[Claim], states: Sequence[State]) -> None:
         self.claims = claims
@@ -110,16 +111,16 @@ class Findings:
         self._found: dict[tuple[str, tuple[Claim, ...]], Violation] = {}
 
     def add(self, invariant: str, text: str, *proofs: Proof, needs: tuple[Claim, ...] = (), index: int = 0) -> None:
-        """Note a violation. One that is about an entry needs the entries."""
+        """Record a violation. A violation with an `index` also needs Claim.ENTRIES."""
         violation = Violation(invariant, text, tuple(it for it in proofs if it.state.line), index)
         self._found.setdefault((invariant, (*needs, Claim.ENTRIES) if index else needs), violation)
 
     def has(self, invariant: str) -> bool:
-        """Return whether a rule about entries is broken already. Then nobody needs to search for another proof."""
+        """Return whether a rule about entries is broken already. Then the caller can skip the search for a proof."""
         return (invariant, (Claim.ENTRIES,)) in self._found
 
     def nodes_until(self, now: State, states: dict[str, State]) -> set[str]:
-        """Return the nodes whose state can have come before another one.
+        """Return the nodes whose state in `states` can have come before the state `now`.
 
         A node can send its answer a moment before it writes its line.
         """
@@ -132,12 +133,15 @@ class Findings:
         }
 
     def next_states(self, now: State) -> list[State]:
-        """Return for each node its first state that surely comes after another one, if it has such a state."""
+        """Return for each node its first state that surely comes after `now`, if the node has such a state."""
         key = attrgetter("line" if Claim.ORDER in self.claims else "term")
         return [it[at] for it in self._by_node.values() if (at := bisect_right(it, key(now), key=key)) < len(it)]
 
     def proves_minority(self, against: set[str]) -> bool:
-        """Return whether missing lines can't explain a minority. `against` surely don't have the vote or the entry."""
+        """Return whether missing lines can't explain a minority.
+
+        `against` has the nodes that surely didn't give the vote or store the entry.
+        """
         if Claim.NUMBERED in self.claims:
             return True
         # If the first lines of some nodes are missing, whole nodes can be missing, too.
