@@ -41,10 +41,10 @@ if TYPE_CHECKING:
 
 
 class Action(Struct, frozen=True):
-    """One thing to do: its words in the list, and what lessons call its command.
+    """An action has its words for the menu, and the `word` that lessons use for its command.
 
     `command` makes the command from a node and a typed text. `question` asks for the node, if there must be one.
-    `field` asks for the text: the word before it, what it contains at first, and a hint. There, {} is the node.
+    `field` asks for the text. It has a label, a first value and a hint. In the hint, {} means the node.
     """
 
     label: str
@@ -63,7 +63,7 @@ def _duration(text: str) -> int:
 
 
 def _rate_ppm(text: str) -> int:
-    """A percentage of true time in millionths: "110%" is 1,100,000."""
+    """Convert a percentage to millionths: "110%" is 1,100,000."""
     found = re.fullmatch(r"(\d{1,5})(?:\.(\d{1,4}))?\s*%?", text)
     if found is None:
         raise CommandError(tr("{text!r} is not a speed. Write a percentage, such as 110%.", text=text))
@@ -167,7 +167,7 @@ ACTIONS: Final = {
     ),
     "histories": Action(tr("check the answers"), tr("are the clients' answers linearizable?"), "histories"),
 }
-"""In the order in which they are offered."""
+"""The menu offers the actions in this order."""
 WITH_KEY: Final = ("timer", "link", "set")
 """These actions also have a key of their own."""
 
@@ -182,7 +182,7 @@ def refusal(cluster: Cluster, command: AnyCommand) -> str:
 
 
 def why_not(cluster: Cluster, name: str) -> str:
-    """Why an action can't be done now; "" when it can."""
+    """Return why an action isn't possible now, or "" if it is possible."""
     if name in ("transfer", "members", "leave-joint", "keep-alive") and cluster.leader() is None:
         return tr("there is no leader to ask")
     if name == "leave-joint" and not configuration(cluster).outgoing:
@@ -196,7 +196,7 @@ def why_not(cluster: Cluster, name: str) -> str:
 
 
 def node_refusal(cluster: Cluster, name: str, node: str) -> str:
-    """Why an action can't be done to a node now; "" when it can."""
+    """Return why an action isn't possible on this node now, or "" if it is possible."""
     if name == "timer" and cluster.nodes[node].status is not UP:
         return tr("doesn't run")
     if name == "timer" and cluster.nodes[node].role is LEADER:
@@ -213,13 +213,13 @@ def node_refusal(cluster: Cluster, name: str, node: str) -> str:
 
 
 def leases(cluster: Cluster) -> list[str]:
-    """The leases that the leader knows."""
+    """Return the leases that the leader knows."""
     leader = cluster.leader()
     return [] if leader is None else list(leader.machine.leases())
 
 
 def members_now(cluster: Cluster) -> ChangeMembers:
-    """The current members, as a command."""
+    """Return the current voters and learners as a command."""
     config, there = configuration(cluster), present(cluster)
     voters, learners = (tuple(name for name in names if name in there) for names in (config.voters, config.learners))
     return ChangeMembers(voters, learners)
@@ -231,7 +231,7 @@ def last_key(cluster: Cluster) -> str:
 
 
 def present(cluster: Cluster) -> dict[str, Node]:
-    """The nodes that haven't left for good."""
+    """Return the nodes that are not removed."""
     return {name: node for name, node in cluster.nodes.items() if node.status is not REMOVED}
 
 
@@ -245,7 +245,7 @@ def written(cluster: Cluster) -> Iterator[Put]:
 
 
 def next_value(cluster: Cluster) -> str:
-    """Return a value that nobody has written yet: the last key with the next number, such as "shop=7"."""
+    """Return a command such as "shop=7": the last key that got a number, with a higher number."""
     if puts := [put for put in written(cluster) if put.value.isdecimal() and len(put.value) < 10]:
         key = puts[0].key
         return f"{key}={max(int(put.value) for put in puts if put.key == key) + 1}"

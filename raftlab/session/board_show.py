@@ -17,7 +17,7 @@ if TYPE_CHECKING:
 
 
 class BoardShow:
-    """A place in the story of a board. The learner has seen the first of the states already."""
+    """Plays the states of a board. The learner has already seen the first state."""
 
     def __init__(self, states: Sequence[Board], title: str) -> None:
         sheets = [state.sheet() for state in states]
@@ -29,20 +29,20 @@ class BoardShow:
 
     @property
     def telling(self) -> bool:
-        """Whether something is still to be seen."""
+        """Return whether a movement or a later beat is still to come."""
         return self._beat < self._last or self._at_ms < self._result_ms()
 
     @property
     def sheet(self) -> Sheet:
-        """The sheet that is shown now."""
+        """Return the sheet that is shown now."""
         return self.show.sheets[self._beat]
 
     def scene(self) -> Scene | None:
-        """Return the sheet's nodes at this moment. None: the sheet has only a table."""
+        """Return the picture of the sheet's nodes now, or None if the sheet has only a table."""
         return None if self.sheet.act is None else self.show.scene(self._beat, self._at_ms, by_key=True)
 
     def tick(self, elapsed_ms: float) -> None:
-        """Let the learner's time pass."""
+        """Move the picture forward by `elapsed_ms`."""
         self._at_ms += elapsed_ms
         if self._at_ms >= self.show.duration_ms(self._beat):
             self.skip()

@@ -1,4 +1,4 @@
-"""Breakpoints: where continue and reverse-continue stop.
+"""A breakpoint says where continue and reverse-continue stop. Here are some conditions:
 
     kind BecameLeader            node n1 message AppendEntries term 3         invariant
     n1.role == "leader" and n2.term > 3                                       kind CommitAdvanced if n1.term > 3
@@ -32,16 +32,16 @@ _NOBODY: Final = frozenset[int]()
 
 
 class Condition:
-    """What a breakpoint waits for: criteria, a predicate, or both (`kind X if PREDICATE`). It is a `Looker`.
+    """A condition has criteria, a predicate, or both (`kind X if PREDICATE`). This class is a `Looker`.
 
     Args:
-        text: what was typed.
-        timeline: what it is about.
-        nodes: the names of its nodes.
+        text: the condition as the user typed it.
+        timeline: the timeline to search.
+        nodes: the valid node names.
         broken: positions where the checker found an invariant broken, besides what the trace says itself.
 
     Raises:
-        QueryError: it can't be understood.
+        QueryError: the text is not a valid condition.
     """
 
     def __init__(
@@ -65,25 +65,25 @@ class Condition:
         self._ask = self._query.asker() if self._query is not None else None
         self._held = False
         self.problem = ""
-        """The error from testing the condition. An error counts as false."""
+        """This is the last error from a test of the condition. After an error, the condition counts as false."""
         if self._query is not None and len(timeline):
             self._try_out(timeline, len(timeline) - 1)
 
     @property
     def words(self) -> str:
-        """What it waits for, as it is understood."""
+        """Return the parsed condition as text."""
         parts = [self._criteria.words if self._criteria else "", self._query.text if self._query else ""]
         return " if ".join(part for part in parts if part)
 
     def _try_out(self, timeline: Timeline, position: int) -> None:
-        """Test it once, so the user sees a mistake at once."""
+        """Test the condition once, so that the user sees a mistake at once."""
         self._holds(timeline.state(position), timeline.event(position))
         if self.problem:
             raise QueryError(self.problem)
 
     @property
     def rises(self) -> bool:
-        """Whether it stops only where the condition becomes true."""
+        """Return whether the condition matches only where it changes from false to true."""
         return not self._each
 
     def begin(self, cluster: Cluster, event: Event | None) -> None:
@@ -115,7 +115,7 @@ class Condition:
 
 
 class Breakpoint:
-    """A numbered condition that can be on or off. `track` has the positions of its hits."""
+    """A breakpoint is a numbered condition that can be on or off. `track` has the positions of its hits."""
 
     def __init__(self, number: int, condition: Condition, track: Track) -> None:
         self.number = number
@@ -125,12 +125,12 @@ class Breakpoint:
 
     @property
     def words(self) -> str:
-        """What it waits for."""
+        """Return the condition as text."""
         return self.condition.words
 
 
 class Breakpoints:
-    """The breakpoints over some tracks, in the order of their numbers. Numbers are never used twice, as in gdb."""
+    """Keeps the breakpoints in the order of their numbers. As in gdb, no number is used twice."""
 
     def __init__(self, tracks: Tracks, nodes: Iterable[str] = (), broken: Collection[int] = _NOBODY) -> None:
         self.tracks = tracks
@@ -143,7 +143,7 @@ class Breakpoints:
         """Parse a condition.
 
         Raises:
-            QueryError: it can't be understood.
+            QueryError: the text is not a valid condition.
         """
         return Condition(text, self.tracks.timeline, self.nodes, self._broken)
 
@@ -151,7 +151,7 @@ class Breakpoints:
         """Add a breakpoint, or enable one with the same words.
 
         Raises:
-            QueryError: it can't be understood.
+            QueryError: the text is not a valid condition.
         """
         condition = self.condition(text)
         for old in self.all:
@@ -167,20 +167,20 @@ class Breakpoints:
         """Change the condition.
 
         Raises:
-            QueryError: that can't be understood; nothing has changed then.
+            QueryError: the text is not a valid condition. Nothing has changed then.
         """
         condition = self.condition(text)
         self.tracks.remove(breakpoint.track)
         breakpoint.condition, breakpoint.track = condition, self.tracks.add(condition)
 
     def remove(self, breakpoint: Breakpoint) -> None:
-        """Delete it."""
+        """Delete a breakpoint."""
         self.all.remove(breakpoint)
         self.tracks.remove(breakpoint.track)
 
     @property
     def enabled(self) -> list[Breakpoint]:
-        """The enabled breakpoints."""
+        """Return the enabled breakpoints."""
         return [breakpoint for breakpoint in self.all if breakpoint.enabled]
 
     def at(self, position: int) -> list[Breakpoint]:

@@ -1,4 +1,4 @@
-"""The changes to links and parameters that a person can choose, and the commands for them."""
+"""List the changes to links and parameters that a person can choose, and make their commands."""
 
 from __future__ import annotations
 
@@ -25,7 +25,7 @@ OFFERED: Final = {
     "read-mode": tr("log, read-index or lease"),
     "snapshot-count": tr("a node takes a snapshot after so many entries (0: never)"),
 }
-"""The parameters that are offered if a lesson names no others, with a hint for each."""
+"""The menu offers these parameters if a lesson names no others. Each parameter has a hint."""
 
 # A screen simulates several election timeouts at once. Without limits, their heartbeats could take minutes.
 LEAST_HEARTBEAT_US: Final = 10_000
@@ -33,7 +33,7 @@ MOST_HEARTBEATS: Final = 500
 
 
 def link_changes(cluster: Cluster, one: str, other: str) -> dict[str, SetLink]:
-    """Return what can change on the link between two nodes, by its words. A repair of both directions is first."""
+    """Return the possible changes to a link, by their labels. A repair of both directions comes first."""
     ways = {way: cluster.is_cut(*way) for way in ((one, other), (other, one))}
     whole = {True: tr("repair both directions"), False: tr("cut both directions")}
     half = {True: tr("repair only {a} → {b}"), False: tr("cut only {a} → {b}")}

@@ -18,11 +18,11 @@ _EPOCH: Final = datetime(1970, 1, 1, tzinfo=UTC)
 STEPS_US: Final = tuple(
     unit * count for unit in (1, 1_000, 1_000_000) for count in (1, 2, 5, 10, 20, 50, 100, 200, 500)
 )[:-5] + tuple(60_000_000 * count for count in (1, 2, 5, 10, 20, 30, 60, 120, 240, 720, 1440, 14400))  # fmt: skip
-"""How far two times can be apart: round numbers."""
+"""These round numbers are the possible distances between two times on a scale."""
 
 
 def short_time(time_us: int, unit: str) -> str:
-    """A time in at most 12 letters: 12.430 s, 19:50:36.070, step 412."""
+    """Return a time in at most 12 characters: 12.430 s, 19:50:36.070, step 412."""
     if unit == "clock":
         return format_clock(time_us)
     if unit == "step":
@@ -32,7 +32,7 @@ def short_time(time_us: int, unit: str) -> str:
 
 
 def full_time(time_us: int, unit: str) -> str:
-    """A time in full."""
+    """Return a time with all its digits, and with the date if the source has a clock."""
     if unit == "clock":
         return (_EPOCH + timedelta(microseconds=time_us)).strftime("%Y-%m-%d %H:%M:%S.%f UTC")
     return tr("step {number}", number=time_us) if unit == "step" else format_us(time_us)
@@ -42,7 +42,7 @@ def parse_place(text: str, timeline: Timeline) -> int:
     """Return the position that a person names: an event's number, or a time (then the last event up to that time).
 
     Raises:
-        RaftlabError: it is neither, it is ambiguous, or this source has no clock.
+        RaftlabError: the text is neither a number nor a time, the time is ambiguous, or the source has no clock.
     """
     with suppress(ValueError):
         return max(-1, min(int(text), len(timeline) - 1))

@@ -29,7 +29,7 @@ if TYPE_CHECKING:
     from raftlab.trace.postings import Alternatives
 
 WORDS: Final = ("kind", "node", "term", "message", "text", "invariant")
-"""The words that a criterion begins with."""
+"""Each criterion begins with one of these words."""
 
 KINDS: Final = tuple(sorted(kind.__name__ for kind in Event.__subclasses__()))
 MESSAGES: Final = tuple(sorted(kind.__name__ for kind in Message.__subclasses__()))
@@ -40,7 +40,7 @@ _OPERATORS: Final = frozenset({"in", "is", "not", "and", "or", "if", "for"})
 
 
 class Criteria(Struct, frozen=True):
-    """A filter for events. An empty field allows all. `text` has parts of the sentence, in lower case."""
+    """Criteria select events. An empty field allows all. `texts` has parts of an event's sentence, in lower case."""
 
     kinds: frozenset[str] = frozenset()
     nodes: frozenset[str] = frozenset()
@@ -51,9 +51,9 @@ class Criteria(Struct, frozen=True):
     invariants: frozenset[str] = frozenset()
 
     def matches(self, event: Event, position: int, timeline: Timeline, broken: Collection[int] = ()) -> bool:
-        """Whether the event at a position matches. `broken` has positions where only the checker found a problem.
+        """Return whether an event matches. `broken` has the positions where only the checker found a problem.
 
-        `broken` counts only where no invariant is named: positions don't tell which one broke.
+        `broken` counts only if the criteria name no invariant, because a position doesn't say which one broke.
         """
         if self.kinds and type(event).__name__ not in self.kinds:
             return False
@@ -71,7 +71,7 @@ class Criteria(Struct, frozen=True):
         """Return the posting lists that a match needs (see `trace.postings`).
 
         Args:
-            broken_told: the trace itself says where invariants break, and nobody else does.
+            broken_told: True if the trace has an event for each broken invariant.
         """
         found: list[Alternatives] = []
         if self.kinds:
@@ -98,7 +98,7 @@ class Criteria(Struct, frozen=True):
 
     @property
     def words(self) -> str:
-        """As a person would type it."""
+        """Return the criteria as a person would type them."""
         parts = [
             ("kind", sorted(self.kinds)),
             ("node", sorted(self.nodes)),
@@ -113,14 +113,14 @@ class Criteria(Struct, frozen=True):
 
 
 def message_of(event: Event, timeline: Timeline) -> str | None:
-    """Return the type of the message that an event is about. If it was lost, the event that sent it has the type."""
+    """Return the type of an event's message. For a lost message, read the type from the event that sent it."""
     if isinstance(event, MessageDropped) and event.cause is not None:
         return message_type(timeline.event(event.cause))
     return message_type(event)
 
 
 def is_criteria(text: str, nodes: Collection[str] = ()) -> bool:
-    """Whether a text is meant as criteria, not as a predicate (`kind X` and `n1` are, `kind == "X"` isn't)."""
+    """Return whether a text has criteria (`kind X`, `n1`) and not only a predicate (`kind == "X"`)."""
     first, *rest = text.split(maxsplit=1)
     if first not in WORDS and first not in nodes and not spelt(first.rstrip(","), KINDS + MESSAGES):
         return False
@@ -134,7 +134,7 @@ def parse_criteria(text: str, nodes: Iterable[str]) -> Criteria:
         nodes: the valid node names.
 
     Raises:
-        QueryError: it can't be understood; the message says what could be meant.
+        QueryError: the text is not valid. The message says what the user can write.
     """
     known = list(dict.fromkeys(nodes))
     found: dict[str, list[str]] = {word: [] for word in WORDS}

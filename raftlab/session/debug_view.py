@@ -1,4 +1,4 @@
-"""One moment of a run as all parts of the debugger see it."""
+"""Collect what all parts of the debugger show about one moment of a run."""
 
 from __future__ import annotations
 
@@ -30,17 +30,17 @@ if TYPE_CHECKING:
 
 EFFECTS: Final = 6
 EFFECTS_WITHIN: Final = 400
-"""The most effects to find, and the most events to search for them."""
+"""The debugger shows at most EFFECTS effects, and searches EFFECTS_WITHIN events for them."""
 FILTERS: Final = (tr("all events"), tr("no routine events"), tr("only the main steps"), tr("only important events"))
-"""What the list shows at each level."""
+"""These are the names of the list's filters, by level."""
 _LINES_AT_ONCE: Final = 1000
 
 
 class View(Struct, frozen=True):
-    """The event at `position` (-1: before the first one), and the cluster after it.
+    """A view has the event at `position` (-1: before the first one), and the cluster after this event.
 
-    `causes` are the events that led to it, itself last, with the words that link them. `term` is the term of its node.
-    `level` says how much an event must matter to be listed, and `listing` has the ones that a person has asked for.
+    `causes` has the event and its chain of causes, with words that link them. `term` is the term of the event's node.
+    `level` is the lowest importance that the list shows. `listing` has the events that match the user's criteria.
     `node` is the node that the details are about.
     """
 
@@ -61,17 +61,17 @@ class View(Struct, frozen=True):
 
     @property
     def sentence(self) -> str:
-        """What the event did."""
+        """Return the sentence that describes the event."""
         return tr("Nothing has happened yet.") if self.event is None else words_of(self.event)
 
     @property
     def listed(self) -> Sequence[int]:
-        """The positions of all events in the list, as far as they are known."""
+        """Return the positions of all events in the list, as far as they are known."""
         return self.scan.listed(self.level) if self.listing is None else self.listing.positions
 
     @property
     def effects(self) -> list[int]:
-        """The first events that this one caused."""
+        """Return the positions of the first events that the current event caused."""
         start = self.position + 1
         nearby = enumerate(self.timeline.events(start, start + EFFECTS_WITHIN), start)
         return [place for place, event in nearby if event.cause == self.position][:EFFECTS]
@@ -86,12 +86,12 @@ class View(Struct, frozen=True):
         return listed[min(wanted, len(listed) - 1)]
 
     def row_of(self, position: int) -> int:
-        """Return the place in the list of an event, or of the last one before it. -1: there is none."""
+        """Return the row of an event in the list, or the last row before the event. Return -1 if there is none."""
         return self.scan.row_of(self.level, position) if self.listing is None else self.listing.row_of(position)
 
     @property
     def is_behind(self) -> bool:
-        """Whether more events can still come into the list."""
+        """Return whether more events can still come into the list."""
         if self.listing is not None:
             return self.listing.behind
         return self.scan.behind or not len(self.timeline)
@@ -103,7 +103,7 @@ def words_of(event: Event) -> str:
 
 
 def with_ends(cluster: Cluster, position: int, down: Sequence[tuple[Event, range]]) -> Cluster:
-    """Return the cluster at an event, with what only the diagnosis knows. `down` is from `down_ranges`."""
+    """Return the cluster with the crashes and pauses that only the diagnosis knows. `down` is from `down_ranges`."""
     for event, positions in down:
         node = cluster.nodes.get(event.node or "") if position in positions else None
         if node and (node.status in (UP, UNKNOWN)) != isinstance(event, NodeObserved):
@@ -135,7 +135,7 @@ def look(lane: Lane, scan: Scan, workbench: Workbench, down: Sequence[tuple[Even
 @lru_cache(maxsize=64)
 def line_of(path: str, number: int) -> str:
     """Return a line of a log file, or why it can't be read."""
-    from raftlab.importers.source import Source  # a trace of ours needs none of the importers
+    from raftlab.importers.source import Source  # A raftlab trace needs no importer.
 
     try:
         source = Source(path)

@@ -1,4 +1,4 @@
-"""Commands that a person makes by moving nodes between columns: a cut, and a membership change (section 6)."""
+"""Make the commands for a partition or a membership change (section 6). A person moves nodes between columns."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ _WAYS: Final = (None, "joint", "single")
 
 
 class Cut:
-    """The two sides of a cut. `places` has the column of each node."""
+    """Holds the two sides of a planned partition. `places` has the column of each node."""
 
     COLUMNS: Final = (tr("one side"), tr("other side"))
 
@@ -34,7 +34,7 @@ class Cut:
 
 
 class Membership:
-    """The planned voters and learners. `stays`: the cluster stays in joint consensus."""
+    """Holds the planned voters and learners. With `stays`, the cluster stays in joint consensus."""
 
     COLUMNS: Final = (tr("voter"), tr("learner"), tr("not in the cluster"))
 
@@ -47,13 +47,13 @@ class Membership:
 
     @property
     def wish(self) -> ChangeMembers:
-        """The request for the leader."""
+        """Return the planned change as a command."""
         voters, learners = _first_columns(self.places)
         return ChangeMembers(voters, learners, self.way, "explicit" if self.stays else "auto")
 
     @property
     def is_new(self) -> bool:
-        """Whether a node has moved."""
+        """Return whether a node has moved."""
         return (set(self.wish.voters), set(self.wish.learners)) != (set(self._now.voters), set(self._now.learners))
 
     def words(self) -> str:
@@ -73,11 +73,11 @@ class Membership:
             del self.places[name]  # A node that does not exist yet can't be outside of the cluster.
 
     def move(self, name: str) -> None:
-        """Move a node to its next column. Most learners become voters."""
+        """Move a node to the next column. A learner moves to the left, because most learners become voters."""
         self.put(name, (self.places[name] + (-1 if name in self._now.learners else 1)) % len(self.COLUMNS))
 
     def add(self) -> bool:
-        """Add a new voter. False: there is no room for another node."""
+        """Add a new voter. Return False if the change would not be possible with this voter."""
         name = next_name([*self.cluster.nodes, *self.places])
         if refusal(self.cluster, ChangeMembers((*self.wish.voters, name), self.wish.learners)):
             return False
@@ -90,7 +90,7 @@ class Membership:
         self.stays = self.stays and self.way == "joint"
 
     def change_stay(self) -> None:
-        """Stay in joint consensus, or don't."""
+        """Switch between staying in joint consensus and leaving it automatically."""
         self.stays = not self.stays
         self.way = "joint" if self.stays else self.way
 

@@ -1,4 +1,4 @@
-"""Find the events for the list, in short slices. They must match the criteria and be important enough."""
+"""Find the events that match the list's criteria and are important enough. Work only for a short time at once."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ _SLICE = 512
 
 
 class Listing:
-    """The positions that pass a filter, among the first `seen` events of a timeline."""
+    """Keeps the positions that pass a filter, among the first `seen` events of a timeline."""
 
     def __init__(self, timeline: Timeline, criteria: Criteria, weight: int = 0) -> None:
         self.timeline, self.criteria, self.weight = timeline, criteria, weight
@@ -24,16 +24,16 @@ class Listing:
 
     @property
     def behind(self) -> bool:
-        """Whether there are events that haven't been looked at."""
+        """Return whether some events are not checked yet."""
         return self.seen < len(self.timeline)
 
     @property
     def words(self) -> str:
-        """What it lists."""
+        """Return the criteria as text."""
         return self.criteria.words
 
     def catch_up(self, budget_s: float = 0.004) -> None:
-        """Look at more events, for about that long."""
+        """Check more events for about `budget_s` seconds."""
         until = perf_counter() + budget_s
         criteria, timeline, weight, keep = self.criteria, self.timeline, self.weight, self.positions.append
         while self.behind:
@@ -49,5 +49,5 @@ class Listing:
                 return
 
     def row_of(self, position: int) -> int:
-        """The row at or before a position; -1 when there is none."""
+        """Return the row at or before a position, or -1 if there is none."""
         return bisect_right(self.positions, position) - 1

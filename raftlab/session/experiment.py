@@ -1,6 +1,6 @@
-"""A scenario with a seed, a broken rule, and all that a person has done to it. It fits into a link.
+"""An experiment is a scenario with a seed, a broken rule and a person's actions. It fits into a link.
 
-A stranger can have written the link. So it can only have what the menus offer, and each part of its work has a limit.
+Anybody can write a link. So a link can have only commands that the menus offer, and the work for it is limited.
 """
 
 from __future__ import annotations
@@ -34,11 +34,11 @@ _LARGEST_NUMBER: Final = 3_600_000_000
 _DAMAGED: Final = tr("A part of this link is wrong or missing. Ask for the whole link.")
 
 Action = tuple[int, c.AnyCommand | None]
-"""A beat, and the command that was given there. None only lets time pass."""
+"""An action is the number of a beat and the command at this beat. The command None only lets time pass."""
 
 
 class Experiment:
-    """One run of a scenario that comes with raftlab. `options` are those of a link: `seed` and `off`.
+    """Runs a scenario that comes with raftlab. `options` come from a link: `seed` and `off`.
 
     Raises:
         RaftlabError: the name or an option is wrong.
@@ -71,7 +71,7 @@ class Experiment:
 
 
 class Replay:
-    """Repeats the actions of a link one by one, so that a reader can always leave. Then it shows the link's step."""
+    """Repeats a link's actions one by one, so that the reader can leave between them. Then it shows the link's step."""
 
     def __init__(self, player: Player, options: Mapping[str, str]) -> None:
         self._player, self._beat = player, number_in(options, "step", 1) - 1
@@ -80,7 +80,7 @@ class Replay:
             player.go(self._beat)
 
     def advance(self) -> None:
-        """Repeat the next action. After a CommandError, no action waits."""
+        """Repeat the next action. After a CommandError, drop the remaining actions."""
         beat, command = self.waiting.pop(0)
         self._player.go(beat)
         try:
@@ -93,7 +93,7 @@ class Replay:
 
 
 def act_within_limits(player: Player, command: c.AnyCommand | None) -> None:
-    """Do something at the player's beat, if a link can have it. After a CommandError, nothing has changed."""
+    """Give a command at the player's beat, if a link allows this command. After a CommandError, nothing changes."""
     if not player.can_act:
         raise CommandError(tr("You can't change this picture."))
     if len(player.actions) >= MOST_ACTIONS:

@@ -27,15 +27,15 @@ _REST: Final = 4
 
 
 class Following:
-    """Files that are being followed, and what was read of them so far.
+    """Reads files again when they grow, and keeps the result.
 
     Args:
-        paths: as the person named them; directories are looked through.
-        kind: of foreign files, None if it is detected.
-        opened: what they hold now.
+        paths: the files and folders that the user named.
+        kind: the format of the log files. With None, raftlab detects the format.
+        opened: the current content of the files.
 
     Raises:
-        TraceError: standard input, which can be read only once.
+        TraceError: a path is standard input, which can be read only once.
     """
 
     def __init__(self, paths: Sequence[str], kind: str | None, opened: Opened) -> None:
@@ -47,7 +47,7 @@ class Following:
         self._rest_until = 0.0
 
     def look(self) -> Opened | None:
-        """Read what is new; None if nothing is. It may take as long as opening the files did.
+        """Read the new events, or return None if there are none. This can take as long as opening the files.
 
         Raises:
             TraceError: the data is gone or damaged. This is raised once, and loaded events stay.
@@ -74,7 +74,7 @@ class Following:
             try:
                 status = path.stat()
             except OSError:
-                continue  # gone for a moment: logs are rotated
+                continue  # Log rotation can remove a file for a moment.
             found[path] = (status.st_ino, status.st_size, status.st_mtime_ns)
         return found
 
@@ -94,7 +94,7 @@ def same_place(position: int, old: Timeline, new: Timeline) -> int:
     wanted, kind, at_us = old.origin(position), type(old.event(position)), old.time_of(position)
     near = new.index_at(at_us)
     if wanted is not None:
-        # The same line may have become several events; the one of the same kind is meant.
+        # One line can give several events, so the kind must match too.
         for other in range(min(near + 64, len(new) - 1), max(-1, near - 256), -1):
             if new.origin(other) == wanted and type(new.event(other)) is kind:
                 return other

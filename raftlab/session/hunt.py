@@ -20,7 +20,7 @@ if TYPE_CHECKING:
 
 def _lines_with(text: str, path: str) -> set[int]:
     """Return the numbers of the lines with this lower-case text. A file that can't be read has none."""
-    from raftlab.importers.source import Source  # a trace of ours needs none of the importers
+    from raftlab.importers.source import Source  # A raftlab trace needs no importer.
 
     try:
         source = Source(path)
@@ -54,17 +54,17 @@ class Hunt:
 
     @property
     def words(self) -> str:
-        """What it looks for, and how far it has got."""
+        """Return a status line with the search text and the progress."""
         whole = len(self._timeline) - self._begin if self.way > 0 else self._begin
         part = abs(self._at - self._begin) / max(1, whole)
         return tr("searching {what!r} {part:.0%} · esc stops", what=self.what, part=part)
 
     def step(self, budget_s: float = 0.02) -> None:
-        """Go on for about that long.
+        """Continue the search for about `budget_s` seconds.
 
         Raises:
-            QueryError: the predicate asks for something that isn't there.
-            TraceError: the trace can't be read there.
+            QueryError: the predicate uses a name that doesn't exist.
+            TraceError: a part of the trace can't be read.
         """
         until = perf_counter() + budget_s
         while not self.over:
@@ -105,7 +105,7 @@ class Hunt:
         return sweep(self._timeline, self._matcher, 0, self._at, -1)
 
     def _waits(self) -> bool:
-        """Whether there is more to look at, or will be."""
+        """Return whether some events are not searched yet, or are still loading."""
         timeline = self._timeline
         loading = not timeline.complete and timeline.failure is None
         return loading or self._at < len(timeline)

@@ -1,4 +1,4 @@
-"""A lane: one timeline, a position in it, and perhaps the live cluster that makes it grow.
+"""A lane has one timeline and a position in it. It can also have a live cluster that adds events.
 
 You can fork a recorded simulation at any position, and continue it from there. A step is atomic. So a fork inside a
 step first finishes this step with the same events.
@@ -31,7 +31,7 @@ if TYPE_CHECKING:
 
 @contextmanager
 def continuing(timeline: Timeline) -> Iterator[None]:
-    """Raise CommandError if the simulator fails on a state from a file. In other runs, the mistake is ours."""
+    """Raise CommandError if the simulator fails on a state from a file. Any other failure is a bug in raftlab."""
     try:
         yield
     except MISFITS as error:
@@ -41,7 +41,7 @@ def continuing(timeline: Timeline) -> Iterator[None]:
 
 
 class Simulated:
-    """A simulation as a live source (core.live.Live)."""
+    """Lets a simulation work as a live source (`core.live.Live`)."""
 
     def __init__(self, simulation: Simulation) -> None:
         self._simulation = simulation
@@ -67,10 +67,10 @@ class Simulated:
 
 
 class Lane:
-    """One timeline and where we are in it.
+    """A lane has one timeline and a position in it.
 
-    `position` is that of the last event that has happened (-1: none). `live` is None for a recording that is only
-    looked at. `scripted`: after a fork, the rest of the scenario's script goes on.
+    `position` is the position of the last event that has happened (-1: none). `live` is None for a recording.
+    With `scripted`, the rest of the scenario's script continues after a fork.
     """
 
     def __init__(self, timeline: Timeline, *, live: Live | None = None, title: str = "") -> None:
@@ -103,17 +103,17 @@ class Lane:
 
     @property
     def can_fork(self) -> bool:
-        """Whether commands can be given: a run of our own, live or recorded."""
+        """Return whether the run can take commands. Only a raftlab simulation can, live or recorded."""
         return self.timeline.header.source == "raftlab" and self.timeline.header.unit == "us"
 
     @property
     def at_end(self) -> bool:
-        """Whether nothing recorded lies ahead."""
+        """Return whether the timeline has no event after `position`."""
         return self.position >= len(self.timeline) - 1
 
     @property
     def now_us(self) -> int:
-        """The time of the event at `position`."""
+        """Return the time of the event at `position`."""
         return self.timeline.time_of(self.position)
 
     def state(self) -> Cluster:
@@ -121,11 +121,11 @@ class Lane:
         return self.timeline.state(self.position)
 
     def event(self) -> Event | None:
-        """The event that happened last."""
+        """Return the event that happened last."""
         return self.timeline.event(self.position) if self.position >= 0 else None
 
     def move_to(self, time_us: int) -> None:
-        """Go to a time. At its end, a live cluster runs until then."""
+        """Go to a time. If the timeline ends earlier, a live cluster first runs until this time."""
         if self.live is not None and time_us > self.timeline.end_us:
             with continuing(self.timeline):
                 self.live.run(time_us)
@@ -138,7 +138,7 @@ class Lane:
             self.live.run_limited(until_us, most)
 
     def forward(self) -> bool:
-        """Go to the next event. False at the end."""
+        """Go to the next event. Return False if there is none."""
         if self.at_end and self.live is not None:
             due_us = self.live.next_due_us()
             while self.at_end and due_us is not None:
@@ -150,7 +150,7 @@ class Lane:
         return True
 
     def back(self) -> bool:
-        """One event back; False before the first."""
+        """Go back one event. Return False if the lane is already before the first event."""
         if self.position < 0:
             return False
         self.position -= 1
@@ -189,7 +189,8 @@ class Lane:
 
         old = self.timeline
         start = old.step_start(self.position)
-        if old.header.scenario == FOUND_RUN:  # chance would finish this step in another way than the plan did
+        # A random simulation would finish this step differently from the found run.
+        if old.header.scenario == FOUND_RUN:
             start = next((it for it in range(start + 1, len(old)) if old.event(it).starts_step), len(old))
             self.position = start - 1
         done = old.events(start, self.position + 1)
@@ -207,7 +208,7 @@ class Lane:
 
 
 def header_of(scenario: Scenario) -> TraceHeader:
-    """The header of a scenario's trace: no wall time, no path."""
+    """Return the header of a scenario's trace. The header has no real date and no path."""
     return TraceHeader(
         VERSION, nodes=scenario.nodes, seed=scenario.seed, scenario=scenario.name, modified=tuple(scenario.off)
     )

@@ -20,7 +20,7 @@ if TYPE_CHECKING:
     from raftlab.tutor.lesson import Action, Lesson
     from raftlab.tutor.text_file import Words
 
-_IDLE_US = 10_000_000  # simulated: how long a step must not solve itself
+_IDLE_US = 10_000_000  # A step must not solve itself within this simulated time.
 
 
 def check_lesson(lesson: Lesson, words: Words) -> list[str]:
@@ -47,7 +47,7 @@ def _problems(play: LessonPlay) -> Iterator[str]:
 
 
 def _step_problems(play: LessonPlay) -> Iterator[str]:
-    """Yield the problems of the step that is shown, and leave it solved, if possible."""
+    """Yield the problems of the current step. Leave the step solved, if possible."""
     step = play.step
     if step.taught_in and step.taught_in not in lesson_names():
         yield tr(
@@ -85,7 +85,7 @@ def _step_problems(play: LessonPlay) -> Iterator[str]:
 
 
 def _try(play: LessonPlay, actions: tuple[Action, ...], *, wait: bool = True) -> str:
-    """Return where actions lead: GENERAL is the goal, NOT_YET is nowhere, and others are names of failures."""
+    """Return the result of actions: GENERAL for the goal, NOT_YET for no verdict, or the name of a failure."""
     play.reset()
     play.follow(actions)
     if wait:

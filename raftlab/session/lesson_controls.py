@@ -1,4 +1,4 @@
-"""What the keys and buttons of a lesson do. The terminal and the site have the same ones."""
+"""Handle the keys and buttons of a lesson, for both the terminal and the site."""
 
 from __future__ import annotations
 
@@ -30,7 +30,7 @@ def preview(name: str, at: str | None) -> LessonShow:
 
 
 class LessonControls:
-    """A lesson, its picture, and the answer that the learner is preparing.
+    """Holds a lesson, its picture, and the answer that the learner is preparing.
 
     `typed` has the digits of this answer, and `choice` the place of the marked option, or -1. `said` answers the last
     action. `on_step` is called when a step begins, and `on_end` when the learner goes on from the last step.
@@ -47,43 +47,43 @@ class LessonControls:
 
     @property
     def asks(self) -> bool:
-        """Whether an answer is wanted now."""
+        """Return whether the learner must answer a question now."""
         return bool(self.play.step.answer) and not self.play.passed and not self.show.telling
 
     @property
     def on_board(self) -> bool:
-        """Whether the learner acts on the board, and not on a cluster."""
+        """Return whether the learner acts on the board, and not on a cluster."""
         return self.play.step.focus == self.play.step.board
 
     @property
     def allowed(self) -> frozenset[str]:
-        """The words of the commands that a cluster takes now."""
+        """Return the words of the commands that a cluster takes now."""
         return self.play.allowed if self.play.verdict is None and not self.on_board else frozenset()
 
     @property
     def can_reset(self) -> bool:
-        """Whether it is useful to begin the step again."""
+        """Return whether it is useful to begin the step again."""
         return self.play.kind == "act" or (self.play.kind == "watch" and self.play.passed)
 
     @property
     def has_failed(self) -> bool:
-        """Whether the learner must try the task again."""
+        """Return whether the learner must try the task again."""
         play = self.play
         return play.kind == "act" and play.verdict is not None and not play.passed and not self.show.telling
 
     @property
     def is_over(self) -> bool:
-        """Whether the learner has seen the end of the lesson."""
+        """Return whether the learner has seen the end of the lesson."""
         return self.play.done and self.play.index + 1 == self.play.steps and not self.show.telling
 
     @property
     def demos(self) -> tuple[str, ...]:
-        """The demonstrations on a real etcd that the terminal offers now. Earlier, they would give the answer away."""
+        """Return the demonstrations on a real etcd. They show the answer, so the step must be solved first."""
         return self.play.step.real_etcd if self.play.passed and not self.show.telling else ()
 
     @property
     def enter_words(self) -> str | None:
-        """What `enter` does now. None: the learner must act first."""
+        """Return the label of `enter`, or None if the learner must act first."""
         play = self.play
         if self.show.telling:
             return tr("go on")
@@ -95,23 +95,23 @@ class LessonControls:
 
     @property
     def goal(self) -> str:
-        """The question, or the goal with its label."""
+        """Return the question, or the goal with its label."""
         text = self.play.goal_text
         return text if self.play.step.answer or not text else tr("Goal: {text}", text=text)
 
     @property
     def hints(self) -> list[str]:
-        """The hints that the learner has asked for, with their label."""
+        """Return the hints that the learner has asked for, with their label."""
         return [tr("Hint: {hint}", hint=hint) for hint in self.play.hints_shown]
 
     @property
     def remark(self) -> str:
-        """The answer to the last action."""
+        """Return the reply to the learner's last action."""
         still = tr("It is your turn. Time stands still until you act or press `space`.")
         return self.said or (still if self.show.learners_turn else "")
 
     def reply(self) -> tuple[bool, str, str, str] | None:
-        """Return whether the try was right, a title, the reason, and where to learn it. The picture comes first."""
+        """After the last beat, return whether the try was right, a title, the reason, and where to learn more."""
         step, verdict = self.play.step, self.play.verdict
         if verdict is None or not verdict.words or self.show.telling:
             return None
@@ -137,7 +137,7 @@ class LessonControls:
     # -- going through the lesson ---------------------------------------------------------------------------------
 
     def enter(self) -> None:
-        """Do what comes next: answer, watch, go on."""
+        """Do the next thing: skip a beat, give the answer, play the step, try again, or go to the next step."""
         play, show = self.play, self.show
         self.said = ""
         if show.telling:
@@ -268,7 +268,7 @@ class LessonControls:
         """Make a move on the board."""
         verdict = self.play.verdict
         if verdict and not verdict.right and any(it.key == "enter" for it in self.play.boards[-1].controls()):
-            self.play.reset()  # the learner looks for another answer, and enter must give it
+            self.play.reset()  # The learner wants to give another answer with `enter`.
         with self._attempt():
             self.show.move(move)
 
@@ -281,7 +281,7 @@ class LessonControls:
 
     @contextmanager
     def _attempt(self) -> Iterator[None]:
-        """Say why an action can't be done."""
+        """Catch a CommandError, and put its message into `said`."""
         self.said = ""
         try:
             yield

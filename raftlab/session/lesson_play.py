@@ -1,9 +1,9 @@
-"""One learner in one lesson: what a screen shows, and what its keys do.
+"""Play one lesson with one learner. This module has the state for a screen, and the actions for its keys.
 
 `session` has the clusters, and stays the same object for the whole lesson. `LessonShow` makes their pictures.
 
-Simulated time passes only in what the learner does, never by a clock. `next` lets the clusters do what there is to
-watch, or goes to the next step. `back` and `go` show an earlier step again. Every step keeps its clusters.
+Simulated time passes only when the learner does something. `next` runs the clusters to the end of a step that the
+learner watches, or goes to the next step. `back` and `go` show an earlier step again. Every step keeps its clusters.
 """
 
 from __future__ import annotations
@@ -37,14 +37,14 @@ if TYPE_CHECKING:
 
 
 class Choice(Struct, frozen=True):
-    """One option of a question: its name (to give to `answer`) and its words."""
+    """A choice is one option of a question. `answer` takes its `name`, and the learner sees its `label`."""
 
     name: str
     label: str
 
 
 class LessonPlay:
-    """One learner in one lesson. It begins at the step with the id `at`, or else where the learner was."""
+    """Plays a lesson. It begins at the step with the id `at`, or else at the learner's last step."""
 
     def __init__(self, lesson: Lesson, words: Words, progress: Progress, at: str | None = None) -> None:
         self.lesson = lesson
@@ -68,58 +68,58 @@ class LessonPlay:
 
     @property
     def step(self) -> Step:
-        """The step that is shown."""
+        """Return the step that is shown."""
         return self._current.step
 
     @property
     def kind(self) -> str:
-        """The kind of the step, such as read or ask."""
+        """Return the kind of the step, such as read or ask."""
         return self.step.kind
 
     @property
     def index(self) -> int:
-        """The number of the step that is shown, from 0."""
+        """Return the number of the step that is shown, from 0."""
         return self._index
 
     @property
     def reached(self) -> int:
-        """The number of the furthest step that was reached, from 0."""
+        """Return the number of the furthest step that was reached, from 0."""
         return len(self._played) - 1
 
     @property
     def steps(self) -> int:
-        """How many steps the lesson has."""
+        """Return how many steps the lesson has."""
         return len(self.lesson.steps)
 
     @property
     def text(self) -> str:
-        """The step's words, in Markdown."""
+        """Return the step's words, in Markdown."""
         return self._words.text
 
     @property
     def goal_text(self) -> str:
-        """The goal or the question, or "" if the step has no task."""
+        """Return the goal or the question, or "" if the step has no task."""
         return self._words.goal
 
     @property
     def choices(self) -> tuple[Choice, ...]:
-        """The options of a question. Empty if the step offers none."""
+        """Return the options of a question. The result is empty if the step offers none."""
         return tuple(Choice(option, self._words.options.get(option, option)) for option in self.step.options)
 
     @property
     def asks_number(self) -> bool:
-        """Whether the answer is typed: one number, or several."""
+        """Return whether the learner types the answer as one or more numbers."""
         return bool(self.step.answer) and not self.step.options
 
     def form(self, typed: str) -> list[str]:
-        """Return the lines for an answer that is typed, in Markdown. Until a key comes, they show the last answer."""
+        """Return the Markdown lines for a typed answer. Until the learner types again, they show the last answer."""
         if self.chosen and (self.passed or not typed):
             return self.step.form(self.chosen, self._words.options, "")
         return self.step.form(typed, self._words.options, "`▏`")
 
     @property
     def label(self) -> str:
-        """The warning that a cluster of this step doesn't run Raft. The lesson's text says which rule is off."""
+        """Return the warning that a cluster of this step doesn't run Raft. The lesson's text says which rule is off."""
         passed = {played.step.id for played in self._played if played.passed}
         secret = {name for step in self.lesson.exam if step.id not in passed for name in step.show}
         labels = [
@@ -131,63 +131,63 @@ class LessonPlay:
 
     @property
     def chosen(self) -> str | None:
-        """The learner's last answer or prediction."""
+        """Return the learner's last answer or prediction."""
         return self._current.judge.chosen
 
     @property
     def revealing(self) -> bool:
-        """Whether the learner has predicted, and the cluster is still showing the result."""
+        """Return whether the learner has predicted, and the cluster is still showing the result."""
         return self._current.judge.revealing
 
     @property
     def showing(self) -> bool:
-        """Whether there is something to watch: `next` brings it to its end."""
+        """Return whether the clusters still have something to show. `next` runs them to the verdict."""
         return self._current.showing and self.verdict is None
 
     @property
     def tries(self) -> int:
-        """How many wrong tries there were."""
+        """Return how many wrong tries there were."""
         return self._current.judge.tries
 
     @property
     def hints_shown(self) -> tuple[str, ...]:
-        """The hints that were asked for."""
+        """Return the hints that were asked for."""
         return self._words.hints[: self._current.judge.hints_shown]
 
     @property
     def solution_shown(self) -> bool:
-        """Whether the learner has asked for the solution."""
+        """Return whether the learner has asked for the solution."""
         return self._current.judge.solution_shown
 
     @property
     def hints_left(self) -> int:
-        """How many hints are left."""
+        """Return how many hints are left."""
         return len(self._words.hints) - self._current.judge.hints_shown
 
     @property
     def verdict(self) -> Verdict | None:
-        """Whether the step is solved, and why; None as long as nothing is decided."""
+        """Return whether the step is solved and why, or None if nothing is decided yet."""
         return self._current.judge.verdict
 
     @property
     def credit(self) -> int:
-        """The most that the step has earned in any try, from 0 to FULL_CREDIT; 0 while a try goes on."""
+        """Return the step's best credit in any try, from 0 to FULL_CREDIT. Return 0 during a try."""
         record = self.progress.lesson(self.lesson.name).steps.get(self.step.id)
         return 0 if record is None or self.verdict is None else record.credit
 
     @property
     def allowed(self) -> frozenset[str]:
-        """The command words that may be used now (crash, propose ...); none outside of act steps."""
+        """Return the command words that the learner can use, such as "crash". Only act steps have some."""
         return frozenset(self.step.allow)
 
     @property
     def boards(self) -> Sequence[Board]:
-        """The states that the step's board has had in this try. Empty: the step has no board."""
+        """Return the states of the step's board in this try. A step without a board has none."""
         return self._current.boards
 
     @property
     def board_keys(self) -> list[Key]:
-        """The keys of the board that the learner can use now."""
+        """Return the keys of the board that the learner can use now."""
         if not self.boards:
             return []
         board = self.boards[-1]
@@ -197,17 +197,17 @@ class LessonPlay:
 
     @property
     def passed(self) -> bool:
-        """Whether the step is done, so that `next` goes on."""
+        """Return whether the step is done, so that `next` goes on."""
         return self._current.passed
 
     @property
     def done(self) -> bool:
-        """Whether the lesson's last step is done."""
+        """Return whether the lesson's last step is done."""
         return len(self._played) == len(self.lesson.steps) and self._played[-1].passed
 
     @property
     def problems(self) -> list[str]:
-        """The lesson's mistakes found so far, such as an impossible command in a script."""
+        """Return the lesson's mistakes found so far, such as an impossible command in a script."""
         return self._runner.problems
 
     # -- going through the lesson ----------------------------------------------------------------------------
@@ -227,13 +227,13 @@ class LessonPlay:
         if self._index + 1 >= len(self.lesson.steps):
             return False
         if not played.judge.done:
-            self._solve()  # it was solved, and begun again: go on from a solved cluster
+            self._solve()  # The learner restarted a solved step, but the next step needs the solved cluster.
         self._enter(self.lesson.steps[self._index + 1])
         self._settle()
         return True
 
     def back(self) -> bool:
-        """Return to the previous step. False at the first step."""
+        """Go to the previous step. Return False at the first step."""
         if self._index == 0:
             return False
         self.go(self._index - 1)
@@ -249,7 +249,7 @@ class LessonPlay:
 
     @property
     def is_repeated(self) -> bool:
-        """Whether the learner has finished this lesson before, and plays it again."""
+        """Return whether the learner has finished this lesson before, and plays it again."""
         return not self.done and self.progress.lesson(self.lesson.name).done
 
     def skip_to_end(self) -> None:
@@ -264,10 +264,10 @@ class LessonPlay:
     # -- what the learner does -------------------------------------------------------------------------------
 
     def answer(self, text: str) -> Verdict | None:
-        """Answer the question. A prediction's verdict comes later, when the cluster has shown it.
+        """Answer the question. A prediction gets its verdict later, when the cluster has shown the result.
 
         Raises:
-            CommandError: nothing is asked, or this can't be an answer; it doesn't count as a try.
+            CommandError: the step asks nothing, or the text is not a valid answer. This doesn't count as a try.
         """
         played = self._current
         self._runner.answer(played, text)
@@ -278,7 +278,7 @@ class LessonPlay:
         """Carry out a command in the lane in focus.
 
         Raises:
-            CommandError: it isn't for this step, this try is over, or it can't be carried out.
+            CommandError: the step doesn't allow the command, this try has failed, or the command isn't possible.
         """
         played = self._current
         self._runner.do(played, command, self.session.focus, by_learner=True)
@@ -289,7 +289,7 @@ class LessonPlay:
         """Make a move on the step's board.
 
         Raises:
-            CommandError: it isn't for this step, this try is over, or it can't be made.
+            CommandError: the step doesn't allow the move, this try has failed, or the move isn't possible.
         """
         self._runner.move(self._current, text, by_learner=True)
         self._settle()
@@ -302,7 +302,7 @@ class LessonPlay:
         return hint
 
     def show_solution(self) -> None:
-        """Show the learner how the step is solved. It earns no credit then, unless it was done before."""
+        """Show the solution. The step then earns no credit, but it keeps any credit from before."""
         played = self._current
         if self.revealing or (played.judge.done and not played.step.allow):
             return  # the answer is given already
@@ -322,7 +322,7 @@ class LessonPlay:
         self._settle()
 
     def let_pass(self, for_us: int) -> None:
-        """Let simulated time pass, at once; ends early when something is decided."""
+        """Let simulated time pass without a picture. Stop early if there is a verdict."""
         self._runner.live(self._current, self.session.now_us + for_us)
         self._settle()
 
@@ -333,7 +333,7 @@ class LessonPlay:
 
     @property
     def already_met(self) -> bool:
-        """Whether the step's goal is met before anything was done (a mistake of the lesson's)."""
+        """Return whether the step's goal is met before any action. This is a mistake in the lesson."""
         return self._current.judge.already_met
 
     # -- inside ----------------------------------------------------------------------------------------------
@@ -385,7 +385,7 @@ class LessonPlay:
         last = len(ids) - 1
         at = next((ids.index(it) for it in (wanted, record.at) if it in ids), 0)
         if record.done and at == last and wanted is None:
-            return  # it is played again, from its beginning
+            return  # The learner repeats the lesson from its beginning.
         furthest = max(at, min(last, sum(1 for _ in takewhile(record.steps.__contains__, ids))))
         while self._index < furthest:
             self._solve()
@@ -407,7 +407,7 @@ class LessonPlay:
         self._silent = silent
 
     def _hurry(self) -> bool:
-        """Bring what there is to watch to its end. Return False when it is the learner's turn."""
+        """Run the clusters to the verdict. Return False if the learner must act instead."""
         played = self._current
         if not self.showing:
             return False

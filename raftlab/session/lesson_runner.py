@@ -1,6 +1,6 @@
 """Let the clusters of a lesson's step run: pass time, carry out commands, and follow scripts.
 
-Time goes from one event to the next, and never past the moment at which something is decided. So a watch step stops at
+Time goes from one event to the next, and never past a verdict. So a watch step stops at
 the event that it waits for.
 """
 
@@ -18,7 +18,7 @@ if TYPE_CHECKING:
     from raftlab.session.played_step import PlayedStep
     from raftlab.session.session import Session
 
-_LONGEST_US = 120_000_000  # the most simulated time for finishing a script at once
+_LONGEST_US = 120_000_000  # One call simulates at most this much time.
 
 
 class LessonRunner:
@@ -46,7 +46,7 @@ class LessonRunner:
             self.give_due(played)
 
     def finish_script(self, played: PlayedStep) -> None:
-        """Follow the script to its end at once, unless something is decided before."""
+        """Run the script to its end at once. Stop early if there is a verdict."""
         end_us = self._session.now_us + _LONGEST_US
         self.give_due(played)
         while not played.script.finished and self._session.now_us < end_us and played.judge.verdict is None:
@@ -59,7 +59,7 @@ class LessonRunner:
             self.live(played, end_us)
 
     def give_due(self, played: PlayedStep) -> None:
-        """Run the script's actions that are due now. Do nothing in the past."""
+        """Run the script's actions that are due now. Do nothing while the clusters repeat earlier events."""
         if played.in_past:
             return
         while (action := played.script.next_action(played.clusters, self._session.now_us)) is not None:
@@ -78,10 +78,10 @@ class LessonRunner:
             played.look_at_board(self._session.now_us)
 
     def move(self, played: PlayedStep, text: str, *, by_learner: bool) -> None:
-        """Make a move on the board. The judge sees only its last state.
+        """Make a move on the board. The judge sees only the board's last state.
 
         Raises:
-            CommandError: it isn't for this step, this try is over, or it can't be made.
+            CommandError: the step doesn't allow the move, this try has failed, or the move isn't possible.
         """
         board = played.boards[-1]
         word, _, rest = text.partition(" ")
@@ -102,7 +102,7 @@ class LessonRunner:
         """Answer the question. After a prediction, the clusters begin to show the result.
 
         Raises:
-            CommandError: nothing is asked, or this can't be an answer.
+            CommandError: the step asks nothing, or the text is not a valid answer.
         """
         played.judge.answer(text)
         if played.judge.revealing:
@@ -114,7 +114,7 @@ class LessonRunner:
         """Carry out a command in a lane.
 
         Raises:
-            CommandError: it isn't for this step, this try is over, or it can't be carried out.
+            CommandError: the step doesn't allow the command, this try has failed, or the command isn't possible.
         """
         session = self._session
         if by_learner:

@@ -1,7 +1,7 @@
-"""Show what happens in a lesson, beat by beat, in step with the learner.
+"""Show what happens in a lesson, beat by beat, at the learner's speed.
 
 `LessonPlay` decides what is right. This controller lets the clusters run and turns what they do into beats. A learner
-who acts does so at the moment of the beat that is shown: the clusters are never further than the picture.
+acts at the moment of the current beat. During a task, the clusters never run ahead of the picture.
 """
 
 from __future__ import annotations
@@ -27,11 +27,11 @@ if TYPE_CHECKING:
     from raftlab.session.lesson_play import LessonPlay
 
 LEAST_AHEAD_US: Final = 1_500_000
-"""The clusters are followed for at least this long, and for three election timeouts."""
+"""The picture looks ahead for this time or for three election timeouts, whichever is longer."""
 AFTER_US: Final = 1_500_000
-"""The extra time after the last beat, because some goals must stay true for a while."""
+"""The clusters run this long after the last beat, because some goals must stay true for a while."""
 _REQUESTS: Final = frozenset({"propose", "read", "members", "transfer"})
-"""With only these commands, a learner can't stop what has begun. So the verdict doesn't wait."""
+"""These commands can't prevent a failure. If a step allows only these, the picture doesn't stop before a failure."""
 
 
 class _Turn(NamedTuple):
@@ -41,10 +41,10 @@ class _Turn(NamedTuple):
 
 
 class LessonShow:
-    """The picture beside a lesson's text: one player for each cluster of the step, and its board.
+    """Controls the picture beside a lesson's text. It has one player for each cluster of the step, and the board.
 
     `missed` says for each cluster why the step's own beats didn't fit its run.
-    `stands_still`: the story has stopped, because the learner must act now.
+    `stands_still` means that the beats stop before a failure, so that the learner can act.
     """
 
     def __init__(self, play: LessonPlay) -> None:
@@ -55,7 +55,7 @@ class LessonShow:
         self.paused = False
         self.stands_still = False
         self._queue: list[_Turn] = []
-        self._later: list[_Turn] = []  # the beats that wait while the story is stopped
+        self._later: list[_Turn] = []  # These beats wait while the picture stops before a failure.
         self._now: _Turn | None = None
         self._in_step = False
         self._from: list[int] = []
@@ -65,22 +65,22 @@ class LessonShow:
 
     @property
     def telling(self) -> bool:
-        """Whether beats are still to come. The verdict waits for them, so the text never tells them too early."""
+        """Return whether beats are still to come. The verdict waits for them, so that it doesn't reveal the result."""
         return self._now is not None or self.board_tells
 
     @property
     def learners_turn(self) -> bool:
-        """Whether the result of the learner's action is told, and the task needs another one."""
+        """Return whether the picture has shown the result of the last action, and the task needs another action."""
         return self._in_step and not self.telling and self.play.verdict is None
 
     @property
     def board_tells(self) -> bool:
-        """Whether the board has beats to show. They come before those of a cluster."""
+        """Return whether the board has beats to show. These beats come before the beats of a cluster."""
         return self.board is not None and self.board.telling
 
     @property
     def front(self) -> int:
-        """The number of the cluster whose story is told now."""
+        """Return the number of the cluster whose beat is playing, or else of the cluster in focus."""
         return self.play.session.focus if self._now is None else self._now.cluster
 
     def tables(self, *, headings: bool = False) -> Rows:
@@ -115,15 +115,15 @@ class LessonShow:
         self._tell_board(-1)
 
     def _tell_board(self, seen: int) -> None:
-        """Tell the states of the board that come after the one with this number."""
+        """Play the states of the board that come after state number `seen`."""
         states = self.play.boards[seen:]
         self.board = BoardShow(states, self.play.words.clusters[self.play.step.board]) if states else None
 
     def move(self, text: str) -> None:
-        """Make a move on the board, and tell what follows.
+        """Make a move on the board, and show the result.
 
         Raises:
-            CommandError: it isn't for this step, or it can't be made now.
+            CommandError: the step doesn't allow the move, or the move isn't possible now.
         """
         seen = len(self.play.boards) - 1
         self.play.move(text)
@@ -139,7 +139,7 @@ class LessonShow:
         return player
 
     def watch(self) -> None:
-        """Let the clusters do what this step is about, and tell it."""
+        """Run the clusters until there is a verdict, and show the beats."""
         seen = len(self.play.boards) - 1
         self.play.conclude()
         self._tell(seen)
@@ -148,7 +148,7 @@ class LessonShow:
         """Give an answer. After a prediction, the clusters show what happens.
 
         Raises:
-            CommandError: nothing is asked, or this can't be an answer.
+            CommandError: the step asks nothing, or the text is not a valid answer.
         """
         seen = len(self.play.boards) - 1
         self.play.answer(text)
@@ -158,7 +158,7 @@ class LessonShow:
 
     def solve(self) -> None:
         """Show how the step is solved."""
-        if self.play.allowed:  # the picture must forget the learner's own try
+        if self.play.allowed:  # The picture must not show the learner's own try.
             self.play.reset()
             self.rest()
         self.play.show_solution()
@@ -166,7 +166,7 @@ class LessonShow:
         self._tell(0)
 
     def hold(self) -> None:
-        """Stop while the learner chooses what to do. The clusters run until the beat that is shown, and no further."""
+        """Pause while the learner chooses an action. The clusters run only up to the current beat."""
         self.paused = True
         if self._in_step and self._now is not None:
             self._catch_up()
@@ -179,10 +179,10 @@ class LessonShow:
         return max(self._now.at_us, show.timeline.time_of(show.last_of(self._now.beat)))
 
     def do(self, command: AnyCommand) -> None:
-        """Do something to the cluster in focus, and tell what follows.
+        """Give a command to the cluster in focus, and show the result.
 
         Raises:
-            CommandError: it isn't for this step, or it can't be done now.
+            CommandError: the step doesn't allow the command, or the command isn't possible now.
         """
         self.hold()
         self.play.do(command)
@@ -224,7 +224,7 @@ class LessonShow:
             return Show(lane.timeline, lines=lines, start=start, stop=stop)
         except ScenarioError as error:
             self.missed.append(str(error))
-            # Not every cluster has these moments: the other one of two, or one that the learner has changed before.
+            # A cluster can lack these beats: the step shows two clusters, or the learner has changed this one.
             return Show(lane.timeline, start=start, stop=stop)
 
     def _first_positions(self) -> list[int]:
@@ -233,7 +233,7 @@ class LessonShow:
         return [min(first, lane.position) for lane, first in zip(lanes, self._from, strict=True)]
 
     def _follow(self) -> None:
-        """Look ahead at what the clusters will do, without letting the lesson know it yet."""
+        """Simulate ahead on copies of the clusters, and show the beats. The judge doesn't see these events yet."""
         if self.play.step.experiment:
             self.watch()  # the learner can't act again, so the clusters need not wait for the picture
             return
@@ -250,7 +250,7 @@ class LessonShow:
         self._begin(shows, self._lost_us(aheads) if can_prevent else None)
 
     def _lost_us(self, aheads: Sequence[Lane]) -> int | None:
-        """Return when this try is lost if the learner does nothing more. None: time alone doesn't lose it."""
+        """Return the time at which this try fails if the learner does nothing more, or None if it doesn't fail."""
         step, lanes = self.play.step, self.play.session.lanes
         clusters = {name: lane.state() for name, lane in zip(step.show, lanes, strict=True)}
         fails = [WatchedGoal(fail.goal, clusters, self.play.session.now_us) for fail in step.fails]
@@ -269,14 +269,14 @@ class LessonShow:
         return None
 
     def _begin(self, shows: Sequence[Show | None], lost_us: int | None = None) -> None:
-        """Begin to tell. Nobody has to be quick: the story stops before the moment at which the try is lost."""
+        """Start to play the beats. Stop before the try fails at `lost_us`, so that the learner needn't be quick."""
         lanes = self.play.session.lanes
         self._queue, self._now = [], None
         for number, (lane, show) in enumerate(zip(lanes, shows, strict=True)):
             if show is None:
                 continue
             self.players[number] = Player(lane, show)
-            quiet = "stays" if self._in_step else ""  # the learner's time doesn't pass while nothing happens
+            quiet = "stays" if self._in_step else ""  # A task skips the beats in which nothing happens.
             self._queue += [_Turn(it.at_us, number, place) for place, it in enumerate(show.beats) if it.kind != quiet]
         self._queue.sort()
         in_time = [beat for beat in self._queue if lost_us is None or beat.at_us < lost_us]
@@ -312,7 +312,7 @@ class LessonShow:
         if self._in_step and self._now is not None and self.play.verdict is None and not self.stands_still:
             self.play.let_pass(AFTER_US)
         if self._in_step and self._now is not None and self.play.verdict is not None:
-            # Not every commit has a beat, but the verdict can speak of it.
+            # Not every commit has a beat, but the verdict can mention any commit.
             still = self._still(self.play.session.lanes[self.front])
             if _last_committed(still) > _last_committed(self.players[self.front]):
                 self.players[self.front] = still
@@ -323,11 +323,11 @@ class LessonShow:
 
     @property
     def moving(self) -> bool:
-        """Whether the picture changes with time."""
+        """Return whether the picture changes with time."""
         return self.telling and not self.paused
 
     def tick(self, elapsed_ms: float) -> None:
-        """Let time pass: a beat moves, rests, and makes room for the next one."""
+        """Move the current beat forward by `elapsed_ms`. At its end, begin the next beat."""
         if self.moving and self.board is not None and self.board.telling:
             self.board.tick(elapsed_ms)
             return
@@ -335,7 +335,7 @@ class LessonShow:
             return
         player, place = self.players[self.front], self._now.beat
         player.at_ms += elapsed_ms
-        # After the last beat, the tutor speaks at once.
+        # After the last beat, the verdict appears at once.
         end_ms = player.show.duration_ms(place) if self._queue else player.show.result_ms(place)
         if player.at_ms >= end_ms:
             self._next()
@@ -352,7 +352,7 @@ class LessonShow:
                 self._next()
 
     def finish(self) -> None:
-        """Tell the rest of the story at once."""
+        """Skip all remaining beats, and show the result."""
         if self.board is not None:
             self.board.finish()
         while self._now is not None:

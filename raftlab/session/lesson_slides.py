@@ -30,7 +30,7 @@ _ABOUT_A_KEY: Final = re.compile(
     r"|The key `e` makes|`r` restarts|`/` cuts|`x` repairs|`p` writes|[^.?]*: `g` opens"
     r"|`e` starts an election|`m` hands|`c` crashes|`l` can cut|`p` sends a)[^.]*\."
 )
-"""A sentence that only explains keys. The verbs are part of it, because a key of the store can be called `c`, too."""
+"""This matches a sentence that only explains keys. It needs the verbs, because a key of the store can also be `c`."""
 _CHINESE_KEYS: Final = re.compile(
     rf"（(?:按 )?{_KEY}[^）]*）|按 (?:`↑`|\d).*| ?▸ ?|用 ← 和 → "
     r"|(?:^|(?<=[。？]))(?:按键：|在弹出的窗口里|按 `[el]` (?:可以|发起)|按 `m` 把领导权"
@@ -97,7 +97,7 @@ def _page(show: LessonShow, sentence: str, text: tuple[str, ...]) -> Slide:
 
 
 def _repeats_nodes(table: Sheet, act: Act | None) -> bool:
-    """Whether a table shows the same logs as the picture. A terminal needs such a table for long logs."""
+    """Return whether a table shows the same logs as the picture. A terminal needs such a table for long logs."""
     rows = [[box.text.strip() for box in row] for row in table.rows]
     return act is not None and all([it.name, *(str(cell.term) for cell in it.log)] in rows for it in act.end.rows)
 

@@ -1,4 +1,4 @@
-"""The questions between "I want to crash a node" and the command. The terminal and the site only show them."""
+"""Ask the questions that lead to a command, such as "Which node should crash?". A display only shows them."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ from raftlab.view.looks import GLYPHS, look_of, word_for
 
 
 class Option(Struct, frozen=True):
-    """One row: what comes back, its words, whether it can be chosen now, and the heading above it."""
+    """An option is one row of a menu. `value` is the answer that it gives, and `group` is the heading above it."""
 
     value: str
     label: str
@@ -29,7 +29,7 @@ class Option(Struct, frozen=True):
 
 
 class Choice(Struct, frozen=True):
-    """Asks for an option. `then` gets its value. Most people want the option at `place`."""
+    """Asks for an option. `then` gets the option's value. The cursor starts at `place`."""
 
     title: str
     options: Sequence[Option]
@@ -48,7 +48,7 @@ class Field(Struct):
 
 
 class Writing(Struct):
-    """Asks for a client's command, and for the node that gets it. None is the leader."""
+    """Asks for a client's command, and for the node that gets the command. The node None means the leader."""
 
     value: str
     then: Callable[[Propose], None]
@@ -74,10 +74,10 @@ class Display(Protocol):
         """Say why something can't be done."""
 
     def offers(self, word: str) -> bool:
-        """Return whether commands of this kind are offered. Their words are those of scenarios."""
+        """Return whether the display offers a kind of command. `word` is the command's word in a scenario file."""
 
     def parameters(self) -> tuple[str, ...]:
-        """Return the parameters that can be changed. Empty: the usual ones."""
+        """Return the parameters that the user can change. An empty result means those in `OFFERED`."""
 
 
 def node_options(cluster: Cluster, possible: Callable[[str], bool]) -> list[Option]:
@@ -95,7 +95,7 @@ def node_label(cluster: Cluster, name: str) -> str:
 
 
 class Menus:
-    """One series of questions. It can end in a command for the display."""
+    """Asks one series of questions. The series can end in a command for the display."""
 
     def __init__(self, display: Display, *, with_delays: bool = False) -> None:
         self._with_delays = with_delays
@@ -124,7 +124,7 @@ class Menus:
             self._choose_node(tr("Which node should pause?"), Pause, None)
 
     def write(self, offer: Sequence[str] = ()) -> None:
-        """Ask for a client's command. A lesson can offer some."""
+        """Ask for a client's command. `offer` has commands that the user can choose without typing."""
 
         def take(text: str) -> None:
             if text:
@@ -202,7 +202,7 @@ class Menus:
         self._display.ask(Choice(ACTIONS[name].question, options, place, then=lambda node: self._ask_text(name, node)))
 
     def _ask_text(self, name: str, node: str) -> None:
-        """Ask for what else the command needs, and give it."""
+        """Ask for the text that the command needs, if any. Then give the command."""
         make, field = ACTIONS[name].command, ACTIONS[name].field
         assert make is not None
         if field is None:
@@ -271,7 +271,7 @@ class Menus:
             self._display.ask(Choice(tr("Which parameter should change?"), options, then=self._ask_value))
 
     def _ask_value(self, word: str) -> None:
-        """Ask for the new value of a parameter. A switch needs no question."""
+        """Ask for the new value of a parameter. If the value is true or false, switch it without a question."""
         change = partial(parameter_change, self._cluster.parameters, word)
         value = parameter_text(self._cluster.parameters, word)
         if value in ("true", "false"):

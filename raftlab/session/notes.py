@@ -1,6 +1,6 @@
-"""Bookmarks and notes on the events of a trace, kept in a small YAML file beside it.
+"""Keep bookmarks and notes on the events of a trace in a small YAML file.
 
-    TRACE.notes.yaml, beside the first of the files; where that can't be written, in the user's data directory
+    The file is TRACE.notes.yaml, beside the trace's first file. If that fails, it is in the user's data directory.
 
 No note is lost: a file is written whole or not at all, and keeps what another raftlab has written there. A file that
 can't be understood is renamed, never overwritten.
@@ -33,15 +33,15 @@ if TYPE_CHECKING:
 
 ENDING: Final = ".notes.yaml"
 _JOINERS: Final = "\u200c\u200d"
-"""These are invisible, but languages such as Persian need them for correct spelling."""
+"""These characters are invisible, but languages such as Persian need them for correct spelling."""
 _NEAR: Final = 256
 """A note looks for its event among so many events before and after its time."""
 
 
 class Note(Struct, frozen=True):
-    """A note on an event. Without text, it is a bookmark.
+    """A note belongs to one event. A note without text is a bookmark.
 
-    `at_us` is the event's time, in the trace's unit. `what` is its kind and its node, such as "BecameLeader n3".
+    `at_us` is the event's time, in the trace's unit. `what` is the event's kind and node, such as "BecameLeader n3".
     """
 
     position: int
@@ -51,21 +51,21 @@ class Note(Struct, frozen=True):
 
 
 class Notes:
-    """The notes of a trace, by position.
+    """Keeps the notes of a trace, by position.
 
     Args:
-        trace: the first of its files; None: it has none, and the notes are gone when the debugger is left.
+        trace: the trace's first file. With None, the notes are lost when the user leaves the debugger.
 
-    `problem` says what was wrong with a file that was found (its notes stay in it); `where` is the file that is or will
-    be written.
+    `problem` says why a file of notes couldn't be read. That file keeps its notes. `where` is the file for
+    new notes.
     """
 
     def __init__(self, trace: Path | None) -> None:
         self.problem = ""
         self.where: Path | None = None
         self._all: dict[int, Note] = {}
-        self._new: dict[int, Note] = {}  # not in the file yet
-        self._gone: set[Note] = set()  # deleted here, but still in the file
+        self._new: dict[int, Note] = {}  # These notes are not in the file yet.
+        self._gone: set[Note] = set()  # These notes are deleted, but still in the file.
         self._seen: dict[int, Note] = {}
         self._files: tuple[Path, ...] = ()
         if trace is None:
@@ -91,11 +91,11 @@ class Notes:
         return iter([self._all[position] for position in sorted(self._all)])
 
     def at(self, position: int) -> Note | None:
-        """The note at a position."""
+        """Return the note at a position."""
         return self._all.get(position)
 
     def nearest(self, position: int, way: int) -> Note | None:
-        """The next note after a position (way 1), or the last one before (-1)."""
+        """Return the next note after a position (way 1), or the last one before (-1)."""
         found = [at for at in self._all if (at > position if way > 0 else at < position)]
         return self._all[min(found) if way > 0 else max(found)] if found else None
 
@@ -108,7 +108,7 @@ class Notes:
                 if note.what in ("", what_of(timeline.event(note.position))):
                     continue
             elif not timeline.complete and note.position >= length:
-                continue  # it may still come
+                continue  # The note's event is not loaded yet.
             place = _place_of(note, timeline)
             if place >= 0 and place != note.position:
                 moves.setdefault(place, note)
@@ -124,16 +124,16 @@ class Notes:
     # -- writing ---------------------------------------------------------------------------------------------
 
     def put(self, position: int, at_us: int, text: str = "", what: str = "") -> str:
-        """Set a note, in place of an old one. Return what to tell the user about the file, "" for nothing.
+        """Add or replace a note. Return a message about the file for the user, or "".
 
         Raises:
-            TraceError: it can't be written anywhere. It is kept in memory.
+            TraceError: no file can be written. The note stays in memory.
         """
         self._all[position] = self._new[position] = Note(position, at_us, _plain(text), what)
         return self._save()
 
     def remove(self, position: int) -> str:
-        """Delete a note, but not what somebody else has written there since. Return what to tell the user.
+        """Delete a note, unless somebody else has changed it in the file. Return a message for the user, or "".
 
         Raises:
             TraceError: the file can't be written.
@@ -156,10 +156,10 @@ class Notes:
     def _take_away(self, note: Note) -> None:
         del self._all[note.position]
         self._new.pop(note.position, None)
-        self._gone.add(self._seen.get(note.position, note))  # as the file has it: other words there are somebody else's
+        self._gone.add(self._seen.get(note.position, note))  # Somebody else's newer text must stay in the file.
 
     def _save(self) -> str:
-        """Write what has changed into the file. What another raftlab has written there stays."""
+        """Write the changes to the file. Keep the notes that another raftlab process has written there."""
         if self.where is None:
             return tr("kept until you leave: this run has no file of its own")
         try:
@@ -190,7 +190,7 @@ class Notes:
         return tr("raftlab can't write in {parent}. Your notes are in {where}", parent=beside.parent, where=self.where)
 
     def _write(self, file: Path) -> str:
-        """Change one file, and return what to tell the user, "" for nothing."""
+        """Change one file. Return a message for the user, or ""."""
         if os.path.lexists(file) and not os.path.isfile(file):
             # A link that came with somebody's trace could create a file anywhere, or write to a device.
             raise OSError(errno.EINVAL, tr("this is not a normal file"))
@@ -209,7 +209,7 @@ class Notes:
             for at, note in self._new.items():
                 other = kept.get(at)
                 if other is not None and other.text and other not in (note, self._seen.get(at)):
-                    # Somebody else has written here since we looked. Both notes stay.
+                    # Somebody else has written a note here since the last read. Both texts stay.
                     self._new[at] = replace(note, text=" / ".join(it for it in (other.text, note.text) if it))
             self._all = {**self._all, **kept, **self._new}
             return _written([note for _, note in sorted({**kept, **self._new}.items())])
@@ -220,7 +220,7 @@ class Notes:
 
 
 def what_of(event: Event) -> str:
-    """Return the kind and the node of an event: other events of the same moment differ in them."""
+    """Return the kind and the node of an event. They help to find the event among others with the same time."""
     return f"{type(event).__name__} {event.node or ''}".strip()
 
 
@@ -237,7 +237,7 @@ def _place_of(note: Note, timeline: Timeline) -> int:
 
 
 def beside_of(trace: Path) -> Path:
-    """Where the notes of a trace belong."""
+    """Return the path of the notes beside a trace."""
     whole = trace if trace.name not in ("", "..") else trace.resolve()
     return whole.with_name(whole.name + ENDING)
 
@@ -255,10 +255,10 @@ def apart_of(trace: Path) -> Path:
 
 
 def _read(file: Path) -> dict[int, Note]:
-    """The notes of a file, by position.
+    """Return the notes of a file, by position.
 
     Raises:
-        TraceError: it can't be understood; the message says where.
+        TraceError: the file can't be read, or has a mistake. The message says where.
     """
     from raftlab.documents.yaml_reader import Document
 

@@ -25,23 +25,23 @@ if TYPE_CHECKING:
     from raftlab.importers import FileReport
 
 _FIRST_STEPS: Final = ("healthy-cluster", "leader-crash", "split-vote", "symmetric-partition", "lagging-follower")
-"""The order of the first scenarios. Other topics are sorted by title."""
+"""The first scenarios have this order. The others are sorted by title within their topic."""
 
 MOST_INPUT_BYTES: Final = 4 << 30
-"""How much standard input can have. An endless one would fill the disk."""
+"""Standard input has this limit, because an endless input would fill the disk."""
 
 
 class Opened(Struct):
-    """A timeline with facts about its source. `broken` has what the checker found during an import."""
+    """Holds a timeline and facts about its source. `broken` has the checker's findings from an import."""
 
     timeline: Timeline
     files: list[FileReport]
     broken: list[Broken]
     input_copy: str = ""
-    """The temporary file that had standard input. The origins of events name it."""
+    """This temporary file had a copy of standard input. The origins of events name this file."""
 
     def broken_until(self, position: int) -> list[Broken]:
-        """The invariants that are broken at a position: by the trace's own events, or found on import."""
+        """Return the invariants that broke up to a position, from the trace's own events or from the import."""
         from raftlab.core.events import InvariantBroken
         from raftlab.core.invariants.broken import Broken
 
@@ -61,10 +61,10 @@ def open_traces(
     whole: bool = True,
     skip: float = 0,
 ) -> Opened:
-    """Open a trace of ours (one file), or foreign files as the nodes of one cluster ("-": standard input).
+    """Open one raftlab trace, or log files as the nodes of one cluster. The path "-" is standard input.
 
     Args:
-        whole: False returns as soon as the first events of a trace of ours are there; the caller loads the rest.
+        whole: with False, return when the first events of a raftlab trace are loaded. The caller loads the rest.
         skip: this part (0 to 1) at the beginning of each log file is left out.
 
     Raises:
@@ -117,7 +117,7 @@ def open_traces(
 
 @contextmanager
 def _standard_input() -> Iterator[str]:
-    """Standard input, as a file that can be read twice; it is gone when it has been read."""
+    """Yield the path of a temporary copy of standard input, because a file can be read twice."""
     import sys
     import tempfile
 
@@ -162,7 +162,7 @@ def refuse_scenario(name: str) -> None:
 
 
 def scenario_names() -> list[str]:
-    """The scenarios that ship, by their names; `shipped_scenarios` has them in the order to teach them."""
+    """Return the sorted names of the built-in scenarios. `shipped_scenarios` has the order for teaching."""
     return sorted(path.stem for path in data_path("lessons", "scenarios").glob("*.yaml"))
 
 
@@ -183,10 +183,10 @@ def shipped_scenarios() -> list[Scenario]:
 
 
 def open_scenario(name: str) -> Scenario:
-    """A scenario by its name, or from a file.
+    """Load a scenario by its name, or from a file.
 
     Raises:
-        ScenarioError: there is none of that name, or the file has mistakes.
+        ScenarioError: there is no such scenario, or its file has mistakes.
     """
     from difflib import get_close_matches
 

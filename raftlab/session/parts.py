@@ -1,4 +1,4 @@
-"""What `raftlab show` can show: a scenario, a trace, a lesson, a lecture, or a few scenes to choose from."""
+"""Make the parts that `raftlab show` plays, from a scenario, a trace, a lesson or a lecture."""
 
 from __future__ import annotations
 
@@ -26,11 +26,11 @@ if TYPE_CHECKING:
     from raftlab.documents.lecture import LectureScene
 
 FAMOUS: Final = ("healthy-cluster", "split-vote", "symmetric-partition", "figure-7", "figure-8", "snapshot-install")
-"""The scenes to choose from when nobody names one."""
+"""`raftlab show` offers these scenes if the user names none."""
 LONG: Final = 50_000
-"""The beats of a run with more events are found in the background."""
+"""If a run has this many events or more, a background thread finds its beats."""
 WITHOUT_END_US: Final = 10_000_000
-"""A scenario without an end is played for so long."""
+"""A scenario without an end runs for this time."""
 
 
 def recorded(scenario: Scenario) -> Lane:
@@ -40,10 +40,10 @@ def recorded(scenario: Scenario) -> Lane:
 
 
 def scenario_part(name: str, first: str | None = None, last: str | None = None) -> Part:
-    """Return a scenario by its name or file, or the part of it from one moment to another.
+    """Return a scenario by its name or file. `first` and `last` can limit it to a range of events.
 
     Raises:
-        ScenarioError: there is none, or its file has mistakes.
+        ScenarioError: there is no such scenario, or its file has mistakes.
     """
     scenario = open_scenario(name)
 
@@ -58,12 +58,12 @@ def scenario_part(name: str, first: str | None = None, last: str | None = None) 
 
 
 def other_parts() -> list[Part]:
-    """Return all scenarios that ship, to be found by their titles."""
+    """Return all built-in scenarios, so that the user can search their titles."""
     return [scenario_part(name) for name in scenario_names()]
 
 
 def trace_part(paths: list[str], kind: str | None = None, first: str | None = None, last: str | None = None) -> Part:
-    """Return a trace of ours, or the logs of a real cluster.
+    """Return a raftlab trace, or the log files of a real cluster, as a part.
 
     Raises:
         TraceError: a file isn't there, or can't be understood.
@@ -92,7 +92,7 @@ def _range(timeline: Timeline, first: str | None, last: str | None) -> tuple[int
     """Return the range of events from one moment to another.
 
     Raises:
-        RaftlabError: it isn't a moment, or there is no event there.
+        RaftlabError: a text is neither an event's number nor a time, or the range has no event.
     """
     start = 0 if first is None else parse_position(first, timeline)
     stop = len(timeline) if last is None else parse_position(last, timeline) + 1
@@ -105,7 +105,7 @@ def lesson_parts(name: str) -> list[Part]:
     """Return the steps of a lesson. Tasks are solved as the lesson solves them.
 
     Raises:
-        LessonError: there is none of that name, or its files have mistakes.
+        LessonError: there is no such lesson, or its files have mistakes.
     """
     from raftlab.boards.result import Result
     from raftlab.scene.slides import SlideShow
@@ -121,7 +121,8 @@ def lesson_parts(name: str) -> list[Part]:
         # A player needs a lane, even for a board. The slides say which run they show.
         lane = play.session.lanes[0] if play.session.lanes else Lane(Timeline())
         title = plain(play.goal_text) or play.words.title
-        if not any(isinstance(it, Result) for it in play.boards):  # a hall has no result of its own
+        # A lecture has no learner whose result it could show.
+        if not any(isinstance(it, Result) for it in play.boards):
             found.append(Part(play.step.id, title, partial(Player, lane, show), notes=play.text))
         if not play.next():
             return found
@@ -131,7 +132,7 @@ def lecture_parts(path: Path, *, short: bool = False) -> list[Part]:
     """Return the scenes of a lecture.
 
     Raises:
-        ScenarioError: its file has mistakes.
+        ScenarioError: the lecture's file has mistakes.
     """
     lecture = read_lecture(read_text_file(path, ScenarioError), path.name)
     return [_scene(scene, path.parent) for scene in lecture.scenes if not (short and scene.only_long)]
@@ -163,7 +164,7 @@ def _scene(scene: LectureScene, folder: Path) -> Part:
 
 
 def _files(folder: Path, name: str) -> list[str]:
-    """Return the log files of a recording, which lies beside the lecture."""
+    """Return the log files of a recording in the lecture's folder."""
     found = sorted(str(path) for path in (folder / name).glob("*.log*"))
     if not found:
         raise RaftlabError(tr("there is no recording {name!r} in the folder of the lecture", name=name))

@@ -1,4 +1,4 @@
-"""One step of a lesson while somebody plays it: its clusters, its judge, and the script that is still to do.
+"""Keep the state of one step of a lesson: its clusters, its judge, and the rest of its script.
 
 Each step keeps its clusters as the learner left them. An action in an earlier step changes no later step.
 """
@@ -22,14 +22,14 @@ if TYPE_CHECKING:
 
 
 class PlayedStep:
-    """One step and its clusters.
+    """Holds one step and its clusters.
 
-    - `clusters`: their states, as far as the judge has seen them.
+    - `clusters`: the judge has seen the clusters up to these states.
     - `boards`: the states of the step's board in this try, if it has a board.
     - `passed`: the learner can go on from here.
     - `begun`: the step is set up.
     - `showing`: the clusters show something, and the learner watches.
-    - `kept`: the result is in the progress.
+    - `kept`: the result is saved in the learner's progress.
     """
 
     def __init__(self, step: Step, words: StepWords, lanes: dict[str, Lane], now_us: int, board: Board | None) -> None:
@@ -61,7 +61,7 @@ class PlayedStep:
         self.focus, self.now_us = session.focus, session.now_us
 
     def hand_over(self) -> dict[str, Lane]:
-        """Return the live lanes, at their ends, for the next steps. This step keeps its past."""
+        """Return the live lanes, at their ends, for the next steps. This step keeps a recording of its events."""
         living: dict[str, Lane] = {}
         for name, lane in zip(self.names, self.lanes, strict=True):
             twin = Lane(lane.timeline, live=lane.live, title=lane.title)
@@ -72,7 +72,7 @@ class PlayedStep:
     # -- a try -----------------------------------------------------------------------------------------------
 
     def begin(self, now_us: int) -> None:
-        """The first try begins here."""
+        """Begin the first try, and remember this state for later tries."""
         self._start = [(lane.timeline, lane.position, lane.title) for lane in self.lanes]
         self._start_us = now_us
         del self.boards[:-1]
@@ -80,7 +80,7 @@ class PlayedStep:
         self._begin_try(now_us)
 
     def restart(self, session: Session) -> None:
-        """Another try, from the start of the step."""
+        """Begin another try from the start of the step."""
         self.lanes = [Lane.forked(*start) for start in self._start]
         self.boards = [self.boards[-1].again(start) for start in self.boards[:1]]
         self.keep(session)
@@ -108,7 +108,7 @@ class PlayedStep:
     # -- what happens ----------------------------------------------------------------------------------------
 
     def look(self, now_us: int) -> None:
-        """Let the judge and the script see what is new, in the order in which it happened."""
+        """Pass the new events to the judge and the script, in the order of time."""
         news: list[tuple[int, int, Event]] = []
         for number, lane in enumerate(self.lanes):
             seen = self._seen[number]
@@ -127,7 +127,7 @@ class PlayedStep:
 
     @property
     def in_past(self) -> bool:
-        """Whether the learner has gone back, and the clusters repeat what happened already."""
+        """Return whether the learner has gone back, and the clusters repeat what happened already."""
         return any(lane.position < seen for lane, seen in zip(self.lanes, self._seen, strict=True))
 
     def rewound(self, number: int, position: int) -> None:
@@ -137,7 +137,7 @@ class PlayedStep:
             self.clusters[self.names[number]] = self.lanes[number].timeline.state(position)
 
     def next_due_us(self) -> int | None:
-        """When something happens or is decided next; None: never."""
+        """Return the time of the next event, verdict or end of a wait. Return None if there is none."""
         dues = [self.judge.due_us(), self.script.due_us()]
         for lane in self.lanes:
             if not lane.at_end:

@@ -1,7 +1,7 @@
-"""Play the beats of a run: forwards, back, and on from what a person does to the cluster.
+"""Play the beats of a run forwards and backwards. After a person's action, play the new beats.
 
-The terminal, the window and the browser show what the player says. It knows no display and no clock: it is told how
-much time has passed.
+The terminal, the window and the browser show the player's scene. The player knows no display and no clock. The
+caller says how much time has passed.
 """
 
 from __future__ import annotations
@@ -24,14 +24,14 @@ if TYPE_CHECKING:
     from raftlab.trace import Timeline
 
 AHEAD_US: Final = 3_000_000
-"""After an action, at least so much time is simulated at once: beats need to know what comes next."""
+"""After an action, the player simulates at least this much time, because a beat depends on later events."""
 
 
 class Player:
-    """A place in the story of one cluster.
+    """Plays the beats of one cluster.
 
-    `beat` is the number of the beat that is shown, `at_ms` the time within it. `playing`: one beat follows the other by
-    itself. Otherwise the player stops when the result of a beat is to be seen.
+    `beat` is the number of the current beat, and `at_ms` is the time within this beat. With `playing`, the beats follow
+    each other automatically. Otherwise the player stops at the result of each beat.
     """
 
     def __init__(self, lane: Lane, show: Show) -> None:
@@ -65,7 +65,7 @@ class Player:
         return player
 
     def whole_show(self) -> Show:
-        """Return the story. If its beats are still being found, wait for them."""
+        """Return the complete show. If the search for its beats still runs, wait for the result."""
         if self._search is not None:
             self._search.join()
             self.tick(0)
@@ -73,28 +73,28 @@ class Player:
 
     @property
     def moving(self) -> bool:
-        """Whether the picture changes with time."""
+        """Return whether the picture changes with time."""
         return self.playing or self._moves or self._search is not None
 
     @property
     def at_end(self) -> bool:
-        """Whether the last beat shows its result."""
+        """Return whether the last beat shows its result."""
         return self.beat == len(self.show.beats) - 1 and self.at_ms >= self._result_ms()
 
     @property
     def has_acted(self) -> bool:
-        """Whether a person has changed this cluster."""
+        """Return whether a person has changed this cluster."""
         return bool(self._before)
 
     @property
     def actions(self) -> list[tuple[int, AnyCommand | None]]:
-        """The beat and the command of each action that has led to this run."""
+        """Return the beat and the command of each action that has led to this run."""
         return [(beat, command) for _, _, beat, command in self._before]
 
     @property
     def can_act(self) -> bool:
-        """Whether a person can do something to this cluster. A real cluster's log only shows what happened."""
-        if "members" in self.show.hidden:  # nobody could understand the result
+        """Return whether a person can do something to this cluster. A real cluster's log only shows what happened."""
+        if "members" in self.show.hidden:  # The picture hides the members, so the result would be unclear.
             return False
         return self.show.moment(self.beat) is not None and self.lane.can_fork
 
@@ -102,7 +102,7 @@ class Player:
         return self.show.result_ms(self.beat, by_key=self._by_key)
 
     def scene(self) -> Scene:
-        """Return what is to be seen now."""
+        """Return the current picture."""
         question = self.show.beats[self.beat].question
         if question is None or self.playing:
             return self.show.scene(self.beat, self.at_ms, by_key=self._by_key)
@@ -161,7 +161,7 @@ class Player:
             self.finish()  # nothing moves in this beat, so its result is on the screen already
         question = self.show.beats[self.beat].question
         if question is not None and self._presses <= len(question.options):
-            self._presses += 1  # light the next option, and then reveal the answer
+            self._presses += 1  # Each press highlights the next option. The last press reveals the answer.
             return True
         if self.beat == len(self.show.beats) - 1:
             return False
@@ -169,13 +169,13 @@ class Player:
         return True
 
     def reveal(self) -> None:
-        """Show the answer to a question at once, without a show of hands."""
+        """Show the answer to a question at once, without highlighting each option first."""
         if question := self.show.beats[self.beat].question:
             self.finish()
             self._presses = len(question.options) + 1
 
     def back(self) -> bool:
-        """Show the result of the beat before. False at the beginning of the story."""
+        """Show the result of the previous beat. Return False if this is the first beat."""
         if self.beat == 0:
             self.at_ms, self.playing, self._moves = 0.0, False, False
             return False
@@ -194,7 +194,7 @@ class Player:
         self.at_ms = float(self._result_ms())
 
     def play(self) -> None:
-        """Let one beat follow the other, or stop it."""
+        """Start or stop playing the beats automatically."""
         if not self.playing and self.at_end:
             self._begin(0, by_key=True)
         self.playing = not self.playing
@@ -205,28 +205,28 @@ class Player:
         self.beat, self.at_ms, self.playing, self._moves, self._presses = 0, 0.0, False, False, 0
 
     def start(self) -> None:
-        """Play the first beat. If nothing moves in it, its picture is there at once."""
+        """Play the first beat. If nothing moves in this beat, show its picture at once."""
         self.rewind()
         if self.show.moving_ms(0):
             self._begin(0, by_key=True)
 
     def begin(self) -> None:
-        """Play this beat from its beginning, without a key of a person."""
+        """Play this beat from its beginning, with the timing of automatic play."""
         self._begin(self.beat, by_key=False)
 
     def _begin(self, beat: int, *, by_key: bool) -> None:
         self.beat, self.at_ms, self._moves, self._by_key, self._presses = beat, 0.0, True, by_key, 0
 
     def act(self, command: AnyCommand | None, most_events: int = 0) -> None:
-        """Do something to the cluster at this moment, and play what follows. None: only let time pass.
+        """Give a command at the current beat, and play what follows. The command None only lets time pass.
 
         Raises:
-            CommandError: it can't be done. Nothing has changed then.
+            CommandError: the command isn't possible. Nothing has changed then.
             ScenarioError: `most_events` is given, and the run would have more events.
         """
         timeline, position = self._moment()
         lane = type(self.lane)(timeline, title=self.lane.title)
-        lane.position, lane.scripted = position, False  # what a person wants to see must not be overwritten
+        lane.position, lane.scripted = position, False  # The script must not hide the effect of the command.
         at_us = timeline.time_of(position)
         if command is None:
             lane.fork()
@@ -242,7 +242,7 @@ class Player:
         self._begin(0, by_key=True)
 
     def undo(self) -> bool:
-        """Go back to the moment before the last action. False if there was none."""
+        """Go back to the moment before the last action. Return False if there was none."""
         if not self._before:
             return False
         self.lane, self.show, beat, _ = self._before.pop()
@@ -250,6 +250,6 @@ class Player:
         return True
 
     def leave_actions(self) -> bool:
-        """Go back to the moment before the first action. False if there was none."""
+        """Go back to the moment before the first action. Return False if there was none."""
         del self._before[1:]
         return self.undo()

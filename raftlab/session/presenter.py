@@ -1,4 +1,4 @@
-"""What a teacher does with a clicker and a few keys. It knows no display: the window and the browser show its `view`.
+"""Handle a teacher's clicker and keys. The window and the browser only show the presenter's `view`.
 
 PageDown plays the next beat and stops at its result, PageUp goes back. A digit chooses a node, and then one key
 crashes, pauses or cuts it off: the story goes on from there. Escape always goes back one level and never ends a
@@ -39,13 +39,13 @@ KEYS: Final[tuple[Key, ...]] = (
     ("b", tr("black")),
     ("esc", tr("scenes")),
 )
-"""What `?` shows."""
+"""The key `?` shows these keys."""
 
 
 class Part(Struct):
-    """One scene of a lecture. `rule` is what students should remember, `notes` are for the teacher only.
+    """A part is one scene of a lecture. Students should remember its `rule`. Only the teacher sees its `notes`.
 
-    `is_live`: its prepared story is only for teachers who change nothing.
+    With `is_live`, the prepared beats don't continue after the teacher has changed the cluster.
     """
 
     name: str
@@ -58,14 +58,14 @@ class Part(Struct):
     is_live: bool = False
 
     def begin(self) -> Player:
-        """Return the part's player. It is made when it is first needed."""
+        """Return the part's player. Create the player at the first call."""
         if self.player is None:
             self.player = self.open()
         return self.player
 
 
 class Presenter:
-    """A lecture, or a few scenes to choose from. `act` gives a command of the teacher to a player."""
+    """Presents a lecture, or a few scenes to choose from. `act` gives a command of the teacher to a player."""
 
     def __init__(
         self,
@@ -82,7 +82,7 @@ class Presenter:
         self._listing = False
         self._chosen = 0
         self._typed = ""
-        self._digits = ""  # the beginning of the number of a scene
+        self._digits = ""  # These are the typed digits of a scene's number.
         self._node: str | None = None
         self._cut: int | None = None
         self._last = False
@@ -91,22 +91,22 @@ class Presenter:
 
     @property
     def part(self) -> Part:
-        """The scene that is played."""
+        """Return the scene that is played."""
         return self.parts[self.at]
 
     @property
     def player(self) -> Player:
-        """The player of this scene."""
+        """Return the player of this scene."""
         return self.part.begin()
 
     @property
     def _rules(self) -> tuple[str, ...]:
-        """The rules of all scenes, for the students."""
+        """Return the rules of all scenes, for the students."""
         return tuple(part.rule for part in self.parts if part.rule)
 
     @property
     def moving(self) -> bool:
-        """Whether the picture changes with time."""
+        """Return whether the picture changes with time."""
         return not self._black and not self._listing and self.player.moving
 
     def tick(self, elapsed_ms: float) -> None:
@@ -117,7 +117,7 @@ class Presenter:
     # -- keys -----------------------------------------------------------------------------------------------------
 
     def press(self, key: str) -> None:
-        """A key was pressed. Its names are those of `NEXT`, `BACK`, "escape", "home", "end", digits and letters."""
+        """Handle a key: one of `NEXT` or `BACK`, "escape", "home", "end", or a character."""
         self._message, self._helping = "", False
         self._leaving = self._leaving and key in NEXT
         if self._black:
@@ -136,7 +136,7 @@ class Presenter:
     def _play(self, key: str) -> None:
         player = self.player
         if self._last and key not in (*NEXT, *BACK, "home", "escape"):
-            return  # the rules stay
+            return  # The last picture, with all rules, ignores other keys.
         if key in NEXT:
             self._next()
         elif key in BACK:
@@ -162,7 +162,7 @@ class Presenter:
             self._helping = True
 
     def _next(self) -> None:
-        """Play the next beat. After the last one comes the next scene, and in the end all rules."""
+        """Play the next beat. After the last beat, go to the next scene. After the last scene, show all rules."""
         if self._last or self.player.next():
             return
         if self.player.has_acted and not self._leaving:
@@ -171,7 +171,7 @@ class Presenter:
                 "Nothing more happens. Change something, or press the key again to go on with the lecture."
             )
             if self.part.is_live:
-                self._message = self.part.rule  # it is true for what students just saw
+                self._message = self.part.rule  # The students have just seen this rule work.
         elif not self.part.is_live and self.player.leave_actions():
             self._leaving = False
             self._message = tr("Back to the moment before your first change. The story goes on from here.")
@@ -206,7 +206,7 @@ class Presenter:
     # -- the list of scenes ---------------------------------------------------------------------------------------
 
     def _listed(self) -> list[Part]:
-        """Return the parts to choose from: those of the lecture, or all whose title has the typed letters."""
+        """Return the parts to choose from: the lecture's parts, or all parts whose title or name has the typed text."""
         if not self._typed:
             return self.parts
         others = [part for part in self.others if part not in self.parts]
@@ -293,7 +293,7 @@ class Presenter:
         )
 
     def _act_on(self, name: str, key: str) -> None:
-        """A node is chosen: a key says what happens to it."""
+        """Handle a key while a node is chosen."""
         status = self.player.state().nodes[name].status
         if other := self._node_for(key):
             self._node = other
@@ -309,7 +309,7 @@ class Presenter:
             self._repair()
 
     def _act(self, key: str) -> None:
-        """Keys that need no node: write, repair the network, go back to before, cut the network."""
+        """Handle the keys that need no node: write, repair the network, undo, and cut the network."""
         if key == "u":
             self.player.undo()
         elif not self.player.can_act:
@@ -349,7 +349,7 @@ class Presenter:
             self._cut = None
 
     def _partition(self, part: Sequence[str]) -> Partition:
-        """Cut some nodes off from the others. What was cut before stays cut."""
+        """Return a partition that cuts some nodes off from the others. The existing sides stay apart."""
         found = []
         for side in sides(self.player.state()):
             found += [tuple(it for it in side if it in part), tuple(it for it in side if it not in part)]
@@ -364,7 +364,7 @@ class Presenter:
     # -- what the hall sees ---------------------------------------------------------------------------------------
 
     def view(self) -> View:
-        """Return what is to be seen now."""
+        """Return what the screen shows now."""
         if self._black:
             return View(black=True)
         if self._listing:

@@ -1,4 +1,4 @@
-"""Plays the story of a real cluster. The cluster doesn't wait for the picture, and nobody can undo anything."""
+"""Play the beats of a real cluster. The cluster doesn't wait for the picture, and nobody can undo an action."""
 
 from __future__ import annotations
 
@@ -18,9 +18,9 @@ if TYPE_CHECKING:
 
 LOOK_MS: Final = 200
 SETTLE_MS: Final = 400
-"""New events wait this long for their effects, because a beat must know what comes next."""
+"""The picture waits this long for the effects of new events, because a beat depends on later events."""
 LONGEST: Final = 10_000
-"""If the picture is more events behind, it leaves out the oldest ones."""
+"""If the picture is more than this many events behind, it leaves out the oldest events."""
 _NEWS: Final = (
     "CommandGiven", "NodeCrashed", "NodeRestarted", "NodeRemoved", "BecameFollower", "BecameCandidate", "BecameLeader",
     "EntryAppended", "EntriesAppended", "CommitAdvanced", "ConfigChanged", "ReadAnswered", "SnapshotInstalled",
@@ -28,7 +28,7 @@ _NEWS: Final = (
 
 
 def _show(timeline: Timeline, start: int) -> Show:
-    """Return the story from an event on. It explains entries such as `n1 up`, which no client has sent."""
+    """Return the show from an event on. Add a reason to entries such as `n1 up`, which no client has sent."""
     show = Show(timeline, start=start)
     nodes = {f"`{name} up`": name for name in timeline.header.nodes}  # not for people
     for beat in show.beats:
@@ -38,19 +38,19 @@ def _show(timeline: Timeline, start: int) -> Show:
 
 
 class RealPlayer(Player):
-    """Its `show` has the events from `_start` to `_stop`. A new show begins after an action, or after the last beat."""
+    """Plays the events from `_start` to `_stop`. A new show begins after an action, or after the last beat."""
 
     def __init__(self, live: LiveEtcd) -> None:
         super().__init__(Lane(live.timeline, title=tr("real etcd")), _show(live.timeline, 0))
         self.live = live
         self.playing = True
         self._start, self._stop = 0, len(live.timeline)
-        self._action: int | None = None  # the position of a command that the picture doesn't show yet
+        self._action: int | None = None  # This is the position of a command that is not shown yet.
         self._look_ms = self._news_ms = 0.0
 
     @property
     def moving(self) -> bool:
-        """Always true: news can come at any time."""
+        """Return True, because new events can come at any time."""
         return True
 
     @property
@@ -59,11 +59,11 @@ class RealPlayer(Player):
 
     @property
     def shows_now(self) -> bool:
-        """Whether the picture shows the last beat, which follows the cluster."""
+        """Return whether the picture shows the last beat, which follows the cluster."""
         return self.beat == len(self.show.beats) - 1
 
     def state(self) -> Cluster:
-        """Return the cluster as it is now, because a command acts there."""
+        """Return the cluster's newest state, because a command acts on this state."""
         return self.live.state()
 
     def act(self, command: AnyCommand | None, most_events: int = 0) -> None:
@@ -71,7 +71,7 @@ class RealPlayer(Player):
             self.live.do(command)
             commands = self.live.timeline.postings("CommandGiven")
             if isinstance(command, Propose) and len(commands) > 1:
-                self.playing = True  # First tell the effects of the earlier command, such as an election.
+                self.playing = True  # First show the effects of the earlier command, such as an election.
             else:
                 self._action = self._action or commands[-1]
             self._news_ms = 0
@@ -116,7 +116,7 @@ class RealPlayer(Player):
         self.show = _show(timeline, self._start)
 
     def _add_news(self) -> None:
-        """Let the show go on until now, if it still has the current beat then."""
+        """Add the new events to the show, unless the longer show would lose the current beat."""
         if self._action or self.shows_now or not self._has_news():
             return
         before, beat = (self.show, self._start, self._stop), self.show.beats[self.beat]

@@ -22,7 +22,7 @@ if TYPE_CHECKING:
     from raftlab.trace.search import Matcher
 
 LEVELS: Final = 4
-"""Filters of the list: 0 shows all, 1 hides noise, 2 shows important events, 3 only the key events."""
+"""The list has these filters: 0 shows all, 1 hides noise, 2 shows important events, and 3 only the key events."""
 
 _SLICE: Final = 512
 _JUMPS: Final[dict[str, Matcher]] = {
@@ -35,10 +35,10 @@ _JUMPS: Final[dict[str, Matcher]] = {
 
 
 class Scan:
-    """What has been seen of a timeline so far.
+    """Keeps the results for the events that are scanned so far.
 
-    `overview` is the band of terms; `listed(level)` the positions that a filter leaves; `jump` finds elections,
-    commits and faults.
+    `overview` has the terms and their leaders. `listed(level)` returns the positions that pass a filter. `jump` finds
+    elections, commits and faults.
     """
 
     def __init__(self, timeline: Timeline) -> None:
@@ -48,12 +48,12 @@ class Scan:
 
     @property
     def seen(self) -> int:
-        """How many events have been looked at."""
+        """Return how many events are scanned."""
         return self.overview.length
 
     @property
     def behind(self) -> bool:
-        """Whether there are events that haven't been looked at."""
+        """Return whether some events are not scanned yet."""
         return self.seen < len(self.timeline)
 
     def catch_up(self, budget_s: float = 0.004) -> bool:
@@ -79,11 +79,11 @@ class Scan:
         return range(len(self.timeline)) if level == 0 else self._levels[level]
 
     def row_of(self, level: int, position: int) -> int:
-        """The row of the filtered list at or before a position; -1 when there is none."""
+        """Return the row of the filtered list at or before a position, or -1 if there is none."""
         return position if level == 0 else bisect_right(self._levels[level], position) - 1
 
     def jump(self, kind: str, position: int, way: int) -> int | None:
-        """The nearest event of a kind after (way 1) or before (-1) a position.
+        """Return the nearest event of a kind after (way 1) or before (-1) a position.
 
         Kinds: "election", "commit", "conflict" (entries that don't fit), "broken" (an invariant), "fault", "important".
         """

@@ -1,7 +1,7 @@
-"""Where in a timeline something happens: breakpoints are hit, a watched value changes.
+"""Find the positions in a timeline where a breakpoint matches or a watched value changes.
 
-A track looks at each event once, block by block and in any order, and keeps the positions of what it found. All
-tracks share one fold of a block, so that ten predicates cost one fold. Continue, reverse-continue, the nearest hit
+A track checks each event once, block by block and in any order, and keeps the positions of its hits. The states of a
+block are computed once for all tracks. Continue, reverse-continue, the nearest hit
 before and after, the last change, and the marks of the list and the overview all read the same positions.
 
 Positions count from 0.
@@ -28,9 +28,9 @@ if TYPE_CHECKING:
 
 
 class Looker(Protocol):
-    """Says at which events something happens.
+    """Decides which events are hits.
 
-    Without `needs_state`, it gets an empty cluster. With `state_alone`, it can match only where the state changes.
+    Without `needs_state`, a looker gets an empty cluster. With `state_alone`, it matches only where the state changes.
     `required` has groups of posting keys, and a match needs one key of each group.
     """
 
@@ -42,11 +42,11 @@ class Looker(Protocol):
         """Start in this state, after this event (None: at the beginning)."""
 
     def sees(self, cluster: Cluster, event: Event, position: int) -> bool:
-        """Return whether it happens with the next event. `cluster` is the state after it."""
+        """Return whether the next event is a hit. `cluster` is the state after this event."""
 
 
 class Track:
-    """What a looker has found so far: `blocks[number]` are the positions in that block, `times` their times.
+    """Keeps a looker's hits so far. `blocks[number]` has their positions in one block, and `times` has their times.
 
     `count` counts the hits, and `looked_at` the events read.
     """
@@ -57,14 +57,14 @@ class Track:
         self.looked_at = 0
         self.blocks: dict[int, array[int]] = {}
         self.times: dict[int, array[int]] = {}
-        self.seen: dict[int, int] = {}  # how many events of the block have been looked at
+        self.seen: dict[int, int] = {}  # This counts the checked events of each block.
 
     def knows(self, number: int, length: int) -> bool:
-        """Whether a block of so many events has been looked at."""
+        """Return whether the track has checked all `length` events of a block."""
         return self.seen.get(number) == length
 
     def put(self, number: int, length: int, found: list[tuple[int, int]]) -> None:
-        """What was found in a block: position and time of each."""
+        """Store the position and the time of each hit in a block."""
         self.count += len(found) - len(self.blocks.get(number, ()))
         self.looked_at += length - self.seen.get(number, 0)
         self.seen[number] = length
@@ -73,7 +73,7 @@ class Track:
             self.times[number] = array("q", (time_us for _, time_us in found))
 
     def has(self, position: int) -> bool:
-        """Whether a position is a known hit."""
+        """Return whether a position is a known hit."""
         found = self.blocks.get(position // BLOCK)
         if found is None:
             return False
@@ -81,7 +81,7 @@ class Track:
         return at < len(found) and found[at] == position
 
     def in_block(self, number: int, position: int, way: int) -> int | None:
-        """The nearest hit in a block after (way 1) or before (-1) a position."""
+        """Return the nearest hit in a block after (way 1) or before (-1) a position."""
         found = self.blocks.get(number)
         if not found:
             return None
@@ -90,18 +90,18 @@ class Track:
 
 
 class Tracks:
-    """All tracks over a timeline. `catch_up` looks at what some track hasn't seen, the nearest to a position first."""
+    """Holds all tracks of a timeline. `catch_up` checks the remaining events, beginning near a position."""
 
     def __init__(self, timeline: Timeline) -> None:
         self.timeline = timeline
         self.tracks: list[Track] = []
-        self.version = 0  # rises whenever anything is found, added or removed
+        self.version = 0  # The version rises when a block is checked, or a track is added or removed.
         self.version_of_tracks = 0
-        self._around = (0, 0, 0)  # catch_up: around which block, of how many events and tracks ...
-        self._distance = 0  # ... all blocks nearer than this are known
+        self._around = (0, 0, 0)  # `catch_up` last used this centre block, number of events and version of the tracks.
+        self._distance = 0  # All blocks that are nearer to the centre than this distance are checked.
 
     def add(self, looker: Looker) -> Track:
-        """Begin to look for something."""
+        """Add a track for a looker, and return the track."""
         track = Track(looker)
         self.tracks.append(track)
         self.version_of_tracks += 1
@@ -115,23 +115,23 @@ class Tracks:
 
     @property
     def behind(self) -> bool:
-        """Whether a track still has events to read."""
+        """Return whether a track still has events to read."""
         return not all(self.whole(track) for track in self.tracks)
 
     def progress(self) -> float:
-        """How much has been looked at, 0 to 1."""
+        """Return the part of the work that is done, from 0 to 1."""
         whole = len(self.timeline) * len(self.tracks)
         return sum(track.looked_at for track in self.tracks) / whole if whole else 1.0
 
     def whole(self, track: Track) -> bool:
-        """Whether a track has looked at every event that there is."""
+        """Return whether a track has looked at every event that there is."""
         return track.looked_at >= len(self.timeline)
 
     def catch_up(self, budget_s: float, near: int = 0) -> None:
         """Read more events near a position, for about the given time.
 
         Raises:
-            QueryError: a predicate asks for something that isn't there.
+            QueryError: a predicate uses a name that doesn't exist.
         """
         until = perf_counter() + budget_s
         centre = max(0, near) // BLOCK
@@ -156,7 +156,7 @@ class Tracks:
             self.version += 1
 
     def length_of(self, number: int) -> int:
-        """How many events a block has now."""
+        """Return how many events a block has now."""
         return max(0, min(BLOCK, len(self.timeline) - number * BLOCK))
 
     def nearest(self, track: Track, position: int, way: int) -> int | None:
@@ -171,7 +171,7 @@ class Tracks:
         return track.in_block(min(later) if way > 0 else max(later), position, way)
 
     def surely(self, track: Track, position: int, way: int) -> int | None:
-        """Like `nearest`, but None if events in between are unread."""
+        """Return the nearest hit as `nearest` does, but None if some events on the way are unread."""
         found = self.nearest(track, position, way)
         if found is None:
             return None
@@ -184,13 +184,13 @@ class Tracks:
 
 
 Eye = tuple["Callable[[Cluster, Event, int], bool]", list[tuple[int, int]]]  # not for people
-"""What looks at an event, and where it puts the positions and times of what it sees."""
+"""This pair has a looker's `sees` function, and the list for the positions and times of its hits."""
 
 
 def look_through(timeline: Timeline, number: int, length: int, tracks: Sequence[Track]) -> None:
     """Show a block's events, and the states between them, to the lookers of some tracks."""
     start = number * BLOCK
-    places: dict[int, list[int]] = {}  # by index of a track that asks for some positions only
+    places: dict[int, list[int]] = {}  # Some tracks need only a few positions. The key is the track's index.
     for index, track in enumerate(tracks):
         if track.looker.required:
             places[index] = timeline.posted.within(track.looker.required, start, start + length)
@@ -225,7 +225,7 @@ def _look_at_states(
     events: Sequence[Event],
     lookers: Sequence[tuple[Looker, list[tuple[int, int]], list[int] | None]],
 ) -> None:
-    """Fold the block once, only as far as needed, and pass on the states."""
+    """Compute the block's states once, only as far as needed, and pass them to the lookers."""
     cluster = timeline.state(start - 1)
     before = timeline.event(start - 1) if start else None
     alone: list[Eye] = []
@@ -254,7 +254,7 @@ def _look_at_states(
 
 
 class Search:
-    """Looks for the nearest position of some tracks, after (way 1) or before (-1) a place, slice by slice.
+    """Looks for the nearest hit of some tracks after (way 1) or before (-1) a position, in short slices of time.
 
     `found` is the position of the hit, and `by` has its tracks. `over` means that the search has ended. If the trace is
     still loading, the search waits.
@@ -269,22 +269,22 @@ class Search:
 
     @property
     def by(self) -> list[Track]:
-        """The tracks with a hit at `found`."""
+        """Return the tracks with a hit at `found`."""
         return [track for track in self._wanted if self.found is not None and track.has(self.found)]
 
     @property
     def words(self) -> str:
-        """What it looks for, and how far it has got."""
+        """Return a status line with the aim of the search and its progress."""
         last = (len(self._tracks.timeline) - 1) // BLOCK
         first = max(self._start, 0) // BLOCK
         whole = last - first + 1 if self.way > 0 else first + 1
         return tr("{what} {part:.0%} · esc stops", what=self.what, part=abs(self._number - first) / max(1, whole))
 
     def step(self, budget_s: float = 0.02) -> None:
-        """Go on for about that long.
+        """Continue the search for about `budget_s` seconds.
 
         Raises:
-            QueryError: a predicate asks for something that isn't there.
+            QueryError: a predicate uses a name that doesn't exist.
         """
         until = perf_counter() + budget_s
         while not self.over:
@@ -304,7 +304,7 @@ class Search:
                 return
 
     def _waits(self) -> bool:
-        """Whether events still load in this direction."""
+        """Return whether events still load in this direction."""
         timeline = self._tracks.timeline
         return self.way > 0 and not timeline.complete and timeline.failure is None
 

@@ -1,4 +1,4 @@
-"""A session: one or more lanes under one cursor time.
+"""A session has one or more lanes that share the cursor's time.
 
 Two clusters side by side move together. The lane in focus moves event by event, and the others follow its time. Playing
 depends on time, not on frames: the display says how much time has passed.
@@ -20,11 +20,11 @@ if TYPE_CHECKING:
     from raftlab.trace.query import Query
 
 SPEEDS = (1 / 64, 1 / 32, 1 / 16, 1 / 8, 1 / 4, 1 / 2, 1.0, 2.0, 4.0, 8.0, 16.0)
-"""Simulated seconds per real second."""
+"""A speed is the number of simulated seconds per real second."""
 
 
 class Session:
-    """The lanes on the screen.
+    """Holds the lanes on the screen.
 
     `now_us` is the cursor's time. Steps and commands go to the lane `focus`. Displays show `playing` and `speed`.
     """
@@ -43,17 +43,17 @@ class Session:
 
     @property
     def lane(self) -> Lane:
-        """The lane in focus."""
+        """Return the lane in focus."""
         return self.lanes[self.focus]
 
     @property
     def timeline(self) -> Timeline:
-        """The timeline in focus."""
+        """Return the timeline in focus."""
         return self.lane.timeline
 
     @property
     def position(self) -> int:
-        """The position of the last event of the lane in focus (-1: before the first)."""
+        """Return the position of the last event of the lane in focus (-1: before the first)."""
         return self.lane.position
 
     def state(self) -> Cluster:
@@ -61,7 +61,7 @@ class Session:
         return self.lane.state()
 
     def event(self) -> Event | None:
-        """The last event of the lane in focus."""
+        """Return the last event of the lane in focus."""
         return self.lane.event()
 
     # -- moving ----------------------------------------------------------------------------------------------
@@ -82,13 +82,13 @@ class Session:
         self.now_us = time_us
 
     def step(self) -> bool:
-        """Go to the next event of the lane in focus. False at the end."""
+        """Go to the next event of the lane in focus. Return False if there is none."""
         moved = self.lane.forward()
         self._follow()
         return moved
 
     def step_back(self) -> bool:
-        """One event back."""
+        """Go back one event. Return False if the lane is already before the first event."""
         moved = self.lane.back()
         self._follow()
         return moved
@@ -123,7 +123,7 @@ class Session:
     # -- acting ----------------------------------------------------------------------------------------------
 
     def can(self, command: AnyCommand) -> bool:
-        """Whether the cluster in focus can run a command."""
+        """Return whether the cluster in focus can run a command."""
         from raftlab.sim.commands import can, resolve
 
         state = self.state()
@@ -133,7 +133,7 @@ class Session:
         """Carry out a command now, in the lane in focus (or another).
 
         Raises:
-            CommandError: it failed.
+            CommandError: the command isn't possible.
         """
         target = self.lane if lane is None else self.lanes[lane]
         target.do(command, max(self.now_us, target.now_us))

@@ -16,7 +16,7 @@ if TYPE_CHECKING:
     from raftlab.trace import Timeline
 
 _WITHIN = 4096
-"""The most events to search for the end of a step."""
+"""The search for the end of a step reads at most this many events."""
 
 
 def over(timeline: Timeline, position: int) -> int | None:
@@ -35,7 +35,7 @@ def over(timeline: Timeline, position: int) -> int | None:
 
 
 def back_over(timeline: Timeline, position: int) -> int:
-    """Return the start of this step, or of the previous one if already there. -1: there is none."""
+    """Return the start of this step, or of the previous step if `position` is a start. Return -1 if there is none."""
     if position <= 0:
         return -1
     begin = step_begin(timeline, position)
@@ -43,14 +43,14 @@ def back_over(timeline: Timeline, position: int) -> int:
 
 
 def step_begin(timeline: Timeline, position: int) -> int:
-    """The first event of the step that a position belongs to."""
+    """Return the first event of the step that a position belongs to."""
     if _is_ours(timeline):
         return timeline.step_start(position)
     return min(_together(timeline, position))
 
 
 def into(timeline: Timeline, position: int) -> int | None:
-    """The event that caused this one, where it is known."""
+    """Return the position of an event's cause, or None if the cause is unknown."""
     if position < 0:
         return None
     cause = timeline.event(position).cause
@@ -58,7 +58,7 @@ def into(timeline: Timeline, position: int) -> int | None:
 
 
 def out(timeline: Timeline, position: int) -> int | None:
-    """The first event that this one caused, looked for nearby; None: none is known."""
+    """Return the first nearby event that the event at `position` caused, or None."""
     if position < 0:
         return None
     nearby = timeline.events(position + 1, position + _WITHIN)
@@ -72,7 +72,7 @@ class Trail:
         self._places: list[tuple[int, int]] = []
 
     def went(self, start: int, end: int) -> None:
-        """Somebody went from an event into its cause."""
+        """Remember a step from the event at `start` into its cause at `end`."""
         if self._places and self._places[-1][1] != start:
             self._places.clear()
         self._places.append((start, end))
@@ -90,7 +90,7 @@ def _is_ours(timeline: Timeline) -> bool:
 
 
 def _together(timeline: Timeline, position: int) -> set[int]:
-    """An event and its causes on the same node at the same time."""
+    """Return the positions of an event and its causes on the same node at the same time."""
     found = {position}
     at = position
     while (cause := into(timeline, at)) is not None and _same_place(timeline, cause, at):
@@ -100,7 +100,7 @@ def _together(timeline: Timeline, position: int) -> set[int]:
 
 
 def _belongs(timeline: Timeline, position: int, group: set[int]) -> bool:
-    """Whether an event is a direct effect of the group, or only reports its node's state."""
+    """Return whether an event is a direct effect of the group, or only reports its node's state."""
     event = timeline.event(position)
     if isinstance(event, NodeObserved):
         return _same_place(timeline, max(group), position)

@@ -19,10 +19,10 @@ _OF_DAY: Final = re.compile(r"(\d{1,2}):(\d{2})(?::(\d{2})(?:[.,](\d{1,6}))?)?\s
 
 
 def parse_time(text: str, timeline: Timeline) -> int:
-    """A time that a person typed, in the timeline's own unit.
+    """Parse a typed time, and return it in the timeline's unit.
 
     Raises:
-        RaftlabError: it isn't a time, or this timeline has no clock.
+        RaftlabError: the text isn't a time, or this timeline has no clock.
     """
     unit = timeline.header.unit
     if unit == "step":
@@ -42,23 +42,23 @@ def parse_time(text: str, timeline: Timeline) -> int:
 
 
 def parse_position(text: str, timeline: Timeline) -> int:
-    """An event's number, or a time: the position of the last event at or before it. (A bare number is an event.)"""
+    """Parse an event's number or a time. For a time, return the last event at or before this time."""
     if text.removeprefix("-").isdecimal() and len(text) < 20:
         return int(text)
     return timeline.index_at(parse_time(text, timeline))
 
 
 def known_events(timeline: Timeline) -> str:
-    """Return which events there are, for the message of a mistake."""
+    """Return the range of the events' numbers in words, for an error message."""
     return tr("The events are 0 to {last}", last=len(timeline) - 1) if len(timeline) else tr("The trace has no events")
 
 
 def moment_us(text: str, timeline: Timeline) -> int:
-    """Microseconds since the epoch: of ISO 8601 with a zone, or of a time of day (UTC) on a day of the timeline.
+    """Return microseconds since 1970, for ISO 8601 with a zone, or for a time of day (UTC) in the timeline.
 
     Raises:
-        ValueError: it is neither.
-        RaftlabError: it has no zone, or the trace saw this time of day on more than one day.
+        ValueError: the text has neither form.
+        RaftlabError: the date has no zone, or the trace has this time of day on more than one day.
     """
     found = _OF_DAY.fullmatch(text.strip())
     if found is not None:
@@ -70,7 +70,7 @@ def moment_us(text: str, timeline: Timeline) -> int:
 
 
 def _of_day(found: re.Match[str]) -> int:
-    """Microseconds since midnight."""
+    """Return the microseconds since midnight."""
     hour, minute, second = int(found[1]), int(found[2]), int(found[3] or 0)
     if hour > 23 or minute > 59 or second > 59:
         raise ValueError(tr("{found!r} isn't a time of day", found=found[0]))
@@ -84,7 +84,7 @@ def _on_its_day(text: str, of_day_us: int, timeline: Timeline) -> int:
     moments = [day * _DAY_US + of_day_us for day in days]
     if len(moments) == 1:
         return moments[0]
-    # What is shown is cut to milliseconds, so the first event's own time may lie a little before it.
+    # Screens show only whole milliseconds, so the shown time of the first event can be a little before `first`.
     within = [moment for moment in moments if first - first % 1000 <= moment <= last]
     if len(within) > 1:
         whole = tr_as("list", " or ").join(

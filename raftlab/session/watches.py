@@ -1,7 +1,7 @@
 """Watches show the value of an expression, and its last change.
 
-A value may go up and down, so its last change is found by looking at every event (in slices, see `tracks`), never by
-bisection.
+A value can go up and down, so bisection can't find its last change. The search checks every event
+instead (see `search`).
 """
 
 from __future__ import annotations
@@ -25,9 +25,9 @@ if TYPE_CHECKING:
 
 
 class Changing:
-    """Sees where an expression's value changes. It is a `Looker`.
+    """Finds where an expression's value changes. This class is a `Looker`.
 
-    Before the first event it is not known, so that the first value is a change.
+    The value is unknown before the first event, so the first value counts as a change.
     """
 
     needs_state = True
@@ -52,11 +52,11 @@ class Changing:
         try:
             return self._expression.value(cluster, event)
         except QueryError:
-            return UNKNOWN  # the watch itself tells what is wrong
+            return UNKNOWN  # `Watch.value` shows the error.
 
 
 class Watch:
-    """A watched expression. `track` has its changes."""
+    """A watch has an expression. `track` has the positions where its value changes."""
 
     def __init__(self, expression: Expression, track: Track) -> None:
         self.expression = expression
@@ -64,11 +64,11 @@ class Watch:
 
     @property
     def words(self) -> str:
-        """The expression."""
+        """Return the expression as text."""
         return self.expression.text
 
     def value(self, cluster: Cluster, event: Event | None) -> str:
-        """Its value in a state, in words; "not known" before the first event."""
+        """Return the expression's value in a state as text, or the error. Before the first event, it is unknown."""
         try:
             return value_text(UNKNOWN if event is None else self.expression.value(cluster, event))
         except QueryError as error:
@@ -76,7 +76,7 @@ class Watch:
 
 
 class Watches:
-    """The watches over some tracks, in the order in which they were set."""
+    """Keeps the watches in the order in which the user added them."""
 
     def __init__(self, tracks: Tracks, nodes: Iterable[str] = ()) -> None:
         self.tracks = tracks
@@ -87,7 +87,7 @@ class Watches:
         """Parse an expression.
 
         Raises:
-            QueryError: it can't be understood.
+            QueryError: the text is not a valid expression.
         """
         found = Expression(text, describe)
         unknown = found.unknown_names(self.nodes)
@@ -102,14 +102,14 @@ class Watches:
             )
         timeline = self.tracks.timeline
         if len(timeline):
-            found.value(timeline.state(len(timeline) - 1), timeline.event(len(timeline) - 1))  # a mistake is told now
+            found.value(timeline.state(len(timeline) - 1), timeline.event(len(timeline) - 1))  # Raise any error now.
         return found
 
     def add(self, text: str) -> Watch:
         """Add a watch, unless it exists already.
 
         Raises:
-            QueryError: it can't be understood.
+            QueryError: the text is not a valid expression.
         """
         expression = self.expression(text)
         for old in self.all:
@@ -120,10 +120,10 @@ class Watches:
         return found
 
     def change(self, watch: Watch, text: str) -> None:
-        """Watch something else instead.
+        """Replace the expression of a watch.
 
         Raises:
-            QueryError: that can't be understood; nothing has changed then.
+            QueryError: the text is not a valid expression. Nothing has changed then.
         """
         expression = self.expression(text)
         self.tracks.remove(watch.track)
@@ -135,7 +135,7 @@ class Watches:
         self.tracks.remove(watch.track)
 
     def search(self, watches: Iterable[Watch], position: int, way: int) -> Search:
-        """Look for the next change (way 1), or for the last one before (-1), of some watches; goes on in slices."""
+        """Start a search for the next (way 1) or previous (-1) change of some watches."""
         wanted = list(watches)
         what = tr("to the next change of {names}") if way > 0 else tr("to the last change of {names}")
         what = what.format(names=", ".join(it.words for it in wanted))

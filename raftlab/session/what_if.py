@@ -24,7 +24,7 @@ if TYPE_CHECKING:
 
 
 class Course(Struct, frozen=True):
-    """A run's summary: its elections, each term's leader, microseconds without a leader, the highest commit."""
+    """Sums up a run: its elections, each term's leader, the time without a leader, and the highest commit index."""
 
     elections: int
     leaders: tuple[tuple[int, str], ...]
@@ -37,7 +37,7 @@ def without(lane: Lane, position: int) -> Lane:
     """Repeat the run of `lane` for the same duration, without the command at `position`.
 
     Raises:
-        CommandError: there is no command at that position, or the trace isn't a run of ours.
+        CommandError: there is no command at that position, or the trace isn't a raftlab simulation.
     """
     _ours(lane)
     old = lane.timeline
@@ -69,7 +69,7 @@ def instead(lane: Lane, position: int, command: AnyCommand) -> Lane:
     """Repeat the run for the same duration, with a new command after `position`.
 
     Raises:
-        CommandError: it can't be carried out there, or the trace isn't a run of ours.
+        CommandError: the command isn't possible there, or the trace isn't a raftlab simulation.
     """
     _ours(lane)
     other = Lane(lane.timeline, title=tr("with: {command}", command=describe_command(command)))
@@ -80,13 +80,13 @@ def instead(lane: Lane, position: int, command: AnyCommand) -> Lane:
 
 
 def first_difference(one: Timeline, other: Timeline) -> int | None:
-    """The first position at which two runs differ; None if one is the beginning of the other (or they are the same)."""
+    """Return the first position at which two runs differ, or None if they are equal until one of them ends."""
     shared = min(len(one), len(other))
     return next((place for place in range(shared) if one.event(place) != other.event(place)), None)
 
 
 def course(timeline: Timeline) -> Course:
-    """How a run went, from its first event to its last."""
+    """Return the summary of a whole run."""
     overview = Overview()
     overview.extend(timeline)
     spans = overview.spans

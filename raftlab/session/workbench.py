@@ -1,6 +1,6 @@
-"""The user's settings in the debugger: breakpoints, watches, notes, a mark and the list's filter.
+"""Keep the user's settings in the debugger: breakpoints, watches, notes, a mark and the list's filter.
 
-The settings stay when another timeline, such as a fork, replaces this one.
+Breakpoints, watches, notes and the filter stay when another timeline, such as a fork, replaces the current one.
 """
 
 from __future__ import annotations
@@ -26,9 +26,9 @@ _MOST_MARKS = 2000
 
 
 class Workbench:
-    """A timeline's settings.
+    """Holds the settings for a timeline.
 
-    `mark` is a position to compare with; `criteria` is what the list of events is limited to, None: to nothing.
+    `mark` is a position to compare with. `criteria` filters the list of events. With None, there is no such filter.
     """
 
     def __init__(
@@ -53,7 +53,7 @@ class Workbench:
         breakpoints, watches = self.breakpoints.all, self.watches.all
         self._lay_out(timeline, tuple(dict.fromkeys(nodes)))
         self.mark = None
-        # Drop what doesn't work there, for example because a node is missing.
+        # Drop a breakpoint or a watch that doesn't fit the new timeline, for example because a node is missing.
         for old in breakpoints:
             with suppress(QueryError):
                 self.breakpoints.add(old.condition.text).enabled = old.enabled
@@ -66,7 +66,7 @@ class Workbench:
         self.breakpoints.nodes = self.watches.nodes = tuple(dict.fromkeys(nodes))
 
     def signs(self, position: int) -> str:
-        """The mark beside an event in the list: "●" a breakpoint's hit, "✎" a note, "⚑" the mark."""
+        """Return an event's signs for the list: "●" for a breakpoint's hit, "✎" for a note, "⚑" for the mark."""
         hit = "●" if self.breakpoints.at(position) else ""
         note = "✎" if self.notes.at(position) is not None else ""
         return f"{'⚑' if position == self.mark else ''}{note}{hit}"
@@ -80,6 +80,6 @@ class Workbench:
         return self._marks[1]
 
     def suggestions(self) -> dict[str, tuple[str, ...]]:
-        """The words that can follow each word. The key "" has the first words."""
+        """Return the words that can follow each word. The key "" has the first words."""
         nodes = self.breakpoints.nodes
         return {"": (*WORDS, *nodes, *KINDS), "kind": KINDS, "node": nodes, "message": MESSAGES}

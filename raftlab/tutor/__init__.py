@@ -1,4 +1,4 @@
-"""Lessons: what they say and ask, who judges the answers, and what the learner has done.
+"""This package reads lessons, judges the answers, and saves the learner's progress.
 
 A lesson is data: lesson.yaml and text.en.md. Nothing here acts on a cluster. `session.lesson_play` does that.
 """

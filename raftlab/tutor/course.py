@@ -1,4 +1,4 @@
-"""The course: its groups of lessons, and how far a learner is in each lesson."""
+"""The course has groups of lessons. This module lists them, and says how far a learner is in each lesson."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ INDEX = f"course.{LANGUAGE}.json"
 
 
 class Entry(Struct, frozen=True):
-    """One lesson of the course. `number` counts from 1; `problem` says why the lesson can't be opened."""
+    """An entry describes one lesson. `number` counts from 1. `problem` says why the lesson can't be opened."""
 
     number: int
     name: str
@@ -31,7 +31,7 @@ class Entry(Struct, frozen=True):
     is_exam: bool = False
 
     def progress(self, record: LessonRecord) -> str:
-        """Return how far a learner is: tr_as("lesson", "done"), "step 4 of 10", or "" before the first step is done."""
+        """Return how far a learner is: "done", "step 4 of 10", or "" before the first step is done."""
         if record.done:
             return tr_as("lesson", "done")
         if not record.steps or record.at not in self.steps:
@@ -40,7 +40,7 @@ class Entry(Struct, frozen=True):
 
 
 class Group(Struct, frozen=True):
-    """Lessons that belong together, under a title."""
+    """A group has a title, and lessons that belong together."""
 
     title: str
     lessons: tuple[Entry, ...]

@@ -1,4 +1,4 @@
-"""The result of an exam: the first try at each question, by the lesson that teaches it."""
+"""Compute the result of an exam from the first try at each question. Group the questions by lesson."""
 
 from __future__ import annotations
 
@@ -28,7 +28,7 @@ MARKS: Final[dict[Mark, str]] = {
 
 
 class Question(Struct, frozen=True):
-    """One question, and the learner's first `answer`. `number` counts from 1."""
+    """Holds one question and the learner's first `answer`. `number` counts from 1."""
 
     number: int
     step: Step

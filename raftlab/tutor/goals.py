@@ -1,6 +1,6 @@
-"""Watch a goal: do its queries hold now, since when, and is that long enough?
+"""Check whether the queries of a goal hold, and whether they have held long enough.
 
-Somebody tells the goal about every event and the time. With several clusters, each query looks at its own cluster. The
+The caller reports every event and the time. With several clusters, each query looks at its own cluster. The
 goal holds while all its queries do.
 """
 
@@ -18,12 +18,12 @@ if TYPE_CHECKING:
 
 
 class WatchedGoal:
-    """One goal from the moment it was set.
+    """Checks one goal from the moment at which it was set.
 
     Args:
-        goal: what should come to hold.
+        goal: the goal to check.
         clusters: the states as they are now, by name.
-        now_us: the time of that; `within` counts from here.
+        now_us: the current time. The goal's `within` counts from this time.
     """
 
     def __init__(self, goal: Goal, clusters: Mapping[str, Cluster], now_us: int) -> None:
@@ -36,12 +36,12 @@ class WatchedGoal:
         self._weigh(now_us)
 
     def see_board(self, board: Board, now_us: int) -> None:
-        """The step's board is in this state now."""
+        """Check the goal against a new state of the step's board."""
         self._board_holds = self.goal.on_board is None or self.goal.on_board.holds_with(board.facts())
         self._weigh(now_us)
 
     def see(self, name: str, event: Event, cluster: Cluster) -> None:
-        """An event has happened to a cluster; `cluster` is its state after it."""
+        """Check the goal after an event. `cluster` is the state after this event."""
         self.pass_time(event.at_us)
         for wanted, query in self.goal.queries:
             if wanted == name:
@@ -49,21 +49,21 @@ class WatchedGoal:
         self._weigh(event.at_us)
 
     def pass_time(self, now_us: int) -> None:
-        """It is that late, and nothing else has happened until now."""
+        """Check the goal at `now_us`. No event has happened since the last check."""
         if self._since_us is not None and now_us - self._since_us >= self.goal.holds_for_us:
             self.met = True
 
     @property
     def deadline_us(self) -> int | None:
-        """When the time for it is over; None: never."""
+        """Return the time by which the goal must be met, or None if there is no limit."""
         return None if self.goal.within_us is None else self.began_us + self.goal.within_us
 
     def is_over(self, now_us: int) -> bool:
-        """Whether the time for it is over, and it hasn't been met."""
+        """Return whether the deadline has come and the goal is not met."""
         return not self.met and self.deadline_us is not None and now_us >= self.deadline_us
 
     def due_us(self) -> int | None:
-        """When something is decided, if nothing happens: the goal is met, or its time is over."""
+        """Return when the goal is met or its deadline comes, if no event happens before."""
         held_us = None if self._since_us is None else self._since_us + self.goal.holds_for_us
         return None if self.met else min((due for due in (held_us, self.deadline_us) if due is not None), default=None)
 

@@ -1,6 +1,6 @@
 """Judge one step: decide whether the learner has solved it, and count tries, hints and credit.
 
-A judge only watches. Somebody tells it about every event, the time and the learner's answers. It never acts on a
+A judge only watches. The caller reports every event, the time and the learner's answers. The judge never acts on a
 cluster. Its verdict stays until `begin` starts a new try.
 
 A step that is solved at once earns 3 points. Each wrong try and each hint costs one, but one point always remains. A
@@ -32,7 +32,7 @@ FULL_CREDIT = 3
 
 
 class Verdict(Struct, frozen=True):
-    """Whether a try was right. `name` tells which wrong answer or failure it was; `words` are for the learner."""
+    """Says whether a try was right. `name` names the wrong answer or the failure. The learner sees the `words`."""
 
     right: bool
     words: str
@@ -44,7 +44,7 @@ class Judge:
 
     `tries` counts the wrong tries, and `hints_shown` the hints. `solution_shown` means that the learner asked for the
     solution before the step was done. `chosen` is the last answer. `verdict` is None until something is decided.
-    `open` means that an event, or time alone, can decide it.
+    `open` means that an event, or time alone, can decide the verdict.
     """
 
     def __init__(self, step: Step, words: StepWords) -> None:
@@ -64,10 +64,10 @@ class Judge:
         self.verdict = self.chosen = None
         self._fails = [(fail.name, WatchedGoal(fail.goal, clusters, now_us)) for fail in self.step.fails]
         self._watch_goal(clusters, now_us)
-        self.open = self._goal is not None and not self.step.answer  # after a question, see `begin_reveal`
+        self.open = self._goal is not None and not self.step.answer  # `begin_reveal` opens a prediction later.
 
     def begin_reveal(self, clusters: Mapping[str, Cluster], now_us: int) -> None:
-        """The script after a prediction has ended. From now on the clusters can reach the goal."""
+        """Start to check the goal, because the script after a prediction has ended."""
         self._watch_goal(clusters, now_us)
         self.open = True
 
@@ -76,44 +76,44 @@ class Judge:
 
     @property
     def done(self) -> bool:
-        """Whether the learner can go on."""
+        """Return whether the learner can go on."""
         return self.step.is_done(None if self.verdict is None else self.verdict.right)
 
     @property
     def revealing(self) -> bool:
-        """Whether the learner has made a prediction, and the clusters haven't shown the result yet."""
+        """Return whether the learner has made a prediction, and the clusters haven't shown the result yet."""
         return self.chosen is not None and self.verdict is None
 
     @property
     def already_met(self) -> bool:
-        """Whether the goal is met as the step begins. This is a mistake in the lesson."""
+        """Return whether the goal is met as the step begins. This is a mistake in the lesson."""
         return self._goal is not None and self._goal.met
 
     # -- what happens ----------------------------------------------------------------------------------------
 
     def see(self, name: str, event: Event, cluster: Cluster) -> None:
-        """An event has happened to a cluster; `cluster` is its state after it."""
+        """Judge the try after an event. `cluster` is the state after this event."""
         if self.open:
             for expected in self._expected():
                 expected.see(name, event, cluster)
             self._judge(event.at_us)
 
     def see_board(self, board: Board, now_us: int) -> None:
-        """The step's board is in this state now."""
+        """Judge the try with a new state of the step's board."""
         if self.open:
             for expected in self._expected():
                 expected.see_board(board, now_us)
             self._judge(now_us)
 
     def pass_time(self, now_us: int) -> None:
-        """It is `now_us`, and nothing else has happened."""
+        """Judge the try at `now_us`. No event has happened since the last call."""
         if self.open:
             for expected in self._expected():
                 expected.pass_time(now_us)
             self._judge(now_us)
 
     def due_us(self) -> int | None:
-        """Return when time alone decides something; None: never."""
+        """Return when time alone can decide the verdict, or None if it can't."""
         return self._goal.due_us() if self.open and self._goal is not None else None
 
     def _expected(self) -> list[WatchedGoal]:
@@ -131,11 +131,11 @@ class Judge:
             self._decide(LATE)
 
     def _decide(self, failure: str = GENERAL) -> None:
-        """Set the verdict. An answer is judged by itself: the clusters only show why it is right or wrong."""
+        """Set the verdict. For a question, only the chosen answer decides whether the try is right."""
         right = failure == GENERAL
         if self.chosen is not None:
             right = self.chosen == self.step.answer
-            # A right answer can be LATE: `lessons --check` has to find this.
+            # A right answer keeps the failure LATE, so that `lessons --check` can report it.
             failure = failure if right else self.step.mistake(self.chosen)
         self.tries += not right
         self.verdict = Verdict(right, self.words.right if right else wrong_words(self.words, failure), failure)
@@ -149,7 +149,7 @@ class Judge:
         Where the step has a goal, the answer is a prediction: the clusters show the result, then comes the verdict.
 
         Raises:
-            CommandError: nothing is asked, it was answered, or this can't be an answer.
+            CommandError: the step asks nothing, the question is already answered, or the text is not a valid answer.
         """
         if self.step.answer and (self.done or self.revealing):
             raise CommandError(tr("you have answered this question: start the step again to change your answer"))
@@ -166,7 +166,7 @@ class Judge:
 
     @property
     def credit(self) -> int:
-        """What the step has earned when it is done, from 0 to FULL_CREDIT. A step without a solution earns nothing."""
+        """Return the finished step's credit, from 0 to FULL_CREDIT. A step without a solution earns nothing."""
         if not self.step.solution or self.solution_shown:
             return 0
         is_right = self.verdict is not None and self.verdict.right

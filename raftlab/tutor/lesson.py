@@ -1,4 +1,4 @@
-"""What a lesson is: clusters, and the steps that the learner goes through. Pure data, without its text.
+"""A lesson has clusters, and steps that the learner goes through. This module has only the data, without the text.
 
 The text is in a file of its own (see `text_file`), so a translation is one file. A step never waits for a clock. It
 waits for a goal: queries on the state of its clusters. A goal can have to hold for a while, and to be reached within a
@@ -21,15 +21,15 @@ if TYPE_CHECKING:
     from raftlab.tutor.steps import Step
 
 GENERAL = ""
-"""The name of the words for any wrong answer that has none of its own, and of a goal not reached in time."""
+"""This is the name of the general text, for a wrong answer or a failure that has no text of its own."""
 
 LATE = "late"
 NOT_YET = "not-yet"
-"""What a wrong path may lead to besides the step's named failures: time ran out; nothing is decided."""
+"""A wrong path leads to a named failure, to LATE (the time ran out), or to NOT_YET (there is no verdict)."""
 
 
 class Goal(Struct, frozen=True):
-    """Queries that hold together, each of its own cluster; for a while; within a time from when it was set.
+    """All `queries` must hold together for `holds_for_us`, within `within_us`. Each query names its cluster.
 
     `on_board` must hold for the step's board at the same time.
     """
@@ -41,32 +41,32 @@ class Goal(Struct, frozen=True):
 
 
 class Give(Struct, frozen=True):
-    """An action: a command to a cluster."""
+    """This action gives a command to a cluster."""
 
     command: AnyCommand
     cluster: str
 
 
 class Wait(Struct, frozen=True):
-    """An action: let simulated time pass."""
+    """This action lets simulated time pass."""
 
     for_us: int
 
 
 class Until(Struct, frozen=True):
-    """An action: let the clusters live until a goal holds (or its time is over)."""
+    """This action runs the clusters until a goal is met or its deadline comes."""
 
     goal: Goal
 
 
 class Answer(Struct, frozen=True):
-    """An action: what the learner would type or choose."""
+    """This action answers a question as the learner would."""
 
     text: str
 
 
 class Move(Struct, frozen=True):
-    """An action: a move on the step's board, such as "prepare anna"."""
+    """This action makes a move on the step's board, such as "prepare anna"."""
 
     text: str
 
@@ -75,21 +75,21 @@ Action = Give | Wait | Until | Answer | Move
 
 
 class Fail(Struct, frozen=True):
-    """A wrong turn that has a name, and words of its own."""
+    """A try fails when the clusters reach this `goal`. The `name` selects the text for the learner."""
 
     name: str
     goal: Goal
 
 
 class WrongPath(Struct, frozen=True):
-    """Actions that must not solve a step, and what they lead to: a Fail's name, LATE or NOT_YET."""
+    """These `actions` must not solve the step. `leads_to` is their result: a Fail's name, LATE or NOT_YET."""
 
     actions: tuple[Action, ...]
     leads_to: str
 
 
 class Lesson(Struct, frozen=True):
-    """A lesson. `name` is its slug; its steps show `clusters` and `boards`, one or two at a time."""
+    """A lesson has `steps` that show its `clusters` and `boards`, one or two at a time. `name` is used in commands."""
 
     name: str
     minutes: int
@@ -101,9 +101,9 @@ class Lesson(Struct, frozen=True):
 
     @property
     def exam(self) -> tuple[Step, ...]:
-        """The questions whose first try counts. Most lessons have none."""
+        """Return the questions whose first try counts. Most lessons have none."""
         return tuple(step for step in self.steps if step.taught_in)
 
     def step(self, identifier: str) -> Step | None:
-        """The step of that id."""
+        """Return the step with this id, or None."""
         return next((step for step in self.steps if step.id == identifier), None)

@@ -35,14 +35,14 @@ if TYPE_CHECKING:
 NAME = re.compile(r"[a-z0-9]+(-[a-z0-9]+)*")
 _COMMON = ("show", "focus", "do", "tables", "beats", "real-etcd")
 _DEFAULT_WITHIN_US = 30_000_000
-_NOTHING = Query("False")  # what a mistaken query is read as, so that reading goes on
+_NOTHING = Query("False")  # This replaces a query with a mistake, so that the reader can find more mistakes.
 
 
 def read_lesson(text: str, name: str, file: str, folder: Path | None = None) -> Lesson:
     """Return a lesson from its file's text. `folder` has the files of its boards.
 
     Raises:
-        LessonError: with file:line:column for every mistake, and what would be right.
+        LessonError: the file has mistakes. The message has file:line:column and advice for each one.
     """
     document = Document(text, file, LessonError)
     fields = document.reader().fields(("minutes", "clusters", "steps"), ("boards",))
@@ -107,7 +107,7 @@ def _grown(cluster: Scenario, commands: list[AnyCommand]) -> Scenario:
 
 
 def _steps(reader: Reader, clusters: dict[str, Scenario], boards: dict[str, Board]) -> tuple[Step, ...]:
-    """All steps. A step with a mistake is noted and left out."""
+    """Return the steps. Report each mistake, and leave out a step that lacks its kind or a required key."""
     # These copies only say which names the steps can use. Each step adds the nodes that join in it.
     clusters = {name: _grown(it, [line.command for line in it.script]) for name, it in clusters.items()}
     steps: list[Step] = []
@@ -144,7 +144,7 @@ def _steps(reader: Reader, clusters: dict[str, Scenario], boards: dict[str, Boar
 
 
 class StepFields:
-    """The values of one step, and ways to read them. Each kind of step reads its own.
+    """Reads the values of one step. Each kind of step calls the methods that it needs.
 
     `show` and `focus` name the clusters and the board of this step: its own, or those of the step before it.
     """
@@ -179,7 +179,7 @@ class StepFields:
 
     @property
     def commands(self) -> tuple[str, ...]:
-        """The words that a task can allow: the moves of the board in focus, or else the commands of clusters."""
+        """Return the words that a task can allow: the moves of the board in focus, or else the commands of clusters."""
         return (self._boards[self.focus].moves if self.focus in self._boards else ()) or tuple(COMMANDS)
 
     def __contains__(self, name: str) -> bool:
@@ -189,15 +189,15 @@ class StepFields:
         return self._fields[name]
 
     def goal(self, name: str) -> Goal:
-        """A goal, with the step's `within` and `holds-for`."""
+        """Return the goal under a key, with the step's `within` and `holds-for`."""
         return self._goal(self._fields[name], self._fields)
 
     def actions(self, name: str) -> tuple[Action, ...]:
-        """A list of actions; none if the step doesn't have this key."""
+        """Return the actions under a key, or none if the step doesn't have this key."""
         return self._scripts.get(name, ())
 
     def tables(self) -> tuple[Table, ...]:
-        """The tables below the cluster."""
+        """Return the tables below the cluster."""
         found = self["tables"].fields((), (*TABLES, "timeout")) if "tables" in self else {}
         if found and not self.clusters:
             self["tables"].wrong(tr("tables need a cluster: name one in 'show'"))
@@ -205,7 +205,7 @@ class StepFields:
         return tuple(Table(kind, names.texts(), timeout_us) for kind, names in found.items())
 
     def names(self, name: str) -> tuple[str, ...]:
-        """A list of different names."""
+        """Return the names under a key. Report a name that is not valid or appears twice."""
         reader = self._fields[name]
         names = reader.texts()
         for item in reader.items():
@@ -215,7 +215,7 @@ class StepFields:
         return names
 
     def fails(self, name: str) -> tuple[Fail, ...]:
-        """Failures: a name and a query each."""
+        """Return the failures under a key. Each failure has a name and a query."""
         found = self._fields[name].pairs() if name in self._fields else {}
         for fail, value in found.items():
             if not NAME.fullmatch(fail) or fail in (LATE, NOT_YET):
@@ -225,7 +225,7 @@ class StepFields:
         return tuple(Fail(fail, self._condition(value, self.focus)) for fail, value in found.items())
 
     def wrong_paths(self, name: str, ends: tuple[str, ...]) -> tuple[WrongPath, ...]:
-        """Actions that don't solve the step, and which of `ends` they lead to."""
+        """Return the wrong paths under a key. Each path must lead to one of `ends`."""
         found = []
         for item in self._fields[name].items():
             fields = item.fields(("path", "leads-to"))

@@ -1,4 +1,4 @@
-"""The lessons that ship, and any folder with a lesson in it: found, read, checked."""
+"""Find and read the built-in lessons, or a lesson in any folder."""
 
 from __future__ import annotations
 
@@ -28,7 +28,7 @@ def own_course() -> Path | None:
 
 
 def course_option() -> str:
-    """Return what a command needs to find this course, with a space after it."""
+    """Return the `--lessons` option for this course with a space after it, or "" for the built-in course."""
     return f"--lessons {shlex.quote(str(own_course()))} " if own_course() else ""
 
 
@@ -41,7 +41,7 @@ def lesson_folders() -> dict[str, Path]:
     """Return the folders of the lessons by name, in the order of the course.
 
     Raises:
-        LessonError: there are none, or two have the same name.
+        LessonError: there are no lessons, or two lessons have the same name.
     """
     found: dict[str, Path] = {}
     for folder in _folders_in(course_folder()):
@@ -72,7 +72,7 @@ def new_lesson(name: str) -> Path:
     """Write a small lesson into the teacher's course, or into the current folder. Return the lesson's folder.
 
     Raises:
-        LessonError: this can't be a name, or a lesson has it already.
+        LessonError: the name is not valid, or a lesson already has this name.
     """
     course = own_course() or Path()
     others = _folders_in(course)
@@ -104,15 +104,15 @@ def last_change(lesson: Lesson) -> int | None:
 
 
 def lesson_names() -> list[str]:
-    """The lessons' names, in the order of the course."""
+    """Return the lessons' names, in the order of the course."""
     return list(lesson_folders())
 
 
 def open_lesson(name: str, language: str = LANGUAGE) -> tuple[Lesson, Words]:
-    """A lesson by its name, or from a folder; its words in a language (English where there is no such translation).
+    """Load a lesson by its name or from a folder, with its words. Use English if the translation is missing.
 
     Raises:
-        LessonError: there is none of that name, or its files have mistakes.
+        LessonError: there is no such lesson, or its files have mistakes.
     """
     folders = lesson_folders()
     folder = folders.get(name)
@@ -138,14 +138,14 @@ def open_lesson(name: str, language: str = LANGUAGE) -> tuple[Lesson, Words]:
 
 
 def _name_of(folder: Path) -> str:
-    """01-quorum-math is quorum-math."""
+    """Return the lesson's name: "quorum-math" for the folder 01-quorum-math."""
     name = Path(os.path.realpath(folder)).name
     numbered = _FOLDER.fullmatch(name)
     return numbered[1] if numbered else name
 
 
 def _shown(path: Path) -> str:
-    """A file as messages name it: the shipped ones by their folder, without this machine's path."""
+    """Return a file's path for a message. For a built-in lesson, return only the folder and the file's name."""
     return f"{path.parent.name}/{path.name}" if data_path("lessons") in path.parents else str(path)
 
 

@@ -1,4 +1,4 @@
-"""What a learner has done: kept in one small JSON file, written after every step.
+"""Save a learner's progress in one small JSON file after every step.
 
 The file is in the platform's state directory, or in RAFTLAB_STATE_DIR. No crash leaves half a file. A damaged file is
 never overwritten: raftlab renames it, and says so in `notice`.
@@ -25,7 +25,7 @@ _VERSION = 1
 
 
 class StepRecord(Struct):
-    """What became of one step. `shown`: the solution was asked for. `credit`: the best that was earned, 0 to 3."""
+    """Records a step. With `shown`, the learner asked for the solution. `credit` is the best credit, 0 to 3."""
 
     tries: int = 0
     hints: int = 0
@@ -34,17 +34,17 @@ class StepRecord(Struct):
 
 
 class FirstTry(Struct, frozen=True):
-    """The first answer to a question of an exam. It is "" if the learner asked for the solution."""
+    """Records the first answer to a question of an exam. `answer` is "" if the learner asked for the solution."""
 
     answer: str
     right: bool
 
 
 class LessonRecord(Struct):
-    """What became of one lesson: its finished steps by id, and the id of the one where the learner was last.
+    """Records one lesson. `steps` has the finished steps by id, and `at` is the id of the learner's last step.
 
     An exam also has `first_tries`, and `hinted`: the questions with a hint before the first try. `was_reset` means that
-    a reset has deleted some of these.
+    a reset has deleted first tries or hints.
     """
 
     steps: dict[str, StepRecord] = {}
@@ -56,7 +56,7 @@ class LessonRecord(Struct):
 
     @property
     def credit(self) -> int:
-        """All that was earned."""
+        """Return the sum of the credit for all steps."""
         return sum(step.credit for step in self.steps.values())
 
     def add(self, other: LessonRecord) -> None:
@@ -79,28 +79,28 @@ class LessonRecord(Struct):
 
 
 Change = Callable[[LessonRecord], object]
-"""Changes a lesson's record. To do it twice is the same as once."""
+"""A change is a function that changes a lesson's record. A second call must have no further effect."""
 
 
 class _Version(Struct):
-    """The part of the file that all versions have."""
+    """Every version of the file has this field."""
 
     raftlab_progress: int
 
 
 class _Kept(_Version):
-    """The file."""
+    """This is the content of the file."""
 
     lessons: dict[str, LessonRecord] = {}
 
 
 class Progress:
-    """All lessons' records.
+    """Keeps the records of all lessons.
 
     Args:
-        path: the file; None: kept in memory only.
+        path: the progress file. With None, the records are only in memory.
 
-    `notice` says what a person should know of the file (it was damaged, it can't be written); "" when all is well.
+    `notice` tells the learner about a problem with the file, for example that it is damaged. Otherwise it is "".
     """
 
     def __init__(self, path: Path | None = None) -> None:
@@ -131,11 +131,11 @@ class Progress:
         )
 
     def lesson(self, name: str) -> LessonRecord:
-        """A lesson's record; a blank one for a lesson not begun."""
+        """Return a lesson's record. The record is empty if the learner has not begun the lesson."""
         return self.lessons.setdefault(name, LessonRecord())
 
     def finish_step(self, lesson: str, step: str, record: StepRecord) -> None:
-        """A step is done. Doing it again keeps the better credit."""
+        """Record a finished step. If the step was finished before, keep the better credit."""
 
         def change(it: LessonRecord) -> None:
             credit = max(record.credit, it.steps.get(step, record).credit)
@@ -152,18 +152,18 @@ class Progress:
         self._change(lesson, lambda it: it.hinted.update({step} - it.first_tries.keys()))
 
     def move_to(self, lesson: str, step: str) -> None:
-        """The learner has come to a step."""
+        """Record the step where the learner is now."""
         self._change(lesson, lambda it: setattr(it, "at", step))
 
     def finish_lesson(self, lesson: str) -> None:
-        """The last step is done."""
+        """Record that the learner has finished the lesson."""
         self._change(lesson, lambda it: setattr(it, "done", True))
 
     def export(self, path: Path) -> None:
-        """Write all records to a file, and keep those that it has.
+        """Write all records to a file. Keep the records that are already in the file.
 
         Raises:
-            LessonError: the file exists, and has something else in it.
+            LessonError: the file exists, but it is not a progress file.
         """
         with locked(Path(os.path.realpath(path)).parent):
             lessons = _exported(path) if path.is_file() and path.stat().st_size else {}
@@ -176,7 +176,7 @@ class Progress:
         """Add the records of an exported file.
 
         Raises:
-            LessonError: this is no such file.
+            LessonError: the file is not a progress file.
         """
         self._change_all({name: partial(LessonRecord.add, other=record) for name, record in _exported(path).items()})
 
@@ -185,7 +185,7 @@ class Progress:
         self._change_all(dict.fromkeys(lessons, LessonRecord.clear))
 
     def save(self) -> None:
-        """Write what has changed; what goes wrong is said in `notice`, since a lesson goes on without it."""
+        """Write the changes. After an error, only set `notice`, because the lesson can continue without the file."""
         path = self.path
         if path is None or not self._unsaved:
             return
@@ -219,7 +219,7 @@ class Progress:
         self.save()
 
     def _take(self, path: Path, document: bytes) -> None:
-        """Take over what the file holds. If it is damaged, what is in memory stays.
+        """Load the records from the file's content. If the file is damaged, keep the records that are in memory.
 
         Raises:
             OSError: the file is damaged and can't be renamed, or only a newer raftlab understands it.
@@ -261,7 +261,7 @@ def read_records(text: str, file: str) -> dict[str, LessonRecord]:
 
 
 def state_directory() -> Path:
-    """Where progress is kept on this system."""
+    """Return the folder for the progress files on this system."""
     chosen = os.environ.get("RAFTLAB_STATE_DIR")
     if chosen:
         return Path(chosen)

@@ -1,4 +1,4 @@
-"""A report for a teacher: one HTML page with a learner's exams and lessons. It has no script and needs no network."""
+"""Write one HTML page with a learner's exams and lessons, for a teacher. The page needs no script and no network."""
 
 from __future__ import annotations
 
@@ -51,7 +51,7 @@ def report_page(progress: Progress, name: str, exams: Sequence[tuple[Lesson, Wor
 
 
 def free_path() -> Path:
-    """Return a place for a report in the current folder, where it replaces no file."""
+    """Return an unused path for a report in the current folder."""
     paths = (Path.cwd() / f"raftlab-report{f'-{number}' if number > 1 else ''}.html" for number in count(1))
     return next(path for path in paths if not path.exists())
 

@@ -1,4 +1,4 @@
-"""A list of actions, handed out one by one when it is their time. Passive: who holds it carries them out."""
+"""A script returns its actions one by one when they are due. The caller runs them."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ if TYPE_CHECKING:
 
 
 class Script:
-    """What is still to be done."""
+    """Holds the actions that are not done yet."""
 
     def __init__(self, actions: Iterable[Action] = ()) -> None:
         self._left = deque(actions)
@@ -25,16 +25,16 @@ class Script:
         self._expected: WatchedGoal | None = None
 
     def add(self, actions: Iterable[Action]) -> None:
-        """Do these as well, after what is left."""
+        """Add actions at the end of the script."""
         self._left.extend(actions)
 
     @property
     def finished(self) -> bool:
-        """Whether nothing is left."""
+        """Return whether no action is left."""
         return not self._left
 
     def next_action(self, clusters: Mapping[str, Cluster], now_us: int) -> Give | Answer | Move | None:
-        """What is to be carried out now; None: it is waiting, or finished."""
+        """Return the action that is due now, or None if the script waits or is finished."""
         while self._left:
             action = self._left[0]
             if isinstance(action, Give | Answer | Move):
@@ -47,12 +47,12 @@ class Script:
         return None
 
     def see(self, name: str, event: Event, cluster: Cluster) -> None:
-        """An event has happened."""
+        """Pass an event to the goal that the script waits for."""
         if self._expected is not None:
             self._expected.see(name, event, cluster)
 
     def due_us(self) -> int | None:
-        """When its waiting ends, if nothing happens."""
+        """Return when the script's wait ends, if no event happens before."""
         return self._expected.due_us() if self._expected is not None else self._wait_until_us
 
     def _is_over(self, action: Wait | Until, clusters: Mapping[str, Cluster], now_us: int) -> bool:

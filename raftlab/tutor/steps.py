@@ -1,4 +1,4 @@
-"""The kinds of steps that a lesson has: read, watch, ask, predict, order, numbers and act.
+"""A lesson has these kinds of steps: read, watch, ask, predict, order, numbers and act.
 
 Each kind is one class. It says which keys it has in lesson.yaml, which sections it needs in the text, what counts as an
 answer, and when the learner can go on. The rest of raftlab looks at the data that all steps have. Only the screen asks
@@ -27,16 +27,16 @@ if TYPE_CHECKING:
 
 
 class Step(Struct, frozen=True, kw_only=True):
-    """What all kinds of steps have. Each kind fills in what it needs.
+    """Holds the data that all kinds of steps have. Each kind fills in the fields that it needs.
 
     `line` is the step's line in lesson.yaml. `show` names the clusters beside the text, and `focus` the one that gets
     the commands. `board` names the step's board, if it has one. The board can have the focus, too.
     `setup` happens before the learner sees the step.
 
     With an `answer`, the step asks a question. Without `options`, the learner types the answer. `script` is what
-    happens to the clusters, at the start of the step or after the answer. They must reach the `goal`, and none of
-    `fails`.
-    `allow` lists the command words that the learner can use. `beats` are moments that the picture must tell, in their
+    happens to the clusters, at the start of the step or after the answer. The clusters must reach the `goal`, and none
+    of `fails`.
+    `allow` lists the command words that the learner can use. `beats` are moments that the picture must show, in their
     order. Their times count from the start of the step.
     `parameters` are offered for the command `set`. An `experiment` runs to its verdict after one command.
 
@@ -61,7 +61,7 @@ class Step(Struct, frozen=True, kw_only=True):
     allow: tuple[str, ...] = ()
     parameters: tuple[str, ...] = ()
     experiment: bool = False
-    real_etcd: tuple[str, ...] = ()  # the names of optional demonstrations, from `lab.demos`
+    real_etcd: tuple[str, ...] = ()  # These are names of optional demonstrations from `lab.demos`.
     game: bool = False  # the step offers the game of the Break Raft room
     beats: tuple[StoryLine, ...] = ()
     tables: tuple[Table, ...] = ()
@@ -73,13 +73,13 @@ class Step(Struct, frozen=True, kw_only=True):
 
     kind: ClassVar[str]
     required: ClassVar[tuple[str, ...]] = ()
-    """The keys that a step of this kind must have in lesson.yaml."""
+    """A step of this kind must have these keys in lesson.yaml."""
     optional: ClassVar[tuple[str, ...]] = ()
     optional_sections: ClassVar[tuple[str, ...]] = ()
     wanted: ClassVar[str] = ""
-    """What the tutor says if the learner wants to go on too early."""
+    """The learner sees this text after trying to go on too early."""
     verdicts: ClassVar[tuple[str, str]] = ("", "")
-    """The words above what the tutor says: after a right try, and after a wrong one."""
+    """These are the titles of the verdict, after a right try and after a wrong try."""
 
     @staticmethod
     def read(fields: StepFields) -> dict[str, Any]:
@@ -88,14 +88,14 @@ class Step(Struct, frozen=True, kw_only=True):
 
     @property
     def sections(self) -> tuple[str, ...]:
-        """The sections that the step's text must have, besides its hints."""
+        """Return the sections that the step's text must have, besides its hints."""
         return ()
 
     def read_answer(self, text: str) -> str:
         """Return what the learner typed in the form of `answer`.
 
         Raises:
-            CommandError: this can't be an answer.
+            CommandError: the text is not a valid answer.
         """
         raise CommandError(tr("this step asks no question"))
 
@@ -104,7 +104,7 @@ class Step(Struct, frozen=True, kw_only=True):
         return (typed + key).strip()[-6:]
 
     def missing(self, typed: str) -> str:
-        """Return what the learner must still type. "": the answer is complete."""
+        """Return a sentence that asks for the missing input, or "" if the answer is complete."""
         return "" if typed else tr("Type a number first.")
 
     def form(self, typed: str, labels: Mapping[str, str], cursor: str) -> list[str]:
@@ -113,7 +113,7 @@ class Step(Struct, frozen=True, kw_only=True):
 
     @property
     def spoken_answer(self) -> str:
-        """The right typed answer, with commas between its numbers."""
+        """Return the right typed answer, with commas between its numbers."""
         return ", ".join(self.answer.split())
 
     def lines_for_a_hall(self, labels: Mapping[str, str], *, solved: bool) -> list[str]:
@@ -121,7 +121,7 @@ class Step(Struct, frozen=True, kw_only=True):
         return []
 
     def mistake(self, answer: str) -> str:
-        """Return the name of the words for a wrong answer."""
+        """Return the name of the text that explains a wrong answer."""
         return answer
 
     def is_done(self, right: bool | None) -> bool:
@@ -134,7 +134,7 @@ def _bold(text: str) -> str:
 
 
 class ReadStep(Step, frozen=True, kw_only=True):
-    """Text beside a cluster that doesn't move."""
+    """This step shows a text beside a cluster that doesn't move."""
 
     kind = "read"
     optional = ("game",)
@@ -168,7 +168,7 @@ class WatchStep(Step, frozen=True, kw_only=True):
 
 
 class AskStep(Step, frozen=True, kw_only=True):
-    """A question. The answer is one of the options, or a whole number. Longer answers have `parts`."""
+    """This step asks a question. The answer is one of the options, or a whole number. Longer answers have `parts`."""
 
     parts: tuple[str, ...] = ()
 
@@ -228,7 +228,7 @@ class AskStep(Step, frozen=True, kw_only=True):
 
 
 class PredictStep(AskStep, frozen=True, kw_only=True):
-    """A question that the cluster answers: after the learner's answer, the script runs until the goal is reached."""
+    """The learner predicts what the cluster does. Then the script runs until the cluster reaches the goal."""
 
     kind = "predict"
     wanted = tr("First say what you expect.")
@@ -245,7 +245,7 @@ class PredictStep(AskStep, frozen=True, kw_only=True):
 
 
 class OrderStep(AskStep, frozen=True, kw_only=True):
-    """Sentences to put in order. `parts` names them as they are shown. An answer has their numbers, such as "312"."""
+    """The learner puts sentences in order. `parts` has their names as shown. An answer has their numbers: "312"."""
 
     kind = "order"
     required = ("options", "answer")
@@ -297,12 +297,12 @@ class OrderStep(AskStep, frozen=True, kw_only=True):
     def mistake(self, answer: str) -> str:
         """Return the name of the first sentence that comes too early."""
         names = {str(number): name for number, name in enumerate(self.parts, 1)}
-        # The author can have changed the question since this answer was saved.
+        # A saved answer can be older than the author's last change to the question.
         return next((names.get(it, "") for it, right in zip(answer, self.answer, strict=False) if it != right), "")
 
 
 class NumbersStep(AskStep, frozen=True, kw_only=True):
-    """A question with a number for each of its `parts`. An answer has spaces between them, such as "3 12"."""
+    """This step asks for one number for each of its `parts`. An answer has spaces between the numbers: "3 12"."""
 
     kind = "numbers"
     required = ("answer",)

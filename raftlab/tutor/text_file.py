@@ -1,4 +1,4 @@
-"""A lesson's words: text.en.md, one file a language, checked against lesson.yaml both ways.
+"""Read a lesson's words from a file such as text.en.md, and check that its sections match lesson.yaml.
 
     # Quorum math
     One sentence for the list of lessons.
@@ -15,7 +15,7 @@
     ### wrong                (any wrong answer; time ran out)
     ### wrong goes-on        (this wrong option, number or failure)
 
-Headings of the first three levels are ours; `####` and code blocks belong to the text.
+The first three levels of headings mark sections. `####` and code blocks belong to the text.
 """
 
 from __future__ import annotations
@@ -39,7 +39,7 @@ _CLUSTERS = "clusters"
 
 
 class StepWords(Struct):
-    """The words of one step; `wrong` and `options` by name, GENERAL for the rest. `goal` may be a question."""
+    """Holds the words of one step. `wrong` and `options` are by name. `goal` has the goal or the question."""
 
     text: str = ""
     goal: str = ""
@@ -50,7 +50,7 @@ class StepWords(Struct):
 
 
 class Words(Struct):
-    """The words of a lesson, in one language. `clusters` are titles for its clusters and boards."""
+    """Holds the words of a lesson in one language. `clusters` has the titles of its clusters and boards."""
 
     title: str = ""
     summary: str = ""
@@ -59,7 +59,7 @@ class Words(Struct):
 
 
 class _Section(Struct):
-    """A heading with its line, its text and the headings below it."""
+    """A section has a heading, the heading's line number, a text, and the sections below it."""
 
     title: str
     line: int
@@ -72,16 +72,16 @@ class _Section(Struct):
 
 
 def read_words(text: str, lesson: Lesson, file: str) -> Words:
-    """The words for a lesson.
+    """Return the words for a lesson.
 
     Raises:
-        LessonError: with file:line for every section that is missing, empty, twice there or of no use.
+        LessonError: a section is missing, empty, repeated or unknown. The message has file:line for each one.
     """
     return _Check(lesson, file).read(text)
 
 
 class _Check:
-    """Goes through the sections, and notes what is wrong."""
+    """Reads the sections, and collects their mistakes."""
 
     def __init__(self, lesson: Lesson, file: str) -> None:
         self._lesson = lesson
@@ -114,7 +114,7 @@ class _Check:
         return Words(top.title, top.text, clusters, steps)
 
     def _sections(self, text: str) -> list[_Section]:
-        """The headings as a tree."""
+        """Return the sections as a tree."""
         tops: list[_Section] = []
         open_: list[_Section] = []
         fenced = False
@@ -232,5 +232,5 @@ class _Check:
 
 
 def wrong_words(words: StepWords, name: str) -> str:
-    """What to say to a wrong answer or failure: its own words, else the general ones."""
+    """Return the text for a wrong answer or a failure. If there is no text with this name, return the general one."""
     return words.wrong.get(name) or words.wrong.get(GENERAL, "")

@@ -38,7 +38,7 @@ def with_and(*clauses: str) -> str:
 
 
 def by_term(term: Any, known: str, unknown: str, **values: Any) -> str:
-    """Fill in one of two whole texts: `known` names the term, and `unknown` is for a source that doesn't tell it."""
+    """Fill in one of two whole texts: `known` names the term, and `unknown` is for a source without the term."""
     return (unknown if term is UNKNOWN or term is None else known).format(term=term, **values)
 
 

@@ -1,4 +1,4 @@
-"""Corrected clocks in words. Readers must know that raftlab shows other times than the log files."""
+"""Describe corrected clocks. Readers must know that raftlab shows other times than the log files."""
 
 from __future__ import annotations
 
@@ -25,7 +25,7 @@ def clock_sentences(clocks: Mapping[str, int]) -> list[str]:
 
 
 def clock_note(clocks: Mapping[str, int]) -> str:
-    """Return the same in a few words, for a title, or "" if all clocks agree."""
+    """Return the corrections in a few words, for a title, or "" if all clocks agree."""
     told = (f"{node} {'+' if offset > 0 else '−'}{span(abs(offset))}" for node, offset in clocks.items())
     return tr("corrected clocks: {offsets}", offsets=", ".join(told)) if clocks else ""
 

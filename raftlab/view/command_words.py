@@ -1,4 +1,4 @@
-"""Commands in words: "crash n1", without a full stop."""
+"""Describe commands in words without a full stop, such as "crash n1"."""
 
 from __future__ import annotations
 
@@ -34,7 +34,7 @@ def groups_text(groups: tuple[tuple[str, ...], ...]) -> str:
 
 
 def timer_name(timer: str) -> str:
-    """Return "election timer"."""
+    """Return a timer's name for a sentence, such as "election timer"."""
     return _TIMERS.get(timer) or tr("{timer} timer", timer=timer)
 
 
@@ -62,7 +62,7 @@ _PARAMETERS = {
 
 
 def parameter_value(name: str, value: Any) -> str:
-    """Return a parameter's value with its unit, which is part of the name: "50 ms", "1%", "on"."""
+    """Return a parameter's value as text: "50 ms", "1%", "on". The end of the parameter's name gives the unit."""
     if isinstance(value, bool):
         return tr_as("setting", "on") if value else tr_as("setting", "off")
     if name.endswith("_us") and isinstance(value, int):
@@ -101,7 +101,7 @@ def disk_text(node: str, model: DiskModel | c.SetDisk) -> str:
 
 
 def keys_text(key: str) -> str:
-    """Return what a watch is for: "`x`", "all keys that start with `jobs/`"."""
+    """Return the keys of a watch in words: "`x`", "all keys that start with `jobs/`"."""
     return tr("all keys that start with {key}", key=code(key[:-1])) if key.endswith("*") else code(key)
 
 

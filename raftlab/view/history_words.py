@@ -1,4 +1,4 @@
-"""The result of a check of client histories, in words."""
+"""Describe the result of a check of client histories."""
 
 from __future__ import annotations
 

@@ -1,6 +1,6 @@
-"""How a node looks: a word and a character for each role, and for crashed, paused and removed nodes.
+"""Each role has a word and a character. Crashed, paused and removed nodes have their own.
 
-The shape and the word have the meaning. Colour only helps, so nothing is lost in a grey print.
+The character and the word give the meaning. Colour only helps, so a grey print loses nothing.
 """
 
 from __future__ import annotations
@@ -16,7 +16,7 @@ if TYPE_CHECKING:
 
 
 class Look(Enum):
-    """A look and its word. The look of a role or a status has the same name as in `Role` or `Status`."""
+    """The value of a look is its word. The look of a role or a status has the same name as in `Role` or `Status`."""
 
     LEADER = "leader"
     OLD_LEADER = "old leader"  # not for people
@@ -49,7 +49,7 @@ GLYPHS: dict[Look, str] = {
     Look.REMOVED: "·",
     Look.UNKNOWN: "?",
 }
-"""One character for each look, for a terminal."""
+"""A terminal shows this character for each look."""
 
 
 def look_of(cluster: Cluster, node: Node) -> Look:
@@ -85,7 +85,7 @@ def word_for(cluster: Cluster, node: Node) -> str:
 
 
 def _has_vote(cluster: Cluster, node: Node) -> bool:
-    """Return whether a node is a voter by its own configuration. If that isn't known, it is."""
+    """Return whether a node is a voter in its own configuration. Return True if the configuration is unknown."""
     config = node.config
     if config is UNKNOWN or node.name in (*config.voters, *config.outgoing):
         return True
@@ -94,7 +94,7 @@ def _has_vote(cluster: Cluster, node: Node) -> bool:
 
 
 def _learners(cluster: Cluster) -> tuple[str, ...]:
-    """Return the leader's learners. A new node is one before its own log says so."""
+    """Return the leader's learners. A new node can be a learner before its own log has this configuration."""
     leader = cluster.leader()
     return () if leader is None or leader.config is UNKNOWN else leader.config.learners
 

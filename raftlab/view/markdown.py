@@ -11,7 +11,7 @@ _ITEM: Final = re.compile(r"\s*([-*]|\d+[.)])\s+(.*)")
 
 
 class Block(NamedTuple):
-    """A part of a text that begins on a new line. An item of a list has a `mark`, such as "•" or "2."."""
+    """A block is a part of a text that begins on a new line. An item of a list has a `mark`, such as "•" or "2."."""
 
     kind: Literal["words", "code", "gap"]
     text: str = ""
@@ -40,7 +40,7 @@ def blocks(text: str) -> list[Block]:
 
 
 def spans(line: str) -> Iterator[tuple[Literal["", "strong", "code", "em"], str]]:
-    """Yield the parts of a line without their marks, each after its style."""
+    """Yield the style and the text of each part of a line, without the Markdown marks."""
     for part in _MARKS.split(line):
         if part.startswith("**"):
             yield "strong", part[2:-2]

@@ -1,4 +1,4 @@
-"""Messages in words: a short label for a picture, and the parts of a sentence for a list.
+"""Describe messages: with a short label for a picture, or with the parts of a sentence for a list.
 
 A label names the term if the message is about terms ("vote? 5"), else the index ("ok 7").
 """
@@ -272,4 +272,4 @@ _PARTS: dict[type[m.Message], Callable[[Any], str | tuple[str, str]]] = {
     m.Proposal: lambda message: (tr("a client's request"), entry_words(message.entries[0]) if message.entries else ""),
     m.OtherMessage: lambda message: (message.name or tr("a message"), tr("raftlab does not know this message")),
 }
-"""What a message is and what it says. An answer only says something."""
+"""Each function returns the name of a message, its content, or both. For an answer, it returns only the content."""

@@ -1,6 +1,6 @@
-"""The label of a run with a broken rule: "modified Raft: vote-twice".
+"""Make the label for a run with a broken rule, such as "modified Raft: vote-twice".
 
-Such a run doesn't show Raft. So each screen and each picture of it has this label all the time.
+Such a run doesn't show real Raft. So each screen and each picture of the run always has this label.
 """
 
 from __future__ import annotations
@@ -17,7 +17,7 @@ if TYPE_CHECKING:
 def variants_of(timeline: Timeline, cluster: Cluster | None = None) -> tuple[str, ...]:
     """Return the broken variants of a run, from its header and its first event.
 
-    `cluster` can be any state of the timeline. If there is none at hand, the first one is computed.
+    `cluster` can be any state of the timeline. Without `cluster`, the function computes the first state.
     """
     if cluster is None and len(timeline):
         cluster = timeline.state(0)

@@ -26,9 +26,9 @@ if TYPE_CHECKING:
 Facts = dict[str, str]
 
 _MOST_KEYS: Final = 8
-"""The most keys to show of a state machine."""
+"""The description of a state machine shows at most this many keys."""
 _LARGE: Final = 2_000
-"""A state machine of more keys is only counted: sorting them all at every step would take too long."""
+"""With more keys, the description only counts them, because sorting them at every step would take too long."""
 
 
 def node_facts(node: Node, now_us: int | None = None) -> Facts:
@@ -195,7 +195,7 @@ def _add_timers(found: Facts, node: Node, now_us: int | None) -> None:
 
 
 def machine_text(machine: Machine) -> str:
-    """A state machine's revision and its first keys: "revision 7: x=3, y=4"."""
+    """Return a state machine's revision and its first keys: "revision 7: x=3, y=4"."""
     revision, count = tr("revision {revision}", revision=machine.revision), len(machine)
     if count > _LARGE:
         return tr("{revision}, {count:,} keys", revision=revision, count=count)
@@ -206,7 +206,7 @@ def machine_text(machine: Machine) -> str:
 
 
 def log_words(node: Node, most: int = 40) -> list[str]:
-    """The newest entries, newest first: "12  term 3  x=7"; below them what is compacted."""
+    """Return a line for each recent entry, newest first: "12  term 3  x=7". A last line can name the snapshot."""
     entries = node.log.tail(most)
     lines = [
         tr("{index:>4}  term {term}  {entry}", index=entry.index, term=entry.term, entry=entry_text(entry)).rstrip()

@@ -1,9 +1,9 @@
 """The overview has the leaders, the faults and the key events of a whole run.
 
-`extend` fills it in slices. It reads each event once and needs no Cluster. So a million events take a few seconds, and
+`extend` adds events in slices. It reads each event once and needs no Cluster. So a million events take seconds, and
 the screen still answers keys.
 
-The band shows the highest term that has a leader, or a gap if no node leads. An old leader doesn't count.
+Each span has the highest term that has a leader, or no term if no node leads. An old leader doesn't count.
 """
 
 from __future__ import annotations
@@ -25,7 +25,7 @@ if TYPE_CHECKING:
 
 
 class Span(Struct, frozen=True, gc=False):
-    """A period in which `leader` led `term`. Without a leader, `term` is None."""
+    """A span is a period in which `leader` led `term`. Without a leader, `term` is None."""
 
     from_us: int
     to_us: int
@@ -34,7 +34,7 @@ class Span(Struct, frozen=True, gc=False):
 
 
 class Mark(Struct, frozen=True, gc=False):
-    """A fault or its end: "crash", "restart", "pause", "resume", "partition", "heal", "cut" or "broken"."""
+    """Marks a fault or its end. `kind` is crash, restart, pause, resume, partition, heal, cut or broken."""
 
     at_us: int
     kind: str
@@ -42,7 +42,7 @@ class Mark(Struct, frozen=True, gc=False):
 
 
 class Overview:
-    """What is known of the events seen so far. `turns` are the positions of those that matter most."""
+    """Sums up the events so far. `turns` has the positions of the most important events."""
 
     def __init__(self) -> None:
         self.length = 0
@@ -50,12 +50,12 @@ class Overview:
         self.end_us = 0
         self.marks: list[Mark] = []
         self.turns: array[int] = array("q")
-        self.nodes: dict[str, None] = {}  # all that appear, in the order of their places
+        self.nodes: dict[str, None] = {}  # This has all nodes that appear, in the order for the screen.
         self._closed: list[Span] = []
         self._since_us = 0
         self._led: tuple[int | None, str | None] = (None, None)
         self._terms: dict[str, int] = {}
-        self._leading: dict[str, int] = {}  # who leads, and in which term
+        self._leading: dict[str, int] = {}  # This has the term of each node that leads.
 
     def extend(self, events: Iterable[e.Event]) -> None:
         """Take the next events, in order."""
@@ -73,7 +73,7 @@ class Overview:
 
     @property
     def spans(self) -> list[Span]:
-        """Who led when, without gaps, up to the last event."""
+        """Return the periods with and without a leader, up to the last event."""
         return [*self._closed, Span(self._since_us, self.end_us, *self._led)] if self.length else []
 
     # -- what each kind of event means for the overview -----------------------------------------------
@@ -120,16 +120,16 @@ class Overview:
             self.marks.append(Mark(event.at_us, kind, self.length))
 
     def _is_new_cut(self, event: e.LinkChanged) -> bool:
-        """Whether a cut needs a mark. Cuts at one instant share a mark, also with their command."""
+        """Return whether a cut link needs a mark. Cuts at the same time share one mark with their command."""
         last = self.marks[-1] if self.marks else None
         is_known = last is not None and last.at_us == event.at_us and last.kind in ("partition", "heal", "cut")
         return event.cut and not is_known
 
 
 def _is_turn(event: e.Event, leading: dict[str, int]) -> bool:
-    """Whether this is a key event. Commits and configurations count only on the leader."""
+    """Return whether this is a key event. Commits and configurations count only on the leader."""
     if isinstance(event, e.MessageSent | e.MessageReceived | e.MessageDuplicated):
-        return False  # more than half of all events
+        return False  # Messages are more than half of all events, so this test comes first.
     if type(event) is e.CommitAdvanced or type(event) is e.ConfigChanged:
         return event.node in leading
     return type(event) is e.ClusterCreated or event.importance() >= TURN
@@ -149,7 +149,7 @@ _MARKS: Final[dict[type[Any], str]] = {
 _LOOKS: Final[dict[type[e.Event], tuple[Callable[[Overview, Any], None], ...]]] = {
     e.ClusterCreated: (Overview._create,),
     e.NodeJoined: (Overview._join,),
-    e.TermAdvanced: (Overview._learn_term, Overview._stop),  # nobody leads a term that it has just heard of
+    e.TermAdvanced: (Overview._learn_term, Overview._stop),  # A node can't lead a term that it has just entered.
     e.BecameFollower: (Overview._learn_term, Overview._stop),
     e.BecameCandidate: (Overview._learn_term, Overview._stop),
     e.BecameLeader: (Overview._learn_term, Overview._lead),

@@ -1,4 +1,4 @@
-"""Three themes for the screens around the picture, as hex values. The picture's own colours are in `scene.colours`.
+"""The screens around the picture have three themes. The picture's own colours are in `scene.colours`.
 
 Red always means broken or lost. Gold always means the leader. Each text has a contrast of at least 4.5:1 to its ground
 (WCAG 2.1, 1.4.3), and a test computes it.
@@ -12,7 +12,7 @@ from msgspec import Struct
 
 
 class Theme(Struct, frozen=True):
-    """One set of colours. `ink`, `muted`, `gold_text` and `bad_text` are for text on `ground` or `panel`."""
+    """A theme is one set of colours. `ink`, `muted`, `gold_text` and `bad_text` are for text on `ground` or `panel`."""
 
     name: str
     ground: str

@@ -1,4 +1,4 @@
-"""Who can vote, how many nodes make a majority, and which entries are committed: for words, never for decisions.
+"""Find the voters, the size of a majority and the committed entries. Use the results only for texts and pictures.
 
 The engine counts its own majorities. The code here only explains what a picture shows (sections 5.2, 5.3 and 6).
 """
@@ -24,8 +24,8 @@ def majority(size: int) -> int:
 def configuration(cluster: Cluster, side: Collection[str] = ()) -> Config:
     """Return the configuration that counts in the cluster, or on one side of a cut.
 
-    During a membership change, nodes have different configurations. The leader's one counts. Without a leader, the one
-    of the running node with the best log counts, because this node can win the next election. If it has missed a
+    During a membership change, nodes have different configurations. The leader's configuration counts. Without a
+    leader, the running node with the best log decides, because it can win the next election. If this node has missed a
     committed change, the configuration of this change counts.
     """
     nodes = [node for name, node in cluster.nodes.items() if name in side or not side]
@@ -47,7 +47,7 @@ def missed_configuration(cluster: Cluster, node: Node) -> Config | None:
 
 
 def _authority(node: Node) -> tuple[int, ...]:
-    """Return how much a node's configuration counts: a running leader's most, then a running node's, by its log."""
+    """Return a key to sort nodes by. Running nodes rank highest, then leaders, then nodes with better logs."""
     runs, leads = node.status in (UP, PAUSED), node.role is LEADER
     term = node.current_term if leads else node.log.last_term
     numbers = (term, node.log.last_index)
@@ -55,7 +55,7 @@ def _authority(node: Node) -> tuple[int, ...]:
 
 
 def is_quorum(config: Config, names: Collection[str]) -> bool:
-    """Return whether these nodes are a majority of the voters (in a joint configuration: of the old and of the new)."""
+    """Return whether these nodes are a majority. In a joint configuration, count old and new voters separately."""
     halves = [half for half in (config.voters, config.outgoing) if half]
     return all(sum(name in names for name in half) >= majority(len(half)) for half in halves)
 
@@ -78,8 +78,8 @@ def need_words(config: Config) -> str:
 def committed_index(cluster: Cluster, node: Node) -> int:
     """Return the index of the last entry in a node's log that is committed, or 0 if none is known to be.
 
-    A running node knows its commit index, and a picture shows no more than that. A crashed node has forgotten it
-    (Figure 2), but its committed entries are still committed. For them, the picture goes by what all nodes know.
+    A running node knows its commit index, and a picture shows no more than that. A crashed node has forgotten the index
+    (Figure 2), but its entries stay committed. So for a crashed node, the function also uses the other nodes' indexes.
     """
     if node.status is not CRASHED:
         return _or_zero(node.commit_index)

@@ -1,4 +1,4 @@
-"""The Break Raft room: switch a rule off and see what breaks, or find the rule that is off. It knows no display."""
+"""In the Break Raft room, you switch a rule off and see what breaks, or you find the rule that is off."""
 
 from __future__ import annotations
 
@@ -36,18 +36,18 @@ class Room:
         self.name = name
 
     def panel(self) -> Panel:
-        """Return what is to be seen now."""
+        """Return the current panel."""
         return self.trial.panel() if self.trial else self.game.panel() if self.name else _entrance()
 
     def take(self, button: Button) -> None:
-        """Do what an button says."""
+        """Do the action of a button."""
         if isinstance(button.then, str):
             self.open(button.then)
         else:
             button.then()
 
     def is_moving(self) -> bool:
-        """Return whether a search works, or a picture moves."""
+        """Return whether a search is running or a picture is moving."""
         player = self.panel().player
         return player.moving if player else bool(self.trial and self.trial.is_searching)
 

@@ -1,4 +1,4 @@
-"""The rules, the famous mistakes and the experiments of the room, from lessons/break-raft.yaml."""
+"""Load the rules, the famous mistakes and the experiments of the room from lessons/break-raft.yaml."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ from raftlab.language import tr
 
 
 class Switch(Struct, frozen=True):
-    """A rule that can be off. Without it, the search finds a run that breaks the guarantee in `protects`.
+    """A switch turns one rule off. Then the search finds a run that breaks the guarantee in `protects`.
 
     `on_limits` changes the limits if too little can happen with the rule on. `on_note` tells the reader why.
     """
@@ -26,7 +26,7 @@ class Switch(Struct, frozen=True):
 
 
 class Famous(Struct, frozen=True):
-    """A well-known mistake."""
+    """Describes a well-known mistake, and names the variant that makes this mistake."""
 
     title: str
     variant: str
@@ -34,7 +34,7 @@ class Famous(Struct, frozen=True):
 
 
 class Experiment(Struct, frozen=True):
-    """An experiment. Its moves break a guarantee with the variant in `finds`. `answer` tells a good run."""
+    """With the variant in `finds`, the `moves` break a guarantee. `answer` explains a run in which nothing breaks."""
 
     title: str
     question: str

@@ -1,4 +1,4 @@
-"""The game: one rule is secretly off. The player acts on a cluster, sees what the nodes do, and names the rule."""
+"""In this game, one rule is secretly off. The player acts on a cluster, watches the nodes, and names the rule."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ from raftlab.session.room.panel import Button, Panel, is_last, paragraphs, step_
 from raftlab.session.room.secret_run import NODES, SecretRun
 
 ALLOWED: Final = ("timer", "propose", "read", "partition", "heal", "crash", "restart")
-"""The words of the commands that a player can give."""
+"""A player can give the commands with these words."""
 MOVES: Final[dict[str, tuple[str, Callable[[str, str], AnyCommand]]]] = {
     "elect": (tr("Start an election on {node}"), lambda node, _: SetTimer(node, 0)),
     "cut": (tr("Cut off only {node}"), lambda node, _: Partition(((node,), tuple(it for it in NODES if it != node)))),
@@ -27,7 +27,7 @@ MOVES: Final[dict[str, tuple[str, Callable[[str, str], AnyCommand]]]] = {
     "restart": (tr("Restart {node}"), lambda node, _: Restart(node)),
 }
 _OWN: Final = Experiment(tr("Your own experiment"), tr("You decide everything. Can you make something go wrong?"))
-_LEAVE: Final = Button(tr("Leave"), "", "L")  # not `escape`: one press too many must not end the game
+_LEAVE: Final = Button(tr("Leave"), "", "L")  # With `escape`, one press too many would end the game.
 
 
 def suspects() -> list[str]:
@@ -46,7 +46,7 @@ def moves_of(experiment: Experiment) -> list[tuple[str, AnyCommand]]:
 
 
 class Game:
-    """`secrets` has the broken variant of each round. `panel()` returns what is to be seen now."""
+    """Runs the game. `secrets` has the broken variant of each round. `panel()` returns the current panel."""
 
     run: SecretRun
 
@@ -77,7 +77,7 @@ class Game:
         self.run.player.go(len(self.run.player.show.beats))
 
     def give(self, command: AnyCommand) -> None:
-        """Carry out a command. If it raises a CommandError, nothing has changed."""
+        """Run a command. After a CommandError, nothing has changed."""
         if self.run.broken:
             raise CommandError(tr("This run has already gone wrong. Undo your last action, or try another experiment."))
         self.run, self._news = SecretRun(self._secret, [*self.run.commands, command]), ""
@@ -86,7 +86,7 @@ class Game:
             self._results[_OWN if left is None else self._experiment] = self.run.broken
 
     def _moves_left(self) -> list[tuple[str, AnyCommand]] | None:
-        """Return the rest of the experiment. None: the player has done something else."""
+        """Return the experiment's remaining moves, or None if the player doesn't follow a prepared experiment."""
         moves, given = moves_of(self._experiment), self.run.commands
         return moves[len(given) :] if moves and [it for _, it in moves[: len(given)]] == given else None
 

@@ -1,4 +1,4 @@
-"""What the room shows at one moment. The terminal and the site only draw it."""
+"""A panel says what the room shows at one moment. The terminal and the site only draw the panel."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ from raftlab.session.player import Player
 
 
 class Button(Struct, frozen=True):
-    """Something to choose. `then` is a function, or a name for `Room.open`. `badge` is a short fact beside it."""
+    """A button is one choice. `then` is a function, or a name for `Room.open`. `badge` is a short fact beside it."""
 
     label: str
     then: Callable[[], object] | str
@@ -23,7 +23,7 @@ class Button(Struct, frozen=True):
 
 
 class Panel(Struct, frozen=True):
-    """Words and `buttons`, beside one of these: `options`, the `bars` of a search, or the picture of a `player`.
+    """A panel has words and `buttons`. Beside them are `options`, the `bars` of a search, or a `player`'s picture.
 
     `id` changes when a display must move its cursor. `text` and `news` are Markdown, and `news` matters more.
     `switch` is a rule's sentence, and whether the rule is on. `heading` is above the options or the bars.
@@ -44,7 +44,7 @@ class Panel(Struct, frozen=True):
 
     @property
     def goes_on(self) -> bool:
-        """Whether the main button continues a run. Then the right arrow presses it, too."""
+        """Return whether the main button continues a run. Then the right arrow key also presses this button."""
         return self.player is not None and (not is_last(self.player) or not self.news)
 
 

@@ -1,4 +1,4 @@
-"""A cluster with a secret broken rule. Its story says what the nodes do, but never which rule is off."""
+"""Run a cluster with a secret broken rule. The beats say what the nodes do, but never which rule is off."""
 
 from __future__ import annotations
 
@@ -31,7 +31,7 @@ _CLUSTER: Final = Scenario("game", nodes=NODES, parameters=_TIMERS, link=LinkMod
 
 
 class SecretRun:
-    """The run after some commands. `player` starts at the last command. `broken` is the first broken guarantee, or "".
+    """Simulates some commands. `player` starts at the last command. `broken` is the first broken guarantee, or "".
 
     Raises:
         CommandError: the last command isn't possible.
@@ -85,7 +85,7 @@ def _beat(lane: Lane, sentence: str, reason: str = "") -> Beat:
 
 
 def _working_link(command: AnyCommand) -> str:
-    """Name the link that a partition leaves, because the partition before it may have cut this link."""
+    """Name the link that still works after a partition, because an earlier partition could have cut this link."""
     for group in command.groups if isinstance(command, Partition) else ():
         if len(group) == 2:
             return tr("Now only the link between {one} and {other} works.", one=group[0], other=group[1])
@@ -93,7 +93,7 @@ def _working_link(command: AnyCommand) -> str:
 
 
 def _quiet_words(command: AnyCommand) -> str:
-    """Return the sentence for a command that no node answers."""
+    """Return the sentence for a command that causes no beat."""
     if isinstance(command, Partition):
         return tr("{node} is cut off from the other two nodes.", node=min(command.groups, key=len)[0])
     return tr("All links work again.") if isinstance(command, Heal) else tr("Nothing changes.")

@@ -16,14 +16,14 @@ from raftlab.session.room.content import content
 from raftlab.session.room.panel import Button, Panel, is_last, paragraphs, step_on
 
 SLICE_S: Final = 0.04
-"""After so much work, the search lets the display answer keys."""
+"""After this many seconds of work, the search lets the display handle keys."""
 MOST_STATES: Final = 1_000_000
-"""A phone has little memory."""
+"""The search stops at this many states, because a phone has little memory."""
 _LEAVE: Final = Button(tr("All rules"), "", "escape")
 
 
 class Trial:
-    """The way through one broken variant. At its end, the same search can check the true rule."""
+    """Guides the user through one broken variant. At the end, the same search can run with the rule on."""
 
     def __init__(self, variant: str, title: str, about: str = "") -> None:
         self._variant, self._rule, self._title, self._about = variant, content().rules[variant], title, about
@@ -66,7 +66,7 @@ class Trial:
         self.is_searching = self._is_on = False
 
     def panel(self) -> Panel:
-        """Return what is to be seen now."""
+        """Return the current panel."""
         if self._player and not self._is_on:
             return self._story(self._player)
         if self._search:

@@ -1,9 +1,9 @@
-"""Events in words: a plain sentence for each event, the same on every screen.
+"""Describe each event in a plain sentence that is the same on every screen.
 
 A sentence leaves out what a source can't tell. It must be true in every run, also in one with a broken rule. Each
 module here has the words for one subject: elections, logs, and so on.
 
-Our engine names the rule of every event. An imported event gets a rule only if just one rule can explain it.
+raftlab's engine names the rule of every event. An imported event gets a rule only if just one rule can explain it.
 """
 
 from __future__ import annotations
@@ -38,7 +38,7 @@ _WORDS: Words = {
 
 
 def section(event: Event) -> str:
-    """Return where the paper speaks of an event, such as "§5.3", or "" where it doesn't."""
+    """Return the section of the paper that explains an event, such as "§5.3", or "" if there is none."""
     rule = rule_of(event)
     return mark_section(rule.section if rule else event.section)
 

@@ -1,4 +1,4 @@
-"""Clients in words: requests, answers, retries, watches and leases.
+"""Describe the events of clients: requests, answers, retries, watches and leases.
 
 A node must know some things before it can answer a read (dissertation 6.4).
 """
@@ -30,7 +30,7 @@ _ASKS = {
     (False, True): tr("Client {client} asks {node} for {text} ({request})"),
     (False, False): tr("Client {client} sends {text} to {node} ({request})"),
 }
-"""By whether you are the client, and whether the request is a read."""
+"""The key says whether the client is "you", and whether the request is a read."""
 _ASKS_NOBODY = {
     (True, True): tr("You want to read {text} ({request}), but you know no node to ask"),
     (True, False): tr("You want to send {text} ({request}), but you know no node to ask"),
@@ -144,7 +144,7 @@ def _read_started(event: e.ReadStarted) -> str:
     read = read_name(event.context, event.origin or event.node)
     if event.key:
         read = tr("{read} (key {key})", read=read, key=code(event.key))
-    if event.rule == "follower_read":  # also when the follower asks again
+    if event.rule == "follower_read":  # This rule also applies when the follower asks again.
         fact = tr("{node} wants to answer {read}", node=event.node, read=read)
         return followed_by(fact, tr("It first asks for the leader's commit index"))
     if event.read_index is UNKNOWN:
@@ -213,4 +213,3 @@ WORDS: Words = {
     e.ReadStarted: _read_started, e.ReadConfirmed: _read_confirmed,
     e.ReadForwarded: _read_forwarded, e.ReadAbandoned: _read_abandoned, e.ReadAnswered: _read_answered,
 }  # fmt: skip
-"""By kind of event."""

@@ -1,4 +1,4 @@
-"""The cluster in words: how a run begins, which commands are given, what crashes and restarts, and who is a member."""
+"""Describe the events of the cluster: its start, commands, crashes, restarts and membership changes."""
 
 from __future__ import annotations
 
@@ -172,7 +172,6 @@ WORDS: Words = {
     e.ConfigRefused: _change_refused, e.CatchUpStarted: _catch_up, e.CatchUpRound: _catch_up_round,
     e.CatchUpEnded: _catch_up_ended,
 }  # fmt: skip
-"""By kind of event."""
 WORDS |= (
     short(e.CommandGiven, _command),
     short(

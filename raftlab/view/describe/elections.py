@@ -1,4 +1,4 @@
-"""Terms, roles and votes in words."""
+"""Describe the events about terms, roles and votes."""
 
 from __future__ import annotations
 
@@ -46,13 +46,13 @@ def _follower(event: e.BecameFollower) -> str:
 
 
 _HIGHER: Final = re.compile(r"(\w+) of a higher term from (\S+)")
-"""The reason in a log of etcd."""
+"""This matches a reason from a log file of etcd."""
 _STEPS_DOWN: Final = {
     "check_quorum": tr("too few voters have answered it during the last election timeout"),
     "leave_cluster": tr("it is no longer a voter"),
     "count_vote": tr("a majority refused to vote for it"),
 }
-"""Why a leader or a candidate gives up, by rule."""
+"""For each rule, this says why a leader or a candidate becomes a follower."""
 
 
 def _candidate(event: e.BecameCandidate) -> str:
@@ -105,7 +105,7 @@ _REFUSALS: Final = {
     "lease": tr("it sees no need for a new leader yet"),
     "learner": tr("it believes that it is a learner"),
 }
-"""These are true in every run. A node that has just restarted, for example, doesn't know if there is a leader."""
+"""Each reason must be true in every run. For example, a restarted node doesn't know yet if there is a leader."""
 
 
 def _refused(event: e.VoteRefused) -> str:
@@ -157,7 +157,6 @@ WORDS: Words = {
     e.TermAdvanced: _term, e.BecameFollower: _follower, e.BecameCandidate: _candidate, e.LeaderLearned: _learned,
     e.VoteGranted: _granted, e.VoteRefused: _refused, e.VoteCounted: _counted, e.TransferStarted: _transfer,
 }  # fmt: skip
-"""By kind of event."""
 WORDS |= (
     short(
         e.BecamePreCandidate,

@@ -1,6 +1,6 @@
-"""The log in words: entries are stored, deleted, committed and applied, and snapshots replace them.
+"""Describe the events of the log: nodes store, delete, commit and apply entries, and take snapshots.
 
-A leader tracks each node's progress.
+The events about a leader's view of each node's progress are here too.
 """
 
 from __future__ import annotations
@@ -27,7 +27,7 @@ if TYPE_CHECKING:
 
 
 _MOST: Final = 4
-"""How many entries of a batch a sentence names."""
+"""A sentence names at most this many entries of a batch."""
 
 
 def _appended(event: e.EntryAppended) -> str:
@@ -130,7 +130,7 @@ def _progress(event: e.ProgressChanged) -> str:
             next_index=event.next_index,
             peer=event.peer,
         )
-    # A leader with a broken rule can be wrong about this, so it "believes".
+    # The sentence says "believes", because a leader with a broken rule can be wrong about the match index.
     has = tr(
         "{node} believes that {peer} has all entries up to entry {match_index}",
         node=event.node,
@@ -191,7 +191,6 @@ WORDS: Words = {
     e.ProgressChanged: _progress, e.PeerForgotten: _forgotten, e.LeadConfirmed: _confirmed,
     e.SnapshotTaken: _snapshot_taken, e.SnapshotChunkStored: _snapshot_chunk,
 }  # fmt: skip
-"""By kind of event."""
 WORDS |= (
     short(
         e.SnapshotInstalled,

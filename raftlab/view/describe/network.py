@@ -1,4 +1,4 @@
-"""The world around the nodes in words: messages, links, timers and disks."""
+"""Describe the events of messages, links, timers and disks."""
 
 from __future__ import annotations
 
@@ -150,7 +150,6 @@ WORDS: Words = {
     e.MessageDuplicated: _doubled, e.MessageReceived: _received, e.MessageDropped: _dropped, e.LinkChanged: _link,
     e.TimerSet: _timer_set, e.MessageHeld: _held, e.DiskChanged: _disk_changed,
 }  # fmt: skip
-"""By kind of event."""
 WORDS |= (
     short(
         e.FsyncStarted,

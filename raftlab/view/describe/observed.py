@@ -1,4 +1,4 @@
-"""What an importer or the checker reports, in words."""
+"""Describe the events that an importer or the checker reports."""
 
 from __future__ import annotations
 
@@ -27,7 +27,7 @@ _FIELDS = {
     "applied": (tr("applied up to entry {applied}"), ""),
     "last_index": (tr("last index {last_index}"), ""),
 }
-"""The words for a field with a value, and without one."""
+"""Each field has two texts: one with a value, and one for None."""
 
 
 def _observed(event: e.NodeObserved) -> str:
@@ -58,4 +58,3 @@ def _broken(event: e.InvariantBroken) -> str:
 
 
 WORDS: Words = {e.NodeObserved: _observed, e.SourceNoted: _noted, e.InvariantBroken: _broken}
-"""By kind of event."""

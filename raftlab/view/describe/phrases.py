@@ -1,4 +1,4 @@
-"""Parts of sentences that several kinds of event share."""
+"""Several kinds of events share these parts of sentences."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ if TYPE_CHECKING:
 Kind = TypeVar("Kind", bound=Event)
 Tell: TypeAlias = Callable[[Any], str]
 Words: TypeAlias = dict[type[Event], Tell]
-"""The function that makes a kind of event's sentence."""
+"""This table has one function for each kind of event. The function returns the event's sentence."""
 
 
 def short(kind: type[Kind], tell: Callable[[Kind], str]) -> tuple[type[Event], Tell]:
@@ -49,7 +49,7 @@ def request_of(client: str, sequence: int) -> str:
 
 
 def read_name(context: str, node: str | None = None) -> str:
-    """Return "read 3 of client c1" for our engine's `c1/3@n1`, and "... at n2" if the client asked another node.
+    """Return "read 3 of client c1" for the context `c1/3@n1`, and "... at n2" if the client asked another node.
 
     A foreign source's name for a read stays as it is.
     """

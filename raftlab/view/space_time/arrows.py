@@ -1,4 +1,4 @@
-"""Arrows: messages between lanes, and what happened to each.
+"""An arrow shows one message between two lanes, and what happened to this message.
 
 A message can leave before the window or arrive after it. A log can show only its sending or only its arrival. Each case
 looks different, so that a picture never shows more than the source knows.
@@ -24,7 +24,7 @@ Ending = e.MessageReceived | e.MessageDropped
 
 
 class Fate(Enum):  # not for people
-    """What happened to a message, as far as the window shows it."""
+    """Says what happened to a message, as far as the window shows."""
 
     ARRIVES = "arrives"
     LOST = "lost"
@@ -34,8 +34,8 @@ class Fate(Enum):  # not for people
 
 
 class Arrow(Struct, frozen=True, gc=False):
-    """One message. `sent` and `ends` are the positions of the events at its ends, or None if they are unknown or not
-    here.
+    """An arrow is one message. `sent` and `ends` are the positions of its two events, or None for an event that
+    the window doesn't know.
 
     `sent` can be before the window's first event.
     """
@@ -55,7 +55,7 @@ def find_arrows(events: Sequence[e.Event], first: int, before: Mapping[int, Send
         first: the position of the first event.
         before: the messages that are under way when the window begins, by position of sending (`Cluster.flights`).
     """
-    found: dict[int, Arrow] = {}  # by the position of the message's first event here
+    found: dict[int, Arrow] = {}  # The key is the position of the message's first event in the window.
     for position, event in enumerate(events, first):
         if isinstance(event, Sending):
             found[position] = Arrow(str(event.node), event.to, event.message, Fate.UNDER_WAY, position, None)

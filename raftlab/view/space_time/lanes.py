@@ -1,7 +1,7 @@
-"""Lanes: the nodes side by side, and the role, term and status of each at every moment.
+"""Each node has a lane. A lane shows the node's role, term and status at every moment.
 
 Nodes keep their lanes for ever. So a node that joins later has its lane from the start, if the script or the part of
-the trace that was read names it. A node that has left keeps its lane, empty.
+the trace that was read names this node. A node that has left keeps an empty lane.
 """
 
 from __future__ import annotations
@@ -30,14 +30,14 @@ _CHANGING: Final = frozenset({
 
 
 class LaneState(Struct, frozen=True, gc=False):
-    """How a node looks, and its term. None: the source can't tell."""
+    """Says how a node looks, and its term. `term` is None if the source doesn't show the term."""
 
     look: Look
     term: int | None
 
 
 ABSENT: Final = LaneState(Look.REMOVED, None)
-"""A node that no event has mentioned yet."""
+"""A node has this state until an event mentions the node."""
 
 
 def states_of(cluster: Cluster) -> dict[str, LaneState]:
@@ -49,8 +49,8 @@ def states_of(cluster: Cluster) -> dict[str, LaneState]:
 
 
 def states_after(cluster: Cluster, moments: Sequence[Moment]) -> list[dict[str, LaneState]]:
-    """Return how the nodes look after each moment. `cluster` is the state before the first moment, and changes to the
-    last."""
+    """Return how the nodes look after each moment. `cluster` is the state before the first moment. The function
+    changes `cluster` to the state after the last moment."""
     now = states_of(cluster)
     found = []
     for moment in moments:
@@ -74,7 +74,7 @@ def lanes_that_fit(names: Sequence[str], most: int, taking_part: Iterable[str]) 
 
 
 def stations(cluster: Cluster, named: Iterable[str] = ()) -> tuple[str, ...]:
-    """Return all nodes that have a place: first those in `named` (from a header or an overview), then the others."""
+    """Return all nodes that get a lane. The nodes in `named` (from a header or an overview) come first."""
     configured = [
         name for node in cluster.nodes.values() if node.config is not UNKNOWN for name in node.config.members()
     ]

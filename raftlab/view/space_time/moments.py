@@ -1,4 +1,4 @@
-"""Moments: what one node does at one instant, as one mark on its lane.
+"""A moment has the events of one node at one instant. It is one mark on the node's lane.
 
 A node can receive a message, raise its term, vote and answer, all at the same time. That is one point in the diagram,
 not four. A moment has neighbouring events of one node with the same time. Only its first event can have a cause outside
@@ -17,12 +17,12 @@ if TYPE_CHECKING:
     from collections.abc import Sequence
 
 NETWORKS_OWN: Final = frozenset({e.MessageDropped, e.MessageDuplicated, e.InvariantBroken})
-"""These events name a node that doesn't know of them, so they are on no lane."""
+"""These events name a node, but this node doesn't notice them. So they are on no lane."""
 
 
 class Moment(Struct, frozen=True, gc=False):
-    """The events from `first` to `last`. `lane` is the node's name, or None for an event of the cluster or the
-    network."""
+    """A moment has the events from `first` to `last`. `lane` is the node's name, or None for an event of the
+    cluster or the network."""
 
     first: int
     events: tuple[e.Event, ...]
@@ -40,7 +40,7 @@ class Moment(Struct, frozen=True, gc=False):
 
     @property
     def main(self) -> int:
-        """Return the position of the most important event, or of the first of several."""
+        """Return the position of the most important event. If several are equally important, choose the first."""
         levels = [event.importance() for event in self.events]
         return self.first + levels.index(max(levels))
 
@@ -73,7 +73,7 @@ def begins(event: e.Event, before: e.Event, since: int, events: Sequence[e.Event
     """Return whether a new moment begins with an event.
 
     Args:
-        before: the event just before it.
+        before: the event just before `event`.
         since: the position at which the last moment began.
         events, first: all events of the window, and the position of the first one.
     """

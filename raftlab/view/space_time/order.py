@@ -24,8 +24,8 @@ if TYPE_CHECKING:
 
 
 class Relation(Enum):
-    """The relation of a moment to the current event. The trace names each CAUSE and CONSEQUENCE. BEFORE and AFTER only
-    mean that one event could have influenced the other."""
+    """Says how a moment relates to the current event. The trace names each CAUSE and CONSEQUENCE. BEFORE and AFTER
+    only mean that one event could have influenced the other."""
 
     HERE = "here"
     CAUSE = "cause"
@@ -38,8 +38,8 @@ class Relation(Enum):
 def relations(moments: Sequence[Moment], position: int) -> dict[int, Relation]:
     """Return the relation of each moment to the event at `position`, by the position of the moment's first event.
 
-    A moment that is missing in the answer is concurrent. `relation_of` takes care of that. If no moment has the event,
-    the answer is empty.
+    A moment that is missing in the result is concurrent (see `relation_of`). If no moment has the event,
+    the result is empty.
     """
     import networkx
 
@@ -86,7 +86,7 @@ def _tell_causes(moments: Sequence[Moment], position: int, found: dict[int, Rela
         event = events[later - start]
         if event.cause in led_to:
             found[place[later]] = Relation.CONSEQUENCE
-            # A timer that runs out begins something new, or each heartbeat would follow from the election for ever.
+            # The chain ends at a timer. Otherwise every later heartbeat would be a consequence of the election.
             if not isinstance(event, TimerFired):
                 led_to.add(later)
 

@@ -1,7 +1,7 @@
-"""A part of a timeline: its moments as rows, its messages as arrows, and how the lanes look at each row.
+"""A window is a part of a timeline. It has moments as rows, messages as arrows, and the lanes' states at each row.
 
-The time to compute it depends on the number of events in the part, not on the length of the trace. The part has at most
-`REACH` events before and after a position.
+The work depends on the number of events in the window, not on the length of the trace. `window_at` reads about
+`REACH` events before and after a position, or fewer.
 """
 
 from __future__ import annotations
@@ -26,24 +26,24 @@ if TYPE_CHECKING:
 
 EVERYTHING: Final = 0
 WITHOUT_NOISE: Final = 1
-"""The filters: all events, or without timers, a leader's notes and messages that change nothing."""
+"""EVERYTHING shows all events. WITHOUT_NOISE hides timers, a leader's progress data, and routine messages."""
 
 REACH: Final = 1536
-"""The most events before and after a position."""
+"""A window reaches about this many events before and after a position, at most."""
 
 _FIRST_REACH: Final = 96
 _LONGEST_MOMENT: Final = 64
 
 
 class Row(Struct, frozen=True, gc=False):
-    """One moment, and how the lanes look after it."""
+    """A row has one moment, and the state of each lane after this moment."""
 
     moment: Moment
     states: dict[str, LaneState]
 
 
 class Window(Struct, frozen=True):
-    """The events `first` to `last` of a timeline, with their places in the picture.
+    """A window has the events `first` to `last` of a timeline, with their places in the picture.
 
     `moments` are all rows. `listed` are the places of the rows that the filter leaves, and `shown` their positions.
     `messages` are all messages that are sent or end here. `before` says how the lanes look before the first event.
@@ -99,7 +99,7 @@ def window_between(timeline: Timeline, start: int, stop: int, level: int = WITHO
     shown = frozenset(range(start, stop) if level == EVERYTHING else _without_noise(events, start, messages))
     rows = [Row(moment, state) for moment, state in zip(moments, states, strict=True)]
     firsts = [moment.first for moment in moments]
-    # The end of its arrow shows a loss. No node acts then, so the filtered view needs no row for it.
+    # The end of the arrow already shows a lost message. No node acts then, so the filtered view needs no row.
     dropped = set() if level == EVERYTHING else {at for at in shown if type(events[at - start]) is e.MessageDropped}
     listed = sorted({bisect_right(firsts, position) - 1 for position in shown - dropped})
     return Window(start, events, rows, listed, shown, messages, before)
@@ -167,7 +167,7 @@ def _show_causes(events: Sequence[e.Event], first: int, cause: int | None, shown
 
 
 def _is_lost_and_matters(arrow: Arrow, first: int) -> bool:
-    """Return whether a lost message from before the window is visible: it is, unless it is known to be noise."""
+    """Return whether a message was sent before the window, gets lost, and is not known to be routine."""
     if arrow.fate is not Fate.LOST or (arrow.sent is not None and arrow.sent >= first):
         return False
     return arrow.message is None or not arrow.message.is_routine

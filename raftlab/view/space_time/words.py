@@ -1,4 +1,4 @@
-"""The mark of a moment in a space-time diagram, and the few words beside it.
+"""Choose the mark of a moment in a space-time diagram, and the few words beside the mark.
 
 `describe` has whole sentences. These words are for places with room for about 12 letters.
 """
@@ -29,7 +29,7 @@ _SIGNS: Final[dict[type[e.Event], str]] = {
 
 
 def moment_sign(moment: Moment) -> str:
-    """Return the character of a mark: for a new role, a crash or a commit, else a point (a small one for noise)."""
+    """Return a moment's mark: a sign for an event such as a crash or a commit, else a point (small for noise)."""
     for event in sorted(moment.events, key=lambda event: event.importance(), reverse=True):
         if type(event) in _SIGNS:
             return _SIGNS[type(event)]
@@ -37,7 +37,7 @@ def moment_sign(moment: Moment) -> str:
 
 
 def moment_words(moment: Moment, *, received: bool = True) -> list[str]:
-    """Return the words beside a mark, the most important first. `received`: with the message that arrived."""
+    """Return the words beside a mark, the most important first. With `received`, add the message that arrived."""
     found: list[tuple[int, str]] = []
     commands = [event for event in moment.events if isinstance(event, e.CommandGiven) and event.node is None]
     for event in commands or moment.events:
