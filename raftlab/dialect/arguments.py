@@ -11,7 +11,7 @@ from raftlab.language import sentences, tr, tr_count
 
 
 class Unsupported(Exception):
-    """A command or an option that raftlab doesn't know. The text says which one."""
+    """A script has a command or an option that raftlab doesn't know. The text names it."""
 
 
 _ADD_OPTIONS: Final = frozenset(
@@ -28,7 +28,7 @@ def options_of(block: Block) -> Options:
 
     Raises:
         Unsupported: raftlab doesn't know an option.
-        TraceError: a value is no number, or neither true nor false.
+        TraceError: a value isn't a number, or is neither true nor false.
     """
     for argument in block.arguments:
         if argument.values is not None and argument.key not in _ADD_OPTIONS:
@@ -54,7 +54,7 @@ def named_nodes(world: World, block: Block, *, exactly: int | None = None, most:
     """Return the nodes that a command names without a key (the first `most` words).
 
     Raises:
-        TraceError: there is no such node, or the command doesn't name `exactly` so many.
+        TraceError: there is no such node, or the command names the wrong number of nodes.
     """
     words = block.words if most is None else block.words[:most]
     exactly = exactly or most
@@ -71,7 +71,7 @@ def known_node(world: World, block: Block, name: str) -> str:
     """Return the name if there is such a node.
 
     Raises:
-        TraceError: there is none.
+        TraceError: no node has this name.
     """
     if name not in world.members:
         known = (
@@ -84,10 +84,10 @@ def known_node(world: World, block: Block, name: str) -> str:
 
 
 def names_of(block: Block, key: str) -> tuple[str, ...]:
-    """Return all names in the arguments of a key. Both (1,2) and (1 2) contain two.
+    """Return all names in the arguments of a key. Both (1,2) and (1 2) contain two names.
 
     Raises:
-        TraceError: a name is no number.
+        TraceError: a name isn't a number.
     """
     names = tuple(name for value in block.values(key) for name in value.split())
     if not all(map(_is_number, names)):
@@ -99,7 +99,7 @@ def number_of(block: Block, key: str, default: int) -> int:
     """Return the number in an argument.
 
     Raises:
-        TraceError: it is no number.
+        TraceError: the value isn't a number.
     """
     value = block.value(key)
     if not value:
@@ -113,7 +113,7 @@ def number_at(block: Block, place: int, advice: str) -> int:
     """Return the number at a place (from 0) among the words without a key. An error says `advice`.
 
     Raises:
-        TraceError: there is no number.
+        TraceError: the word is missing or isn't a number.
     """
     word = block.words[place] if len(block.words) > place else ""
     if not _is_number(word):

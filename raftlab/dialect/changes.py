@@ -1,8 +1,8 @@
 """Membership changes in etcd's words, such as `v2 l3 r1`, and the configuration that they lead to.
 
 An entry of etcd says what changes. An entry of raftlab contains the new configuration. Several changes at once need a
-joint configuration (section 6). A voter that becomes a learner has to wait for its end, because it still votes as an
-old voter.
+joint configuration (section 6). A voter becomes a learner only when the joint configuration ends, because until then it
+votes as an old voter.
 """
 
 from __future__ import annotations
@@ -16,7 +16,8 @@ from raftlab.core.model import Config
 from raftlab.language import tr
 
 TRANSITIONS: Final = ("auto", "implicit", "explicit")
-"""A joint configuration only if needed; always, and it ends by itself; always, and a command ends it."""
+"""With "auto", a joint configuration is used only if needed. With "implicit" and "explicit", one is always used.
+With "explicit", a command must end the joint configuration. Otherwise it ends by itself."""
 
 
 class Change(Struct, frozen=True):
@@ -30,7 +31,7 @@ def read_changes(text: str) -> tuple[Change, ...]:
     """Return the changes in a text such as `v2 r1`.
 
     Raises:
-        ValueError: a word is no change.
+        ValueError: a word isn't a membership change.
     """
     found = []
     for word in text.split():

@@ -21,7 +21,7 @@ from raftlab.language import stored, tr
 
 _MOST_NODES: Final = 50
 _MOST_ROUNDS: Final = 1_000
-"""The limit for the ticks of one command and the rounds of one `stabilize`, so that each script ends."""
+"""This limits the ticks of one command and the rounds of one `stabilize`, so that each script ends."""
 
 # -- new nodes ------------------------------------------------------------------------------------
 
@@ -118,7 +118,7 @@ def _compact(world: World, block: Block) -> None:
 
 
 def _tick(world: World, block: Block) -> None:
-    """`tick 1 3` counts its ticks. The other two commands tick as often as a heartbeat or an election needs."""
+    """Let a node tick. `tick 1 3` gives 3 ticks. `tick-heartbeat` and `tick-election` give the ticks of one timeout."""
     options = {"tick-heartbeat": "heartbeat_ticks", "tick-election": "election_ticks"}
     if block.command in options:
         (name,) = named_nodes(world, block, exactly=1)

@@ -1,9 +1,9 @@
 """The elections of etcd, where they differ from ours.
 
-A candidate counts its own vote when it is on disk. If a majority refuses, the candidate becomes a follower again. A
-node that knows the leader of its term votes for nobody. A PreVote changes no term, and asks about the term after the
-candidate's own. A message with an old term gets an answer only if PreVote or CheckQuorum is on, because its sender
-could otherwise hang.
+A candidate counts its own vote when that vote is on disk. If a majority refuses, the candidate becomes a follower
+again. A node that knows the leader of its term votes for nobody. A PreVote changes no term, and asks about the term
+after the candidate's own. An old leader gets an answer only if PreVote or CheckQuorum is on, because otherwise an
+election tells it the higher term.
 """
 
 from __future__ import annotations
@@ -24,7 +24,7 @@ def is_promotable(step: Step) -> bool:
 
 
 def begin_election(step: Step, *, transfer: bool = False) -> None:
-    """Start an election, or ask first (etcd's MsgHup). A committed configuration must be applied before."""
+    """Start an election or a PreVote (etcd's MsgHup). Do nothing while a committed configuration isn't applied."""
     node, member = step.node, member_of(step)
     if node.role is LEADER or not is_promotable(step):
         return
@@ -50,7 +50,7 @@ def randomize_timeout(step: Step) -> None:
 
 
 def ask_first(step: Step) -> None:
-    """Dissertation 9.6: ask the others. The node counts its own yes when its Ready is done."""
+    """Dissertation 9.6: send a PreVote to the other voters. The node counts its own yes when its Ready is done."""
     node = step.node
     step.because(step.emit(e.BecamePreCandidate(*step.stamp, "ask_first", node.current_term)))
     step.emit(e.VoteCounted(*step.stamp, "ask_first", node.name, True, node.current_term, True))
@@ -60,7 +60,7 @@ def ask_first(step: Step) -> None:
 
 
 def vote_once(step: Step, candidate: str) -> bool:
-    """5.2: return whether the vote is free. In etcd, a node that knows the leader of its term votes for nobody."""
+    """5.2: return whether the node can vote for this candidate. In etcd, a known leader prevents a new vote."""
     node = step.node
     return node.voted_for == candidate or (node.voted_for is None and node.leader is None)
 
@@ -82,7 +82,7 @@ def keep_to_leader(step: Step, candidate: str, request: m.RequestVote | m.PreVot
 
 
 def grant_pre_vote(step: Step, candidate: str, request: m.PreVote) -> None:
-    """Dissertation 9.6: answer a question about the next term. A refusal carries our term, a yes the sender's."""
+    """Dissertation 9.6: answer a PreVote. A refusal carries this node's term, and a yes carries the sender's term."""
     node = step.node
     term, asked = node.current_term, request.term + 1
     if asked > term and step.rules.keep_to_leader(step, candidate, request):
@@ -102,12 +102,12 @@ def grant_pre_vote(step: Step, candidate: str, request: m.PreVote) -> None:
 
 
 def count_vote(step: Step, voter: str, reply: m.RequestVoteReply) -> None:
-    """5.2: an answer counts once for each voter."""
+    """5.2: count each voter's answer once."""
     _count(step, CANDIDATE, "count_vote", voter, reply.granted)
 
 
 def count_pre_vote(step: Step, voter: str, reply: m.PreVoteReply) -> None:
-    """Dissertation 9.6: the same before the election."""
+    """Dissertation 9.6: count each voter's answer to a PreVote once."""
     _count(step, PRE_CANDIDATE, "count_pre_vote", voter, reply.granted)
 
 
@@ -121,7 +121,7 @@ def _count(step: Step, role: Role, rule: str, voter: str, granted: bool) -> None
 
 
 def count_votes(step: Step) -> None:
-    """5.2: decide if the election is won or lost. Our own vote counts when it is on disk."""
+    """5.2: decide whether the election is won or lost. The candidate's own vote counts when it is on disk."""
     node = step.node
     mine = member_of(step).own_vote
     cast = {name: yes for name, yes in node.votes.items() if name != node.name or mine}

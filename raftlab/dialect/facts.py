@@ -1,7 +1,7 @@
-"""Short sentences about the nodes, from our own run and from what etcd printed.
+"""Facts are short sentences about the nodes. They come from raftlab's run, or from etcd's printed output.
 
-Both use the same words, so a difference is easy to see. Only states are compared (roles, terms, votes, commit indices,
-logs, configurations, progress), not the words of messages and log lines.
+Both sources use the same words, so a difference is easy to see. Only states are compared (roles, terms, votes, commit
+indices, logs, configurations, progress), not the words of messages and log lines.
 """
 
 from __future__ import annotations
@@ -25,7 +25,7 @@ _ROLES: Final = {
 
 
 class Fact(Struct, frozen=True):
-    """One sentence. Only the order of facts with the same `about` counts.
+    """One sentence about a state. The order of two facts matters only if they have the same `about`.
 
     `line` (from 1) is where etcd printed it, and 0 for our own facts.
     """
@@ -36,7 +36,7 @@ class Fact(Struct, frozen=True):
 
 
 class Progress(Struct, frozen=True):
-    """What a leader believes about a node. `inflight` counts messages without an answer. `full`: no more can leave."""
+    """A leader's view of one node. `inflight` counts unanswered messages. With `full`, the leader can't send more."""
 
     line: int
     node: str
@@ -59,7 +59,7 @@ class Facts:
         self._told: list[Fact] = []
 
     def add(self, fact: Fact, logged: bool = False) -> None:
-        """Add a fact if this log level shows it. `logged`: raft logs it, and no command prints it."""
+        """Add a fact if the log level shows it. `logged` means that etcd shows the fact in a log line."""
         level = LEVELS.index(self.level)
         if level <= LEVELS.index("info") or (not logged and self.level != "none"):
             self._told.append(fact)
@@ -74,19 +74,19 @@ class Facts:
 
 
 def became(name: str, role: Role, term: int, line: int = 0) -> Fact:
-    """A node is in a new role, or a new term."""
+    """Return the fact that a node has a new role or a new term."""
     return Fact(name, tr("node {name} became {role} at term {term}", name=name, role=_role(role), term=term), line)
 
 
 def configuration(name: str, config: Config, line: int = 0) -> Fact:
-    """A node uses a configuration."""
+    """Return the fact that a node uses a new configuration."""
     return Fact(name, tr("node {name} switched to {config}", name=name, config=_config(config)), line)
 
 
 def started(
     name: str, voters: Iterable[str], term: int, commit: int, last_index: int, last_term: int, line: int = 0
 ) -> Fact:
-    """A node has been set up."""
+    """Return the fact that a node has started."""
     text = tr(
         "node {name} started with {voters}, term {term}, commit {commit}, last entry {last_index}:{last_term}",
         name=name,
@@ -100,7 +100,7 @@ def started(
 
 
 def soft(name: str, leader: str | None, role: Role, line: int = 0) -> Fact:
-    """A Ready shows role and leader."""
+    """Return the fact for the role and the leader in a Ready."""
     return Fact(
         name,
         tr("node {name} is {role} and follows {leader}", name=name, role=_role(role), leader=_nobody(leader)),
@@ -109,7 +109,7 @@ def soft(name: str, leader: str | None, role: Role, line: int = 0) -> Fact:
 
 
 def hard(name: str, term: int, vote: str | None, commit: int, line: int = 0) -> Fact:
-    """A Ready shows what must survive a crash."""
+    """Return the fact for the term, the vote and the commit index in a Ready."""
     return Fact(
         name,
         tr(
@@ -124,17 +124,17 @@ def hard(name: str, term: int, vote: str | None, commit: int, line: int = 0) -> 
 
 
 def stores(name: str, entry: Entry, line: int = 0) -> Fact:
-    """A Ready hands out an entry to be written."""
+    """Return the fact that a Ready has an entry to store."""
     return Fact(name, tr("node {name} stores {entry}", name=name, entry=_entry(entry)), line)
 
 
 def applies(name: str, entry: Entry, line: int = 0) -> Fact:
-    """A Ready hands out a committed entry to be applied."""
+    """Return the fact that a Ready has a committed entry to apply."""
     return Fact(name, tr("node {name} applies {entry}", name=name, entry=_entry(entry)), line)
 
 
 def restores(name: str, index: int, term: int, config: Config, line: int = 0) -> Fact:
-    """A Ready hands out a snapshot to be written."""
+    """Return the fact that a Ready has a snapshot to store."""
     return Fact(
         name,
         tr(
@@ -149,7 +149,7 @@ def restores(name: str, index: int, term: int, config: Config, line: int = 0) ->
 
 
 def state(name: str, role: Role, voter: bool, term: int, leader: str | None, line: int = 0) -> Fact:
-    """A line of raft-state."""
+    """Return the fact for one line of `raft-state`."""
     if voter:
         text = tr("node {name} is {role}, a voter, at term {term}, follows {leader}")
     else:
@@ -158,12 +158,12 @@ def state(name: str, role: Role, voter: bool, term: int, leader: str | None, lin
 
 
 def logged(entry: Entry, line: int = 0) -> Fact:
-    """A line of raft-log."""
+    """Return the fact for one line of `raft-log`."""
     return Fact("raft-log", tr("the log has {entry}", entry=_entry(entry)), line)
 
 
 def empty_log(first_index: int, last_index: int, line: int = 0) -> Fact:
-    """A log without entries."""
+    """Return the fact that `raft-log` shows no entries."""
     return Fact(
         "raft-log",
         tr("the log is empty, from {first_index} to {last_index}", first_index=first_index, last_index=last_index),
@@ -172,7 +172,7 @@ def empty_log(first_index: int, last_index: int, line: int = 0) -> Fact:
 
 
 def progress(it: Progress) -> Fact:
-    """A line of status."""
+    """Return the fact for one line of `status`."""
     said = [
         tr(
             "node {node}: {state}, match {match_index}, next {next_index}",

@@ -16,7 +16,7 @@ from raftlab.engine import Step, leadership, progress, replication, snapshots
 
 
 def become_leader(step: Step) -> None:
-    """5.2: begin to lead. etcd counts the leader's whole log as confirmed by itself, on disk or not."""
+    """5.2: become the leader. etcd counts the leader's own copy of its whole log, even if that is not yet on disk."""
     node, member = step.node, member_of(step)
     storage, last = member.storage, node.log.last_index
     member.own_match = last
@@ -45,7 +45,7 @@ def wants_proof(step: Step) -> bool:
 
 
 def handle_append_entries(step: Step, leader: str, message: AppendEntries) -> None:
-    """5.3: store entries. Committed ones need no check, and a refusal names the last entry that can match."""
+    """5.3: store entries. Committed entries need no check, and a refusal names the last entry that can match."""
     node, prev = step.node, message.prev_log_index
     if node.role is LEADER:
         return
@@ -71,7 +71,7 @@ def last_fitting(log: Log, index: int, term: int) -> int:
 
 
 def handle_install_snapshot(step: Step, leader: str, message: InstallSnapshot) -> None:
-    """7: install a snapshot. A node that is not in its configuration ignores it."""
+    """7: install a snapshot, unless the snapshot's configuration doesn't include this node."""
     node, config = step.node, message.config
     if config is not None and node.name not in (*config.voters, *config.outgoing, *config.learners):
         step.rules.hear_leader(step, leader)
@@ -81,7 +81,7 @@ def handle_install_snapshot(step: Step, leader: str, message: InstallSnapshot) -
 
 
 def install_snapshot(step: Step, message: InstallSnapshot, text: str) -> None:
-    """7: install a snapshot. If the log has its last entry, only the commit index changes."""
+    """7: install a snapshot. If the log already has the snapshot's last entry, only the commit index changes."""
     if step.node.log.term_at(message.last_index) == message.last_term:
         step.emit(CommitAdvanced(*step.stamp, "install_snapshot", message.last_index))
     else:
@@ -92,7 +92,7 @@ def install_snapshot(step: Step, message: InstallSnapshot, text: str) -> None:
 
 
 def record_progress(step: Step, peer: str, match: int) -> None:
-    """5.3: note what a follower has confirmed. If nothing commits, it can still need the commit index."""
+    """5.3: note the entries that a follower has confirmed. If nothing commits, send a commit index that it lacks."""
     node, old = step.node, step.node.progress[peer]
     if match < old.match_index or (match == old.match_index and old.state != "probe"):
         return
@@ -118,7 +118,7 @@ def back_off_window(step: Step, peer: str, reply: AppendEntriesReply) -> None:
 
 
 def replicate_snapshot(step: Step, peer: str, rule: str) -> None:
-    """7: send a snapshot of the applied state to a node that answers, then wait until it has it."""
+    """7: send a snapshot of the applied state, if the node answered recently and no snapshot is on its way."""
     node = step.node
     if node.progress[peer].state == "snapshot" or not member_of(step).peer(peer).recently_active:
         return
@@ -142,5 +142,5 @@ def handle_install_snapshot_reply(step: Step, peer: str, reply: InstallSnapshotR
 
 
 def wait_for_disk(step: Step, to: str, message: Message, rule: str) -> None:
-    """Send at once: `World` knows what must wait for the disk."""
+    """Send the message at once, because `World.send` decides which messages wait for the disk."""
     step.send(to, message, rule)

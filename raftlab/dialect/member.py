@@ -125,14 +125,14 @@ class Envelope(Struct, frozen=True):
 
 
 class Peer(Struct):
-    """What a leader remembers of another node: if it answered recently, and which commit index it was sent."""
+    """A leader's notes about another node: whether the node answered recently, and the last commit index sent to it."""
 
     recently_active: bool = False
     sent_commit: int = 0
 
 
 class AppendWork(Struct, frozen=True):
-    """Work for the disk: a changed term, vote and commit index, and entries or a snapshot. Then the answers leave."""
+    """Work for the disk: a new term, vote and commit index, and entries or a snapshot. Then `responses` are sent."""
 
     hard: tuple[int, str | None, int] | None
     entries: tuple[Entry, ...]
@@ -182,7 +182,7 @@ class Storage:
 
 
 class Member(Struct):
-    """One node of a script. Indices are Raft's.
+    """One node of a script. All indices are log indices.
 
     `soft` is (leader, role) and `hard` is (term, vote, commit index) of its last Ready. `sends` leave with the next
     Ready, and `promises` when what they confirm is on disk. The log is handed out for writing up to `handed`, and
@@ -220,8 +220,8 @@ class Member(Struct):
     def reset(self) -> None:
         """Start all counters again, because the term or the role is new.
 
-        etcd draws a random timeout here. A script sets it, or ticks long enough for the longest one, so we take the
-        longest.
+        etcd draws a random timeout here. A script either sets the timeout, or ticks long enough for the longest
+        possible one. So raftlab takes the longest timeout.
         """
         self.election_elapsed = self.heartbeat_elapsed = 0
         self.timeout_ticks = 2 * self.options.election_ticks - 1
@@ -232,7 +232,7 @@ class Member(Struct):
         return self.peers.setdefault(name, Peer())
 
     def drop_from(self, index: int) -> None:
-        """Note that the log has dropped its entries from an index on. New ones have to be written again."""
+        """Note that the log has dropped its entries from an index on. New entries at these indices must be written."""
         self.handed = min(self.handed, index - 1)
         self.stable = min(self.stable, index - 1)
 

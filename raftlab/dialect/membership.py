@@ -51,7 +51,7 @@ def _follow_config(step: Step, config: Config) -> None:
 
 
 def propose(step: Step, text: str, client: str, sequence: int) -> None:
-    """5.3: add a command to the log. A removed leader, or one that hands over, drops it."""
+    """5.3: add a command to the log. A leader drops the command if it was removed or is transferring its leadership."""
     if step.node.role is not LEADER or _takes_proposals(step):
         step.rules.accept_proposal(step, text, client, sequence)
 
@@ -72,7 +72,8 @@ def propose_change(step: Step, text: str, transition: str) -> None:
         return
     changes = read_changes(text)
     joint = bool(node.config.outgoing)
-    # Forbidden: a change while another one is not applied, a change in a joint configuration, or ending none.
+    # etcd forbids a change before the last one is applied, and during a joint configuration.
+    # It also forbids ending a joint configuration when there is none.
     forbidden = member.pending_config_index > member.applied or joint == bool(changes)
     if forbidden and member.options.validates_changes:
         empty = Entry(node.log.last_index + 1, node.current_term, "noop")
@@ -95,7 +96,7 @@ def take_forwarded(step: Step, sender: str, message: Proposal) -> None:
 
 
 def leave_if_due(step: Step) -> None:
-    """6: end an applied joint configuration if it ends by itself."""
+    """6: end an applied joint configuration that has `auto_leave`."""
     node, member = step.node, member_of(step)
     if node.role is LEADER and node.config.auto_leave and member.applied >= member.pending_config_index:
         propose_change(step, "", "auto")

@@ -44,7 +44,7 @@ _ESCAPES: Final = {"a": "\a", "b": "\b", "f": "\f", "n": "\n", "r": "\r", "t": "
 
 
 def printed_facts(block: Block, handlers: Iterable[str]) -> Iterator[Fact]:
-    """Yield the facts in what a command printed. `handlers` are the nodes whose Readys have no heading there."""
+    """Yield the facts in a command's output. `handlers` are the nodes whose Readys have no heading in that output."""
     without_heading = iter(handlers)
     node = title = ""
     for line, text in enumerate(map(str.strip, block.expected), block.expected_line):
@@ -59,7 +59,7 @@ def printed_facts(block: Block, handlers: Iterable[str]) -> Iterator[Fact]:
                     yield facts.stores(node, entry, line)
                 elif title == "CommittedEntries:":
                     yield facts.applies(node, entry, line)
-                elif not title.endswith("Entries:["):  # A message carries these.
+                elif not title.endswith("Entries:["):  # Entries after "Entries:[" belong to a message.
                     yield facts.logged(entry, line)
                 continue
             case parts:
@@ -125,14 +125,14 @@ def _entry(index: int, term: int, kind: str, text: str) -> Entry:
 
 
 def _unquoted(text: str) -> str:
-    """Return the text that Go has put into quotes. Bytes that are no UTF-8 stay escaped."""
+    """Return the text that Go has put into quotes. Bytes that aren't valid UTF-8 stay escaped."""
     if not text.startswith('"'):
         return text
     inner = text[1:-1]
     if "\\" not in inner:
         return inner
     raw = _ESCAPE.sub(_unescaped, inner)
-    # \xff stands for a byte: it has become U+DCFF, and several of them may be one character.
+    # An escape such as \xff is one byte, and has become U+DCFF here. Several such bytes can form one character.
     return raw.encode("utf-8", "surrogateescape").decode("utf-8", "backslashreplace")
 
 

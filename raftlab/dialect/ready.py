@@ -160,7 +160,7 @@ def _committed(node: Node, member: Member) -> tuple[Entry, ...]:
 
 
 def _size(entries: tuple[Entry, ...]) -> int:
-    """Return about as many bytes as the entries have in etcd's encoding."""
+    """Return the approximate size of the entries in etcd's encoding, in bytes."""
     return sum(2 + _varint(it.term) + _varint(it.index) + 3 + len(it.text.encode()) for it in entries)
 
 

@@ -47,7 +47,7 @@ def run_script(text: str, file: str, *, only_agreeing: bool = False) -> Outcome:
     With `only_agreeing`, the events end before the first command whose output differs.
 
     Raises:
-        TraceError: the text is no such script, or a command names a node that doesn't exist.
+        TraceError: the text isn't a valid script, or a command names a node that doesn't exist.
     """
     blocks = parse_script(text, file)
     if not blocks:
@@ -77,7 +77,7 @@ def run_script(text: str, file: str, *, only_agreeing: bool = False) -> Outcome:
 
 
 def _carry_out(world: World, block: Block) -> list[str]:
-    """Run a command and those in its body. Return the nodes whose Readys it prints without a heading."""
+    """Run a command and the commands in its body. Return the nodes whose Readys are printed without a heading."""
     handlers = []
     commands = (block,) if block.command == "propose-conf-change" else (block, *block.subblocks)
     for command in commands:
@@ -92,7 +92,7 @@ def _carry_out(world: World, block: Block) -> list[str]:
             try:
                 action(world, command)
             except (AssertionError, ValueError) as error:
-                # First logs can contradict each other, and a follower can forward an impossible membership change.
+                # The nodes' first logs can contradict each other, or a follower can forward an impossible change.
                 raise Unsupported(
                     tr("unsupported: raftlab can't continue from this state: {error}", error=error)
                 ) from None
@@ -128,7 +128,7 @@ def compare(
 
 
 def _parameters(blocks: Sequence[Block]) -> Parameters:
-    """Return etcd's parameters with the options of the first nodes. Each node has its own in Member.options."""
+    """Return etcd's parameters with the options of the first nodes. Each node's own options are in Member.options."""
     parameters = replace(
         ETCD, heartbeat_interval_us=1, election_timeout_min_us=3, election_timeout_max_us=5, snapshot_count=0,
         catch_up_rounds=0, catch_up_entries=0, max_entries_per_message=2**31 - 1, max_request_bytes=2**31 - 1,

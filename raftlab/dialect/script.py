@@ -1,9 +1,9 @@
 """Read a script into blocks: a command, its body, and the output that it must print.
 
-The form, as Go's `datadriven` package reads it: a command stands on a line of its own with its arguments; the lines
-below it, up to `----`, are its body; the lines below that, up to an empty one, are what it prints. Output that has
-empty lines of its own stands between two pairs of `----`. A line that begins with `#` where a command might stand is a
-comment, a command that ends with a backslash goes on in the next line.
+The format comes from Go's `datadriven` package. A command and its arguments are on one line. The next lines, up to
+`----`, are the command's body. The lines after that, up to an empty line, are the output. Output that contains empty
+lines is between two pairs of `----`. Between blocks, a line that begins with `#` is a comment. A command that ends with
+a backslash continues in the next line.
 
     add-nodes 3 voters=(1,2,3) index=2     a word, an argument with several values, one with one value
     campaign 1                             a body: here more commands, run one after the other
@@ -27,7 +27,7 @@ if TYPE_CHECKING:
 
 SEPARATOR: Final = "----"
 SUBTEST: Final = "subtest"
-"""The one directive that has neither body nor output."""
+"""This is the only command without a body and without output."""
 
 
 class Argument(Struct, frozen=True):
@@ -40,11 +40,11 @@ class Argument(Struct, frozen=True):
 class Block(Struct, frozen=True):
     """One command with everything that belongs to it.
 
-    `line` is where the command stands, `body_line` and `expected_line` where body and output begin (or would begin, if
-    they are empty), `end_line` the last line that belongs to the block. `body` and `expected` are lines as they stand
-    in the file, without their ends; the body without empty lines around it.
+    `line` is the line of the command, and `end_line` is the last line of the block. The body begins at `body_line`, and
+    the output at `expected_line`, even if they are empty. `body` and `expected` are the lines of the file without their
+    line breaks. `body` has no empty lines at its start or end.
 
-    A command that is itself a line of a body (see `subblocks`) has neither: its output is part of the block's.
+    A command inside a body (see `subblocks`) has no body and no output. Its output is part of the outer block's output.
     """
 
     file: str
@@ -63,16 +63,16 @@ class Block(Struct, frozen=True):
         return tuple(it.key for it in self.arguments if it.values is None)
 
     def values(self, key: str) -> tuple[str, ...]:
-        """All values of the arguments of that name, in order; () if it isn't given, or given without any."""
+        """Return all values of the arguments with this key, in order. Return () if there are none."""
         return tuple(value for it in self.arguments if it.key == key for value in it.values or ())
 
     def value(self, key: str, default: str = "") -> str:
-        """The last value of the argument of that name; `default` if there is none."""
+        """Return the last value of the arguments with this key, or `default` if there is none."""
         found = self.values(key)
         return found[-1] if found else default
 
     def flag(self, key: str) -> bool:
-        """Whether `key=true` is given (as Go reads truth: 1, t, true).
+        """Return whether `key=true` is given. As in Go, 1 and t also mean true.
 
         Raises:
             TraceError: its value is neither true nor false.
@@ -84,11 +84,10 @@ class Block(Struct, frozen=True):
 
     @property
     def subblocks(self) -> tuple[Block, ...]:
-        """The body, read as more commands: one a line, each run after the one before, empty lines and comments left
-        out. Whether a command's body is that, its command decides.
+        """The commands in the body, one for each line. Empty lines and comments are left out.
 
         Raises:
-            TraceError: a line is no command.
+            TraceError: a line isn't a command.
         """
         found = []
         for number, text in enumerate(self.body, self.body_line):
@@ -98,7 +97,7 @@ class Block(Struct, frozen=True):
         return tuple(found)
 
     def mistake(self, message: str) -> TraceError:
-        """An error that stands at this command's line."""
+        """Return an error that points to this command's line."""
         return TraceError(f"{self.command}: {message}", file=self.file, line=self.line)
 
 
@@ -107,7 +106,7 @@ _FALSE: Final = frozenset({"0", "f", "false"})
 
 
 def parse_script(text: str, file: str) -> tuple[Block, ...]:
-    """All blocks of a script, in order; `file` is its name, for errors.
+    """Return all blocks of a script, in order. `file` is the script's name for error messages.
 
     Raises:
         TraceError: a command can't be read, or has no `----` below it.
@@ -119,10 +118,10 @@ def parse_script(text: str, file: str) -> tuple[Block, ...]:
 
 
 def parse_command(text: str, file: str = "", line: int = 0) -> tuple[str, tuple[Argument, ...]]:
-    """A command's name and its arguments; `file` and `line` say where it stands, for errors.
+    """Return a command's name and its arguments. `file` and `line` are only for error messages.
 
     Raises:
-        TraceError: there is none, or an argument isn't one; with its column.
+        TraceError: the name is missing, or an argument is invalid. The error has the column.
     """
     scanner = _Scanner(text, file, line)
     command = scanner.until(" \t")
@@ -189,7 +188,7 @@ def _end_of_doubled(lines: list[str], begin: int) -> int:
 
 
 class _Scanner:
-    """Where in a command's text we are."""
+    """A command's text, and the position up to which the text is read."""
 
     __slots__ = ("at", "file", "line", "text")
 
@@ -198,20 +197,20 @@ class _Scanner:
         self.at = len(text) - len(text.lstrip())
 
     def until(self, characters: str) -> str:
-        """Everything up to one of these characters."""
+        """Read and return the text up to one of these characters, or up to the end."""
         begin = self.at
         while self.at < len(self.text) and self.text[self.at] not in characters:
             self.at += 1
         return self.text[begin : self.at]
 
     def take(self, character: str) -> bool:
-        """Step over this character, if it stands here."""
+        """Skip this character if it comes next. Return whether it was there."""
         found = self.text[self.at : self.at + 1] == character
         self.at += found
         return found
 
     def skip_spaces(self) -> bool:
-        """Step over spaces; whether something follows."""
+        """Skip spaces. Return whether more text follows."""
         while self.at < len(self.text) and self.text[self.at].isspace():
             self.at += 1
         return self.at < len(self.text)

@@ -54,7 +54,7 @@ class World:
         return position
 
     def send(self, step: Step, to: str, message: m.Message, rule: str) -> None:
-        """Keep a message for the next Ready, or until what it confirms is on disk."""
+        """Keep a message for the next Ready. A vote or a confirmation also waits for the disk."""
         member = self.members[step.node.name]
         envelope = Envelope(member.name, to, message, rule, step.cause)  # type: ignore[arg-type]
         (member.promises if envelope.kind in PROMISES else member.sends).append(envelope)
@@ -70,7 +70,7 @@ class World:
     # -- nodes and messages ----------------------------------------------------------------------------------------
 
     def join(self, options: Options, config: Config, index: int) -> None:
-        """Add a node with the next number. With an index, it starts from a snapshot up to there, of term 1."""
+        """Add a node with the next number. With an index, the node starts with a snapshot of term 1 up to there."""
         name = str(len(self.members) + 1)
         member = self.members[name] = Member(name, options)
         self.emit(e.NodeJoined(0, name, None, None, name, config))
@@ -102,7 +102,7 @@ class World:
         self.network.append(envelope.at(position))
 
     def take(self, to: str, kind: str = "", *, own: bool = True) -> list[Envelope]:
-        """Take the messages for a node out of the network. `own`: also those from its own threads."""
+        """Take the messages for a node out of the network. With `own`, include messages from the node's threads."""
         found: list[Envelope] = []
         left: list[Envelope] = []
         for it in self.network:
@@ -197,7 +197,7 @@ class World:
                 if event.rule == "adopt_term":
                     self.facts.add(facts.became(member.name, FOLLOWER, event.term), logged=True)
             case e.BecameFollower() if event.rule == "adopt_term":
-                pass  # the new term has told it
+                pass  # The TermAdvanced event has already added this fact.
             case e.BecameFollower() | e.BecameCandidate() | e.BecameLeader():
                 member.reset()
                 self.facts.add(facts.became(member.name, node.role, node.current_term), logged=True)

@@ -20,7 +20,7 @@ from raftlab.documents.yaml_reader import Reader
 from raftlab.language import tr
 
 CONSISTENCY: Final = kinds.choice("linearizable", "serializable")
-"""What a read promises about the age of its answer."""
+"""The consistency of a read says whether its answer can be old."""
 
 _TIMERS: Final = kinds.choice("election", "heartbeat", "quorum", "transfer", "batch", "lease")
 
@@ -28,8 +28,9 @@ _TIMERS: Final = kinds.choice("election", "heartbeat", "quorum", "transfer", "ba
 class Wording(Struct, frozen=True):
     """How a command is written.
 
-    `words` are the keys of its mapping. With `alone`, the value of the first key can be written without the mapping;
-    with only one key, it must be. `check` looks at a command that was read, and notes mistakes at their places.
+    `words` are the keys of the command's mapping. With `alone`, the value of the first key can be written without the
+    mapping. A command with only one key is always written in that way. `check` looks at a command that was read, and
+    notes mistakes at their places.
     """
 
     command: type[Any]
@@ -157,7 +158,7 @@ def word_of(command: c.AnyCommand) -> str:
 
 
 def read_commands(fields: dict[str, Reader], at: Reader) -> list[c.AnyCommand]:
-    """Return the commands that one word among the fields means. `set` can mean several commands."""
+    """Return the commands for the one command word among the fields. After a mistake, the list can be empty."""
     words = [name for name in fields if name in COMMANDS]
     if len(words) != 1:
         found = (

@@ -33,7 +33,7 @@ class Kind(Struct, frozen=True):
 
 _PLAIN = re.compile(r"[A-Za-z][A-Za-z0-9_-]*")
 _NOT_PLAIN = {"true", "false", "yes", "no", "on", "off", "null"}
-"""Words that need quotes, because YAML reads them as something else."""
+"""These words need quotes, because YAML reads them as true, false or null."""
 
 
 def write_text(text: str) -> str:
@@ -187,7 +187,7 @@ TIME: Final = Kind(Reader.duration, write_duration)
 SOME_TIME: Final = Kind(lambda reader: reader.duration(1), write_duration)
 """A time that is longer than 0."""
 TIMES: Final = Kind(_read_range, lambda times: f"{write_duration(times[0])}-{write_duration(times[1])}")
-"""A range of times (150ms-300ms). One time is the lower end, and the upper end is the double: 1s means 1s-2s."""
+"""This kind is a range such as 150ms-300ms. A single time is the lower end, and is doubled: 1s means 1s-2s."""
 PART: Final = Kind(_read_part, write_part)
 BOOLEAN: Final = Kind(Reader.boolean, _write_boolean)
 BANDWIDTH: Final = Kind(_read_bandwidth, write_bandwidth)

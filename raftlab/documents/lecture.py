@@ -28,7 +28,7 @@ _OPTIONAL: Final = ("scenario", "trace", "minutes", "rule", "notes", "only", "li
 
 
 class LectureScene(Struct, frozen=True):
-    """One scene. `scenario` or `trace` says what is shown; `without` is a rule that can be turned off to prove it."""
+    """A scene shows a `scenario` or a `trace`. The lecturer can turn off the rule `without` to show its effect."""
 
     title: str
     beats: tuple[StoryLine, ...]
@@ -56,7 +56,7 @@ def read_lecture(text: str, file: str) -> Lecture:
     """Return the lecture of a file.
 
     Raises:
-        ScenarioError: with file:line:column for every mistake.
+        ScenarioError: the file has mistakes. The text gives file:line:column for each one.
     """
     document = Document(text, file, ScenarioError)
     fields = document.reader().fields(("title", "scenes"), ("about",))
@@ -87,7 +87,7 @@ def _scene(item: Reader) -> LectureScene:
 
 
 def _cut(item: Reader) -> tuple[str, range]:
-    """Return the node above the line of a partition, and the beats that show the line, from 0."""
+    """Return the node above the line of a partition, and the beats that show the line. The first beat is 0."""
     fields = item.fields(("below", "from", "to"))
     item.stop_if_wrong()
     return fields["below"].text(), range(fields["from"].integer(1) - 1, fields["to"].integer(1))

@@ -58,7 +58,7 @@ def _read_exception(item: Reader, nodes: tuple[str, ...], base: LinkModel, links
 
 
 def known_node(reader: Reader, nodes: tuple[str, ...]) -> str | None:
-    """Return the name of a node. If there is none of this name, note a mistake and return None."""
+    """Return the name of a node. If no node has this name, note a mistake and return None."""
     name = reader.text()
     if name in nodes:
         return name

@@ -64,7 +64,8 @@ def read_scenario(text: str, name: str, file: str) -> Scenario:
     """Return the scenario that a file's text describes.
 
     Raises:
-        ScenarioError: for every mistake, the file:line:column, what is wrong and what to do.
+        ScenarioError: the file has mistakes. For each one, the text says file:line:column, what is wrong and what to
+        do.
     """
     document = Document(text, file, ScenarioError)
     reader = document.reader()
@@ -214,7 +215,7 @@ def _script(reader: Reader, nodes: tuple[str, ...], parameters: Parameters) -> t
 
 
 def check_names(at: Reader, scheduled: Scheduled, nodes: tuple[str, ...]) -> None:
-    """Note each name in a command that no node has. A membership change can name new nodes: they are created."""
+    """Note a mistake for each unknown node in a command. A membership change can name new nodes, and creates them."""
     for name in sorted(names_in(Scenario(nodes=nodes, script=(scheduled,)))):
         if name not in nodes and not is_alias(name):
             at.wrong(

@@ -68,7 +68,7 @@ PARAMETERS: Final[dict[str, Setting]] = {
 """The words for core.settings.Parameters."""
 
 PRESET: Final = "preset"
-"""The word that chooses a preset (core.settings.PRESETS). The other parameters then change it."""
+"""This word chooses a preset (core.settings.PRESETS). The other parameters then change the preset's values."""
 
 LINK: Final[dict[str, Setting]] = {
     "latency": Setting(kinds.TIME, ("latency_us",)),
@@ -122,7 +122,7 @@ def read_parameters(reader: Reader | None, base: Parameters, disk: Reader | None
 
 
 def conflicts(it: Parameters) -> list[tuple[tuple[str, ...], str]]:
-    """Return what is wrong between parameters: the words that are involved, and the message."""
+    """Return the conflicts between parameters. Each conflict has the words of these parameters, and a message."""
     found: list[tuple[tuple[str, ...], str]] = []
     write = kinds.TIME.write
     shortest_us, beat_us, drift = it.election_timeout_min_us, it.heartbeat_interval_us, it.clock_drift_ppm
@@ -164,7 +164,7 @@ def wrong_variant(name: str) -> str:
 def apply_settings(scenario: Scenario, settings: Sequence[str]) -> Scenario:
     """Return the scenario, changed by several `--set KEY=VALUE`.
 
-    A preset is applied first, so that the others can change it. Whether the values fit together is checked at the end.
+    A preset is applied first, so that the other settings can change its values. Conflicts are checked at the end.
 
     Raises:
         ScenarioError: a key is unknown, it can't have this value, or values don't fit together.

@@ -1,4 +1,4 @@
-"""Beats that an author writes, for a scenario or a lecture.
+"""Read and write the beats of a scenario or a lecture.
 
 beats:
   - fault                                    # the next beat of this kind, with raftlab's own words
@@ -26,7 +26,7 @@ _KEYS: Final = ("see", "at", "message", "say", "why", "ask", "options", "right",
 
 
 def read_story(reader: Reader) -> tuple[StoryLine, ...]:
-    """Return the lines of a list."""
+    """Return the story lines in a `beats` list."""
     return tuple(_line(item) for item in reader.items())
 
 
@@ -49,7 +49,7 @@ def _line(item: Reader) -> StoryLine:
 
 
 def write_line(line: StoryLine) -> str:
-    """Return a line as YAML: the word alone, or a mapping of what the line says."""
+    """Return a story line as YAML: one word if the line has only `see`, otherwise a mapping."""
     if line == StoryLine(see=line.see):
         return write_text(line.see)
     at = {} if line.at_us is None else {"at": write_duration(line.at_us)}

@@ -122,7 +122,7 @@ def _write(setting: Setting, values: Sequence[Any]) -> str:
 
 
 def _parameters(value: Parameters) -> dict[str, str]:
-    """Return the settings that differ from the defaults, or from a nearer preset, with its name."""
+    """Return the settings that differ from the defaults. If a preset is closer, name it and compare with it instead."""
     bases = {"": Parameters(), **PRESETS}
     nearest = min(bases, key=lambda name: sum(map(ne, astuple(value), astuple(bases[name]))))
     changed = _changed(PARAMETERS, value, bases[nearest])

@@ -1,7 +1,7 @@
 """Read YAML in which every value knows its file, line and column. All mistakes are reported, not only the first.
 
-YAML has two traps that cost people evenings: it reads `on:` as true, and of two equal keys it silently takes the last.
-The parser's nodes show both, so both are reported as mistakes.
+YAML has two traps. It reads `on:` as true, and it silently takes the last of two equal keys. The parser's nodes show
+both cases, so this module reports them as mistakes.
 """
 
 from __future__ import annotations
@@ -85,14 +85,14 @@ class Document:
 class Reader:
     """One value of a document.
 
-    Each method expects one kind of value. If it finds another, it notes a mistake and returns a harmless value.
+    Each method expects one kind of value. For another kind, the method notes a mistake and returns a harmless value.
     """
 
     def __init__(self, document: Document, node: yaml.Node, path: str, key: Reader | None = None) -> None:
         self._document = document
         self._node = node
         self.path = path
-        self.key = key  # the key of this value, to show its place
+        self.key = key  # A mistake in the key is shown at the key's own line and column.
 
     @property
     def line(self) -> int:
@@ -109,7 +109,7 @@ class Reader:
         self._document.problems.append((self.line, self.column, message))
 
     def stop_if_wrong(self) -> None:
-        """Raise the mistakes so far, if one of them is at this place."""
+        """Raise an error with all mistakes so far, if one of the mistakes is at this value."""
         if any(problem[:2] == (self.line, self.column) for problem in self._document.problems):
             self._document.finish()
 
@@ -185,7 +185,7 @@ class Reader:
         return found
 
     def extended(self, key: str, others: Mapping[str, Reader]) -> Reader:
-        """Return this value. If it names one of the `others` under `key`, add the keys that only the other one has."""
+        """Return this mapping. If its `key` names one of the `others`, add the missing keys from that other mapping."""
         own = self.pairs(("off",)) if self.is_mapping else {}
         if key not in own:
             return self

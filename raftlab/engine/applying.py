@@ -1,7 +1,8 @@
-"""Applying committed entries to the state machine, and telling those who wait (5.3; dissertation 6.3).
+"""Apply committed entries to the state machine, and answer the waiting clients (5.3; dissertation 6.3).
 
-The state machine (core.machine) is deterministic: what an entry does follows from the entries before it. So all nodes
-get the same state. Leases run out on the leader's clock alone, and an entry like any other ends them (etcd).
+The state machine (core.machine) is deterministic: the result of an entry depends only on the entries before it. So all
+nodes get the same state. Only the leader's clock decides when a lease runs out. Then the leader appends an entry that
+ends the lease (etcd).
 """
 
 from __future__ import annotations
@@ -57,12 +58,12 @@ def apply_committed(step: Step) -> None:
 
 
 def execute(step: Step, entries: tuple[Entry, ...]) -> tuple[Result, ...]:
-    """Dissertation 6.3: return the results of entries. A request that a session has repeated is not done again."""
+    """Dissertation 6.3: return the results of entries. A repeated request of a session is not applied twice."""
     return step.node.machine.plan(entries)
 
 
 def follow_up(step: Step, entries: tuple[Entry, ...]) -> None:
-    """Do what follows from applied entries: etcd's configurations, leases, reads that waited, a snapshot."""
+    """After entries are applied, update the configuration (etcd) and leases, answer reads, and take a due snapshot."""
     node, parameters = step.node, step.cluster.parameters
     if parameters.config_on == "apply":
         for entry in entries:
@@ -79,7 +80,7 @@ def follow_up(step: Step, entries: tuple[Entry, ...]) -> None:
 
 
 def notify_watches(step: Step, results: tuple[Result, ...]) -> None:
-    """etcd's watch: a client that watches a key hears of each change, in order."""
+    """etcd's watch: tell each watching client about the changes of its keys, in order."""
     for result in results:
         for change in result.changes:
             for name, watch in step.node.watches.items():
@@ -92,7 +93,7 @@ def notify_watches(step: Step, results: tuple[Result, ...]) -> None:
 
 
 def running_leases(node: Node) -> dict[str, Lease]:
-    """Return the leases of a node's state machine, without those whose end is already in its log."""
+    """Return the leases of a node's state machine, except those that an entry in its log will revoke."""
     leases = node.machine.leases()
     if not leases:
         return leases
@@ -101,7 +102,7 @@ def running_leases(node: Node) -> dict[str, Lease]:
 
 
 def look_after_leases(step: Step) -> None:
-    """etcd's lease: the leader alone counts its time. A new leader starts from zero, so a lease never ends early."""
+    """etcd's lease: only the leader measures a lease's time. A new leader starts from zero, so no lease ends early."""
     node = step.node
     alive = running_leases(node)
     clock_us = step.clock_us
@@ -118,7 +119,7 @@ def look_after_leases(step: Step) -> None:
 
 
 def renew_lease(step: Step, lease: str) -> None:
-    """etcd's keep-alive: the leader starts a lease's time again. This doesn't go through the log."""
+    """etcd's keep-alive: the leader restarts the time of a lease. A keep-alive needs no entry in the log."""
     node = step.node
     alive = running_leases(node)
     if node.role is LEADER and lease in alive:
@@ -127,14 +128,14 @@ def renew_lease(step: Step, lease: str) -> None:
 
 
 def expire_leases(step: Step) -> None:
-    """etcd's lease: its time is over, so the leader appends its end. That entry deletes its keys on every node."""
+    """etcd's lease: append a revoke entry for each expired lease. That entry deletes the lease's keys on every node."""
     node = step.node
     clock_us = step.clock_us
     if node.transfer_to is not None:
         # The leader appends nothing during a transfer, so it tries again later.
         step.set_timer("lease", step.cluster.parameters.heartbeat_interval_us, "expire_leases")
         return
-    alive = running_leases(node)  # a second end in the log could hit a new lease with the same name
+    alive = running_leases(node)  # A second revoke entry could end a new lease with the same name.
     for name in [name for name, due_us in node.leases.items() if due_us <= clock_us and name in alive]:
         step.emit(LeaseExpired(*step.stamp, "expire_leases", name))
         step.rules.accept_batch(step, [f"lease revoke {name}"])  # not for people

@@ -1,8 +1,8 @@
-"""What must be on disk before others hear of it (Figure 2: "updated on stable storage before responding").
+"""Write to the disk before a message is sent (Figure 2: "updated on stable storage before responding").
 
-A vote is a promise that must outlive a crash, and so is the confirmation of an entry. So a node sends them only after
-the fsync. What it writes during an fsync shares the next one (group commit). A leader can *send* entries at once, but
-it can't count itself before they are on its own disk (dissertation 10.2.1).
+A node must remember its vote and its confirmed entries after a crash. So it sends votes and confirmations only after
+the fsync. All writes during one fsync share the next fsync (group commit). A leader can *send* entries at once. But the
+leader counts its own copy only when that copy is on disk (dissertation 10.2.1).
 """
 
 from __future__ import annotations
@@ -27,7 +27,7 @@ def is_durable(node: Node) -> bool:
 
 
 def wait_for_disk(step: Step, to: str, message: Message, rule: str) -> None:
-    """Figure 2: send a promise at once if it is durable, and otherwise after the fsync that makes it durable."""
+    """Figure 2: send a message when all writes of the node are on disk: at once, or after an fsync."""
     node = step.node
     if is_durable(node):
         step.send(to, message, rule)
@@ -40,7 +40,7 @@ def wait_for_disk(step: Step, to: str, message: Message, rule: str) -> None:
 
 
 def persist(step: Step) -> None:
-    """Figure 2: start the fsync for what a step has written, if none is running."""
+    """Figure 2: start an fsync if the node has writes that are not on disk, and no fsync is running."""
     node = step.node
     if node.disk is not None and node.disk.pending is None and not is_durable(node):
         step.fsync(step)
@@ -49,16 +49,16 @@ def persist(step: Step) -> None:
 def refuse_torn_disk(node: Node) -> bool:
     """Return whether a node must not start because its disk has lost durable data.
 
-    The node can have voted, or confirmed entries, and the proof of that is gone.
+    The node has perhaps voted or confirmed entries, and no longer knows that.
     """
     return node.torn
 
 
 def recover(step: Step) -> None:
-    """5.1, 5.2: a process that starts reads its term, vote and log from its disk, and waits for a leader first.
+    """5.1, 5.2: after a restart, start the election timer and wait for a leader.
 
-    It applies again what it knows to be committed. In the paper that is nothing, because the commit index isn't on
-    disk.
+    The node applies again all entries that it knows to be committed. In the paper there are none, because the commit
+    index isn't on disk.
     """
     step.rules.randomize_timeout(step)
     if step.node.commit_index > step.node.last_applied:
@@ -66,13 +66,13 @@ def recover(step: Step) -> None:
 
 
 def fsync_done(step: Step) -> None:
-    """Send what waited for the disk. Now a leader or a candidate can count itself."""
+    """Send the messages that waited for this fsync. Now a leader can count its own entries, a candidate its vote."""
     node, rules = step.node, step.rules
     if node.held:
         ready = [held for held in node.held if not held.next]
         step.emit(HeldReleased(*step.stamp, "persist"))
         for held in ready:
-            if held.message.term == node.current_term:  # nobody needs a promise from an older term
+            if held.message.term == node.current_term:  # Nobody needs a message from an older term.
                 step.send(held.to, held.message, held.rule)
     if node.role is LEADER:
         if node.durable_index > node.commit_index:

@@ -1,8 +1,8 @@
 """Leader election (5.1, 5.2, 5.4.1).
 
-Terms are the clock of Raft: a node that sees a higher term takes it over. A node that hears no leader for a random time
-asks for votes in a new term. A voter votes once in a term, and only for a candidate whose log is not behind its own. So
-the winner has every committed entry.
+Terms are the clock of Raft: a node that sees a higher term moves to that term. A node that hears no leader for a random
+time asks for votes in a new term. A voter votes once in a term, and only for a candidate whose log is not behind its
+own. So the winner has every committed entry.
 """
 
 from __future__ import annotations
@@ -48,14 +48,14 @@ def randomize_timeout(step: Step) -> None:
     """5.2: restart the election timer with a new random duration."""
     node, parameters = step.node, step.cluster.parameters
     shortest = parameters.election_timeout_min_us
-    # The same as Chance.between, but faster: this runs at every heartbeat.
+    # This formula is a faster copy of Chance.between, because it runs at every heartbeat.
     word = step.chance.word("election timeout", node.name, node.timeouts_drawn)  # not for people
     after_us = shortest + (word * (parameters.election_timeout_max_us - shortest + 1) >> 64)
     step.timer(step, "election", after_us, "randomize_timeout", True)
 
 
 def adopt_term(step: Step, term: int, sender: str) -> None:
-    """5.1: take over a higher term. In it the node is a follower and has not voted yet."""
+    """5.1: move to a higher term. In the new term, the node is a follower and has not voted yet."""
     step.because(step.emit(TermAdvanced(*step.stamp, "adopt_term", term)))
     if step.node.reads:
         step.rules.abandon_reads(step, "adopt_term")
@@ -64,7 +64,7 @@ def adopt_term(step: Step, term: int, sender: str) -> None:
 
 
 def reject_stale_term(step: Step, sender: str, message: Message) -> None:
-    """5.1: refuse a request from an older term and answer with our term. Ignore an answer from an older term."""
+    """5.1: refuse a request from an older term, and answer with this node's term. Ignore answers from older terms."""
     term = step.node.current_term
     kind = type(message)
     if isinstance(message, RequestVote | PreVote):
@@ -83,7 +83,7 @@ def reject_stale_term(step: Step, sender: str, message: Message) -> None:
 
 
 def time_out(step: Step) -> None:
-    """5.2: no leader was heard for a whole timeout: start an election, or ask first (dissertation 9.6)."""
+    """5.2: start an election because the election timer ran out. With PreVote, ask first (dissertation 9.6)."""
     if not step.rules.can_start_election(step):
         return
     if step.cluster.parameters.pre_vote:
@@ -95,8 +95,8 @@ def time_out(step: Step) -> None:
 def can_start_election(step: Step) -> bool:
     """Dissertation 4.2.1, 4.2.2: return whether a node can start an election. A voter can, and a learner can't.
 
-    A removed voter can, too, until its removal is committed: if its log is the longest, no other node can win. Its own
-    vote doesn't count.
+    A removed voter can, too, until its removal is committed: if its log is the longest, no other node can win. The
+    removed voter's own vote doesn't count.
 
     With `config_on: apply`, a node that hasn't applied the removal can still need the removed node's vote. If the
     removed node has just refused that vote because of its longer log, it can start an election. In etcd it never can.
@@ -112,7 +112,7 @@ def can_start_election(step: Step) -> bool:
     if node.blocked_us is None or node.blocked_us < (node.heard_us or 0):
         return False
     if step.clock_us - node.clock(node.blocked_us) > step.cluster.parameters.election_timeout_max_us:
-        return False  # a candidate that still needed us would have asked again
+        return False  # A candidate that still needed this node's vote would have asked again.
     left = bool(config.voters) and name not in config.learners
     return left or is_voter(config_at(node, node.config_index - 1)[0], name)
 
@@ -128,7 +128,7 @@ def start_election(step: Step) -> None:
 
 
 def start_election_at_once(step: Step) -> None:
-    """Dissertation 3.10: start an election because the leader has asked for it. Voters don't have to wait then."""
+    """Dissertation 3.10: start an election at the leader's request. Voters answer even if they hear the leader."""
     _begin_election(step, "take_over", transfer=True)
 
 
@@ -144,13 +144,13 @@ def _begin_election(step: Step, rule: str, *, transfer: bool) -> None:
     step.rules.randomize_timeout(step)
     request = RequestVote(node.current_term, node.log.last_index, node.log.last_term, transfer)
     for peer in voting_peers(step):
-        # Our own vote must be durable before anybody's counts with it (5.2, Figure 2).
+        # The candidate's own vote must be on disk before the candidate asks for other votes (5.2, Figure 2).
         step.promise(peer, request, rule)
     step.rules.count_votes(step)
 
 
 def raise_term(step: Step, rule: str) -> None:
-    """5.2: raise the term, so that this node has not voted in it and has no entry from it."""
+    """5.2: raise the term by one. This node has no vote and no entry in the new term yet."""
     step.because(step.emit(TermAdvanced(*step.stamp, rule, step.node.current_term + 1)))
 
 
@@ -161,12 +161,12 @@ def voting_peers(step: Step) -> list[str]:
 
 
 def vote_once(step: Step, candidate: str) -> bool:
-    """5.2: return whether we have not voted in this term, or voted for this candidate."""
+    """5.2: return whether this node has not voted in this term, or has voted for this candidate."""
     return step.node.voted_for is None or step.node.voted_for == candidate
 
 
 def compare_logs(step: Step, request: RequestVote | PreVote) -> bool:
-    """5.4.1: return whether the candidate's log is not behind ours: a higher last term, or the same and not shorter."""
+    """5.4.1: return whether the candidate's log is at least as up to date: compare the last terms, then the lengths."""
     log = step.node.log
     if request.last_log_term != log.last_term:
         return bool(request.last_log_term > log.last_term)
@@ -182,7 +182,7 @@ def refuse_older_log(step: Step, candidate: str, *, pre: bool) -> None:
 
 
 def grant_vote(step: Step, candidate: str, request: RequestVote) -> None:
-    """5.2, 5.4.1: answer a vote request from our own term."""
+    """5.2, 5.4.1: answer a vote request from the current term."""
     term = step.node.current_term
     if not step.rules.vote_once(step, candidate):
         step.emit(VoteRefused(*step.stamp, "vote_once", candidate, "voted", term))
@@ -191,7 +191,7 @@ def grant_vote(step: Step, candidate: str, request: RequestVote) -> None:
         refuse_older_log(step, candidate, pre=False)
         granted = False
     elif step.rules.keep_to_leader(step, candidate, request):
-        return  # we still keep to a leader, of this term or of an older one
+        return  # This node leads or heard from a leader recently, so it ignores the request.
     else:
         step.because(step.emit(VoteGranted(*step.stamp, "grant_vote", candidate, term)))
         # 5.2: after a vote the node waits for a whole timeout before it starts an election itself.
@@ -201,7 +201,7 @@ def grant_vote(step: Step, candidate: str, request: RequestVote) -> None:
 
 
 def count_vote(step: Step, voter: str, reply: RequestVoteReply) -> None:
-    """5.2: a candidate counts the answer of each voter once. The terms are equal here."""
+    """5.2: as a candidate, count each voter's answer once. The answer is always from the current term."""
     node = step.node
     if node.role is not CANDIDATE or voter in node.votes:
         return
@@ -211,16 +211,16 @@ def count_vote(step: Step, voter: str, reply: RequestVoteReply) -> None:
 
 
 def count_votes(step: Step) -> None:
-    """5.2: become the leader with the votes of a majority. Our own vote counts only when it is on disk."""
+    """5.2: become the leader with the votes of a majority. The candidate's own vote counts only when it is on disk."""
     node = step.node
     if node.disk is not None and (node.disk.term, node.disk.vote) != (node.current_term, node.voted_for):
-        return  # this happens only to a node that needs no other vote
+        return  # Only a node that needs no other vote gets here.
     if step.rules.is_quorum(step, [name for name, yes in node.votes.items() if yes]):
         step.rules.become_leader(step)
 
 
 def is_quorum(step: Step, names: Collection[str]) -> bool:
-    """5.2: return whether these are more than half of all voters, with crashed ones counted."""
+    """5.2: return whether the named nodes are more than half of all voters, with crashed voters counted."""
     config = step.node.config
     voters = config.voters
     if config.outgoing:
@@ -229,7 +229,7 @@ def is_quorum(step: Step, names: Collection[str]) -> bool:
 
 
 def is_joint_quorum(step: Step, names: Collection[str]) -> bool:
-    """6: return whether these are a majority of the old voters and also of the new ones."""
+    """6: return whether the named nodes are a majority of the old voters and also of the new voters."""
     config = step.node.config
     halves = (config.voters, config.outgoing)
     return all(2 * len([voter for voter in half if voter in names]) > len(half) for half in halves)
@@ -242,7 +242,7 @@ def fall_back(step: Step, leader: str) -> None:
 
 
 def hear_leader(step: Step, leader: str) -> None:
-    """5.2: follow the leader of our term, and wait for a whole timeout again."""
+    """5.2: follow the leader of the current term, and restart the election timer."""
     node, rules = step.node, step.rules
     if node.role is not FOLLOWER:
         rules.fall_back(step, leader)

@@ -1,4 +1,4 @@
-"""Leading: how a leader begins, how it finds out that it was replaced, and how it transfers its leadership.
+"""How a leader starts, how it finds out that it was replaced, and how it transfers its leadership.
 
 The paper's leader leads until it hears of a higher term (5.1). The dissertation adds three rules. A node asks before it
 starts an election (PreVote, 9.6), so a node that was cut off disturbs nobody when it returns. A leader that can't reach
@@ -33,7 +33,7 @@ if TYPE_CHECKING:
 
 
 def become_leader(step: Step) -> None:
-    """5.2: lead after winning an election. nextIndex starts just after our log. Send the first messages at once."""
+    """5.2: become the leader. Set each nextIndex to the last index plus one, and send the first messages at once."""
     node, parameters = step.node, step.cluster.parameters
     step.because(step.emit(BecameLeader(*step.stamp, "become_leader", node.current_term)))
     if "election" in node.timers:
@@ -43,7 +43,7 @@ def become_leader(step: Step) -> None:
         if peer != node.name:
             step.emit(ProgressChanged(*step.stamp, "become_leader", peer, 0, last + 1, last, "probe"))
     watch_quorum(step)
-    # A membership change that an older leader began goes on only with an entry of this term. A client's can be late.
+    # An unfinished membership change needs an entry of this term. A client's command can come too late for that.
     unfinished = node.config.outgoing and node.config.auto_leave
     if parameters.noop_on_election or unfinished or not step.rules.one_change_pending(step):
         step.rules.append_noop(step)
@@ -53,7 +53,7 @@ def become_leader(step: Step) -> None:
 
 
 def append_noop(step: Step) -> None:
-    """8, dissertation 6.4: append an empty entry of our own term. All entries before it commit together with it."""
+    """8, dissertation 6.4: append an empty entry of the current term. All earlier entries commit together with it."""
     log = step.node.log
     step.emit(EntryAppended(*step.stamp, "append_noop", Entry(log.last_index + 1, step.node.current_term, "noop")))
 
@@ -62,7 +62,7 @@ def append_noop(step: Step) -> None:
 
 
 def ask_first(step: Step) -> None:
-    """Dissertation 9.6: ask whether a majority would vote for us, before we raise our term."""
+    """Dissertation 9.6: ask whether a majority would vote for this node, before the node raises its term."""
     node = step.node
     step.because(step.emit(BecamePreCandidate(*step.stamp, "ask_first", node.current_term)))
     if is_voter(node.config, node.name):
@@ -76,7 +76,7 @@ def ask_first(step: Step) -> None:
 
 
 def grant_pre_vote(step: Step, candidate: str, request: PreVote) -> None:
-    """Dissertation 9.6: say yes if the log isn't behind ours and we hear no leader. This is no vote."""
+    """Dissertation 9.6: answer a PreVote. Say no if the candidate's log is behind or `keep_to_leader` is true."""
     term = step.node.current_term
     if step.rules.keep_to_leader(step, candidate, request):
         granted = False
@@ -103,15 +103,15 @@ def count_pre_vote(step: Step, voter: str, reply: PreVoteReply) -> None:
 
 
 def keep_to_leader(step: Step, candidate: str, request: RequestVote | PreVote) -> bool:
-    """Dissertation 4.2.3: a node that heard a leader within the shortest timeout helps nobody to replace it."""
+    """Dissertation 4.2.3: return whether this node refuses a candidate because it leads or heard a leader recently."""
     node, parameters = step.node, step.cluster.parameters
     pre = type(request) is PreVote
     if type(request) is RequestVote and request.transfer:
-        return False  # 3.10 there: the leader itself has asked for it
+        return False  # Dissertation 3.10: the leader itself has asked for this election.
     heeds = parameters.pre_vote_heeds_leader if pre else parameters.vote_heeds_leader
     if not (heeds or parameters.check_quorum or parameters.read_mode == "lease"):
         return False
-    # A leader keeps to itself until it finds out that it leads nobody.
+    # A leader refuses all candidates until it steps down.
     keeps = node.role is LEADER or promised_us(step.cluster, node, step.now_us) > 0
     if keeps:
         step.emit(VoteRefused(*step.stamp, "keep_to_leader", candidate, "lease", request.term, pre))
@@ -119,11 +119,11 @@ def keep_to_leader(step: Step, candidate: str, request: RequestVote | PreVote) -
 
 
 def promised_us(cluster: Cluster, node: Node, now_us: int) -> int:
-    """Return how long a node must still help nobody to replace its leader, on its own clock (0 or less: it may).
+    """Return how much longer a node must refuse all candidates, on its own clock (0 or less: the time is over).
 
-    The promise holds for the leader that the node heard, even if the node has seen a higher term since and knows no
-    leader now. A lease (6.4.1 there) rests on it, so it must outlive the process: after a restart the node may have
-    promised something that it doesn't remember.
+    The node must refuse even if it has seen a higher term since the leader's last message, and knows no leader now. A
+    read lease (dissertation 6.4.1) depends on this waiting time. So with read leases, a node also waits after a
+    restart: it has forgotten when it last heard the leader.
     """
     moments = [node.heard_us, node.started_us if cluster.parameters.read_mode == "lease" else None]
     latest_us = max((moment for moment in moments if moment is not None), default=None)
@@ -133,7 +133,7 @@ def promised_us(cluster: Cluster, node: Node, now_us: int) -> int:
 
 
 def confirm_lead(step: Step, peer: str, clock_us: int) -> None:
-    """Dissertation 6.4: a node has answered what we sent at `clock_us` on our clock. So it still followed us then."""
+    """Dissertation 6.4: note that `peer` answered a message that left at `clock_us` on the leader's clock."""
     if clock_us > step.node.acked.get(peer, 0) or _silent_since_check(step.node, peer):
         step.emit(LeadConfirmed(step.now_us, step.node.name, step.cause, "confirm_lead", peer, clock_us))
         if step.node.reads:
@@ -141,13 +141,13 @@ def confirm_lead(step: Step, peer: str, clock_us: int) -> None:
 
 
 def _silent_since_check(node: Node, peer: str) -> bool:
-    """Return whether CheckQuorum still waits for this node. Then even the answer to an old message counts."""
+    """Return whether CheckQuorum still waits for `peer`. Then even an answer to an old message counts."""
     timer = node.timers.get("quorum")
     return timer is not None and node.active_us.get(peer, 0) <= timer.since_us
 
 
 def led_at_us(step: Step) -> int:
-    """Return the latest moment at which a majority still followed us, on our own clock (-1: none is known)."""
+    """Return the latest time at which a majority followed this leader, on the leader's clock (-1: none is known)."""
     node = step.node
     acked = node.acked
     if step.rules.is_quorum(step, [node.name]):
@@ -182,7 +182,7 @@ def check_quorum(step: Step) -> None:
 
 
 def transfer_leadership(step: Step, target: str) -> None:
-    """Dissertation 3.10: take no more requests, send the target all entries, then let it start an election at once."""
+    """Dissertation 3.10: accept no more requests, send the target all entries, then tell it to start an election."""
     node = step.node
     if target == node.name and node.transfer_to is not None:
         step.rules.resume_leading(step)
@@ -198,12 +198,12 @@ def transfer_leadership(step: Step, target: str) -> None:
 
 
 def let_take_over(step: Step, target: str) -> None:
-    """Dissertation 3.10: the target has all our entries, so tell it to start an election."""
+    """Dissertation 3.10: tell the target to start an election, because it has all entries of the leader."""
     step.send(target, TimeoutNow(step.node.current_term), "let_take_over")
 
 
 def give_up_transfer(step: Step) -> None:
-    """Dissertation 3.10: take requests again, because the transfer has taken too long or is useless now."""
+    """Dissertation 3.10: accept requests again, because the transfer has taken too long or is useless now."""
     step.emit(TransferStarted(*step.stamp, "give_up_transfer", None))
     if "transfer" in step.node.timers:
         step.emit(TimerCancelled(*step.stamp, "give_up_transfer", "transfer"))
@@ -221,7 +221,7 @@ def resume_leading(step: Step) -> None:
 
 
 def take_over(step: Step, leader: str, message: TimeoutNow) -> None:
-    """Dissertation 3.10: the leader wants us to lead, so start an election without waiting and without a PreVote."""
+    """Dissertation 3.10: start an election at the leader's request, without waiting and without a PreVote."""
     node = step.node
     if node.name in node.config.voters and node.role is not LEADER:
         step.rules.start_election_at_once(step)

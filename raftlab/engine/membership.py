@@ -1,8 +1,8 @@
 """Which nodes belong to the cluster, and how that changes (section 6; dissertation 4).
 
 A configuration is an entry in the log, and counts from the moment it is stored (etcd: from the moment it is applied).
-Two ways lead from one to another without two disjoint majorities: one voter at a time (dissertation 4.1), or through
-a joint configuration, in which both the old and the new majority must agree (section 6).
+During a change, the old and the new voters must not form two separate majorities. There are two safe ways. Change one
+voter at a time (dissertation 4.1). Or use a joint configuration, in which both majorities must agree (section 6).
 """
 
 from __future__ import annotations
@@ -28,7 +28,7 @@ if TYPE_CHECKING:
     from raftlab.engine.step import Step
 
 SILENT_TIMEOUTS = 10
-"""For so many of the shortest election timeouts, a leader waits for an answer during a catch-up."""
+"""During a catch-up, a leader waits this many of the shortest election timeouts for an answer."""
 
 # -- What a node does with a configuration in its log -------------------------------------------------------------
 
@@ -49,14 +49,14 @@ def use_config(step: Step, entry: Entry) -> None:
 
 
 def restore_config(step: Step) -> None:
-    """6: go back to the configuration before, because the entry of the newest one was deleted."""
+    """6: go back to the previous configuration, because the entry with the newest configuration was deleted."""
     if step.cluster.parameters.config_on == "append":
         config, index = config_at(step.node, step.node.log.last_index)
         step.emit(ConfigChanged(*step.stamp, "see_config", config, index))
 
 
 def follow_config(step: Step) -> None:
-    """6: a leader starts to send to new members, and stops sending to removed ones."""
+    """6: as the leader, start sending to new nodes, and stop sending to removed nodes."""
     node = step.node
     members = node.config.members()
     last = node.log.last_index
@@ -79,7 +79,7 @@ def change_members(step: Step, command: ChangeMembers) -> None:
     reason = step.rules.forbid_change(step, wanted)
     mode = command.mode or parameters.membership
     if not reason and mode == "single":
-        # Only a change without a joint configuration needs these two rules: a joint one needs the old majority anyway.
+        # A joint change doesn't need these two rules, because it needs the old majority anyway.
         changed = set(wanted.voters) ^ set(node.config.voters)
         if not step.rules.commit_before_change(step):
             reason = "own term"  # not for people
@@ -96,7 +96,7 @@ def change_members(step: Step, command: ChangeMembers) -> None:
     behind = tuple(name for name in wanted.voters if name not in node.config.voters)
     if behind and parameters.catch_up_rounds:
         if strangers:
-            # Dissertation 4.2.1: they are sent entries, and have no vote yet.
+            # Dissertation 4.2.1: the new nodes get entries, but have no vote yet.
             append_config(step, Config(node.config.voters, (), (*node.config.learners, *strangers)))
         started = CatchUpStarted(*step.stamp, "catch_up", target, behind, node.log.last_index)
         step.because(step.emit(started))
@@ -107,7 +107,7 @@ def change_members(step: Step, command: ChangeMembers) -> None:
 
 
 def _joint(old: Config, new: Config, *, auto: bool) -> Config:
-    """6: return the joint configuration. A voter that becomes a learner does so when the joint one ends (etcd)."""
+    """6: return the joint configuration. A voter can become a learner only when this configuration ends (etcd)."""
     waiting = tuple(name for name in new.learners if name in old.voters)
     learners = tuple(name for name in new.learners if name not in old.voters)
     return Config(new.voters, old.voters, learners, waiting, auto)
@@ -131,7 +131,7 @@ def forbid_change(step: Step, wanted: Config) -> str:
 
 
 def one_change_pending(step: Step) -> bool:
-    """Dissertation 4.1: return whether the change before this one is committed (etcd: applied)."""
+    """Dissertation 4.1: return whether all membership changes in the log are committed (etcd: applied)."""
     node = step.node
     done = node.commit_index if step.cluster.parameters.config_on == "append" else node.last_applied
     pending = node.log.between(max(done, node.log.snapshot_index) + 1, node.log.last_index)
@@ -139,7 +139,7 @@ def one_change_pending(step: Step) -> bool:
 
 
 def commit_before_change(step: Step) -> bool:
-    """Return whether the leader has committed an entry of its own term, as a change of one voter needs.
+    """Return whether the leader has committed an entry of its own term. A change of one voter must wait for that.
 
     Without this rule, two leaders that don't know each other's change can have majorities without a common node. That
     was a bug in the dissertation (raft-dev, July 2015).
@@ -149,12 +149,12 @@ def commit_before_change(step: Step) -> bool:
 
 
 def one_at_a_time(step: Step, changed: set[str]) -> bool:
-    """Dissertation 4.1: return whether only one voter changes. Then old and new majorities have a common node."""
+    """Dissertation 4.1: return whether at most one voter changes. Then old and new majorities have a common node."""
     return len(changed) <= 1
 
 
 def append_config(step: Step, config: Config) -> None:
-    """6: append a configuration. It is an entry like any other."""
+    """6: append an entry with a configuration to the leader's log."""
     node = step.node
     entry = Entry(node.log.last_index + 1, node.current_term, "config", config.text())
     step.because(step.emit(EntryAppended(*step.stamp, "change_members", entry)))
@@ -162,7 +162,7 @@ def append_config(step: Step, config: Config) -> None:
 
 
 def count_round(step: Step, peer: str) -> None:
-    """Dissertation 4.2.1: end a round of a new node. It is ready if the round was shorter than an election timeout."""
+    """Dissertation 4.2.1: end a new node's catch-up round. The node is ready after a round within one timeout."""
     node, parameters = step.node, step.cluster.parameters
     catch_up = node.catch_up
     if catch_up is None or peer not in catch_up.rounds:
@@ -172,13 +172,13 @@ def count_round(step: Step, peer: str) -> None:
         return
     timeout_us = parameters.election_timeout_min_us
     if step.clock_us - node.clock(since_us) < timeout_us:
-        step.emit(CatchUpRound(*step.stamp, "catch_up", peer, 0, up_to))  # round 0: it is ready
+        step.emit(CatchUpRound(*step.stamp, "catch_up", peer, 0, up_to))  # Round 0 means that the node is ready.
         promote_if_ready(step)
     elif number >= parameters.catch_up_rounds:
         step.emit(CatchUpEnded(*step.stamp, "catch_up", "slow", peer))
     else:
         step.emit(CatchUpRound(*step.stamp, "catch_up", peer, number + 1, node.log.last_index))
-        step.rules.count_round(step, peer)  # it can have all entries of the new round already
+        step.rules.count_round(step, peer)  # The node can already have all entries of the new round.
 
 
 def give_up_catch_up(step: Step) -> None:
@@ -223,7 +223,7 @@ def after_commit(step: Step) -> None:
             step.rules.leave_joint(step)
         elif not config.outgoing and node.name not in config.voters:
             if parameters.max_inflight or parameters.config_on == "apply":
-                send_commit_index(step)  # the others need it to apply the removal
+                send_commit_index(step)  # The other nodes need the commit index to apply the removal.
             step.rules.step_down(step, "leave_cluster", stored("it is no voter any more"))
             return
     if parameters.max_inflight:
@@ -237,7 +237,7 @@ def send_commit_index(step: Step) -> None:
 
 
 def leave_joint(step: Step) -> None:
-    """6: the joint configuration is committed, so append the new one alone."""
+    """6: append the new configuration, because the joint configuration is committed."""
     config = step.node.config
     append_config(step, Config(config.voters, (), (*config.learners, *config.learners_next)))
     step.rules.send_out(step)

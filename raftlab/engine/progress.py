@@ -18,7 +18,7 @@ if TYPE_CHECKING:
 
 
 def handle_append_entries_reply(step: Step, peer: str, reply: AppendEntriesReply) -> None:
-    """5.3: take an answer from our own term. Only the leader needs it."""
+    """5.3: as the leader, handle an answer to an AppendEntries of the current term."""
     node = step.node
     if node.role is not LEADER or peer not in node.progress:
         return
@@ -27,10 +27,10 @@ def handle_append_entries_reply(step: Step, peer: str, reply: AppendEntriesReply
     if reply.success:
         progress = node.progress[peer]
         if reply.match_index > progress.match_index or progress.state != "replicate":
-            # Otherwise it is nothing new: the answer to an empty heartbeat, or a late one.
+            # Other answers have no news: they are late, or they answer an empty heartbeat.
             step.rules.record_progress(step, peer, reply.match_index)
         elif node.catch_up is not None:
-            step.rules.count_round(step, peer)  # a node that lacks nothing must still answer
+            step.rules.count_round(step, peer)  # A new node that has all entries must still answer before it is ready.
     elif step.cluster.parameters.max_inflight:
         step.rules.back_off_window(step, peer, reply)
     elif reply.rejected_index == node.progress[peer].next_index - 1 and node.progress[peer].state != "snapshot":
@@ -39,7 +39,7 @@ def handle_append_entries_reply(step: Step, peer: str, reply: AppendEntriesReply
 
 
 def record_progress(step: Step, peer: str, match: int) -> None:
-    """5.3: raise the follower's matchIndex, commit what a majority has now, and send what is left."""
+    """5.3: raise the follower's matchIndex, commit the entries that a majority has, and send the missing entries."""
     node = step.node
     old = node.progress[peer]
     if old.state == "snapshot" and match < node.log.snapshot_index:
@@ -74,7 +74,7 @@ def record_progress(step: Step, peer: str, match: int) -> None:
 
 
 def handle_heartbeat_reply(step: Step, peer: str, reply: HeartbeatReply) -> None:
-    """etcd: the follower lives. If it lacks entries, the last message can be lost, so send them again."""
+    """etcd: handle the answer to a heartbeat. Send missing entries again, because the last message can be lost."""
     node = step.node
     if node.role is not LEADER or peer not in node.progress:
         return
@@ -90,7 +90,7 @@ def handle_heartbeat_reply(step: Step, peer: str, reply: HeartbeatReply) -> None
 
 
 def back_off(step: Step, peer: str, reply: AppendEntriesReply) -> None:
-    """5.3: start earlier, because the follower's log doesn't fit. The parameter `back_off` says how much earlier."""
+    """5.3: lower nextIndex, because the follower's log doesn't match. The parameter `back_off` says by how much."""
     old = step.node.progress[peer]
     retry_from(step, peer, min(_hinted(step, peer, reply), old.next_index - 1))
 
@@ -108,7 +108,8 @@ def back_off_window(step: Step, peer: str, reply: AppendEntriesReply) -> None:
 def _hinted(step: Step, peer: str, reply: AppendEntriesReply) -> int:
     """5.3: return the next index to try: one entry earlier, or with "by_term" before a whole term (an optimization).
 
-    If we have entries from the conflicting term, try just after our last one. Otherwise try the term's first index.
+    If the leader has entries of the conflicting term, it tries the index after the last of these entries. Otherwise it
+    tries the follower's first index of that term.
     """
     if step.cluster.parameters.back_off != "by_term":
         return step.node.progress[peer].next_index - 1
@@ -168,10 +169,10 @@ def advance_commit(step: Step) -> None:
                 rules.apply_committed(step)
                 rules.after_commit(step)
                 if node.config is not config and node.role is LEADER:
-                    rules.advance_commit(step)  # the new majority can already have later entries
+                    rules.advance_commit(step)  # A majority of the new voters can already have later entries.
             return
 
 
 def commit_own_term(step: Step, index: int) -> bool:
-    """5.4.2: return whether an entry is from our own term. A majority can still lose an older one (Figure 8)."""
+    """5.4.2: return whether an entry is from the current term. A majority can still lose an older entry (Figure 8)."""
     return step.node.log.term_at(index) == step.node.current_term

@@ -1,4 +1,4 @@
-"""What clients ask of a leader (5.3, 8; dissertation 6).
+"""How a leader handles the requests of clients (5.3, 8; dissertation 6).
 
 The leader stores a client's command first, and answers after it has applied the entry. If a client sends a request
 twice, the state machine applies it once: it remembers the last answer of each session (dissertation 6.3). etcd has no
@@ -29,11 +29,11 @@ def accept_proposal(step: Step, text: str, client: str, sequence: int, session: 
         _pass_on(step, text, client, sequence, session)
         return
     if node.transfer_to is not None:
-        outcome = "transferring"  # dissertation 3.10: the next leader will take it
+        outcome = "transferring"  # Dissertation 3.10: the client must ask the next leader.
     elif len(text.encode(errors="replace")) > parameters.max_request_bytes:
         outcome = "too large"  # not for people
     else:
-        # Only the entry of a session names its request. The state machine remembers it.
+        # Only with a session does the entry name its client and sequence number, for the state machine to remember.
         whose = (client, sequence) if session else (None, 0)
         entry = Entry(node.log.last_index + 1, node.current_term, "normal", text, *whose)
         step.because(step.emit(EntryAppended(step.now_us, step.node.name, step.cause, "accept_proposal", entry)))
@@ -62,7 +62,7 @@ def take_forwarded(step: Step, sender: str, message: Proposal) -> None:
 
 
 def _pass_on(step: Step, text: str, client: str, sequence: int, session: bool) -> None:
-    """8: tell the client which node leads. etcd's followers forward the request themselves."""
+    """8: tell the client which node leads. With `forward_proposals` (etcd), forward the request to the leader."""
     node = step.node
     if step.cluster.parameters.forward_proposals and node.leader is not None:
         entry = Entry(0, 0, "normal", text, client, sequence)
@@ -72,7 +72,7 @@ def _pass_on(step: Step, text: str, client: str, sequence: int, session: bool) -
 
 
 def send_out(step: Step) -> None:
-    """5.3: send new entries to all, or wait a moment for more of them (batching)."""
+    """5.3: send new entries to all other nodes, or wait a moment for more entries (batching)."""
     node, parameters = step.node, step.cluster.parameters
     if parameters.batch_delay_us:
         if "batch" not in node.timers:
@@ -85,7 +85,7 @@ def send_out(step: Step) -> None:
 
 
 def send_batch(step: Step) -> None:
-    """5.3: send the entries that have waited for each other."""
+    """5.3: send the entries that were appended during the batch delay."""
     for peer in list(step.node.progress):
         step.rules.replicate(step, peer, "replicate")
 

@@ -1,10 +1,10 @@
 """Reads (dissertation 6.4).
 
-A leader can be replaced without knowing it, so its state machine can be old. There are three ways to a linearizable
-read. It goes through the log ("log"). Or the leader sends a round of messages, which proves that it still led when the
-read came ("read_index"). Or it uses a lease ("lease"): its followers have promised to wait, and all clocks run at about
-the same rate. A follower asks the leader from which index on it can answer. For a serializable read (etcd's word), a
-node answers at once from its own state, which can be old.
+A leader can be replaced without knowing it, so its state machine can be old. There are three ways to make a read
+linearizable. With "log", the read becomes an entry. With "read_index", the leader sends a round of messages, and the
+answers prove that it still led when the read came. With "lease", the leader trusts that its followers elect nobody for
+a while, and that all clocks run at about the same rate. A follower asks the leader which index it must apply before it
+answers. For a serializable read (etcd's word), a node answers at once from its own state, which can be old.
 """
 
 from __future__ import annotations
@@ -30,7 +30,7 @@ if TYPE_CHECKING:
 
 
 def accept_read(step: Step, key: str, client: str, sequence: int, consistency: str) -> None:
-    """Dissertation 6.4: a client reads a key at this node."""
+    """Dissertation 6.4: handle a client's request to read a key at this node."""
     node, rules = step.node, step.rules
     context = f"{client}/{sequence}@{node.name}"
     if consistency == "serializable":
@@ -46,13 +46,13 @@ def accept_read(step: Step, key: str, client: str, sequence: int, consistency: s
 
 
 def ask_leader(step: Step, leader: str, context: str, key: str, client: str, sequence: int) -> None:
-    """Dissertation 6.4, at its end: a follower asks its leader from which index on it can answer a read itself."""
+    """Dissertation 6.4: as a follower, ask the leader which index must be applied before the read is answered."""
     step.emit(ReadStarted(*step.stamp, "follower_read", context, key, client, sequence))
     step.send(leader, ReadIndex(step.node.current_term, context), "follower_read")
 
 
 def ask_again(step: Step, leader: str) -> None:
-    """Dissertation 6.4: ask the leader again if it lives and hasn't answered for an election timeout."""
+    """Dissertation 6.4: ask the leader again about each read that has had no answer for an election timeout."""
     node, timeout_us = step.node, step.cluster.parameters.election_timeout_min_us
     for context, read in list(node.reads.items()):
         if read.since_us != -1 and step.clock_us - node.clock(read.asked_us) >= timeout_us:
@@ -63,11 +63,11 @@ def start_read(step: Step, context: str, key: str, client: str, sequence: int, o
     """Dissertation 6.4: note the leader's commit index, and start to prove that it still leads."""
     node, rules = step.node, step.rules
     if context in node.reads:
-        return  # a copy of the follower's message
+        return  # The follower's message has arrived twice.
     index = node.commit_index if rules.read_after_own_commit(step) else UNKNOWN
     since_us = step.clock_us
     if node.clock(step.now_us - 2) == since_us and not (rules.lease_holds(step) or rules.is_quorum(step, [node.name])):
-        since_us += 1  # a very slow clock has shown this time before the read, so only a later time is a proof
+        since_us += 1  # A very slow clock showed the same time before the read came. So only a later time is a proof.
     started = ReadStarted(*step.stamp, "read_index", context, key, client, sequence, index, since_us, origin)
     step.because(step.emit(started))
     if index is UNKNOWN and node.log.last_term != node.current_term and node.transfer_to is None:
@@ -80,7 +80,7 @@ def start_read(step: Step, context: str, key: str, client: str, sequence: int, o
 
 
 def read_after_own_commit(step: Step) -> bool:
-    """Dissertation 6.4: return whether the leader has committed an entry of its term. Before, its index can be old."""
+    """Dissertation 6.4: return whether the leader has committed an entry of its term. Until then, reads must wait."""
     node = step.node
     return node.log.term_at(node.commit_index) == node.current_term
 
@@ -99,14 +99,14 @@ def lease_holds(step: Step) -> bool:
 
 
 def lease_us(step: Step) -> int:
-    """Dissertation 6.4.1: return how long a lease lasts: the shortest timeout, minus what clocks can drift."""
+    """Dissertation 6.4.1: return how long a lease lasts: the shortest election timeout, minus the clock drift."""
     parameters = step.cluster.parameters
     drift = parameters.clock_drift_ppm
     return parameters.election_timeout_min_us * (1_000_000 - drift) // (1_000_000 + drift)
 
 
 def confirm_reads(step: Step) -> None:
-    """Dissertation 6.4: confirm all reads that came before the latest moment at which we certainly led."""
+    """Dissertation 6.4: confirm all reads that came before the latest time at which this node certainly led."""
     node, rules = step.node, step.rules
     if not any(read.since_us >= 0 for read in node.reads.values()) or not rules.read_after_own_commit(step):
         return
@@ -123,13 +123,13 @@ def confirm_reads(step: Step) -> None:
 
 
 def handle_read_index(step: Step, follower: str, message: ReadIndex) -> None:
-    """Dissertation 6.4: a follower asks from which index on it can answer a read."""
+    """Dissertation 6.4: as the leader, start a read for a follower that asks for the read index."""
     if step.node.role is LEADER:
         start_read(step, message.context, "", "", 0, follower)
 
 
 def handle_read_index_reply(step: Step, leader: str, message: ReadIndexReply) -> None:
-    """Dissertation 6.4: the leader has said from which index on we can answer a read."""
+    """Dissertation 6.4: note the read index from the leader, and answer the read if that index is applied."""
     if message.context in step.node.reads and message.read_index is not UNKNOWN:
         step.because(
             step.emit(ReadConfirmed(*step.stamp, "follower_read", message.context, message.read_index))
@@ -157,7 +157,7 @@ def _answer(
 
 
 def abandon_reads(step: Step, rule: str) -> None:
-    """Dissertation 6.4: give up unconfirmed reads, because the term has changed. The clients can ask again."""
+    """Dissertation 6.4: give up unconfirmed reads after a change of term or role. The clients can ask again."""
     node = step.node
     for context, read in list(node.reads.items()):
         if read.since_us != -1:

@@ -46,7 +46,7 @@ def replicate(step: Step, peer: str, rule: str) -> None:
 
 
 def replicate_in_window(step: Step, peer: str, rule: str) -> None:
-    """Dissertation 10.2.2, etcd: send entries before older ones are answered, until the window is full.
+    """Dissertation 10.2.2, etcd: send more entries without waiting for answers, until the window is full.
 
     nextIndex moves when entries are sent. A follower in the state "probe" gets one message, and then nothing until it
     answers. Only a heartbeat (or its answer) makes the leader try again.
@@ -83,7 +83,7 @@ def send_entries(step: Step, peer: str, rule: str, before: int, entries: tuple[E
 
 
 def entries_message(step: Step, before: int, entries: tuple[Entry, ...]) -> AppendEntries:
-    """5.3: return an AppendEntries with these entries, the one before them, and our commit index."""
+    """5.3: return an AppendEntries with the entries, the previous entry's index and term, and the commit index."""
     node = step.node
     log = node.log
     prev_log_term = log.last_term if before == log.last_index else log.term_at(before)
@@ -93,7 +93,7 @@ def entries_message(step: Step, before: int, entries: tuple[Entry, ...]) -> Appe
 
 
 def wants_proof(step: Step) -> bool:
-    """Dissertation 6.4: return whether the answers must prove when we led: for reads, CheckQuorum or a catch-up."""
+    """Dissertation 6.4: return whether messages must carry the leader's time: for reads, CheckQuorum or a catch-up."""
     node, parameters = step.node, step.cluster.parameters
     return parameters.check_quorum or bool(node.reads) or parameters.read_mode == "lease" or node.catch_up is not None
 
@@ -138,7 +138,7 @@ def send_heartbeat(step: Step) -> None:
 
 
 def handle_heartbeat(step: Step, leader: str, message: Heartbeat) -> None:
-    """etcd: take a heartbeat. Its commit index is never higher than the last entry that we have confirmed."""
+    """etcd: handle a heartbeat. Its commit index is never higher than the last entry that this node has confirmed."""
     node, rules = step.node, step.rules
     if node.role is LEADER:
         return
@@ -153,12 +153,12 @@ def handle_heartbeat(step: Step, leader: str, message: Heartbeat) -> None:
 
 
 def handle_append_entries(step: Step, leader: str, message: AppendEntries) -> None:
-    """5.3: take an AppendEntries from the leader of our own term."""
+    """5.3: handle an AppendEntries from the leader of the current term."""
     node, rules = step.node, step.rules
     if node.role is LEADER:
-        return  # two leaders in one term: a rule is broken, and the checker has already said so
+        return  # This term has two leaders. So a rule is broken, and the checker has already reported that.
     if node.role is FOLLOWER and node.leader == leader:
-        rules.randomize_timeout(step)  # a shorter hear_leader, because most messages come from a known leader
+        rules.randomize_timeout(step)  # This is faster than hear_leader, and most messages come from a known leader.
     else:
         rules.hear_leader(step, leader)
     if node.reads:
@@ -176,7 +176,7 @@ def handle_append_entries(step: Step, leader: str, message: AppendEntries) -> No
 
 
 def check_consistency(step: Step, message: AppendEntries) -> bool:
-    """5.3: return whether we have the entry before the new ones, with the same term, or in our snapshot (7)."""
+    """5.3: return whether this node has the entry before the new ones, with the same term or in its snapshot (7)."""
     log = step.node.log
     prev = message.prev_log_index
     if prev == log.last_index:
@@ -199,7 +199,7 @@ def refuse_entries(step: Step, leader: str, message: AppendEntries) -> None:
 
 
 def acknowledge(step: Step, leader: str, message: AppendEntries, equal_up_to: int) -> None:
-    """5.3: confirm the entries up to which this message proves both logs equal. Later ones can be different."""
+    """5.3: confirm the log up to `equal_up_to`. The message proves nothing about later entries."""
     node = step.node
     reply = AppendEntriesReply(node.current_term, True, equal_up_to, 0, 0, 0, message.clock_us)
     if node.disk is None:
@@ -209,7 +209,7 @@ def acknowledge(step: Step, leader: str, message: AppendEntries, equal_up_to: in
 
 
 def append_entries(step: Step, entries: tuple[Entry, ...]) -> None:
-    """5.3: store the entries that we don't have. Delete ours from the first conflict on, and only then."""
+    """5.3: store the entries that this node lacks. If there is a conflict, first delete the log from there on."""
     log = step.node.log
     last_index = log.last_index
     if entries[0].index <= last_index:
@@ -220,14 +220,14 @@ def append_entries(step: Step, entries: tuple[Entry, ...]) -> None:
 
 
 def drop_conflict(step: Step, entries: tuple[Entry, ...]) -> tuple[Entry, ...]:
-    """5.3: delete our entries from the first conflict on. Return the new entries that we don't have.
+    """5.3: delete this node's entries from the first conflict on. Return the new entries that the node lacks.
 
-    Without a conflict, our later entries stay: this message can be a late copy.
+    Without a conflict, the node keeps its later entries, because the message can be a late copy.
     """
     log = step.node.log
     for place, entry in enumerate(entries):
         if entry.index <= log.snapshot_index:
-            continue  # it is in our snapshot, so it is committed and the same (7)
+            continue  # The entry is in this node's snapshot, so it is committed and can't conflict (7).
         if entry.index > log.last_index:
             return entries[place:]
         if log.term_at(entry.index) != entry.term:
@@ -237,7 +237,7 @@ def drop_conflict(step: Step, entries: tuple[Entry, ...]) -> tuple[Entry, ...]:
 
 
 def truncate(step: Step, index: int) -> None:
-    """5.3: delete our entries from an index on. A configuration among them no longer counts (6)."""
+    """5.3: delete this node's entries from an index on. A deleted configuration no longer counts (6)."""
     node = step.node
     dropped = LogTruncated(*step.stamp, "append_entries", index, node.log.last_index)
     step.because(step.emit(dropped))
@@ -246,7 +246,7 @@ def truncate(step: Step, index: int) -> None:
 
 
 def store_entries(step: Step, entries: tuple[Entry, ...]) -> None:
-    """5.3: put entries at the end of our log. A configuration among them counts from now on (6)."""
+    """5.3: append entries to this node's log, and pass each configuration among them to `see_config` (6)."""
     if len(entries) == 1:
         step.emit(EntryAppended(step.now_us, step.node.name, step.cause, "append_entries", entries[0]))
     else:
@@ -256,7 +256,7 @@ def store_entries(step: Step, entries: tuple[Entry, ...]) -> None:
 
 
 def follow_commit(step: Step, message: AppendEntries, equal_up_to: int) -> None:
-    """5.3: take over the leader's commit index, but only up to where this message proves both logs equal."""
+    """5.3: raise the commit index to the leader's, but at most to `equal_up_to`: later entries can differ."""
     index = message.leader_commit if message.leader_commit < equal_up_to else equal_up_to
     if index > step.node.commit_index:
         step.because(step.emit(CommitAdvanced(step.now_us, step.node.name, step.cause, "follow_commit", index)))

@@ -1,7 +1,7 @@
 """The table of rules: the function for each name.
 
 Rules call each other through this table (`step.rules.grant_vote(...)`). So a variant can replace one rule and leave all
-others as they are. The rulebook explains the most important names. The others are parts of those.
+others as they are. The rulebook explains the most important rules. The other functions are parts of these rules.
 """
 
 from __future__ import annotations
@@ -25,11 +25,11 @@ from raftlab.engine import (
 )
 
 Variants = dict[str, dict[str, Callable[..., Any]]]
-"""Broken variants: for each identifier, the functions that replace rules, by the names of the rules."""
+"""This type maps the identifier of each broken variant to its functions, by the names of the replaced rules."""
 
 
 class Rules:
-    """The rules in force.
+    """The rules that the nodes of a run follow.
 
     `handlers` has the rule for each type of message, `timers` the rule for each timer of a leader.
 
@@ -141,7 +141,7 @@ class Rules:
     def __init__(self, off: tuple[str, ...] = (), variants: Variants | None = None) -> None:
         if off:
             if variants is None:
-                from raftlab.engine.variants import VARIANTS  # here, because they import this table
+                from raftlab.engine.variants import VARIANTS  # A top-level import would be circular.
 
                 variants = VARIANTS
             for name in off:
@@ -174,4 +174,4 @@ class Rules:
 
 
 VARIANTS = VARIANT_IDS
-"""The identifiers of the variants that ship."""
+"""These are the identifiers of raftlab's built-in variants."""

@@ -19,7 +19,7 @@ if TYPE_CHECKING:
 
 
 def take_snapshot(step: Step) -> None:
-    """7: save the state machine, and delete the entries in it. A few of them stay for slow nodes."""
+    """7: save the state machine, and delete the applied entries. The last `catch_up_entries` stay for slow nodes."""
     node = step.node
     index = node.last_applied
     done = node.log.snapshot_index if node.snapshot is None else node.snapshot.index
@@ -40,13 +40,13 @@ def snapshot_if_due(step: Step) -> None:
 
 
 def replicate_snapshot(step: Step, peer: str, rule: str) -> None:
-    """7: send the snapshot, because the node needs deleted entries. Until it arrives, send only heartbeats."""
+    """7: send the snapshot to a node that needs deleted entries. Until the snapshot arrives, send only heartbeats."""
     node = step.node
     progress = node.progress[peer]
     if progress.state != "snapshot":
         send_chunk(step, peer, 0)
     elif rule == "send_heartbeat":
-        # This message is empty and comes after an entry that the node certainly has. Its answer shows a lost chunk.
+        # The node always accepts this empty message. The answer tells the leader whether a chunk was lost.
         before = progress.match_index if node.log.term_at(progress.match_index) is not None else 0
         term = node.log.term_at(before) or 0 if before else 0
         beat = AppendEntries(node.current_term, before, term, (), node.commit_index, step.clock_us)
@@ -54,7 +54,7 @@ def replicate_snapshot(step: Step, peer: str, rule: str) -> None:
 
 
 def send_chunk(step: Step, peer: str, offset: int) -> None:
-    """7, Figure 13: the snapshot's text from an offset on, as much as one message may carry."""
+    """7, Figure 13: send the snapshot's text from an offset on, as much as fits into one message."""
     node = step.node
     snapshot = node.snapshot
     assert snapshot is not None, f"{node.name} has deleted entries without a snapshot"
@@ -75,7 +75,7 @@ def send_chunk(step: Step, peer: str, offset: int) -> None:
 
 
 def resume_snapshot(step: Step, peer: str) -> None:
-    """7: send a chunk again if a later heartbeat is answered and the chunk isn't."""
+    """7: send a chunk again if the node has answered a later heartbeat, but not the chunk."""
     node = step.node
     progress = node.progress[peer]
     if node.acked.get(peer, 0) > progress.inflight[0]:
@@ -84,7 +84,7 @@ def resume_snapshot(step: Step, peer: str) -> None:
 
 
 def handle_install_snapshot(step: Step, leader: str, message: InstallSnapshot) -> None:
-    """7: store a chunk. After the last one, install the snapshot, unless we have already committed all of it."""
+    """7: store a chunk, and install the snapshot after the last one. Skip a snapshot that is already committed here."""
     node, rules = step.node, step.rules
     if node.role is LEADER:
         return
@@ -111,12 +111,12 @@ def handle_install_snapshot(step: Step, leader: str, message: InstallSnapshot) -
 
 
 def answer(step: Step, leader: str, match: int, stored: int, clock_us: int) -> None:
-    """7: say how much we have now."""
+    """7: tell the leader the match index, or how many characters of the snapshot this node has stored."""
     step.promise(leader, InstallSnapshotReply(step.node.current_term, match, stored, clock_us), "install_snapshot")
 
 
 def install_snapshot(step: Step, message: InstallSnapshot, text: str) -> None:
-    """7: replace our log up to the snapshot's last entry. Entries after it stay if they fit."""
+    """7: replace the log up to the snapshot's last entry. Later entries stay if the log matches the snapshot."""
     node = step.node
     config = message.config or node.config
     position = step.emit(

@@ -1,4 +1,4 @@
-"""One step of one node: something reaches it, and its rules answer with events.
+"""One step of one node: a message, a timer or a request reaches the node, and its rules emit events.
 
 A step is atomic: it reads and changes one node. Messages, timers and writes to the disk go to the world around the
 nodes: the simulation, an explorer or a test.
@@ -24,7 +24,7 @@ if TYPE_CHECKING:
 
 
 class World(Protocol):
-    """What a step needs from the world around the nodes."""
+    """The methods that a step needs from the world around the nodes."""
 
     def emit(self, event: Event) -> int:
         """Let an event happen. Return its position in the trace."""
@@ -36,13 +36,13 @@ class World(Protocol):
         """Restart a timer of step.node. `after_us` is on the node's own clock."""
 
     def start_fsync(self, step: Step) -> None:
-        """Start an fsync for what step.node has written."""
+        """Start an fsync for the writes of step.node."""
 
 
 class Step:
-    """What a rule gets: the node, the time, the event that caused the step, and ways to act.
+    """The argument of each rule. It has the node, the time, the event that caused the step, and methods to act.
 
-    A simulation has one Step. `enter` turns it to the next node.
+    A simulation has only one Step. `enter` reuses it for the next node.
     """
 
     __slots__ = (
@@ -64,7 +64,7 @@ class Step:
         self.fsync: Callable[[Step], None] = world.start_fsync
 
     def enter(self, node: Node, now_us: int, cause: int | None) -> None:
-        """Turn to a node. The next events happen there, at this time, because of the event `cause`."""
+        """Begin a step of a node. The next events happen on that node, at `now_us`, because of the event `cause`."""
         self.node = node
         self.now_us = now_us
         self.cause = cause
@@ -75,7 +75,7 @@ class Step:
 
     @property
     def stamp(self) -> tuple[int, str, int | None]:
-        """Return the first fields of each event in this step. (Rules that run often write them out: it is faster.)"""
+        """Return the first three fields of an event in this step. For speed, frequent rules don't use this property."""
         return self.now_us, self.node.name, self.cause
 
     def send(self, to: str, message: Message, rule: str) -> None:
@@ -83,7 +83,7 @@ class Step:
         self.send_to(self, to, message, rule)
 
     def promise(self, to: str, message: Message, rule: str) -> None:
-        """Send a message that promises something, after everything that this node has written is on disk (Figure 2)."""
+        """Send a message as soon as all writes of this node are on disk (Figure 2)."""
         if self.node.disk is None:
             self.send_to(self, to, message, rule)
         else:
@@ -99,7 +99,7 @@ class Step:
         return self.node.clock(self.now_us)
 
     def finish(self) -> None:
-        """End the step: start an fsync for what it has written."""
+        """End the step: start an fsync for the node's writes, if one is needed."""
         if self.node.disk is not None:
             self.rules.persist(self)
 
@@ -109,11 +109,11 @@ def receive(step: Step, sender: str, message: Message) -> None:
     node, rules = step.node, step.rules
     if message.term != node.current_term:
         if message.term < node.current_term:
-            # 5.1: the message is from an older term, so its sender must hear of ours.
+            # 5.1: the message is from an older term, so its sender must learn the current term.
             rules.reject_stale_term(step, sender, message)
             return
         if isinstance(message, RequestVote | PreVote) and rules.keep_to_leader(step, sender, message):
-            return  # dissertation 4.2.3: the node doesn't even take over the term
+            return  # Dissertation 4.2.3: the node doesn't even move to the higher term.
         # 5.1: in a higher term every node starts as a follower.
         rules.adopt_term(step, message.term, sender)
     rules.handlers[type(message)](step, sender, message)

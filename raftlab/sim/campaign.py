@@ -1,10 +1,11 @@
 """Random runs with faults. The checker looks at every event.
 
-A campaign starts with chaos: anything can happen at any time (see sim.chaos). Then comes a calm: nothing changes, and a
-majority is up and connected. A dead cluster breaks no safety rule, so the calm is there to find it: within many
-election timeouts, the majority must have a leader and commit new entries. As soon as it does, the run is over.
+A campaign starts with chaos: any fault can happen at any time (see sim.chaos). Then comes a calm: there are no new
+faults, and a majority is up and connected. A cluster that does nothing breaks no safety rule, so only the calm finds
+such a cluster. Within CALM_TIMEOUTS election timeouts, the majority must have a leader and commit new entries. Then the
+run is over.
 
-The seed decides everything, by keyed chance.
+The seed decides all random values (see core.chance).
 """
 
 from __future__ import annotations
@@ -29,20 +30,20 @@ if TYPE_CHECKING:
     from raftlab.engine import Rules
 
 CALM_TIMEOUTS = 60
-"""The longest calm, in longest election timeouts. In each of them the votes can split."""
+"""A calm lasts at most this many of the longest election timeouts. The votes can split in each election."""
 
 MOST_EVENTS = 500_000
-"""Ten times more events than the longest run with the true rules."""
+"""This limit is ten times the number of events in the longest run with correct rules."""
 
 NO_LEADER = tr("no leader among")
 NO_COMMIT = tr("committed nothing after the faults")
 RAN_AWAY = tr("ran away")
 LINEARIZABILITY = "Linearizability"
-"""Problems other than a broken invariant."""
+"""These four names are the problems that are not a broken invariant."""
 
 
 class Calm(Struct, frozen=True):
-    """A time in which nothing changes. `majority` are the nodes that are up and connected."""
+    """A time without new faults. `majority` names the nodes that are up and connected."""
 
     from_us: int
     to_us: int
@@ -105,7 +106,7 @@ def play(
 
 
 def run_calm(simulation: Simulation, calm: Calm) -> list[str]:
-    """Run on until the cluster works, or until the calm ends. Return what doesn't work then."""
+    """Continue the run until the cluster works, or until the calm ends. Return the remaining problems."""
     cluster = simulation.cluster
     before = highest_commit(cluster)
     until_us = calm.from_us
@@ -118,7 +119,7 @@ def run_calm(simulation: Simulation, calm: Calm) -> list[str]:
 
 
 def run_until(simulation: Simulation, until_us: int) -> bool:
-    """Run on. Return False if the messages never end (two nodes can answer each other at once, for ever)."""
+    """Continue the run up to a time. Return False after MOST_EVENTS: two nodes can answer each other for ever."""
     while simulation.cluster.position < MOST_EVENTS:
         due_us = simulation.next_due_us()
         if due_us is None or due_us > until_us:
@@ -133,7 +134,7 @@ def highest_commit(cluster: Cluster) -> int:
 
 
 def dead(cluster: Cluster, calm: Calm, commit_before: int) -> list[str]:
-    """Return what should work by now in a calm and doesn't."""
+    """Return the problem in a calm: there is no leader, or nothing new is committed. Return [] if the cluster works."""
     leaders = leaders_in(cluster, calm)
     if not leaders:
         return [

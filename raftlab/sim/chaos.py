@@ -1,8 +1,8 @@
-"""The campaign for each seed. Half of them do anything to any cluster, and the others look closely at one subject.
+"""Choose the campaign for each seed. Half of the campaigns have any faults, and the others test one subject.
 
 Some bugs need several things in the right order: a membership change that only some nodes know, or a client that reads
-at a replaced leader. Chance alone hardly ever makes them. So a class in sim.subjects draws what such bugs need, and
-all else is random.
+at a replaced leader. Random faults hardly ever come in such an order. So each class in sim.subjects fixes the order
+that one kind of bug needs, and all else is random.
 """
 
 from __future__ import annotations
@@ -19,7 +19,7 @@ if TYPE_CHECKING:
 _SUBJECTS: tuple[type[Drawing], ...] = (
     *[Drawing] * 10, Members, Members, Leases, Reads, Reads, Disks, Disks, FigureEight, FigureEight, Snapshots,
 )  # fmt: skip
-"""Each seed draws one of these."""
+"""Each seed picks one of these classes."""
 
 
 def campaign(seed: int) -> Campaign:

@@ -16,7 +16,7 @@ if TYPE_CHECKING:
     from raftlab.sim.simulation import Simulation
 
 _MOST_HINTS = 3
-"""The number of hints that a client follows before it waits. Two nodes can name each other for ever."""
+"""A client asks at most this many nodes before it waits. Two nodes can name each other as the leader for ever."""
 
 
 def propose(simulation: Simulation, name: str, due_us: int, now_us: int) -> int:

@@ -1,7 +1,7 @@
-"""Commands: the events that each of them causes.
+"""Check each command, and emit the events that it causes.
 
-Some commands are impossible, such as the crash of a crashed node. If a person gives one, it is refused before anything
-happens. If a script gives one, it does nothing, and its CommandGiven says why.
+Some commands are impossible, such as the crash of a crashed node. A person's impossible command is refused before
+anything happens. A script's impossible command does nothing, and its CommandGiven event says why.
 """
 
 from __future__ import annotations
@@ -119,7 +119,7 @@ def check(cluster: Cluster, command: AnyCommand, now_us: int = 0) -> None:
     """Check that a command is possible now. `now_us` can be later than the last event of the cluster.
 
     Raises:
-        CommandError: it isn't. The text says why, and what to do.
+        CommandError: the command isn't possible. The text says why, and what to do.
     """
     for name in _names(command):
         if name not in cluster.nodes:
@@ -321,7 +321,8 @@ def _partition(simulation: Simulation, command: Partition, now_us: int, cause: i
     side: dict[str, int] = {}
     for number, group in enumerate(command.groups):
         for name in group:
-            side.setdefault(name, number)  # another group can name the same node, and "leader" is one of its names
+            # A node can be in two groups, under its own name and as "leader". The first group counts.
+            side.setdefault(name, number)
     alone = len(command.groups)
     for number, name in enumerate(cluster.nodes):
         side.setdefault(name, alone + number)
@@ -355,7 +356,7 @@ def _set_link(simulation: Simulation, command: SetLink, now_us: int, cause: int)
 
 
 def _drop(simulation: Simulation, command: DropMessage, now_us: int, cause: int) -> None:
-    # MessageDropped finds its message by its cause: the event that sent it.
+    # The cause of a MessageDropped must be the event that sent the message.
     sent = simulation.cluster.flights[command.flight]
     simulation.emit(MessageDropped(now_us, sent.to, command.flight, None, str(sent.node), "command"))
 
@@ -445,7 +446,7 @@ def _keep_alive(simulation: Simulation, command: KeepAlive, now_us: int, cause: 
 
 
 def _enter_leader(simulation: Simulation, now_us: int, cause: int) -> Node | None:
-    """Turn the step to the leader, if there is one."""
+    """Begin a step of the leader, and return the leader. Return None if no leader is running."""
     leader = simulation.cluster.leader()
     if leader is None or leader.status is not UP:
         return None

@@ -30,12 +30,12 @@ def fsync_due_us(cluster: Cluster, node: Node, now_us: int, chance: Chance) -> i
 
 
 def crash(cluster: Cluster, node: Node, now_us: int, cause: int, chance: Chance, lose: int) -> NodeCrashed:
-    """Return the event of a node's crash, with what its disk has then."""
+    """Return the event of a node's crash. The event says which entries, term and vote are still on the disk."""
     log, held = node.log, node.disk
     last = log.last_index
     term, vote = UNKNOWN, None
     if held is not None:
-        # A node writes a snapshot before it deletes the entries, so the disk has everything up to there, and the term.
+        # A node writes a snapshot before it deletes entries. So the snapshot's entries and term are on the disk.
         sure = held.index if node.snapshot is None else max(held.index, node.snapshot.index)
         if lose:
             last = min(last, sure)  # `lose` counts only durable entries

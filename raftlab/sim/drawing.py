@@ -1,9 +1,9 @@
 """How to draw a campaign: random sizes, parameters, clients and faults, all from one seed.
 
-All parameters of the engine can change, but only so far that the cluster can work. A round trip fits into a timeout.
-With membership changes, check-quorum is on, or a removed node disturbs the others for ever (dissertation 4.2.3). With
-leases, the clocks differ no more than a lease allows. A class in sim.subjects replaces the parts in which it is
-different.
+All parameters of the engine are random, but within limits in which the cluster can work. A round trip is shorter than
+an election timeout. With membership changes, check-quorum is on: otherwise a removed node disturbs the others for ever
+(dissertation 4.2.3). With leases, the clocks differ no more than a lease allows. The subclasses in sim.subjects replace
+some methods of `Drawing`.
 """
 
 from __future__ import annotations
@@ -36,7 +36,7 @@ _DISTRIBUTIONS = ("uniform", "uniform", "exponential", "normal", "pareto")
 
 
 class Dice:
-    """A seed's random values."""
+    """A source of random values that depend only on the seed."""
 
     def __init__(self, seed: int) -> None:
         self._chance = Chance(seed)
@@ -54,7 +54,7 @@ class Dice:
 
 
 class Drawing:
-    """Draws one campaign."""
+    """A builder of one random campaign."""
 
     def __init__(self, seed: int) -> None:
         self.seed = seed
@@ -173,7 +173,7 @@ class Drawing:
     # -- faults ----------------------------------------------------------------------------------
 
     def give(self, now_us: int, *commands: AnyCommand) -> None:
-        """Add commands to the script. It must stay in the order of time."""
+        """Add commands to the script. `now_us` must not be earlier than the script's last command."""
         self.script += [Scheduled(now_us, command) for command in commands]
 
     def chaos(self, now_us: int, faults: int) -> int:
@@ -184,7 +184,7 @@ class Drawing:
         return now_us + self.dice.between(1, self.shortest)
 
     def fault(self) -> AnyCommand:
-        """Return any fault."""
+        """Return a random fault."""
         dice, nodes, shortest = self.dice, self.nodes, self.shortest
         whom = "leader" if dice.one_in(2) else dice.pick(nodes)
         other = dice.pick(nodes)
@@ -215,7 +215,7 @@ class Drawing:
         return self._manoeuvre(kind, whom, other)
 
     def _manoeuvre(self, kind: int, whom: str, other: str) -> AnyCommand:
-        """Return something that an operator does, at a bad time."""
+        """Return a random command of an operator, such as a transfer, or a fault of a disk or a clock."""
         dice, parameters = self.dice, self.parameters
         if kind == 14:
             return TransferLeadership(other)

@@ -1,9 +1,10 @@
 """The ways in which a campaign fails, as predicates that the shrinker can ask again and again.
 
-Safety is easy to shrink: a broken invariant is always a bug, even in a strange scenario. Liveness is not easy: a
-scenario that lost its "restart n1" has no leader, and that is right. So a smaller scenario counts as dead only if it is
-as fair as the first one. After its last command a majority is up and connected, and no other node can disturb it. The
-parameters and the pace of the clients are the same, the links are no worse, and the calm is as long.
+Safety is easy to shrink: a broken invariant is always a bug, even in a strange scenario. Liveness is harder: without
+its "restart n1", a scenario can have no leader although all rules are correct. So a smaller scenario counts as a
+failure only if it is as fair as the original. After its last command, a majority must be up and connected, and no other
+node can disturb that majority. The parameters and the pace of the clients are the same, the links are no worse, and the
+calm is equally long.
 """
 
 from __future__ import annotations
@@ -31,14 +32,14 @@ ASSERTION: Final = tr("a rule's own assertion")
 """The kind of failure in which an assertion of the engine fails. A broken rule can lead there."""
 
 _RUN_AWAY_COSTS: Final = 20
-"""A run without end takes as long as twenty others, so the shrinker tries fewer of them."""
+"""A run without end takes as long as twenty normal runs, so the shrinker's budget is divided by this number."""
 
 
 def shrink_campaign(what: Campaign, *, budget: int, rules: Rules | None = None) -> Shrunk | None:
     """Return the shortest scenario that still fails like the campaign, or None if the campaign doesn't fail.
 
-    If an invariant is broken and the cluster is dead, the invariant counts: it says more. `budget` limits the runs of
-    the shrinker. Up to five more runs find out what fails.
+    If an invariant is broken and the cluster also stops working, the invariant counts, because it says more. `budget`
+    limits the runs of the shrinker. Up to five more runs find the kind of failure.
     """
     safety = Safety(rules)
     unsafe = safety(what.scenario)
@@ -55,7 +56,7 @@ def shrink_campaign(what: Campaign, *, budget: int, rules: Rules | None = None) 
 
 
 class Safety:
-    """Fails if an invariant breaks (the first one counts), an assertion fails, or the messages never end."""
+    """A check that fails if an invariant breaks, an assertion fails, or the messages never end."""
 
     def __init__(self, rules: Rules | None = None) -> None:
         self._rules = rules
@@ -101,7 +102,7 @@ def _until_broken(simulation: Simulation, checker: Checker, until_us: int) -> No
 
 
 class Life:
-    """Fails when a cluster is dead at the end of a fair calm, which begins with the last command.
+    """A check that fails if the cluster doesn't work at the end of a fair calm. The calm begins at the last command.
 
     Args:
         origin: the scenario whose settings are fair.
@@ -122,10 +123,10 @@ class Life:
         try:
             return self._play(scenario, calm)
         except AssertionError:
-            return None  # it fails in another way
+            return None  # A failed assertion is another kind of failure.
 
     def _is_fair(self, scenario: Scenario) -> bool:
-        """Return whether the cluster has the same chances as in the first scenario. (`_play` checks the requests.)"""
+        """Return whether the settings are no harder than in the original scenario. (`_play` checks the requests.)"""
         origin = self._origin
         return (
             _in_the_end(scenario) == self._parameters
@@ -151,7 +152,7 @@ class Life:
         return Failure(what, problems[0], calm.to_us)
 
     def _whole_majority(self, cluster: Cluster, link: LinkModel) -> tuple[str, ...]:
-        """Return a majority that is up, sound, connected and undisturbed, or () if there is none."""
+        """Return a connected majority of healthy nodes that no other node can disturb, or () if there is none."""
         running = [name for name, node in cluster.nodes.items() if node.status is UP]
 
         def joined(a: str, b: str) -> bool:
@@ -190,7 +191,7 @@ def _in_the_end(scenario: Scenario) -> Parameters:
 
 
 def _is_no_worse(link: LinkModel, origin: LinkModel) -> bool:
-    """Return whether each field is as it was, or plain. The latency must not be longer."""
+    """Return whether each field is as in `origin` or as in PLAIN_LINK. The latency must not be longer."""
     if link.latency_us > origin.latency_us:
         return False
     return all(

@@ -1,8 +1,8 @@
-"""Whether a cluster works: how many of the late writes it carries out.
+"""Check whether a cluster works: count how many of the late commands it confirms.
 
-An event can break safety, but only the whole run shows that a cluster doesn't work. When the faults are over, a cluster
-that works carries out all requests. So this module looks at the last third of a run. There the cluster must carry out
-nine of ten writes. (The last ones can be unfinished when the run ends.)
+One event can break safety, but only the whole run shows that a cluster doesn't work. When the faults are over, a
+working cluster confirms all commands. So this module looks at the last third of a run. There the cluster must confirm 9
+of 10 commands. (The last commands can be unfinished when the run ends.)
 """
 
 from __future__ import annotations
@@ -19,10 +19,10 @@ if TYPE_CHECKING:
     from raftlab.core.events import Event
 
 LIVENESS: Final = "Liveness"
-"""The name of this property, beside those of the invariants."""
+"""Reports use this name like the name of an invariant."""
 
 FAIR_SHARE: Final = 0.9
-"""The smallest part of the late writes that a cluster carries out if it works."""
+"""A working cluster confirms at least this part of the late writes."""
 
 
 class LateWrites:
@@ -34,7 +34,7 @@ class LateWrites:
         self._done: set[tuple[str, int]] = set()
 
     def observe(self, event: Event) -> None:
-        """Take the next event."""
+        """Count the event if it is a late write or a confirmation."""
         if isinstance(event, ClientAsked):
             if event.reads is None and event.at_us >= self._since_us:
                 self._asked.add((event.client, event.sequence))

@@ -1,8 +1,8 @@
 """The network: when a message arrives, or whether it is lost.
 
-The fate of a message is drawn when a node sends it, and the event says it. Each link has its own stream of chance, so
-one more message changes only its own link. Like TCP, a link keeps the order of its messages, unless its model says
-otherwise. Delays are integers that are computed from integers, so every machine gets the same ones.
+When a node sends a message, the network draws the message's fate, and MessageSent records that fate. Each link has its
+own random numbers, so an extra message changes only its own link. Like TCP, a link keeps the order of its messages,
+unless its model says otherwise. Delays are computed only with integers, so every computer gets the same delays.
 """
 
 from __future__ import annotations
@@ -24,7 +24,7 @@ _24 = 1 << 24
 HEADER_BYTES: Final = 64
 """The size of a message without its entries. An entry adds 16 bytes and its text."""
 
-# -log2(1 - i/64) in parts per million, for the fractional part of an exponential delay.
+# This table has -log2(1 - i/64) in parts per million, for the fractional part of an exponential delay.
 _LOG2: Final = (
     0, 22_720, 45_804, 69_263, 93_109, 117_357, 142_019, 167_110, 192_645, 218_640, 245_112, 272_080, 299_560,
     327_575, 356_144, 385_290, 415_037, 445_411, 476_438, 508_147, 540_568, 573_735, 607_683, 642_448, 678_072,
@@ -34,15 +34,15 @@ _LN2_PPM: Final = 693_147
 
 
 Fate = tuple[int, str, int | None, int]
-"""When a message arrives (or would arrive); "deliver", "lose" or "cut"; when a second copy arrives (None: never); when
-the link has sent its last byte (0: at once)."""
+"""A fate has four parts: the time at which the message arrives or would arrive, the outcome ("deliver", "lose" or
+"cut"), the time at which a copy arrives (None: never), and the time at which the last byte leaves (0: at once)."""
 
 Drawer = Callable[["tuple[int, int, int] | None", int, "Message"], Fate]  # not for people
-"""A function from what a link has carried (Node.sent), the time and a message to the fate of that message."""
+"""A Drawer returns a message's fate. It gets the link's earlier traffic (Node.sent), the time and the message."""
 
 
 class Network:
-    """Draws fates for one cluster."""
+    """The links of one cluster. Each link draws the fates of its messages."""
 
     __slots__ = ("_chance", "_cluster", "_drawers", "_links")
 
@@ -66,14 +66,14 @@ class Network:
 
 
 def _drawer(link: Link, stream: str, chance: Chance) -> Drawer:
-    """Return the drawer for a link's model. It computes once what every message needs."""
+    """Return the drawer for a link. The values that all messages of the link need are computed only once."""
     model = link.model
     if not (model.jitter_us or model.loss_ppm or model.duplicate_ppm):
         return _sure(link)
     latency_us, jitter_us, bandwidth = model.latency_us, model.jitter_us + 1, model.bandwidth
     uniform, keeps_order = model.distribution == "uniform", not model.reorder
     normally = "cut" if link.cut else "deliver"
-    # A 20-bit draw d means d * 1,000,000 >> 20 parts per million. These are the first draws outside each rate.
+    # A 20-bit draw d means d * 1,000,000 >> 20 parts per million. A draw below a limit loses or copies the message.
     lost_below = 0 if link.cut else -(-(model.loss_ppm << 20) // _MILLION)
     doubled_below = 0 if link.cut else -(-(model.duplicate_ppm << 20) // _MILLION)
     draws = chance.stream("link", stream)
@@ -104,7 +104,7 @@ def _drawer(link: Link, stream: str, chance: Chance) -> Drawer:
 
 
 def _sure(link: Link) -> Drawer:
-    """Return the drawer for a link without chance."""
+    """Return the drawer for a link without jitter, loss and copies."""
     model = link.model
     fate = "cut" if link.cut else "deliver"
 

@@ -1,11 +1,11 @@
-"""Shrinking: finds a shorter scenario that still fails in the same way.
+"""Find a shorter scenario that still fails in the same way.
 
 This is greedy delta debugging. Its passes remove nodes, commands (large chunks first) and client requests. They
 simplify parameters, links and commands, shorten waits, and round times. They repeat until nothing changes. The caller
 defines failure, so this file knows nothing about Raft.
 
-The result is the smallest on one path, not the smallest of all: that search would have to try every subset. Everything
-is deterministic: the same scenario and the same predicate give the same result.
+The result is not always the smallest possible scenario, because the search doesn't try every subset. The search is
+deterministic: the same scenario and the same predicate give the same result.
 
 Sources: Zeller and Hildebrandt, "Simplifying and Isolating Failure-Inducing Input" (2002), for the chunks that halve.
 """
@@ -37,7 +37,7 @@ class Failure(Struct, frozen=True):
 
 
 class Shrunk(Struct, frozen=True):
-    """The result: the scenario, the number of runs, what still breaks, and that in words."""
+    """The shrunk scenario, with the number of runs, the kind of failure (`broken`) and its description (`text`)."""
 
     scenario: Scenario
     tried: int
@@ -46,18 +46,18 @@ class Shrunk(Struct, frozen=True):
 
 
 Fails = Callable[[Scenario], Failure | None]
-"""Plays a scenario, and returns how it failed, or None."""
+"""Such a function runs a scenario and returns the failure, or None."""
 
 PLAIN_LINK: Final = LinkModel(jitter_us=0)
-"""The simplest link: no message is lost, doubled, late by chance or overtaken."""
+"""This is the simplest link. It has a fixed delay, and it never loses, copies or reorders a message."""
 
 
 def shrink(scenario: Scenario, fails: Fails, *, budget: int) -> Shrunk:
     """Return the shortest scenario found that fails with the same `what`.
 
     Args:
-        scenario: one that fails.
-        fails: called with candidates; each call counts as one run. It must depend on its argument only.
+        scenario: a scenario that fails.
+        fails: runs one smaller scenario. Its result must depend only on its argument.
         budget: how many runs to try at most (at least one).
     """
     search = _Search(scenario, fails, budget)
@@ -70,9 +70,10 @@ def shrink(scenario: Scenario, fails: Fails, *, budget: int) -> Shrunk:
 
 
 def without_strangers(scenario: Scenario) -> Scenario:
-    """The scenario without the commands that name a node that doesn't exist yet: such commands do nothing.
+    """Return the scenario without the commands that name a node that doesn't exist yet. Such commands do nothing.
 
-    A scenario file can't express them. A membership change can add nodes. The script is sorted by time.
+    A scenario file can't contain such commands. A membership change can add nodes. The returned script is sorted by
+    time.
     """
     known = set(scenario.nodes)
     script: list[Scheduled] = []
@@ -85,7 +86,7 @@ def without_strangers(scenario: Scenario) -> Scenario:
 
 
 class _Search:
-    """The smallest scenario so far, and what was tried."""
+    """The smallest failing scenario so far, and the scenarios that were already tried."""
 
     def __init__(self, scenario: Scenario, fails: Fails, budget: int) -> None:
         self.tried = 1
@@ -115,19 +116,19 @@ class _Search:
         return True
 
     def keep_command(self, place: int, command: AnyCommand) -> bool:
-        """Try another command instead of one."""
+        """Replace the command at `place` if the scenario still fails in the same way. Return whether it does."""
         return self.keep(
             _with_script(self.best, place, place + 1, (replace(self.best.script[place], command=command),))
         )
 
 
 def _up_to(scenario: Scenario, end_us: int) -> Scenario:
-    """Return the commands up to and including a time."""
+    """Return the scenario that ends at `end_us`, without its later commands."""
     return replace(scenario, end_us=end_us, script=tuple(it for it in scenario.script if it.at_us <= end_us))
 
 
 def _with_script(scenario: Scenario, start: int, stop: int, instead: tuple[Scheduled, ...] = ()) -> Scenario:
-    """Return the script with other commands instead of [start, stop)."""
+    """Return the scenario with the commands from `start` to `stop - 1` replaced by `instead`."""
     return replace(scenario, script=scenario.script[:start] + instead + scenario.script[stop:])
 
 
@@ -142,7 +143,7 @@ def _fewer_nodes(search: _Search) -> None:
 
 
 def _without(scenario: Scenario, gone: str) -> Scenario:
-    """The scenario without a node, and without what is done to it. n1 .. nk stay numbered without a gap."""
+    """Return the scenario without a node and the commands for it. Names such as n1, n2, n3 are renumbered."""
     left = tuple(name for name in scenario.nodes if name != gone)
     new = dict(zip(left, left, strict=True))
     if scenario.nodes == _numbered(len(scenario.nodes)):
@@ -176,7 +177,7 @@ def _numbered(count: int) -> tuple[str, ...]:
 
 
 def _renamed(command: Any, gone: str, new: dict[str, str]) -> Any:
-    """Rename the nodes in a command or a similar value. Return None if it is about the removed node."""
+    """Rename the nodes in a command or a similar value. Return None if the command needs the removed node."""
     changed: dict[str, Any] = {}
     for field in ("node", "source", "target"):
         name = getattr(command, field, None)
@@ -325,7 +326,7 @@ def _less_waiting(search: _Search) -> None:
 
 
 def _readable(span_us: int) -> int:
-    """Cut to whole ms, unless below 1 ms."""
+    """Round a time down to whole milliseconds. A time below 1 ms stays as it is."""
     return span_us // 1000 * 1000 or span_us
 
 
@@ -355,4 +356,4 @@ _PASSES: tuple[Callable[[_Search], None], ...] = (
     _fewer_nodes, _fewer_commands, _fewer_requests, _fewer_exceptions, _plainer_settings, _fewer_nodes,
     _plainer_commands, _less_waiting, _rounder_times,
 )  # fmt: skip
-"""The passes in their order. The one that removes most comes first, because then the later runs are shorter."""
+"""The passes run in this order. The first passes remove the most, so the later runs are shorter."""

@@ -1,11 +1,11 @@
-"""A simulation lets the next thing happen, again and again, and passes on every event.
+"""Run a cluster: take the next due message, timer or command, and pass each event to a sink.
 
-The Cluster has everything that is due: messages, timers, workloads and the script. The heap is only a cache of it, in
-the order of (due time, position of the event that scheduled it). So a simulation can continue from any state, and the
-same events follow.
+The Cluster has everything that is due: messages, timers, workloads and the script. The heap is only a cache of these
+items. It is sorted by due time, and then by the position of the event that scheduled the item. So a simulation can
+continue from any state, and the same events follow.
 
-Each timer has one item in the heap. If the timer is restarted, the item stays, and moves to the later time only when it
-comes up. Most election timers are restarted a hundred times and never run out.
+Each timer has one item in the heap. If the timer is restarted, the item stays. The item moves to the later time only
+when it reaches the top of the heap. Most election timers are restarted a hundred times and never run out.
 """
 
 from __future__ import annotations
@@ -44,16 +44,16 @@ if TYPE_CHECKING:
     from raftlab.core.messages import Message
     from raftlab.core.scenario import Scenario
 
-# The kinds of heap items. Only items of the script can have the same (due, position).
+# These are the kinds of heap items. Only items of the script can have the same (due, position).
 _FLIGHT, _TIMER, _FSYNC, _SCRIPT, _WORKLOAD, _RETRY = range(6)
 
 # No single event schedules workloads and retries, so they have positions of their own.
 _RETRIES, _WORKLOADS = -2_000_000, -1_000_000
 _MILLION = 1_000_000
 MOST_EVENTS = 1_000_000
-"""The limit for a scenario whose whole run stays in memory."""
+"""This limit is for a scenario whose whole run stays in memory."""
 MOST_LIVE_EVENTS = 5_000_000
-"""The limit for a live cluster, and for `raftlab run` without `--until`."""
+"""This limit is for a live cluster, and for `raftlab run` without `--until`."""
 
 
 class Simulation:
@@ -145,7 +145,7 @@ class Simulation:
     def _emitter(self, sink: Callable[[Event], object]) -> Callable[[Event], int]:
         """Return `emit`, which lets an event happen and returns its position.
 
-        Every event goes through it. It uses local names, because looking up attributes would take half of its time.
+        `emit` runs for every event. It uses local names, because looking up attributes would take half of its time.
         """
         cluster, checker = self.cluster, self.checker
         if checker is None:
@@ -212,7 +212,7 @@ class Simulation:
         return set_timer
 
     def start_fsync(self, step: Step) -> None:
-        """Start an fsync for what the step's node has written."""
+        """Start an fsync for the writes of the step's node."""
         node = step.node
         due_us = disk.fsync_due_us(self.cluster, node, step.now_us, self.chance)
         started = FsyncStarted(
@@ -271,7 +271,7 @@ class Simulation:
                 )
 
     def run_events(self, count: int) -> None:
-        """Continue for so many events, and then to the end of the step."""
+        """Continue for `count` events, and then to the end of the step."""
         goal = self.cluster.position + count
         while self._heap and self.cluster.position < goal:
             self.take_next()
@@ -288,7 +288,7 @@ class Simulation:
         self._carry_out(command, max(at_us, self.cluster.now_us), scripted=False)
 
     def take_next(self) -> None:
-        """Let the next thing happen, if it is still valid."""
+        """Take the next item from the heap, and let it happen if it is still valid."""
         self._take(*heappop(self._heap))
 
     def _take(self, due_us: int, position: int, kind: int, what: Any) -> None:
@@ -325,7 +325,7 @@ class Simulation:
                 heappush(heap, (node.disk.pending.due_us, node.disk.pending.position, _FSYNC, name))
         for number in range(cluster.script_done, len(cluster.script) if self._scripted else 0):
             scheduled = cluster.script[number]
-            # The script was scheduled by event 0; negative positions keep its own order, ahead of all else.
+            # Negative positions keep the script in order, and before messages and timers that are due at the same time.
             heappush(heap, (scheduled.at_us, number - len(cluster.script), _SCRIPT, scheduled.command))
         for number, (name, client) in enumerate(cluster.clients.items()):
             if client.next_due_us is not None:
@@ -361,7 +361,7 @@ class Simulation:
                 reason = "cut"
             elif node is None or node.status is not UP:
                 if node is not None and node.status is PAUSED:
-                    return  # it waits until Resume schedules it again
+                    return  # The message waits until Resume schedules it again.
                 reason = "down"
             else:
                 step = self.step
@@ -372,7 +372,7 @@ class Simulation:
 
     def _expire(self, now_us: int, due_us: int, position: int, what: tuple[str, str]) -> None:
         if self._armed.get(what) != due_us:
-            return  # an item for an earlier time was pushed since
+            return  # A newer item for this timer has replaced this item.
         del self._armed[what]
         name, timer = what
         node = self.cluster.nodes[name]
@@ -390,7 +390,7 @@ class Simulation:
         node = self.cluster.nodes[name]
         pending = node.disk.pending if node.disk is not None else None
         if pending is None or pending.position != position or node.status is not UP:
-            return  # it has crashed; or it is paused, and Resume schedules the fsync again
+            return  # The node has crashed or is paused. After a pause, Resume schedules the fsync again.
         if node.stalled_us > now_us:
             heappush(self._heap, (node.stalled_us, position, _FSYNC, name))
             return

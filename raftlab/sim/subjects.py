@@ -1,8 +1,9 @@
-"""Campaigns that look closely at one subject.
+"""Campaigns that each test one subject, such as reads or disks.
 
-Each consists of sequences. In a sequence, the order of the commands is fixed and all else is random. It creates a
-situation that a rule exists for, such as a voter that restarts between two vote requests. Ordinary faults happen in
-between. The commands choose which node starts an election, and the rules decide whether it wins.
+Most of these campaigns consist of sequences. In a sequence, the order of the commands is fixed and all else is random.
+A sequence creates a situation that needs a certain rule, such as a voter that restarts between two vote requests.
+Ordinary faults happen between the sequences. The commands choose which node starts an election, and the rules decide
+whether that node wins.
 """
 
 from __future__ import annotations
@@ -25,11 +26,11 @@ from raftlab.core.model import LinkModel, Parameters, Workload
 from raftlab.sim.drawing import Drawing
 
 _FAULTS_PER_SEQUENCE = 16
-"""So many ordinary faults cause about as many events as one sequence."""
+"""This number of ordinary faults causes about as many events as one sequence."""
 
 
 class Sequences(Drawing):
-    """Sequences, each with up to two ordinary faults before it. A subclass says what its sequence is."""
+    """A campaign of sequences, with up to two ordinary faults before each one. A subclass defines `sequence`."""
 
     def chaos(self, now_us: int, faults: int) -> int:
         for _ in range(1 + faults // _FAULTS_PER_SEQUENCE):
@@ -111,7 +112,7 @@ class Members(Sequences):
         return self._crossed(now_us, order) if len(order) == 4 and self.dice.one_in(2) else self._grown(now_us, order)
 
     def _grown(self, now_us: int, order: list[str]) -> int:
-        """Let a leader add nodes while hardly any node hears it. The others go on without it."""
+        """Let a leader add nodes while few nodes hear the change. Then the other nodes continue without that leader."""
         first, second, *others = order
         early, joined = self.dice.one_in(2), [first, *self.spares]
         if early:
@@ -138,7 +139,7 @@ class Members(Sequences):
         now_us = self.wait(now_us, 4, 5)
         self.give(now_us, SetTimer(second, 0))
         now_us += self.dice.between(2 * self.link.latency_us, self.shortest // 4)
-        # One voter of the second leader joins the first one before it hears of any entry.
+        # One node that voted for the second leader joins the first leader's side before it gets any new entry.
         self.part(now_us, [*joined, third])
         self.give(now_us, ChangeMembers(tuple(name for name in self.nodes if name != first), (), "single"))
         now_us = self.wait(now_us, 4, 6)
@@ -147,7 +148,7 @@ class Members(Sequences):
         return self.wait(now_us, 2, 8)
 
     def _steps(self, first: str) -> list[list[str]]:
-        """Return the configurations that the first leader is asked for. It must refuse some of them."""
+        """Return the lists of voters that the first leader is asked for. The leader must refuse some of them."""
         one, both = self.spares
         grown = [[*self.nodes, one], [*self.nodes, one, both]]
         return [[first, one, both]] if self.dice.one_in(3) else grown
@@ -195,7 +196,7 @@ class Reads(Sequences):
         return (Workload(self.shortest // (6 if leases else dice.between(1, 4)), "a=w{n}"), *readers)
 
     def sequence(self, now_us: int) -> int:
-        """Cut off or crash a leader whose clock is slow. The others go on without it."""
+        """Cut off or crash a leader, often the one with the slow clock. The others continue without that leader."""
         name = self.slow if self.dice.one_in(2) else self.dice.pick(self.nodes)
         now_us = self.whole(now_us)
         self.give(now_us, TransferLeadership(name))
@@ -218,12 +219,12 @@ class Leases(Reads):
         return replace(super().draw_parameters(), read_mode="lease", clock_drift_ppm=10_000, pre_vote=False)
 
     def workloads(self) -> tuple[Workload, ...]:
-        """Few writes: a node that is cut off can win an election only if it has missed none."""
+        """Return clients that write rarely: a cut-off node can win an election only if it has missed no entry."""
         _, *readers = super().workloads()
         return (Workload(self.dice.between(4, 12) * self.shortest, "a=w{n}"), *readers)
 
     def sequence(self, now_us: int) -> int:
-        """`late` leads, and its messages to `lone` are slow. They arrive when `slow` leads and `lone` hears nobody."""
+        """Delay the messages from the leader `late` to `lone`, until `slow` leads and `lone` can't hear `slow`."""
         dice, slow = self.dice, self.slow
         late, lone = [name for name in self.shuffled() if name != slow]
         now_us = self.whole(now_us)
@@ -259,7 +260,7 @@ class Snapshots(Drawing):
 
 
 class Disks(Sequences):
-    """Slow disks, and crashes before what was written is durable (Figure 2)."""
+    """Disks are slow, and nodes crash before their writes are on disk (Figure 2)."""
 
     def size(self) -> int:
         return self.dice.between(3, 5)

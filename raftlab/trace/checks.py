@@ -1,4 +1,4 @@
-"""Checks for the events of a trace file, because somebody can have edited it. All later code trusts the events."""
+"""Check the events of a trace file, because somebody can have edited the file. All later code trusts the events."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ if TYPE_CHECKING:
     from raftlab.core.model import Cluster
 
 MISFITS: Final = (ArithmeticError, AssertionError, AttributeError, LookupError, TypeError, ValueError)
-"""The errors of code that meets an impossible event or state."""
+"""Code raises these errors when it meets an impossible event or state."""
 
 _NEED_NO_NODE: Final = frozenset({
     e.ClusterCreated, e.CommandGiven, e.CommandLeftOut, e.ParameterSet, e.LinkChanged, e.SourceNoted, e.InvariantBroken,

@@ -1,10 +1,10 @@
-"""Traces as text: NDJSON, a header line, then one event a line.
+"""Encode and decode traces as NDJSON: one header line, then one line for each event.
 
     {"raftlab_trace":1,"source":"raftlab","nodes":["n1","n2","n3"],"unit":"us","seed":1,...}
     {"kind":"ClusterCreated","at_us":0,"node":null,...}
 
-An imported event's line carries "origin" as well: where it came from. The header holds no wall time and no path, so
-that the same seed gives the same bytes. Lines are encoded in blocks: a line at a time costs twice as much.
+The line of an imported event also has "origin", the event's place in its source. The header has no real time and no
+path, so the same seed gives the same bytes. Lines are encoded in blocks, because single lines take twice as long.
 """
 
 from __future__ import annotations
@@ -28,13 +28,13 @@ if TYPE_CHECKING:
 
 VERSION = 1
 BLOCK = 512
-"""How many events make a block: one keyframe, one piece of encoded text."""
+"""A block has this many events. Each block has one keyframe, and is encoded as one piece of text."""
 
 EVERYTHING = (
     "roles", "terms", "votes", "leaders", "entries", "commits", "messages", "timers", "config", "progress", "clients",
     "disk",
 )  # fmt: skip
-"""The facts in a raftlab trace."""
+"""A simulated trace has all these facts."""
 
 
 class TraceHeader(Struct, frozen=True, omit_defaults=True):
@@ -62,7 +62,7 @@ class TraceHeader(Struct, frozen=True, omit_defaults=True):
 
 
 class _WithOrigin(Struct, frozen=True):
-    """An event's line. A ReadStarted has a field of the same name: the follower that asks."""
+    """The "origin" in an event's line. In a ReadStarted, this field is a string: the follower that asks."""
 
     origin: Origin | str | None = None
 
@@ -75,14 +75,14 @@ _origin = msgspec.json.Decoder(_WithOrigin)
 
 @cache
 def _event_decoder() -> msgspec.json.Decoder[Event]:
-    """Return the decoder. It is made only when needed, because that would delay the site's start by 60 ms."""
+    """Return the decoder. It is made at its first use, because making it at import would delay the site by 60 ms."""
     return msgspec.json.Decoder(reduce(or_, KINDS))
 
 
 def encode_header(header: TraceHeader, events: int | None = None) -> bytes:
     """Return the header's line, with its end of line.
 
-    It is equally long with and without the number of events, so that a writer can fill in the number at the end.
+    The line is equally long with and without the number of events, so a writer can fill in the number at the end.
     """
     room = len(_encoder.encode(replace(header, events=_MOST_EVENTS)))
     return _encoder.encode(replace(header, events=events)).ljust(room) + b"\n"
@@ -117,7 +117,7 @@ def decode_header(line: bytes, file: str) -> TraceHeader:
 
 
 def encode_block(events: Sequence[Event], origins: Sequence[Origin | None] | None = None) -> bytes:
-    """Events as lines, each with its end of line."""
+    """Return the events as lines, each with its end of line."""
     if origins is None or not any(origins):
         return _encoder.encode_lines(events)
     lines = []
@@ -130,16 +130,16 @@ def encode_block(events: Sequence[Event], origins: Sequence[Origin | None] | Non
 
 
 def decode_block(lines: bytes) -> list[Event]:
-    """Events from whole lines.
+    """Return the events in some whole lines.
 
     Raises:
-        msgspec.MsgspecError: a line isn't an event; the store says which.
+        msgspec.MsgspecError: a line isn't an event. The store then finds the number of that line.
     """
     return _event_decoder().decode_lines(lines)
 
 
 def decode_event(line: bytes) -> Event:
-    """One event from one line."""
+    """Return the event in one line."""
     return _event_decoder().decode(line)
 
 

@@ -1,6 +1,6 @@
-"""Looking back in a trace: the latest events of some kinds before a position.
+"""Find the latest events of some kinds before a position in a trace.
 
-A search gives up after 3,000 events: an event that happened so much earlier explains nothing to anybody.
+A search gives up after 3,000 events of these kinds, because an older event is rarely a useful explanation.
 """
 
 from __future__ import annotations
@@ -19,14 +19,14 @@ _CANDIDATES: Final = 3000
 
 
 class Past:
-    """What happened before a position of a timeline."""
+    """The events before a position of a timeline."""
 
     def __init__(self, timeline: Timeline, position: int) -> None:
         self.timeline = timeline
         self.position = position
 
     def back(self, *kinds: type[Event], node: str | None = None, since: int = 0) -> Iterator[tuple[int, Any]]:
-        """The events of these kinds (of a node), newest first, down to the position `since`."""
+        """Yield (position, event) for these kinds, newest first, back to `since`. `node` selects one node."""
         lists = [self._newest_first(kind.__name__) for kind in kinds]
         for seen, position in enumerate(merge(*lists, reverse=True)):
             if position < since or seen >= _CANDIDATES:
@@ -42,7 +42,7 @@ class Past:
         since: int = 0,
         where: Callable[[Any], bool] | None = None,
     ) -> int | None:
-        """Return the position of the newest such event that passes `where`, or None."""
+        """Return the position of the newest event from `back` for which `where` is true, or None."""
         for position, event in self.back(*kinds, node=node, since=since):
             if where is None or where(event):
                 return position

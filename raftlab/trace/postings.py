@@ -24,7 +24,7 @@ if TYPE_CHECKING:
     from raftlab.core.events import Event
 
 Alternatives = tuple[str, ...]
-"""Keys of which one is enough."""
+"""An event needs only one of these keys."""
 
 _NONE: array[int] = array("I")
 
@@ -55,18 +55,18 @@ class Postings:
         self._lock = threading.Lock()
 
     def __getitem__(self, key: str) -> array[int]:
-        """A key's sorted positions. Don't change them."""
+        """Return the sorted positions of a key. The caller must not change the array."""
         return self._lists.get(key, _NONE)
 
     def __iter__(self) -> Iterator[str]:
-        """All keys that some event has."""
+        """Iterate over all keys that at least one event has."""
         return iter(list(self._lists))
 
     def extend(self, start: int, events: Sequence[Event]) -> None:
         """Add the next events. Skip those that are already in the lists.
 
         Args:
-            start: the position of the first; at most `length`.
+            start: the position of the first event. It must not be higher than `length`.
         """
         with self._lock:
             if start < self.length:
@@ -85,7 +85,7 @@ class Postings:
             self.length = start + len(events)
 
     def _speak(self, position: int, event: Any, part: str) -> None:
-        """Add an event whose `part` has terms or is a message."""
+        """Add an event to the lists of its terms and of its message type. `part` comes from `_telling_part`."""
         if part == "term":
             term = event.term
         elif part == "message":
@@ -115,7 +115,7 @@ class Postings:
         return twin
 
     def nearest(self, key: str, start: int, stop: int, way: int) -> int | None:
-        """The first (way 1) or last (way -1) position of a key within start .. stop - 1."""
+        """Return the first (way 1) or last (way -1) position of a key within start .. stop - 1, or None."""
         positions = self[key]
         at = bisect_left(positions, start) if way > 0 else bisect_left(positions, stop) - 1
         if 0 <= at < len(positions) and start <= positions[at] < stop:
@@ -164,7 +164,7 @@ class Postings:
 
 
 def _telling_part(kind: type[Event]) -> str:
-    """The one field of a kind that names terms; "" for none, "all" for several."""
+    """Return the field that has the term in this kind of event. Return "" for no term, and "all" for several terms."""
     fields = [name for name in ("term", "message", "entry", "entries") if hasattr(kind, name)]
     if fields == ["entries"] or len(fields) > 1:
         return "all"

@@ -1,4 +1,4 @@
-"""The one language of predicates: lesson goals, breakpoints, searches.
+"""The query language for lesson goals, breakpoints and searches.
 
 A query is an expression in Python's syntax over one position of a timeline:
 
@@ -9,19 +9,26 @@ A query is an expression in Python's syntax over one position of a timeline:
 
     message == "AppendEntries" and 3 in event_terms
 
-About the event: kind, node, rule, text (its sentence), at (seconds), message (the type of the message that it carries;
-None: it carries none), event_terms (the terms that it names, itself or by its message or entries), and its own fields
-as event.entry, event.term ...
-About the cluster: nodes, up (nodes that run), leader (of the highest term; None: nobody), leaders, term and commit
-(the highest anywhere), quorum (how many of the voters a majority is), seconds, cut (whether any link is), logs_equal,
-and each node by its name. About a node: name, status, role, up, leads, term, vote, leader, commit, applied, last_index,
-last_term, snapshot_index, disk_index (up to where its log is durable), log_has(text), log_term(index), entry(index);
-of its state machine value(key), keys (how many) and revision; of the configuration that it uses config (its voters),
-outgoing (of a joint one, the old half), learners and config_index (its entry; 0: none); of a leader match_index(peer),
-next_index(peer), progress(peer) ("probe", "replicate", "snapshot"; None: not its peer), transfer_to and catch_up (the
-new servers that it brings up to date); reads (how many it hasn't answered). Functions: any, all, count, len, max, min,
-sum, sorted, abs. About the links of a node: hears and reaches (lists of names).
-To try commands on the store of a node: after(index, command ...), which has value(key).
+These names describe the event: kind, node, rule, text (its sentence), at (seconds), message (the type of its message,
+or None) and event_terms (the terms in the event, its message or its entries). The event's own fields are event.entry,
+event.term and so on.
+
+These names describe the cluster: nodes, up (the running nodes), leader (of the highest term, or None), leaders, term
+and commit (the highest of all nodes), quorum (the size of a majority), seconds, cut (whether any link is cut) and
+logs_equal. Each node is available by its name.
+
+A node has name, status, role, up, leads, term, vote, leader, commit, applied and reads (the number of open reads).
+- Its log gives last_index, last_term, snapshot_index, disk_index (the last index on disk), log_has(text),
+  log_term(index) and entry(index).
+- Its state machine gives value(key), keys (their number) and revision. after(index, command ...) tries commands on a
+  new store, and the result has value(key).
+- Its configuration gives config (the voters), outgoing (the old voters of a joint configuration), learners and
+  config_index (the index of its entry, or 0).
+- Its links give hears and reaches (lists of names).
+- A leader also has match_index(peer), next_index(peer), progress(peer) ("probe", "replicate", "snapshot" or None),
+  transfer_to and catch_up (the new nodes that it brings up to date).
+
+The functions are any, all, count, len, max, min, sum, sorted and abs.
 
 Before the text runs, it is checked against a list of allowed syntax. So a lesson or a trace can only ask questions.
 """
@@ -48,13 +55,13 @@ class Source(Protocol):
     """The input of a query: any object with events and states."""
 
     def event(self, position: int) -> Event:
-        """The event at a position."""
+        """Return the event at a position."""
 
     def state(self, position: int) -> Cluster:
-        """The state after it."""
+        """Return the state after the event at a position."""
 
 
-# No operator can make huge values: "x" * 10000000000 would fill the memory.
+# No allowed operator can make a huge value. With `*`, "x" * 10000000000 would fill the memory.
 _ALLOWED: tuple[type[ast.AST], ...] = (
     ast.Expression, ast.BoolOp, ast.And, ast.Or, ast.UnaryOp, ast.Not, ast.USub, ast.Compare, ast.Eq, ast.NotEq,
     ast.Lt, ast.LtE, ast.Gt, ast.GtE, ast.In, ast.NotIn, ast.Is, ast.IsNot, ast.BinOp, ast.Add, ast.Sub,
@@ -103,21 +110,21 @@ class Query:
             found.id for found in ast.walk(tree) if isinstance(found, ast.Name) and isinstance(found.ctx, ast.Store)
         }
         self.asks_for = self._names - bound - set(FUNCTIONS)
-        """The names whose values it needs."""
+        """The query needs the values of these names."""
         self.about_event = bool(self._names & EVENT_NAMES)
-        """Whether the query reads the event. Then it is true at single events, not during a state."""
+        """This is True if the query reads the event. Such a query holds at single events, not during a state."""
         self.about_state_alone = self.needs_state and not self._names & (EVENT_NAMES | {"seconds", "at"})
-        """Whether the answer can change only when the state does."""
+        """This is True if the answer can change only when the state changes."""
         self.required = required_keys(tree.body)
-        """Groups of keys of posting lists. A match needs one key of each group. Can be empty."""
+        """These are groups of keys of posting lists. A match needs one key of each group. The list can be empty."""
         self._tree = tree
 
     def unknown_names(self, nodes: Collection[str]) -> list[str]:
-        """The names that mean nothing in a cluster of these nodes."""
+        """Return the names in the query that mean nothing in a cluster of these nodes."""
         return sorted(self.asks_for.difference(nodes, EVENT_NAMES, CLUSTER_NAMES))
 
     def unknown_fields(self) -> list[str]:
-        """Return the names after a dot that no node has. Names that come from `event` aren't checked."""
+        """Return the unknown node fields in the query, such as `trem` in `n1.trem`. Fields of events aren't checked."""
         parts = list(ast.walk(self._tree))
         loops = [it for it in parts if isinstance(it, ast.comprehension) and ast.unparse(it.iter).startswith("event.")]
         free = {"event", *(ast.unparse(it.target) for it in loops)}
@@ -127,19 +134,19 @@ class Query:
         return sorted(fields.difference(NODE_NAMES))
 
     def matches(self, source: Source, position: int) -> bool:
-        """Whether the predicate holds at a position."""
+        """Return whether the query is true at a position."""
         return self.asker()(source.event(position), source.state(position) if self.needs_state else None)
 
     def holds(self, cluster: Cluster, event: Event | None = None) -> bool:
-        """Whether it holds for a state (and the event that led to it).
+        """Return whether the query is true for a state and the event that led to that state.
 
         Raises:
-            QueryError: it asks for something that isn't there.
+            QueryError: the query uses an unknown name or field, or a number is too large.
         """
         return self.asker()(event, cluster)
 
     def holds_with(self, facts: Mapping[str, object]) -> bool:
-        """Whether the query is true with these values."""
+        """Return whether the query is true when its names have the values in `facts`."""
         try:
             return bool(eval(self._code, {"__builtins__": {}, **FUNCTIONS, **facts}))
         except (TypeError, AttributeError):
@@ -148,7 +155,7 @@ class Query:
     def asker(self) -> Callable[[Event | None, Cluster | None], bool]:
         """Return a function that tests an event and the state after it. Use it to test many events.
 
-        The state may be None where `needs_state` is False. It raises what `holds` raises.
+        The state can be None if `needs_state` is False. The function raises the same errors as `holds`.
         """
         scope, code = Scope(self._describe), self._code
         clear, builtins = scope.clear, scope["__builtins__"]
@@ -172,7 +179,7 @@ class Query:
 
 
 def _check(tree: ast.AST, text: str) -> None:
-    """Allow only the listed syntax."""
+    """Raise QueryError if the query uses forbidden syntax or can take too long."""
     for found in ast.walk(tree):
         if not isinstance(found, _ALLOWED):
             raise QueryError(

@@ -1,7 +1,7 @@
-"""The posting lists that a query needs, read from its text. So a search skips events that can't match.
+"""Find the posting lists that a query needs, so that a search can skip events that can't match.
 
-`kind == "BecameLeader"` needs the list of that kind. If a query is hard to read, fewer lists are named and the search
-looks at more events. A match is never left out.
+`kind == "BecameLeader"` needs the list of that kind. For a complicated query, this module finds fewer lists, and the
+search looks at more events. The search never misses a match.
 """
 
 from __future__ import annotations
@@ -17,14 +17,14 @@ if TYPE_CHECKING:
     from raftlab.trace.postings import Alternatives
 
 _MOST = 16
-"""The most combinations of keys that the branches of an `or` can give."""
+"""The branches of an `or` can give at most this many combinations of keys."""
 
 
 def required_keys(tree: ast.expr) -> list[Alternatives]:
-    """Return groups of keys: a match needs one of each. Empty if nothing is known.
+    """Return groups of keys. A match needs one key of each group. Return [] if any event can match.
 
-    From `kind == "..."`, `node == "..."`, `message == "..."`, `3 in event_terms`, `event.term == 3`, `kind in (...)`
-    and the like, joined by `and` and `or`.
+    The keys come from tests such as `kind == "..."`, `node == "..."`, `message == "..."`, `3 in event_terms`,
+    `event.term == 3` and `kind in (...)`. `and` and `or` can join these tests.
     """
     if isinstance(tree, ast.BoolOp):
         parts = [required_keys(part) for part in tree.values]
@@ -50,7 +50,7 @@ def required_keys(tree: ast.expr) -> list[Alternatives]:
 
 def _either(parts: list[list[Alternatives]]) -> list[Alternatives]:
     """Combine the branches of an `or`: (A and B) or C gives (A or C) and (B or C)."""
-    count = prod(map(len, parts))  # 0 where one of them may match anywhere: then nothing is known
+    count = prod(map(len, parts))  # The count is 0 if one branch can match any event. Then no key is required.
     chosen = product(*parts) if count <= _MOST else [tuple(part[0] for part in parts)]
     return [tuple(dict.fromkeys(key for alternatives in each for key in alternatives)) for each in chosen]
 
@@ -60,7 +60,7 @@ def _equal(what: ast.expr, value: ast.expr) -> Alternatives:
 
 
 def _keys(values: list[ast.expr], key_of: Callable[[object], str | None] | None) -> Alternatives:
-    """The keys of some constants; none when one of them has no posting list."""
+    """Return the keys of some constants, or () if one of the values has no posting list."""
     if key_of is None:
         return ()
     keys = [key_of(value.value) if isinstance(value, ast.Constant) else None for value in values]
@@ -88,4 +88,4 @@ def _message_key(value: object) -> str | None:
 
 
 def _term_key(value: object) -> str | None:
-    return f"term:{value}" if type(value) is int else None  # True == 1 in this language, and has no list
+    return f"term:{value}" if type(value) is int else None  # True equals 1 in a query, but has no posting list.

@@ -23,9 +23,9 @@ if TYPE_CHECKING:
     from raftlab.trace.timeline import Timeline
 
 _ROUND_AND_ROUND = ("heartbeat", "quorum", "batch", "lease")
-"""A leader's timers: each sets itself again."""
+"""Each of these timers of a leader restarts itself when it runs out."""
 _STEPS = 8
-"""The most events between a timeout and the restart of the same timer."""
+"""At most this many events lie between a timeout and the restart of the same timer."""
 
 
 def reasons(timeline: Timeline, position: int) -> list[Reason]:
@@ -50,7 +50,7 @@ def _leads(past: Past, event: e.TimerFired) -> list[Reason]:
 
 
 def _cause(timeline: Timeline, event: e.Event) -> int | None:
-    """An event's cause. An answer follows from the entries that came, not from the commit that came with them."""
+    """Return an event's cause. For an AppendEntriesReply, skip the commit that the same AppendEntries caused."""
     cause = event.cause
     if isinstance(event, e.MessageSent) and isinstance(event.message, m.AppendEntriesReply):
         while cause is not None and isinstance(timeline.event(cause), e.CommitAdvanced):
@@ -59,7 +59,7 @@ def _cause(timeline: Timeline, event: e.Event) -> int | None:
 
 
 def _tried_again(timeline: Timeline, event: e.Event) -> bool:
-    """Whether a failed election set this timer. The chain names that election, but doesn't explain it."""
+    """Return whether a failed election set this timer. The chain names that election, but doesn't explain it."""
     if not isinstance(event, e.TimerFired) or event.timer != "election" or event.cause is None:
         return False
     at_us, cause = timeline.event(event.cause).at_us, event.cause
@@ -91,7 +91,7 @@ def _term(past: Past, event: e.TermAdvanced) -> list[Reason]:
 
 
 def _term_begun(past: Past, term: int, name: str, sender: str) -> list[Reason]:
-    """Return the first candidate of a term. The chain of the message already has the sender's own candidacy."""
+    """Find the election that began a term: the sender's own election if there is one, otherwise the first one."""
     stood = [at for at, it in past.back(e.BecameCandidate) if it.term == term and it.node == sender]
     if not stood:
         stood = [at for at, it in past.back(e.BecameCandidate) if it.term == term and it.node != name]
@@ -99,7 +99,7 @@ def _term_begun(past: Past, term: int, name: str, sender: str) -> list[Reason]:
 
 
 def _follower(past: Past, event: e.BecameFollower) -> list[Reason]:
-    """A leader or a candidate steps down when a message shows a higher term. Some sources don't link the two."""
+    """Find out why a node stepped down. Some sources don't record the cause, so check events of the same time."""
     found = quorum_lost(past, event) if "quorum" in event.reason else []
     cause = None if event.cause is None else past.timeline.event(event.cause)
     if cause is None:
@@ -112,7 +112,7 @@ def _follower(past: Past, event: e.BecameFollower) -> list[Reason]:
 
 
 def _sent(past: Past, event: e.MessageSent) -> list[Reason]:
-    """A leader that hands over asks the target to start an election. The command for it came earlier."""
+    """For a TimeoutNow, find the start of the leadership transfer."""
     if not isinstance(event.message, m.TimeoutNow):
         return []
     begun = past.last(e.TransferStarted, node=event.node, where=lambda it: it.target == event.to)
@@ -133,7 +133,7 @@ def _near(past: Past, event: e.Event, *kinds: type[e.Event]) -> int | None:
 
 
 def _leader(past: Past, event: e.BecameLeader) -> list[Reason]:
-    """The votes that made the majority."""
+    """Find the votes that made the node the leader."""
     stood = past.last(e.BecameCandidate, node=event.node) or 0
     votes = past.back(e.VoteCounted, node=event.node, since=stood)
     return [
@@ -156,7 +156,7 @@ def _counted(past: Past, event: e.VoteCounted) -> list[Reason]:
 
 
 def _refused(past: Past, event: e.VoteRefused) -> list[Reason]:
-    """Why a voter said no: what it had heard, promised, or stored."""
+    """Find out why a voter refused: it heard a leader, had voted, had a newer log, or was in a higher term."""
     name = event.node
     if event.reason == "lease":
         return _heard(past, str(name))
@@ -184,7 +184,7 @@ def _own_term(past: Past, event: e.Event) -> list[Reason]:
 
 
 def _heard(past: Past, name: str) -> list[Reason]:
-    """Find the leader's last message to a node, or where the node learned of it."""
+    """Find the last message from a leader to a node, or the later event in which the node learned of a leader."""
     heard = past.last(e.MessageReceived, node=name, where=from_leader)
     learned = past.last(e.LeaderLearned, node=name, where=lambda it: it.leader is not None)
     if heard is None or (learned is not None and learned > heard):
@@ -220,13 +220,13 @@ def _answers(past: Past, name: str, index: int, cause: int | None) -> list[Reaso
 
 
 def _stored(past: Past, name: str, index: int) -> list[Reason]:
-    """Where a node stored an entry."""
+    """Find the event in which a node stored the entry at an index."""
     stored = past.last(e.EntryAppended, e.EntriesAppended, node=name, where=lambda it: holds(it, index))
     return _reason(stored, tr("later, {name} commits entry {index}", name=name, index=index), ends=False)
 
 
 def holds(event: Any, index: int) -> bool:
-    """Whether an event stores the entry of this index."""
+    """Return whether an event stores the entry at this index."""
     entries = event.entries if isinstance(event, e.EntriesAppended) else (event.entry,)
     return any(entry.index == index for entry in entries)
 

@@ -1,4 +1,4 @@
-"""What a query's names mean: functions, the event, the cluster after it, and each node as plain words and numbers.
+"""Give values to the names in a query: the functions, the event, the cluster after the event, and each node.
 
 `query` describes and parses the language.
 """
@@ -47,7 +47,7 @@ known node."""
 
 
 class Scope(dict[str, Any]):
-    """Looks up each name at its first use. It serves as globals, because generators can't see locals."""
+    """The globals of a query (generators can't see locals). Each name is looked up at its first use."""
 
     def __init__(self, describe: Describe | None) -> None:
         super().__init__(__builtins__={})
@@ -116,7 +116,7 @@ def _of_cluster(name: str, cluster: Cluster) -> Any:
 
 
 def _voters(cluster: Cluster) -> Collection[str]:
-    """Return the voters of the leader's configuration, else of any known one, else all nodes."""
+    """Return the leader's voters. Otherwise return the voters of any known configuration, or else all nodes."""
     leader = cluster.leader()
     for node in ([] if leader is None else [leader]) + list(cluster.nodes.values()):
         if node.config is not UNKNOWN and node.config.voters:
@@ -125,7 +125,7 @@ def _voters(cluster: Cluster) -> Collection[str]:
 
 
 def _same_log(one: Log, other: Log) -> bool:
-    """Whether two logs end the same way and agree on what both still hold: one may have compacted more of it."""
+    """Return whether two logs have the same end, and agree on the entries that neither log has compacted."""
     start = max(one.snapshot_index, other.snapshot_index) + 1
     same_end = (one.last_index, one.last_term) == (other.last_index, other.last_term)
     if one.snapshot_index == other.snapshot_index or not same_end or one.last_index is UNKNOWN:
@@ -135,7 +135,7 @@ def _same_log(one: Log, other: Log) -> bool:
 
 @dataclass(frozen=True)
 class StoreView:
-    """A store as a query sees it. Two stores with the same keys and values are equal."""
+    """A key-value store as a query sees it. Two stores with the same keys and values are equal."""
 
     _values: dict[str, str]
 
@@ -185,7 +185,7 @@ class NodeView:
         return getattr(node, attribute)
 
     def value(self, key: str) -> str | None:
-        """What the node's state machine holds under a key."""
+        """Return the value of a key in the node's state machine, or None."""
         found: str | None = self._node.machine.value(key)
         return found
 
@@ -200,30 +200,30 @@ class NodeView:
         return StoreView(dict(machine.items()))
 
     def log_has(self, text: str) -> bool:
-        """Whether some entry of the log carries that text."""
+        """Return whether an entry in the log has this text."""
         return any(entry.text == text for entry in self._node.log)
 
     def log_term(self, index: int) -> int | None:
-        """The term of the entry at an index."""
+        """Return the term of the entry at an index, or None."""
         return self._node.log.term_at(index)
 
     def entry(self, index: int) -> str | None:
-        """The text of the entry at an index."""
+        """Return the text of the entry at an index, or None."""
         found = self._node.log.entry(index)
         return None if found is None else found.text
 
     def match_index(self, peer: str) -> int | None:
-        """A leader's match index for a node."""
+        """Return this leader's matchIndex for `peer`, or None."""
         progress = self._node.progress.get(peer)
         return None if progress is None else progress.match_index
 
     def next_index(self, peer: str) -> int | None:
-        """A leader's next index for a node."""
+        """Return this leader's nextIndex for `peer`, or None."""
         progress = self._node.progress.get(peer)
         return None if progress is None else progress.next_index
 
     def progress(self, peer: str) -> str | None:
-        """How a leader sends to the peer."""
+        """Return how this leader sends to `peer`: "probe", "replicate" or "snapshot" (None: the peer is unknown)."""
         progress = self._node.progress.get(peer)
         return None if progress is None else progress.state
 
@@ -244,7 +244,7 @@ _COUNTED: dict[str, Callable[[Node], Any]] = {
     "reads": lambda node: len(node.reads),
     "catch_up": lambda node: [] if node.catch_up is None else list(node.catch_up.rounds),
 }
-"""The calculated fields of a node. If the source doesn't give a value, the predicate is false."""
+"""These fields of a node are calculated. If the source doesn't give a value, the predicate is false."""
 
 _NODE_FIELDS = {
     "name": "name",

@@ -24,7 +24,7 @@ if TYPE_CHECKING:
 
 
 class Matcher(Protocol):
-    """What is looked for."""
+    """A test that a search applies to events."""
 
     @property
     def required(self) -> Sequence[Alternatives]:
@@ -45,7 +45,7 @@ class KeyMatcher:
 
 
 class TextMatcher:
-    """An event whose sentence has a text, in upper or lower case.
+    """Matches an event whose sentence contains a text. Upper and lower case don't matter.
 
     Args:
         required: posting lists that must also have the event.
@@ -63,7 +63,7 @@ class TextMatcher:
 
 
 class QueryMatcher:
-    """An event at which a predicate holds.
+    """Matches an event at which a query is true.
 
     Args:
         rising: a predicate about the state matches only where it changes from false to true.
@@ -89,7 +89,7 @@ class QueryMatcher:
         return [at for at in found if at - 1 not in there]
 
     def _before(self, timeline: Timeline, cluster: Cluster, first: int, block: list[Event]) -> bool:
-        """Whether it held one event before the first position."""
+        """Return whether the query was true at the event before the position `first`."""
         if first == 0:
             return False
         place = first % BLOCK
@@ -100,7 +100,7 @@ class QueryMatcher:
         return self._query.asker()(block[place - 1], earlier)
 
     def _fold(self, cluster: Cluster, positions: Sequence[int], block: list[Event], base: int) -> list[int]:
-        """Fold the block once, and ask at each position."""
+        """Return the positions at which the query is true. The block is folded only once."""
         holds, alone = self._query.asker(), self._query.about_state_alone
         found: list[int] = []
         folded, held = 0, False
@@ -121,8 +121,9 @@ def sweep(timeline: Timeline, matcher: Matcher, start: int, stop: int, way: int)
     """Look through the positions start .. stop - 1, forward (way 1) or backward (-1), a block at a time.
 
     Yields:
-        How far it has got (forward: all before that position have been looked at; backward: that one and all behind
-        it), and what matched in this block, in the order of the way.
+        The position that the search has reached, and the matches of this block in the order of the search. A forward
+        search has checked all positions before that position. A backward search has checked that position and all later
+        ones.
     """
     postings = timeline.posted
     required = matcher.required
@@ -147,5 +148,5 @@ def sweep(timeline: Timeline, matcher: Matcher, start: int, stop: int, way: int)
 
 
 def nearest(timeline: Timeline, matcher: Matcher, start: int, stop: int, way: int) -> int | None:
-    """The first (way 1) or last (way -1) match within start .. stop - 1."""
+    """Return the first (way 1) or last (way -1) match within start .. stop - 1, or None."""
     return next((found[0] for _, found in sweep(timeline, matcher, start, stop, way) if found), None)

@@ -17,11 +17,11 @@ if TYPE_CHECKING:
     from raftlab.core.events import Event
 
 _MOST_BYTES: Final = 64 << 20
-"""The size limit. Each search makes the sentences of further blocks again."""
+"""The cache keeps about this many bytes. Each search makes the sentences of the other blocks again."""
 
 
 class Sentences:
-    """What the events of one timeline say.
+    """A cache of the sentences for the events of one timeline.
 
     Args:
         describe: turns an event into its sentence.
@@ -36,9 +36,9 @@ class Sentences:
         """Return the offsets in a block of the events whose sentence has this text.
 
         Args:
-            needle: in lower case.
-            number: which block.
-            block: hands out its events, where the sentences aren't kept.
+            needle: the text to find, in lower case.
+            number: the number of the block.
+            block: returns the events of a block. It is called only if the cache can't answer.
         """
         packed = self._packed.get(number)
         if packed is None:
@@ -54,7 +54,7 @@ class Sentences:
         return [place for place, line in enumerate(lines) if needle in line]
 
     def _make(self, number: int, events: Sequence[Event]) -> tuple[str, int]:
-        """All sentences of a block, and how many they are."""
+        """Return the sentences of a block as one text, and their number. Keep a full block if the cache has room."""
         lines = list(map(self._describe, events))
         text = "\n".join(lines).lower()
         if len(lines) == BLOCK and self._bytes < _MOST_BYTES:
@@ -65,4 +65,4 @@ class Sentences:
 
 
 _SURROGATES: Final = "surrogatepass"
-"""Text from a foreign file may hold half characters; they are kept as they are."""
+"""Text from another program can contain half characters (surrogates). This error handler keeps them unchanged."""

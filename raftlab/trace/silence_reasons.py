@@ -36,12 +36,12 @@ def heard_nobody(past: Past, name: str | None) -> list[Reason]:
 
 
 def from_leader(event: e.MessageReceived) -> bool:
-    """Whether only a leader sends such a message."""
+    """Return whether only a leader sends this type of message."""
     return isinstance(event.message, m.AppendEntries | m.Heartbeat | m.InstallSnapshot)
 
 
 def _leader_of(past: Past, name: str | None) -> tuple[int | None, str | None]:
-    """Find the last leader that a node followed, if any, and where the node learned of it."""
+    """Return the position at which a node learned of its last leader, and that leader. Both can be None."""
     for position, event in past.back(e.LeaderLearned, e.BecameFollower, e.BecameLeader, node=name):
         leader = name if isinstance(event, e.BecameLeader) else event.leader
         if leader is not None:
@@ -56,7 +56,7 @@ def _failed_election(past: Past, name: str | None, since: int) -> list[Reason]:
 
 
 def _kept_away(past: Past, leader: str, name: str | None, learned: int, heard: int) -> list[Reason]:
-    """Find what happened to the leader since a node learned of it, or to their link since the last message."""
+    """Find out why a leader's messages stopped: a crash, a pause, a step down, a cut link or a lost message."""
     found = _down(past, leader, learned, heard)
     gone = past.last(e.BecameFollower, node=leader, since=learned)
     if gone is not None:
@@ -102,12 +102,12 @@ def _between(past: Past, source: str, target: str | None, since: int) -> list[Re
 
 
 def _died(event: e.MessageDropped, source: str) -> bool:
-    """Whether a message is surely lost. An "unseen" message has perhaps arrived."""
+    """Return whether a message from `source` is surely lost. An "unseen" message has perhaps arrived."""
     return event.sender == source and event.reason != "unseen"
 
 
 def _cut(past: Past, source: str, target: str | None) -> int | None:
-    """Return where a link was cut, if it is cut."""
+    """Return the position of the event that cut a link, or None if the link isn't cut."""
     for position, event in past.back(e.LinkChanged):
         if event.source == source and event.target == target:
             return position if event.cut else None
@@ -151,7 +151,7 @@ def _leader_in(event: e.LeaderLearned | e.BecameLeader) -> str | None:
 
 
 def stopped_message(past: Past, event: e.MessageDropped) -> list[Reason]:
-    """What stopped a message: the cut of its link, the crash of its receiver."""
+    """Find the event that stopped a message: the cut of its link, or the crash or removal of its receiver."""
     if event.reason == "cut":
         cut = _cut(past, event.sender, event.node)
         return [] if cut is None else [Reason(cut, tr("so the message was lost"), True)]

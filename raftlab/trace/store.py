@@ -32,24 +32,24 @@ _FEW = 1 << 12
 
 
 class Store(Protocol):
-    """A row of events, in blocks; it may be growing."""
+    """A sequence of events in blocks. The sequence can grow."""
 
     def __len__(self) -> int:
-        """How many events there are so far."""
+        """Return the number of events so far."""
 
     def block(self, number: int) -> list[Event]:
         """Return up to 512 events, from position number * 512 on. Don't change them."""
 
     def origin(self, position: int) -> Origin | None:
-        """Where an event came from."""
+        """Return the place in the source that an imported event came from, or None."""
 
 
 class MemoryStore:
-    """Events in a list: a running simulation's, an import's."""
+    """A store that keeps the events of a simulation or an import in memory."""
 
     def __init__(self) -> None:
         self.tail: list[Event] = []
-        """The last block. Code that appends to it must call `grow` when it is full."""
+        """This is the last block. Code that appends to this block must call `grow` when the block is full."""
         self._blocks: list[list[Event]] = [self.tail]
         self._origins: dict[int, Origin] = {}
 
@@ -57,12 +57,12 @@ class MemoryStore:
         return (len(self._blocks) - 1) * BLOCK + len(self.tail)
 
     def grow(self) -> None:
-        """The growing block is whole: begin the next."""
+        """Begin a new block, because the last block is full."""
         self.tail = []
         self._blocks.append(self.tail)
 
     def note(self, position: int, origin: Origin) -> None:
-        """Where an event came from."""
+        """Remember the place in the source that an event came from."""
         self._origins[position] = origin
 
     def block(self, number: int) -> list[Event]:
@@ -73,7 +73,7 @@ class MemoryStore:
 
 
 class ForkStore(MemoryStore):
-    """Another store's first events, and what came after them here. Whole blocks are shared."""
+    """A store that begins with the first events of another store, and adds its own. Full blocks are shared."""
 
     def __init__(self, base: Store, length: int) -> None:
         super().__init__()
@@ -93,9 +93,9 @@ class ForkStore(MemoryStore):
 
 
 class FileStore:
-    """A trace file. `index_some` finds more of its blocks; until it has returned False, the store is growing.
+    """A store that reads a trace file. Each call of `index_some` finds more blocks, until a call returns False.
 
-    After that, `grow` looks at the file again, and `index_some` takes in what has come since.
+    After that, `grow` checks the file again, and `index_some` adds the new lines.
 
     Raises:
         TraceError: the file isn't a trace.
@@ -105,7 +105,7 @@ class FileStore:
         self.path = path
         self.cut_short = ""
         self._file = TraceFile(path)
-        self._start = 0  # of what is read ahead
+        self._start = 0  # This is the offset of `_ahead` in the file.
         self._ahead = b""
         line_end = self._line_end(0)
         line = self._file.read(0, min(self._file.size if line_end < 0 else line_end, 100_000))
@@ -121,11 +121,11 @@ class FileStore:
         self._whole_length = header.events or 0
         self.header: TraceHeader = replace(header, events=None)
         self._end = line_end + 1 if line_end >= 0 else self._file.size
-        """The end of the last whole line that was read."""
-        self._offsets: list[int] = []  # where each block begins
+        """This offset is the end of the last whole line that was read."""
+        self._offsets: list[int] = []  # Each block begins at one of these offsets.
         self._length = 0
         self._seal = self._file.seal(self._end)
-        self._unread = True  # until everything that is there has been looked at without an error
+        self._unread = True  # This stays True until the whole file is indexed without an error.
         self._blocks: OrderedDict[int, list[Event]] = OrderedDict()
 
     def __len__(self) -> int:
@@ -133,16 +133,16 @@ class FileStore:
 
     @property
     def progress(self) -> float:
-        """How much of the file has been looked at, 0 to 1."""
+        """The part of the file that is indexed, from 0 to 1."""
         return self._file.part(self._end)
 
     # -- finding lines ---------------------------------------------------------------------------------------
 
     def index_some(self, blocks: int) -> bool:
-        """Find the next blocks (or what has come of the last one); False once there are no more.
+        """Find the next blocks, or the new lines of the last block. Return False at the end of the file.
 
         Raises:
-            TraceError: a line that was added to a block isn't an event; it is left out.
+            TraceError: a new line of the last block isn't an event. The new lines are left out.
         """
         for _ in range(blocks):
             wanted = BLOCK - self._length % BLOCK
@@ -208,7 +208,7 @@ class FileStore:
             chunk = min(2 * chunk, _MOST_AHEAD)
 
     def _is_event(self, offset: int) -> bool:
-        """Whether the last line is a complete event, although it has no line break."""
+        """Return whether the last line is a complete event, although it has no line break."""
         try:
             decode_event(self._file.read(offset, self._file.size))
         except JSON_ERRORS:
@@ -222,7 +222,7 @@ class FileStore:
             self._decode(self._end, end, lines)
         else:
             self._offsets.append(self._end)
-        # The end goes in before the length: a reader in another thread asks for the length first.
+        # Set the end before the length, because a reader in another thread asks for the length first.
         self._end = end
         self._length += lines
 
@@ -245,7 +245,7 @@ class FileStore:
         """Check the file again with two system calls. Return whether `index_some` has work.
 
         Raises:
-            TraceError: the file has been replaced or cut; what was read stays as far as it is still there.
+            TraceError: the file has been replaced or cut. Loaded events stay readable if the file still has them.
         """
         self._unread = self._file.grow(self._end, self._seal) or self._unread
         return self._unread
@@ -267,16 +267,16 @@ class FileStore:
         return events
 
     def _span(self, number: int) -> tuple[int, int]:
-        """Where a block begins and ends."""
+        """Return the offsets at which a block begins and ends."""
         offsets, end = self._offsets, self._end
         return offsets[number], offsets[number + 1] if number + 1 < len(offsets) else end
 
     def _decode(self, start: int, end: int, count: int) -> list[Event]:
-        """The events of some lines.
+        """Return the events in some lines of the file.
 
         Args:
-            start, end: where they are in the file.
-            count: how many there should be, at the least.
+            start, end: the offsets of the lines in the file.
+            count: the smallest number of events that the lines must have.
 
         Raises:
             TraceError: a line isn't an event, or the lines are no longer there.

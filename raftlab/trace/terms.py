@@ -19,6 +19,6 @@ def event_terms(event: Event) -> tuple[int, ...]:
 
 
 def message_type(event: Event) -> str | None:
-    """The type of the message that an event carries, such as "AppendEntries"; None when it carries none."""
+    """Return the type of an event's message, such as "AppendEntries", or None if the event has no message."""
     message = getattr(event, "message", None)
     return None if message is None else type(message).__name__

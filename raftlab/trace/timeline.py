@@ -1,7 +1,8 @@
-"""A timeline: the events of a trace, and the cluster's state at every position, at once.
+"""A timeline has the events of a trace, and quickly returns the cluster's state at any position.
 
-State is the fold of the events. A keyframe (a copy of the state, some microseconds) is kept before every block of 512
-events, so any state costs the fold of at most one block. Stepping forward folds only the events stepped over.
+To fold events means to apply them to a state, in order. A keyframe is a copy of the state, and takes some microseconds
+to make. The timeline keeps one before every block of 512 events, so any state needs the fold of at most one block. A
+step forward folds only the events in between.
 
 With posting lists, "next election" is a binary search. A file builds them while it loads. A live timeline builds them
 at their first use.
@@ -39,11 +40,11 @@ if TYPE_CHECKING:
 
 
 class Timeline:
-    """The events of one trace, and their fold.
+    """The events of one trace, and the state after each event.
 
     Args:
-        header: what the trace is.
-        store: its events; None: an empty one in memory, to append to.
+        header: the description of the trace.
+        store: the events (None: a new, empty store in memory).
     """
 
     def __init__(self, header: TraceHeader | None = None, store: Store | None = None) -> None:
@@ -53,9 +54,9 @@ class Timeline:
         self.is_from_file = isinstance(store, FileStore)
         self._length = 0
         self._last_us = -(1 << 62)
-        self._keyframes: list[Cluster] = [Cluster.empty()]  # before block b
+        self._keyframes: list[Cluster] = [Cluster.empty()]  # Keyframe b is the state before block b.
         self._live: Cluster | None = None
-        self._starts: list[int] = []  # at_us of each block's first event
+        self._starts: list[int] = []  # This list has the time of each block's first event.
         self._complete = not isinstance(self.store, FileStore)
         self._near: tuple[int, Cluster] = (-1, Cluster.empty())  # the state that was asked for last
         self._postings = Postings()
@@ -66,10 +67,10 @@ class Timeline:
 
     @classmethod
     def open(cls, path: Path | str) -> Timeline:
-        """Open a trace file; its first events are there at once, `load` brings the rest.
+        """Open a trace file and load its first events. `load` reads the rest.
 
         Raises:
-            TraceError: it isn't a trace.
+            TraceError: the file isn't a trace.
         """
         store = FileStore(Path(path))
         timeline = cls(store.header, store)
@@ -94,12 +95,12 @@ class Timeline:
     def follow(self, live: Cluster) -> None:
         """Copy keyframes from a state to which the caller applies the same events.
 
-        Then no event is folded twice. Only those events can change the state.
+        Then no event is folded twice. The caller must change `live` only by these events.
         """
         self._live = live
 
     def _keep(self, block: list[Event]) -> None:
-        """A block is whole: keep the state that the next one begins with."""
+        """Keep the state after a full block as the keyframe of the next block."""
         live = self._live
         if live is not None and live.position == self._length:
             self._keyframes.append(live.copy())
@@ -139,13 +140,14 @@ class Timeline:
             self._postings.extend(number * BLOCK, events)
             if len(events) == BLOCK:
                 self._keyframes.append(state)
-            self._length = number * BLOCK + len(events)  # last: a screen may look at the new events at once
+            # Set the length last, because another thread can read the new events at once.
+            self._length = number * BLOCK + len(events)
 
     def _check(self, events: Sequence[Event], first: int) -> None:
-        """Refuse a file in which time goes back, or an event follows from a later one: nothing could show it.
+        """Refuse a file in which time goes back, or an event's cause is not an earlier event. No display can show that.
 
         Raises:
-            TraceError: with the number of the event.
+            TraceError: an event has an impossible time or cause. The text names the event.
         """
         times = [self._last_us, *[event.at_us for event in events]]
         if not all(map(le, times, times[1:])):
@@ -226,17 +228,17 @@ class Timeline:
         return self._length
 
     def event(self, position: int) -> Event:
-        """The event at a position.
+        """Return the event at a position.
 
         Raises:
-            IndexError: there is none.
+            IndexError: there is no such event.
         """
         if not 0 <= position < len(self):
             raise IndexError(f"there is no event {position}; there are {len(self)}")  # not for people
         return self.store.block(position // BLOCK)[position % BLOCK]
 
     def events(self, start: int = 0, stop: int | None = None) -> list[Event]:
-        """The events start .. stop - 1."""
+        """Return the events from `start` to `stop - 1`."""
         stop = len(self) if stop is None else min(stop, len(self))
         start = max(0, start)
         found: list[Event] = []
@@ -252,7 +254,7 @@ class Timeline:
             yield from self.store.block(number)
 
     def origin(self, position: int) -> Origin | None:
-        """Where an event came from, if it was imported."""
+        """Return the place in the source that an imported event came from, or None."""
         return self.store.origin(position)
 
     def state(self, position: int) -> Cluster:
@@ -281,7 +283,7 @@ class Timeline:
         return self._keyframes[number].copy()
 
     def time_of(self, position: int) -> int:
-        """The time of an event, in the header's unit; of position -1, that of the first event."""
+        """Return the time of an event, in the header's unit. Position -1 has the time of the first event."""
         return self.event(max(position, 0)).at_us if len(self) else 0
 
     @property
@@ -290,7 +292,7 @@ class Timeline:
         return self.event(self._length - 1).at_us if self._length else 0
 
     def index_at(self, time_us: int) -> int:
-        """The position of the last event at or before a time; -1 when there is none."""
+        """Return the position of the last event at or before a time, or -1 if there is none."""
         number = bisect_right(self._starts, time_us) - 1
         if number < 0:
             return -1
@@ -298,7 +300,7 @@ class Timeline:
         return number * BLOCK + bisect_right(block, time_us, key=_at_us) - 1
 
     def step_start(self, position: int) -> int:
-        """Where the step begins that the event at `position` belongs to (a step is atomic)."""
+        """Return the position of the first event in the step that contains `position`."""
         while position > 0 and not self.event(position).starts_step:
             position -= 1
         return max(position, 0)
@@ -306,20 +308,20 @@ class Timeline:
     # -- searching -------------------------------------------------------------------------------------------
 
     def next(self, query: Query | str, position: int) -> int | None:
-        """The first event after `position` that a query (or a key of the posting lists) matches."""
+        """Return the first position after `position` that matches a query or a posting key, or None."""
         return nearest(self, _matcher(query), position + 1, len(self), 1)
 
     def prev(self, query: Query | str, position: int) -> int | None:
-        """The last event before `position` that a query (or a key of the posting lists) matches."""
+        """Return the last position before `position` that matches a query or a posting key, or None."""
         return nearest(self, _matcher(query), 0, position, -1)
 
     def postings(self, key: str) -> array[int]:
-        """All positions of a key, rising: a kind ("BecameLeader"), "node:n1", "term:3", "message:AppendEntries"."""
+        """Return the sorted positions of a key, such as "BecameLeader", "node:n1", "term:3" or "message:PreVote"."""
         return self.posted[key]
 
     @property
     def posted(self) -> Postings:
-        """The posting lists of all events that there are."""
+        """The posting lists of all events so far."""
         postings = self._postings
         while postings.length < len(self):
             number = postings.length // BLOCK
@@ -327,7 +329,7 @@ class Timeline:
         return postings
 
     def sentences(self, describe: Callable[[Event], str]) -> Sentences:
-        """The sentences that `describe` makes of the events, kept from search to search."""
+        """Return the cache for the sentences that `describe` makes. All searches share this cache."""
         return self._sentences.setdefault(describe, Sentences(describe))
 
     # -- forking ---------------------------------------------------------------------------------------------

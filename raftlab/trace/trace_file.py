@@ -20,11 +20,11 @@ from raftlab.language import stored, tr
 
 _PACKED = b"\x1f\x8b"
 _SEAL = 64
-"""The number of last bytes that we keep, to check that a grown file is still the same."""
+"""The reader keeps this many of the last bytes, to check that a grown file is still the same file."""
 
 
 class TraceFile:
-    """A file that is being read, packed with gzip or not (by its content, not by its name).
+    """An open trace file. Its first bytes, not its name, say whether it is packed with gzip.
 
     `size` is the number of available bytes (for gzip: unpacked so far). `damage` describes an error found in a gzip
     file.
@@ -41,7 +41,7 @@ class TraceFile:
         self.packed = self._raw.read(2) == _PACKED
         self._raw.seek(0)
         self._whole = os.fstat(self._raw.fileno()).st_size
-        self._unpacked = 0  # so many packed bytes are read
+        self._unpacked = 0  # This counts the packed bytes that were read.
         self._stream: IO[bytes] | None = None
         if self.packed:
             import tempfile  # The site starts faster without this module.
@@ -54,7 +54,7 @@ class TraceFile:
             self.size = self._whole
 
     def read(self, start: int, stop: int) -> bytes:
-        """The bytes start .. stop - 1; fewer when the file ends before, or has become shorter."""
+        """Return the bytes from `start` to `stop - 1`, or fewer bytes if the file ends earlier."""
         with self._lock:
             self._plain.seek(start)
             piece = self._plain.read(stop - start)
@@ -63,7 +63,7 @@ class TraceFile:
         return piece
 
     def unpack_more(self) -> bool:
-        """Unpack another piece of a packed file; False when there is none."""
+        """Unpack the next piece of a packed file. Return False if there is no more."""
         stream = self._stream
         if stream is None:
             return False
@@ -107,18 +107,18 @@ class TraceFile:
         return min(1.0, offset / max(1, self.size))
 
     def seal(self, end: int) -> bytes:
-        """The last few bytes before an offset."""
+        """Return the last 64 bytes before an offset. `grow` compares these bytes to notice a changed file."""
         return self.read(max(0, end - _SEAL), end)
 
     def grow(self, end: int, seal: bytes) -> bool:
-        """Look at the file again; whether there is more of it now.
+        """Check the file again, and return whether it has grown.
 
         Args:
-            end: up to where it has been loaded.
-            seal: what `seal(end)` gave when that was loaded.
+            end: the offset up to which the file is loaded.
+            seal: the result of `seal(end)` at the time of loading.
 
         Raises:
-            TraceError: it has been replaced or cut, or it is packed.
+            TraceError: the file is gone, replaced, cut or packed.
         """
         if self.packed:
             raise TraceError(tr("raftlab can't follow a packed trace. Unpack it first"), file=str(self.path))

@@ -1,4 +1,4 @@
-"""Why did this happen? The events that led to one event, oldest first, with words that link them.
+"""Find the events that led to one event, oldest first, with words that link them.
 
 The search follows each event's `cause`. There are two exceptions:
 
@@ -20,7 +20,7 @@ if TYPE_CHECKING:
     from raftlab.trace.timeline import Timeline
 
 MOST: Final = 60
-"""The most events in an explanation. The nearest ones stay."""
+"""An explanation has at most this many events. The more direct reasons stay."""
 
 
 class Reason(Struct, frozen=True, gc=False):
@@ -35,7 +35,7 @@ class Reason(Struct, frozen=True, gc=False):
 
 
 def why(timeline: Timeline, position: int) -> list[int]:
-    """The positions of the events that led to one, oldest first, itself last.
+    """Return the positions of the events that led to an event, oldest first. The event itself comes last.
 
     Raises:
         IndexError: there is no such event.
@@ -64,7 +64,7 @@ def explain(timeline: Timeline, position: int) -> list[Reason]:
 
 
 def _command(timeline: Timeline, position: int) -> list[Reason]:
-    """Where the chain stops, still add the command that caused the event."""
+    """Return the command that caused an event, if any. The chain includes this command even where it stops."""
     cause = timeline.event(position).cause
     if cause is None or type(timeline.event(cause)).__name__ != "CommandGiven":
         return []

@@ -1,4 +1,4 @@
-"""Writing a trace to a file, block by block, as it happens."""
+"""Write a trace to a file, block by block, while the events happen."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ if TYPE_CHECKING:
 
 
 def is_ours(path: str) -> bool:
-    """Whether a file begins like a trace of ours (packed or not)."""
+    """Return whether a file begins like a raftlab trace, packed or not."""
     try:
         with open(path, "rb") as file:
             start = file.read(len(_BEGINNING))
@@ -36,7 +36,7 @@ def is_ours(path: str) -> bool:
 
 
 def keep_others(path: Path) -> None:
-    """Refuse to write a trace over another kind of file: `-o *.log` names a log first."""
+    """Refuse to write a trace over another kind of file. After `-o *.log`, the output path is a user's log file."""
     if path.is_file() and path.stat().st_size and not is_ours(str(path)):
         raise RaftlabError(
             tr("{path}: this file isn't a trace, so raftlab doesn't replace it. Choose another name", path=path)
@@ -44,9 +44,9 @@ def keep_others(path: Path) -> None:
 
 
 class TraceWriter:
-    """A file that takes events, for a `with` block. It is packed with gzip if its name ends in .gz.
+    """A writer of a trace file, for a `with` block. It packs the file with gzip if the name ends in .gz.
 
-    The trace takes its place when the block ends. After an error, the old file is still there.
+    The new file replaces the old one when the block ends. After an error, the old file is still there.
 
     Raises:
         RaftlabError: there is no such directory, or the disk is full.
@@ -61,7 +61,7 @@ class TraceWriter:
         self._raw = self._file = self._whole.__enter__()
         self._packed = Path(path).suffix == ".gz"
         if self._packed:
-            # Packed without time and name, so that the same seed gives the same bytes here too.
+            # The gzip header gets no time and no name, so that the same seed gives the same bytes.
             packed = gzip.GzipFile(filename="", mode="wb", fileobj=self._raw, mtime=0, compresslevel=6)
             self._file = cast("IO[bytes]", packed)
         self._file.write(encode_header(header))
@@ -70,7 +70,7 @@ class TraceWriter:
         self._origins: list[Origin | None] | None = None
 
     def append(self, event: Event, origin: Origin | None = None) -> None:
-        """Take one event."""
+        """Add an event to the trace."""
         events = self._events
         if origin is not None and self._origins is None:
             self._origins = [None] * len(events)
@@ -87,7 +87,7 @@ class TraceWriter:
         self._origins = None
 
     def _finish(self) -> None:
-        """Write the last events, and say in the header how many there are."""
+        """Write the last events. If possible, write the number of all events into the header."""
         self._write()
         if self._packed:
             self._file.close()
