@@ -302,4 +302,5 @@ def _written(notes: list[Note]) -> bytes:  # not for people
 
 def _plain(text: str) -> str:
     """Return the text in one line, without characters that are unsafe for a terminal or YAML."""
-    return "".join(letter for letter in " ".join(text.split()) if letter.isprintable() or letter in _JOINERS).strip()
+    safe = "".join(letter for letter in text if letter.isprintable() or letter.isspace() or letter in _JOINERS)
+    return " ".join(safe.split())

@@ -6,7 +6,7 @@ import os
 from pathlib import Path
 
 import pytest
-from hypothesis import given, settings
+from hypothesis import example, given, settings
 from hypothesis import strategies as st
 
 from raftlab.core.errors import TraceError
@@ -239,6 +239,7 @@ def test_a_directory_has_its_notes_beside_it(tmp_path: Path, monkeypatch: pytest
 
 @settings(max_examples=25)
 @given(st.text(max_size=40))
+@example("a \x1b b")
 def test_any_text_comes_back(text: str) -> None:
     import tempfile
 
