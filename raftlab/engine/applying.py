@@ -102,7 +102,7 @@ def running_leases(node: Node) -> dict[str, Lease]:
 
 
 def look_after_leases(step: Step) -> None:
-    """etcd's lease: only the leader measures a lease's time. A new leader starts from zero, so no lease ends early."""
+    """etcd's lease: only the leader measures a lease's time. A new leader starts this time again."""
     node = step.node
     alive = running_leases(node)
     clock_us = step.clock_us

@@ -61,6 +61,8 @@ def follow_config(step: Step) -> None:
     members = node.config.members()
     last = node.log.last_index
     for peer in [peer for peer in node.progress if peer not in members]:
+        if step.cluster.parameters.config_on == "apply":
+            step.rules.replicate(step, peer, "advance_commit")  # The node needs the commit index to apply its removal.
         step.emit(PeerForgotten(*step.stamp, "see_config", peer))
     for peer in members:
         if peer not in node.progress and peer != node.name:
@@ -81,7 +83,7 @@ def change_members(step: Step, command: ChangeMembers) -> None:
     if not reason and mode == "single":
         # A joint change doesn't need these two rules, because it needs the old majority anyway.
         changed = set(wanted.voters) ^ set(node.config.voters)
-        if not step.rules.commit_before_change(step):
+        if changed and not step.rules.commit_before_change(step):
             reason = "own term"  # not for people
         elif not step.rules.one_at_a_time(step, changed):
             reason = "several"

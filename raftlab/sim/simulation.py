@@ -30,6 +30,7 @@ from raftlab.core.events import (
     TimerFired,
     TimerSet,
 )
+from raftlab.core.messages import Proposal
 from raftlab.core.model import CRASHED, PAUSED, REMOVED, UP, Cluster
 from raftlab.engine import Rules, Step, receive, timer_fired
 from raftlab.language import tr
@@ -190,7 +191,8 @@ class Simulation:
             sent = MessageSent(now_us, name, step.cause, rule, to, message, due_us, outcome, free_us)  # type: ignore[arg-type]
             position = emit(sent)
             heappush(heap, (due_us, position, _FLIGHT, sent))
-            if copy_due_us is not None:
+            # Raft can't recognize a second copy of a forwarded request. etcd's connections never make one.
+            if copy_due_us is not None and (type(message) is not Proposal or message.session):
                 self.duplicate(position, sent, now_us, copy_due_us, position)
 
         return send

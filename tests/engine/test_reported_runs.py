@@ -195,3 +195,21 @@ def test_a_leader_gives_up_a_round_that_new_snapshots_make_endless() -> None:
 
 def test_a_node_that_hears_its_leader_gives_no_vote_in_the_same_term() -> None:
     assert not run("same-term-vote").all(e.VoteGranted, node="n5")
+
+
+def test_a_follower_of_etcd_applies_its_own_removal_and_starts_no_election() -> None:
+    played = run("etcd-removed-follower")
+
+    assert played.cluster.nodes["n3"].config.voters == ("n1", "n2")
+    assert not played.all(e.BecamePreCandidate, node="n3")
+
+
+def test_a_request_that_a_client_sends_once_takes_effect_once() -> None:
+    assert run("forwarded-once").cluster.nodes["n1"].machine.value("x") == "1"
+
+
+def test_only_a_change_of_voters_waits_for_an_entry_of_the_leaders_term() -> None:
+    played = run("learner-before-own-commit")
+
+    assert not played.all(e.ConfigRefused)
+    assert played.all(e.ConfigChanged, node="n4")

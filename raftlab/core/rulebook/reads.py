@@ -99,7 +99,7 @@ READING: tuple[Rule, ...] = (
         "etcd",
         tr(
             "When a node applies a change to a watched key, it tells the client. The changes come in the "
-            "order of the log."
+            "order of the log. Unlike etcd, raftlab doesn't report changes that arrive in a snapshot."
         ),
         "Order",
     ),

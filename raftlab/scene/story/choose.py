@@ -411,6 +411,9 @@ def status(cluster: Cluster) -> str:
     # With all rules, the same last entry means the same log (5.3).
     if cluster.off and any(leader.log.entry(it.index) not in (None, it) for log in logs.values() for it in log):
         return tr("{leader} leads, but the logs have different entries.", leader=leader.name)
+    caught_up = [cluster.nodes[name] for name in voters if cluster.nodes[name].last_applied == leader.last_applied]
+    if cluster.off and any(it.machine.items() != leader.machine.items() for it in caught_up):
+        return tr("{leader} leads. The logs are the same, but the nodes have different data.", leader=leader.name)
     if len(voters) == len(members(cluster)):
         two, more = (
             tr("{leader} leads, and both nodes have the same log."),

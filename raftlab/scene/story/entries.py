@@ -26,6 +26,7 @@ from raftlab.view.quorum import count_words, is_quorum, need_words, voters_of
 if TYPE_CHECKING:
     from raftlab.core.log import Entry
     from raftlab.core.model import Config, Node
+    from raftlab.core.settings import Parameters
     from raftlab.scene.story.beat import Beat
     from raftlab.scene.story.walk import Walk
 
@@ -88,15 +89,15 @@ class Entries:
         near = [it for it in near if it == name or walk.cluster.nodes[it].stalled_us <= walk.now_us]
         link = walk.cluster.link
         near = [it for it in near if it == name or not (loses_all(link(name, it)) or loses_all(link(it, name)))]
-        is_batched = bool(walk.cluster.parameters.batch_delay_us)
+        parameters = walk.cluster.parameters
         last = walk.beats[-1] if walk.beats else None
         if last is not None and last.kind == "entry.wait" and last.facts["node"] == name:
             last.facts["entries"].append(entry)
-            last.facts.update(_wait_words(name, last.facts["entries"], near, config, is_batched=is_batched))
+            last.facts.update(_wait_words(name, last.facts["entries"], near, config, parameters))
             last.position, last.at_us = walk.position, walk.now_us
         elif not walk.has("entry.wait", node=name, situation=walk.situation):
             others = [other for other in near if other != name]
-            words = _wait_words(name, [entry], near, config, is_batched=is_batched)
+            words = _wait_words(name, [entry], near, config, parameters)
             walk.note(
                 "entry.wait",
                 node=name,
@@ -332,12 +333,13 @@ class Entries:
 
 
 def _wait_words(
-    leader: str, entries: list[Entry], near: list[str], config: Config, *, is_batched: bool
+    leader: str, entries: list[Entry], near: list[str], config: Config, parameters: Parameters
 ) -> dict[str, Any]:
     """Say that a leader reaches too few nodes to commit its entries."""
     what = tr("{count} entries", count=len(entries)) if len(entries) > 2 else listed([entry_name(it) for it in entries])
     text = tr("{leader} sends {what}, but nobody can answer.", leader=leader, what=what)
-    if is_batched:  # perhaps the leader never sends this batch
+    # With these settings, the leader perhaps never sends some of the entries.
+    if parameters.batch_delay_us or parameters.max_inflight or len(entries) > parameters.max_entries_per_message:
         text = tr("{leader} stores {what}, but too few voters can answer.", leader=leader, what=what)
     elif others := [name for name in near if name != leader]:
         text = tr("{leader} sends {what}, but only {nodes} can answer.", leader=leader, what=what, nodes=listed(others))

@@ -186,5 +186,5 @@ WORDS |= (
         lambda event: tr("The clock of {node} now runs {rate}", node=event.node, rate=clock_text(event.rate_ppm)),
     ),
     short(e.NodeJoined, lambda event: tr("{node} joins with an empty log", node=event.node)),
-    short(e.NodeRemoved, lambda event: tr("{node} is removed and stops", node=event.node)),
+    short(e.NodeRemoved, lambda event: tr("{node} stops for ever", node=event.node)),
 )

@@ -111,6 +111,8 @@ _REFUSALS: Final = {
 def _refused(event: e.VoteRefused) -> str:
     if event.pre:
         fact = tr("{node} would not vote for {candidate} in an election", node=event.node, candidate=event.candidate)
+    elif event.reason == "lease":
+        fact = tr("{node} ignores a vote request from {candidate}", node=event.node, candidate=event.candidate)
     else:
         fact = by_term(
             event.term,
