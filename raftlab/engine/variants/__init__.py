@@ -16,4 +16,4 @@ from raftlab.engine.variants.members import MEMBERS
 from raftlab.engine.variants.reading import READING
 
 VARIANTS: Variants = {**ELECTIONS, **LOGS, **MEMBERS, **READING, **DURABILITY, **LIVENESS}
-"""The variants that ship: for each identifier, the functions that replace rules, by the names of the rules."""
+"""For each variant, this table has the names of the rules that it breaks, and their replacements."""

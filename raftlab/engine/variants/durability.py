@@ -1,4 +1,4 @@
-"""Broken variants of the rules of what lasts: disks, sessions, what a snapshot holds (see core.rulebook.logs)."""
+"""Broken variants of the rules for disks, sessions and snapshots (see core.rulebook.logs)."""
 
 from __future__ import annotations
 
@@ -61,4 +61,3 @@ DURABILITY: Variants = {
     "no-sessions": {"execute": execute_without_sessions},
     "append-compacted-again": {"append_entries": append_compacted_again},
 }
-"""By the variant's identifier."""

@@ -70,7 +70,7 @@ def lead_on(step: Step, term: int, sender: str) -> None:
     if role is LEADER or role is CANDIDATE:
         step.because(step.emit(TermAdvanced(*step.stamp, "adopt_term", term)))
         if role is LEADER:
-            step.rules.become_leader(step)  # so that everybody sees which term it takes itself to lead
+            step.rules.become_leader(step)  # The event shows which term the node now leads.
     else:
         election.adopt_term(step, term, sender)
 
@@ -85,4 +85,3 @@ ELECTIONS: Variants = {
     "stand-without-raising-term": {"raise_term": keep_term},
     "lead-on-in-higher-term": {"adopt_term": lead_on},
 }
-"""By the variant's identifier."""

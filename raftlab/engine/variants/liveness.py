@@ -49,7 +49,7 @@ def listen_to_anybody(step: Step, candidate: str, request: RequestVote | PreVote
 
 
 def refuse_as_no_voter(step: Step, candidate: str, request: RequestVote) -> None:
-    """Wrong: a node refuses because its own log doesn't make it a voter. The candidate's newer log can do so."""
+    """Wrong: a node refuses because its own log doesn't make it a voter. But the candidate's log can."""
     node = step.node
     if election.is_voter(node.config, node.name):
         election.grant_vote(step, candidate, request)
@@ -66,4 +66,3 @@ LIVENESS: Variants = {
     "listen-to-anybody": {"keep_to_leader": listen_to_anybody},
     "learner-refuses-vote": {"grant_vote": refuse_as_no_voter},
 }
-"""By the variant's identifier."""

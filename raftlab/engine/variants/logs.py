@@ -39,7 +39,7 @@ def replace_tail(step: Step, entries: tuple[Entry, ...]) -> None:
 
 
 def follow_commit_to_the_end(step: Step, message: AppendEntries, equal_up_to: int) -> None:
-    """Wrong: commit up to the end of our log, although this message proves less of it."""
+    """Wrong: a follower commits up to the end of its log, although the message matches only a part of it."""
     index = min(message.leader_commit, step.node.log.last_index)
     if index > step.node.commit_index:
         step.because(step.emit(CommitAdvanced(*step.stamp, "follow_commit", index)))
@@ -62,7 +62,7 @@ def refuse_and_commit(step: Step, leader: str, message: AppendEntries) -> None:
 
 
 def acknowledge_all(step: Step, leader: str, message: AppendEntries, equal_up_to: int) -> None:
-    """Wrong: confirm our whole log, although this message proves less of it."""
+    """Wrong: a follower confirms its whole log, although the message matches only a part of it."""
     replication.acknowledge(step, leader, message, step.node.log.last_index)
 
 
@@ -76,7 +76,7 @@ def match_up_to_hint(step: Step, peer: str, reply: AppendEntriesReply) -> None:
 
 
 def match_up_to_hint_in_window(step: Step, peer: str, reply: AppendEntriesReply) -> None:
-    """Wrong in the same way, if the leader sends messages before the answers come."""
+    """Wrong: with pipelining, too, the leader takes the hint in a refusal as a confirmation."""
     if _believe_hint(step, peer, reply):
         progress.back_off_window(step, peer, reply)
 
@@ -103,4 +103,3 @@ LOGS: Variants = {
     "acknowledge-past-message": {"acknowledge": acknowledge_all},
     "match-on-rejection": {"back_off": match_up_to_hint, "back_off_window": match_up_to_hint_in_window},
 }
-"""By the variant's identifier."""

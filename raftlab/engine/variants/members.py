@@ -17,7 +17,7 @@ if TYPE_CHECKING:
 
 
 def quorum_of_the_union(step: Step, names: Collection[str]) -> bool:
-    """Wrong: count one majority of all old and new voters together. It can miss most of the old ones."""
+    """Wrong: count one majority of all old and new voters together. This majority can lack most old voters."""
     config = step.node.config
     union = {*config.voters, *config.outgoing}
     return 2 * len(union.intersection(names)) > len(union)
@@ -38,7 +38,7 @@ def use_committed_configs(step: Step) -> None:
 
 
 def recover_committed_config(step: Step) -> None:
-    """A result of it: the commit index isn't on disk, so a restart brings back an old configuration."""
+    """Wrong: a restart brings back an old configuration, because the commit index isn't on disk."""
     node = step.node
     config, index = config_at(node, node.commit_index)
     if index != node.config_index:
@@ -72,4 +72,3 @@ MEMBERS: Variants = {
     "several-at-once": {"one_at_a_time": change_several},
     "change-while-pending": {"one_change_pending": change_while_pending},
 }
-"""By the variant's identifier."""

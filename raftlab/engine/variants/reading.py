@@ -29,4 +29,3 @@ READING: Variants = {
     "read-before-own-commit": {"read_after_own_commit": read_before_own_commit},
     "lease-without-drift": {"lease_us": whole_timeout_us},
 }
-"""By the variant's identifier."""
