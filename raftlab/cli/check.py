@@ -74,7 +74,9 @@ class _WithTestCommand(click.Command):
     "--gradescope", type=_PATH, metavar="FILE", help=tr("Write Gradescope's results: one point for each test.")
 )
 @click.option(
-    "--strict", is_flag=True, help=tr("In Gradescope, a test with a broken rule or no recording gets 0 points.")
+    "--strict",
+    is_flag=True,
+    help=tr("With --gradescope, also give a test 0 points if it breaks a rule or has no recording."),
 )
 @click.option(
     "--html",

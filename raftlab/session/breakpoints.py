@@ -217,7 +217,7 @@ def _query(text: str, nodes: Collection[str]) -> Query:
         if len(unknown) == 1 and text == unknown[0]:
             raise QueryError(
                 tr(
-                    "raftlab doesn't know {text!r}. The nodes are {nodes}. Or begin with one of {words}",
+                    "raftlab doesn't know {text!r}. Type a node ({nodes}), or begin with one of these words: {words}",
                     text=text,
                     nodes=there,
                     words=", ".join(WORDS),

@@ -23,8 +23,8 @@ class ProposeScreen(Window[Propose]):
     """A value to write, and whom to ask: the leader, or (with tab) any node."""
 
     BINDINGS: ClassVar[list[BindingType]] = [
-        Binding("tab", "target(1)", tr("other node"), priority=True),
-        Binding("shift+tab", "target(-1)", tr("other node"), show=False, priority=True),
+        Binding("tab", "target(1)", tr("ask another node"), priority=True),
+        Binding("shift+tab", "target(-1)", tr("ask another node"), show=False, priority=True),
     ]
 
     def __init__(self, cluster: Cluster, value: str) -> None:

@@ -34,7 +34,7 @@ class Columns(Modal[Result]):
     BINDINGS: ClassVar[list[BindingType]] = [
         hidden("up", "move(-1)", tr_as("key", "up")),
         hidden("down", "move(1)", tr_as("key", "down")),
-        shown("space", "move_over", tr("move over")),
+        shown("space", "move_over", tr("move the node")),
     ]
 
     def __init__(self, title: str, cluster: Cluster, columns: tuple[str, ...], places: dict[str, int]) -> None:
@@ -80,7 +80,7 @@ class CutScreen(Columns[tuple[AnyCommand, ...]]):
     """Splits the nodes in two sides. `o` cuts only the way from the left side to the right."""
 
     BINDINGS: ClassVar[list[BindingType]] = [
-        shown("o", "one_way", tr("one way")),
+        shown("o", "one_way", tr("one direction")),
         shown("enter", "cut", tr_as("key", "cut")),
     ]
 

@@ -51,7 +51,7 @@ class CompareScreen(Screen[None]):
             display="← →",
         ),
         hidden("left,p", "step(-1)"),
-        shown("tab", "turn", tr("other run"), tr("go to the other run")),
+        shown("tab", "turn", tr("other run"), tr("switch to the other run")),
         shown("d", "difference", tr("first difference"), tr("go to the first difference")),
         shown("space", "play", tr_as("key", "play"), tr("play or pause")),
         hidden("home", "end(-1)", tr("go to the first event")),

@@ -52,7 +52,7 @@ def inspect(timeline: Timeline, verdicts: list[Verdict]) -> Iterator[str]:
 class HistoriesScreen(Modal[int]):
     """Shows the progress and the result. Enter returns the position of a wrong answer."""
 
-    BINDINGS: ClassVar[list[BindingType]] = [shown("enter", "take", tr("go there"))]
+    BINDINGS: ClassVar[list[BindingType]] = [shown("enter", "take", tr("go to the event"))]
 
     def __init__(self, timeline: Timeline) -> None:
         super().__init__(tr("the answers that clients got"))

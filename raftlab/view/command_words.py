@@ -179,25 +179,25 @@ def _crash(command: c.Crash) -> str:
 def _read(command: c.Read) -> str:
     if command.consistency == "serializable":
         yours = tr("read {key} from {node}, even if the answer is old")
-        theirs = tr("{client} reads {key} from {node}, even if the answer is old")
+        theirs = tr("client {client} asks {node} for {key}, and accepts an old value")
     else:
-        yours, theirs = tr("read {key} from {node}"), tr("{client} reads {key} from {node}")
+        yours, theirs = tr("read {key} from {node}"), tr("client {client} asks {node} for {key}")
     words = yours if command.client == "you" else theirs
     return words.format(client=command.client, key=code(command.key), node=_asked(command))
 
 
 def _propose(command: c.Propose) -> str:
     if command.retry_us is None:
-        yours, theirs = tr("send {text} to {node}"), tr("{client} sends {text} to {node}")
+        yours, theirs = tr("send {text} to {node}"), tr("client {client} sends {text} to {node}")
     else:
         yours = tr("send {text} to {node}, with a retry if no answer comes in {retry}")
-        theirs = tr("{client} sends {text} to {node}, with a retry if no answer comes in {retry}")
+        theirs = tr("client {client} sends {text} to {node}, with a retry if no answer comes in {retry}")
     words, retry = yours if command.client == "you" else theirs, format_span(command.retry_us or 0)
     return words.format(client=command.client, text=code(command.text), node=_asked(command), retry=retry)
 
 
 def _watch(command: c.Watch) -> str:
-    words = tr("watch {key} at {node}") if command.client == "you" else tr("{client} watches {key} at {node}")
+    words = tr("watch {key} at {node}") if command.client == "you" else tr("client {client} watches {key} at {node}")
     return words.format(client=command.client, key=keys_text(command.key), node=_asked(command))
 
 

@@ -53,9 +53,9 @@ def message_label(message: m.Message | None) -> str:
 
 @lru_cache  # a message is sent and received, often by several nodes
 def message_parts(message: m.Message | None) -> tuple[str, str]:
-    """Return what a message is and what it says: ("AppendEntries", "entry 7, to store after entry 6 of term 2").
+    """Return what a message is and what it says: ("AppendEntries", "store entry 7 after entry 6 of term 2").
 
-    The second part can be "". An answer is ("an answer", "ok up to entry 5").
+    The second part can be "". An answer is ("an answer", "ok").
     """
     if message is None:
         return tr("a message"), ""
@@ -142,25 +142,25 @@ def _append_parts(message: m.AppendEntries) -> tuple[str, str]:
         return tr("a heartbeat") if is_heartbeat(message) else "AppendEntries", ""
     previous = _place(message.prev_log_index, message.prev_log_term)
     entries = indices(message.entries[0].index, message.entries[-1].index)
-    return "AppendEntries", entries if message.prev_log_index == 0 else tr(
-        "{entries}, to store after {previous}", entries=entries, previous=previous
-    )
+    if message.prev_log_index == 0:
+        return "AppendEntries", tr("store {entries}", entries=entries)
+    return "AppendEntries", tr("store {entries} after {previous}", entries=entries, previous=previous)
 
 
 def _append_answer(message: m.AppendEntriesReply) -> str:
     if message.success:
         matched = message.match_index
         return (
-            tr("ok up to entry {index}", index=matched)
+            tr("ok, our logs match up to entry {index}", index=matched)
             if matched and matched is not UNKNOWN
             else tr_as("message", "ok")
         )
-    # The log is one reason to refuse, an old term is another. The answer doesn't say which.
-    rejected = message.rejected_index
-    return (
-        tr("no, refused at index {rejected}", rejected=rejected)
-        if rejected and rejected is not UNKNOWN
-        else tr_as("message", "no")
+    # The log is one reason to refuse, an old term is another. Only a conflict index proves that it is the log.
+    rejected, conflict = message.rejected_index, message.conflict_index
+    if rejected and rejected is not UNKNOWN and conflict and conflict is not UNKNOWN:
+        return tr("no, entry {index} is missing or different in my log", index=rejected)
+    return by_term(
+        message.term or None, tr("no, I refuse this message (my term is {term})"), tr("no, I refuse this message")
     )
 
 
@@ -193,7 +193,7 @@ def _snapshot_answer(message: m.InstallSnapshotReply) -> str:
         return (
             tr_as("message", "ok")
             if message.match_index is UNKNOWN
-            else tr("ok up to entry {index}", index=message.match_index)
+            else tr("ok, our logs match up to entry {index}", index=message.match_index)
         )
     return (
         tr("ok, {stored} characters are stored", stored=message.stored)
@@ -211,13 +211,13 @@ def _read_answer(message: m.ReadIndexReply) -> str:
 def _vote_answer(message: m.RequestVoteReply) -> str:
     if message.granted:
         return by_term(message.term, tr("I vote yes in term {term}"), tr("I vote yes"))
-    return by_term(message.term, tr("no to this vote request, my term is {term}"), tr_as("message", "no vote"))
+    return by_term(message.term, tr("no, I refuse this vote request (my term is {term})"), tr_as("message", "no vote"))
 
 
 def _vote_parts(message: m.RequestVote | m.PreVote) -> tuple[str, str]:
     # A PreVote is about the next term, but some sources give it the current one. So its name has no term.
     name = (
-        by_term(message.term, tr("RequestVote in term {term}"), "RequestVote")
+        by_term(message.term, tr("RequestVote for term {term}"), "RequestVote")
         if isinstance(message, m.RequestVote)
         else "PreVote"
     )

@@ -202,7 +202,7 @@ def test_an_author_is_told_when_a_line_is_not_true() -> None:
 
     with pytest.raises(ScenarioError, match=r"no beat 'log\.drop'"):
         Show(timeline, lines=(StoryLine(see="log.drop"),))
-    with pytest.raises(ScenarioError, match=r"commit == 99 isn't true at 1\.0"):
+    with pytest.raises(ScenarioError, match=r"`commit == 99` isn't true at 1\.0"):
         Show(timeline, lines=(StoryLine(at_us=1_000_000, say="x", check="commit == 99"),))
 
 

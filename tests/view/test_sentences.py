@@ -25,7 +25,7 @@ def test_a_batch_of_entries_is_told_with_its_terms_and_what_the_first_ones_carry
     assert at(e.EntriesAppended, entries[:2]) == "n1 stores entries 5 to 6 of term 2: `x=5`, `x=6`."
     assert (
         at(e.EntriesAppended, entries)
-        == "n1 stores entries 5 to 10 of terms 2 and 3: `x=5`, `x=6`, `x=7`, `x=8`, and more."
+        == "n1 stores entries 5 to 10 from several terms. These entries include `x=5`, `x=6`, `x=7` and `x=8`."
     )
 
 
@@ -50,13 +50,13 @@ def test_a_configuration_is_told_whole_in_a_sentence_and_in_a_word_in_a_slot() -
 @pytest.mark.parametrize(
     ("result", "told"),
     [
-        (Result("ok", None, (Change("x", "3"), Change("y", None))), ": `x` is now `3`, `y` is deleted."),
-        (Result("else", None, (Change("z", "1"),)), ": the condition is false, so `z` is now `1`."),
+        (Result("ok", None, (Change("x", "3"), Change("y", None))), ": `x` becomes `3`, `y` is deleted."),
+        (Result("else", None, (Change("z", "1"),)), ": the condition is false, so `z` becomes `1`."),
         (Result("else"), ": the condition is false, so nothing changes."),
         (Result("repeated", "7"), ": this request is a copy, so nothing changes."),
         (Result("error", "x is not an integer"), ": error, x is not an integer."),
         (Result("ok", "7"), ": the answer is `7`."),
-        (Result("nothing"), ": no key changes."),
+        (Result("nothing"), ": all keys keep their values."),
         (UNKNOWN, "."),
     ],
 )
@@ -66,8 +66,8 @@ def test_what_applying_came_to(result: Result, told: str) -> None:
 
 def test_a_batch_is_applied() -> None:
     results = (Result("nothing"), Result("ok", None, (Change("x", "3"),), 2))
-    assert at(e.EntriesApplied, 4, results) == "n1 applies entries 4 to 5: `x` is now `3`."
-    assert at(e.EntriesApplied, 4, results[:1]) == "n1 applies entry 4: no key changes."
+    assert at(e.EntriesApplied, 4, results) == "n1 applies entries 4 to 5: `x` becomes `3`."
+    assert at(e.EntriesApplied, 4, results[:1]) == "n1 applies entry 4: all keys keep their values."
 
 
 def test_a_refused_change_of_members_names_its_rule() -> None:
@@ -173,9 +173,9 @@ def test_a_lease_counts_on_its_leaders_clock() -> None:
         (c.Propose("x=1"), "send `x=1` to the leader"),
         (
             c.Propose("x=1", "n2", "alice", 500_000),
-            "alice sends `x=1` to n2, with a retry if no answer comes in 500 ms",
+            "client alice sends `x=1` to n2, with a retry if no answer comes in 500 ms",
         ),
-        (c.Watch("job/*", "n2", "bob"), "bob watches all keys that start with `job/` at n2"),
+        (c.Watch("job/*", "n2", "bob"), "client bob watches all keys that start with `job/` at n2"),
         (c.SetParameters({"pre_vote": True}), "turn on PreVote"),
         (c.SetParameters({"election_timeout_min_us": 150_000}), "set the shortest election timeout to 150 ms"),
         (c.KeepAlive("L1"), "keep lease L1 alive"),
@@ -205,14 +205,28 @@ def test_a_command_is_told_as_it_was_given(command: c.AnyCommand, said: str) -> 
         ),
         (
             e.MessageSent(40, "n2", None, None, "n1", m.AppendEntriesReply(3, False, 0, 1)),
-            "n2 answers n1: no, refused at index 1.",
+            "n2 answers n1: no, I refuse this message (my term is 3).",
+        ),
+        (
+            e.MessageSent(40, "n2", None, None, "n1", m.AppendEntriesReply(3, False, 0, 4, 0, 2)),
+            "n2 answers n1: no, entry 4 is missing or different in my log.",
         ),
     ],
-    ids=["an old term", "a log that differs", "an entry that no log names", "an answer"],
+    ids=["an old term", "a log that differs", "an entry that no log names", "an answer", "an answer with a conflict"],
 )
 def test_a_refusal_names_a_reason_only_if_it_is_known(event: e.Event, said: str) -> None:
-    """A heartbeat has no entries, and an answer does not say if the log or the term was the reason."""
+    """A heartbeat has no entries, and only a conflict index shows that the log was the reason."""
     assert describe(event) == said
+
+
+def test_a_leader_that_steps_down_names_the_node_with_the_higher_term() -> None:
+    said = at(e.BecameFollower, term=2, reason="n4 is in term 2", rule="adopt_term")
+    assert said == "n1 becomes a follower in term 2: it got this higher term from n4."
+
+
+def test_a_long_batch_says_how_many_results_are_left_out() -> None:
+    results = (Result(changes=(Change("x", "1", 1),)),) * 6
+    assert at(e.EntriesApplied, 4, results).endswith("`x` becomes `1`. There are 2 more results.")
 
 
 def test_a_node_with_the_name_of_a_word_is_called_a_node() -> None:

@@ -124,8 +124,8 @@ MEMBERS: tuple[Rule, ...] = (
         "leave_joint",
         "6",
         tr(
-            "A leader ends a joint configuration only after committing it. Then the leader adds an entry with "
-            "only the new configuration."
+            "A leader must commit a joint configuration before it can end it. To end it, the leader adds an entry "
+            "with only the new configuration."
         ),
         "Liveness",
     ),

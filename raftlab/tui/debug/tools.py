@@ -126,7 +126,7 @@ class Breaks:
         actions = (
             RowAction("right,n", tr_as("match", "next"), run),
             RowAction("left,p", tr_as("match", "previous"), lambda value: run(value, -1)),
-            RowAction("space", tr("on, off"), switch, stays=True),
+            RowAction("space", tr("on or off"), switch, stays=True),
             RowAction("e", tr_as("key", "edit"), lambda value: self.ask(at(value))),
             RowAction("d,delete", tr_as("key", "delete"), delete, stays=True),
             RowAction("a", tr_as("key", "add"), lambda _: self.ask(), adds=True),

@@ -117,7 +117,7 @@ def _watch(event: e.WatchStarted) -> str:
 def _notified(event: e.WatchNotified) -> str:
     change = change_text(event.key, event.value)
     return tr(
-        "{node} tells {client} that {change} (revision {revision})",
+        "{node} tells {client} about a change: {change} (revision {revision})",
         node=event.node,
         client=client_name(event.client),
         change=change,

@@ -42,11 +42,15 @@ def _follower(event: e.BecameFollower) -> str:
     reason = _STEPS_DOWN.get(event.rule or "") or shown(event.reason)
     if found := _HIGHER.fullmatch(event.reason):
         reason = tr("{sender} sent {message} with a higher term", sender=found[2], message=found[1])
+    elif found := _ADOPTED.fullmatch(event.reason):
+        reason = tr("it got this higher term from {sender}", sender=found[1])
     return with_detail(fact, reason)
 
 
 _HIGHER: Final = re.compile(r"(\w+) of a higher term from (\S+)")
 """This matches a reason from a log file of etcd."""
+_ADOPTED: Final = re.compile(r"(\S+) is in term \d+")
+"""This matches a reason from our own engine."""
 _STEPS_DOWN: Final = {
     "check_quorum": tr("too few voters have answered it during the last election timeout"),
     "leave_cluster": tr("it is no longer a voter"),
@@ -126,7 +130,7 @@ def _refused(event: e.VoteRefused) -> str:
 
 def _counted(event: e.VoteCounted) -> str:
     if event.pre and event.granted and event.voter == event.node:
-        return tr("{node} counts its own yes (PreVote)", node=event.node)
+        return tr("{node} says yes to its own PreVote and counts this answer", node=event.node)
     if event.pre and event.granted:
         return tr("{node} learns that {voter} would vote for {node}", node=event.node, voter=event.voter)
     if event.pre:

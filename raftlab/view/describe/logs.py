@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING, Final
 from raftlab.core import events as e
 from raftlab.core.log import UNKNOWN
 from raftlab.core.times import format_us
-from raftlab.language import listed, tr
+from raftlab.language import listed, tr, tr_count
 from raftlab.view.clauses import (
     followed_by,
     with_commas,
@@ -39,25 +39,22 @@ def _batch_appended(event: e.EntriesAppended) -> str:
 
 
 def _stores(node: str | None, entries: tuple[Entry, ...]) -> str:
-    sentence, numbers, terms, contents = _stored_parts(entries)
-    return with_detail(sentence.format(node=node, entries=numbers, terms=terms), contents)
+    sentence, numbers, term, contents = _stored_parts(entries)
+    fact = sentence.format(node=node, entries=numbers, term=term)
+    if len(contents) > _MOST:
+        return followed_by(fact, tr("These entries include {contents}", contents=listed(contents[:_MOST])))
+    return with_detail(fact, with_commas(*contents))
 
 
 @lru_cache  # all nodes store the same entries
-def _stored_parts(entries: tuple[Entry, ...]) -> tuple[str, str, str, str]:
-    terms = sorted({entry.term for entry in entries if entry.term is not UNKNOWN})
+def _stored_parts(entries: tuple[Entry, ...]) -> tuple[str, str, str, tuple[str, ...]]:
+    terms = {entry.term for entry in entries if entry.term is not UNKNOWN}
     if len(terms) > 1:
-        sentence = tr("{node} stores {entries} of terms {terms}")
+        sentence = tr("{node} stores {entries} from several terms")
     else:
-        sentence = tr("{node} stores {entries} of term {terms}") if terms else tr("{node} stores {entries}")
-    contents = with_commas(*_some([entry_words(entry) for entry in entries]))
-    return sentence, indices(entries[0].index, entries[-1].index), listed(map(str, terms)), contents
-
-
-def _some(words: list[str]) -> list[str]:
-    """Return the first few of these words that aren't empty, and "and more" if there are more."""
-    told = [text for text in words if text]
-    return [*told[:_MOST], tr("and more")] if len(told) > _MOST else told
+        sentence = tr("{node} stores {entries} of term {term}") if terms else tr("{node} stores {entries}")
+    contents = tuple(filter(None, map(entry_words, entries)))
+    return sentence, indices(entries[0].index, entries[-1].index), str(min(terms, default="")), contents
 
 
 def _truncated(event: e.LogTruncated) -> str:
@@ -111,8 +108,11 @@ def _batch_applied(event: e.EntriesApplied) -> str:
 @lru_cache
 def _outcome(results: tuple[Result, ...]) -> str:
     if all(result.outcome == "nothing" for result in results):
-        return tr("no key changes")
-    return with_semicolons(*_some([result_text(result) for result in results]))
+        return tr("all keys keep their values")
+    told = list(filter(None, map(result_text, results)))
+    more = len(told) - _MOST
+    rest = tr_count("There is {count} more result", "There are {count} more results", more) if more > 0 else ""
+    return followed_by(with_semicolons(*told[:_MOST]), rest)
 
 
 def _progress(event: e.ProgressChanged) -> str:
@@ -152,7 +152,7 @@ def _forgotten(event: e.PeerForgotten) -> str:
 
 def _confirmed(event: e.LeadConfirmed) -> str:
     return tr(
-        "{peer}'s answer shows that {peer} had no higher term than {node} at {sent} (on {node}'s clock)",
+        "{node} learns that {peer} was not in a higher term at {sent} (on {node}'s clock)",
         peer=event.peer,
         node=event.node,
         sent=format_us(event.sent_us),

@@ -57,7 +57,11 @@ def _received_text(node: str, sender: str, message: str, said: str) -> str:
     return with_detail(tr("{node} receives {message} from {sender}", node=node, message=message, sender=sender), said)
 
 
-_LOSSES: Final = {"cut": tr("the link was cut"), "down": tr("{node} does not run"), "command": tr("a command drops it")}
+_LOSSES: Final = {
+    "cut": tr("the link was cut"),
+    "down": tr("{node} is not running"),
+    "command": tr("a command drops it"),
+}
 
 
 def _dropped(event: e.MessageDropped) -> str:
@@ -167,6 +171,6 @@ WORDS |= (
     ),
     short(
         e.HeldReleased,
-        lambda event: tr("{node} checks which waiting messages it can send after this fsync", node=event.node),
+        lambda event: tr("The fsync is done, so {node} checks if it can send its waiting messages", node=event.node),
     ),
 )

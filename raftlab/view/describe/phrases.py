@@ -70,7 +70,7 @@ def change_text(key: str, value: str | None) -> str:
     return (
         tr("{key} is deleted", key=code(key))
         if value is None
-        else tr("{key} is now {value}", key=code(key), value=code(value))
+        else tr("{key} becomes {value}", key=code(key), value=code(value))
     )
 
 
