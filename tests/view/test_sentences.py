@@ -25,8 +25,10 @@ def test_a_batch_of_entries_is_told_with_its_terms_and_what_the_first_ones_carry
     assert at(e.EntriesAppended, entries[:2]) == "n1 stores entries 5 to 6 of term 2: `x=5`, `x=6`."
     assert (
         at(e.EntriesAppended, entries)
-        == "n1 stores entries 5 to 10 from several terms. These entries include `x=5`, `x=6`, `x=7` and `x=8`."
+        == "n1 stores entries 5 to 10 of terms 2 and 3. These entries include `x=5`, `x=6`, `x=7` and `x=8`."
     )
+    many = tuple(Entry(index, 2 * index, "normal", "") for index in range(1, 4))
+    assert at(e.EntriesAppended, many) == "n1 stores entries 1 to 3 from several terms between 2 and 6."
 
 
 def test_a_command_that_a_source_cannot_read_is_no_code() -> None:

@@ -39,8 +39,8 @@ def _batch_appended(event: e.EntriesAppended) -> str:
 
 
 def _stores(node: str | None, entries: tuple[Entry, ...]) -> str:
-    sentence, numbers, term, contents = _stored_parts(entries)
-    fact = sentence.format(node=node, entries=numbers, term=term)
+    sentence, numbers, terms, contents = _stored_parts(entries)
+    fact = sentence.format(node=node, entries=numbers, terms=terms)
     if len(contents) > _MOST:
         return followed_by(fact, tr("These entries include {contents}", contents=listed(contents[:_MOST])))
     return with_detail(fact, with_commas(*contents))
@@ -48,13 +48,15 @@ def _stores(node: str | None, entries: tuple[Entry, ...]) -> str:
 
 @lru_cache  # all nodes store the same entries
 def _stored_parts(entries: tuple[Entry, ...]) -> tuple[str, str, str, tuple[str, ...]]:
-    terms = {entry.term for entry in entries if entry.term is not UNKNOWN}
-    if len(terms) > 1:
-        sentence = tr("{node} stores {entries} from several terms")
+    terms = sorted({entry.term for entry in entries if entry.term is not UNKNOWN})
+    if len(terms) > 2:
+        sentence, terms = tr("{node} stores {entries} from several terms between {terms}"), [terms[0], terms[-1]]
+    elif len(terms) == 2:
+        sentence = tr("{node} stores {entries} of terms {terms}")
     else:
-        sentence = tr("{node} stores {entries} of term {term}") if terms else tr("{node} stores {entries}")
+        sentence = tr("{node} stores {entries} of term {terms}") if terms else tr("{node} stores {entries}")
     contents = tuple(filter(None, map(entry_words, entries)))
-    return sentence, indices(entries[0].index, entries[-1].index), str(min(terms, default="")), contents
+    return sentence, indices(entries[0].index, entries[-1].index), listed(map(str, terms)), contents
 
 
 def _truncated(event: e.LogTruncated) -> str:
