@@ -247,10 +247,15 @@ def change_file(path: Path, change: Callable[[bytes | None], bytes]) -> None:
 
 def set_aside(path: Path) -> Path:
     """Rename a damaged file, so that nothing is written over it, and return its new name."""
+    return path.rename(free_name(path, "damaged"))
+
+
+def free_name(path: Path, ending: str) -> Path:
+    """Return the first name of the form PATH.ENDING-1 that no file has."""
     number = 1
-    while (aside := path.with_name(f"{path.name}.damaged-{number}")).exists():
+    while os.path.lexists(name := path.with_name(f"{path.name}.{ending}-{number}")):
         number += 1
-    return path.rename(aside)
+    return name
 
 
 @contextmanager

@@ -14,6 +14,7 @@ from __future__ import annotations
 import errno
 import hashlib
 import os
+import shutil
 from pathlib import Path
 from typing import TYPE_CHECKING, Final
 
@@ -21,7 +22,7 @@ from msgspec import Struct
 from msgspec.structs import replace
 
 from raftlab.core.errors import TraceError
-from raftlab.files import change_file, read_text_file, set_aside
+from raftlab.files import change_file, free_name, read_text_file, set_aside
 from raftlab.language import tr
 
 if TYPE_CHECKING:
@@ -205,12 +206,18 @@ class Notes:
                 except TraceError:
                     told = tr("{name} is damaged. It is kept as {copy}", name=file.name, copy=set_aside(file).name)
                     self.problem = ""
+                else:
+                    if old != _written(list(found.values())):  # The new file can't keep comments and line breaks.
+                        copy = Path(shutil.copy(file, free_name(file, "edited"))).name
+                        told = tr("Somebody has edited {name}. There is a copy in {copy}", name=file.name, copy=copy)
             kept = {at: note for at, note in found.items() if note not in self._gone}
             for at, note in self._new.items():
                 other = kept.get(at)
                 if other is not None and other.text and other not in (note, self._seen.get(at)):
                     # Somebody else has written a note here since the last read. Both texts stay.
-                    self._new[at] = replace(note, text=" / ".join(it for it in (other.text, note.text) if it))
+                    replaced = self._seen[at].text.split(" / ") if at in self._seen else []
+                    theirs = [it for it in other.text.split(" / ") if it not in replaced]
+                    self._new[at] = replace(note, text=" / ".join(it for it in (*theirs, note.text) if it))
             self._all = {**self._all, **kept, **self._new}
             return _written([note for _, note in sorted({**kept, **self._new}.items())])
 
@@ -226,6 +233,8 @@ def what_of(event: Event) -> str:
 
 def _place_of(note: Note, timeline: Timeline) -> int:
     """Return where the event of a note is in this timeline, or the last event before its time. -1: there is none."""
+    if timeline.header.unit == "us" and note.at_us > timeline.end_us:
+        return -1  # The note is from a longer run. Only the times of real clocks can get a correction.
     place = timeline.index_at(note.at_us)
     if note.what:
         near = range(max(0, place - _NEAR), min(len(timeline), place + _NEAR))

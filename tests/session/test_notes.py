@@ -318,3 +318,32 @@ def test_a_note_keeps_the_joiners_that_some_languages_need(trace: Path) -> None:
     Notes(trace).put(1, 0, "a\u200cb\u200dc")
 
     assert [note.text for note in Notes(trace)] == ["a\u200cb\u200dc"]
+
+
+def test_a_file_that_was_edited_by_hand_is_kept_as_a_copy(trace: Path) -> None:
+    Notes(trace).put(1, 10, "first")
+    edited = "# Ask Bob.\n" + beside_of(trace).read_text()
+    beside_of(trace).write_text(edited)
+    notes = Notes(trace)
+
+    assert "n1.log.notes.yaml.edited-1" in notes.put(2, 20, "second")
+    assert notes.put(3, 30, "third") == ""
+    assert [path.read_text() for path in trace.parent.glob("*.edited-*")] == [edited]
+    assert len(Notes(trace)) == 3
+
+
+def test_a_changed_note_replaces_its_old_text_beside_the_text_of_somebody_else(trace: Path) -> None:
+    ann, bob = Notes(trace), Notes(trace)
+    ann.put(1, 10, "A")
+    bob.put(1, 10, "B")
+    ann.put(1, 10, "A2")
+
+    assert [note.text for note in Notes(trace)] == ["B / A2"]
+
+
+@pytest.mark.parametrize(("at_us", "what"), [(-5, ""), (10**12, "MessageReceived n1")])
+def test_a_note_from_outside_the_time_of_a_simulated_run_does_not_move(trace: Path, at_us: int, what: str) -> None:
+    notes = Notes(trace)
+    notes.put(10**6, at_us, "from another run", what)
+
+    assert notes.settle(recorded()) == 0

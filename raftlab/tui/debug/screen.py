@@ -287,8 +287,8 @@ class DebugScreen(Screen[None]):
                     self.session.seek(min(timeline.postings("CommandGiven"), default=self.session.position))
             if moved := workbench.notes.settle(timeline):
                 self._said = tr_count(
-                    "{count} note moved, because raftlab reads the trace differently now.",
-                    "{count} notes moved, because raftlab reads the trace differently now.",
+                    "{count} note moved, because the events have changed.",
+                    "{count} notes moved, because the events have changed.",
                     moved,
                 )
         if self._is_behind and self._working is None:
