@@ -45,7 +45,7 @@ class Chance:
 
     def __init__(self, seed: int) -> None:
         self._key = (b"%d" % seed)[:64]
-        self._streams: dict[str, dict[str, Stream]] = {}  # The keys are the purpose and then the owner.
+        self._streams: dict[str, dict[str, Stream]] = {}  # The outer key is `purpose`, the inner key is `who`.
 
     def stream(self, purpose: str, who: str) -> Stream:
         """Return the stream of a purpose and an owner. Keep the stream if you need many draws."""

@@ -47,7 +47,7 @@ def execute(machine: Machine, entry: Entry) -> Result:
     else:
         last = machine.last_result(client)
         if last is not None and sequence <= last.sequence:
-            # Only the last answer is stored, because the client doesn't wait for older ones.
+            # A session stores only the last answer. The client no longer waits for older answers.
             answer = last.answer if sequence == last.sequence else None
             return Result("repeated", answer, (), machine.revision)
     put = plain_put(entry.text)
@@ -162,7 +162,7 @@ def _no_lease(lease: str) -> Result:
 _OK: Final = Result("ok")
 _MISSING: Final = KeyValue("", 0, 0, 0)
 
-# Each function gets the operation of its class. `execute` adds the revision and the request to its result.
+# This table has one function for each class of operation. `execute` adds the revision and the request to the result.
 _BY_OPERATION: Final[dict[type, Callable[[Machine, Any], Result]]] = {
     Put: _put, Get: _get, Delete: _delete, Add: _add, Transaction: _transaction, Grant: _grant, Revoke: _revoke,
     Compact: _compact, Opaque: _opaque, Malformed: _malformed,

@@ -98,7 +98,8 @@ class History:
         self.base = base
         self.born_empty = True  # A history that begins with a snapshot sets this to False.
         self.results: list[Result] = []
-        # Each result has its entry here, if known. So the next node that applies the entry can reuse the result.
+        # `entries[i]` is the entry that gave `results[i]`, or None if it is unknown.
+        # The next node that applies the same entry reuses the result.
         self.entries: list[Entry | None] = []
         self.versions = versions if versions is not None else {}
         # This list has the number of keys at each revision, from `base` on.
@@ -106,7 +107,8 @@ class History:
         self.sessions: dict[str, list[int]] = {}
         self.leases: dict[str, list[int]] = {}
         self.compactions: list[int] = []
-        # Each lease lists all keys that it ever had. The versions of a key tell if the key still has the lease.
+        # For each lease, this table has all keys that were ever attached to it.
+        # `versions` tells whether a key is still attached.
         self.attached: dict[str, dict[str, None]] = {}
         self.snapshots: dict[str, Machine] = {}
 

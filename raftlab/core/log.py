@@ -148,7 +148,7 @@ class Log:
         else:
             stands = held[length:end] == list(entries)
         if not stands:
-            # The shared list has other entries there, so this Log needs its own list from now on.
+            # The shared list has different entries at these indexes. So this Log needs its own list from now on.
             self._entries = [*held[:length], *entries]
         self._length = end
         last = entries[-1]

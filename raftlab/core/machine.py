@@ -295,7 +295,7 @@ class Machine(Store):
         for key, found in content.keys:
             if found.lease is not None:
                 history.attached.setdefault(found.lease, {})[key] = None
-        # Leases, sessions and compactions are found through results, so the new history needs a result for each.
+        # A history looks up leases, sessions and compactions in its results. So make up one result for each of them.
         told = [Result("nothing", lease=LeaseChange(lease, ttl_us)) for lease, ttl_us in content.leases]
         told += [Result("nothing", answer, (), 0, client, number) for client, number, answer in content.sessions]
         if content.compacted:

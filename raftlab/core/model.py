@@ -76,7 +76,7 @@ class Status(Enum):
     REMOVED = "removed"
 
 
-# These names are five times faster than looking up a member of an Enum, and rules need them at every message.
+# Rules check the role at every message. Reading `FOLLOWER` is five times faster than reading `Role.FOLLOWER`.
 FOLLOWER: Final = Role.FOLLOWER
 PRE_CANDIDATE: Final = Role.PRE_CANDIDATE
 CANDIDATE: Final = Role.CANDIDATE

@@ -9,7 +9,7 @@ from msgspec import Struct
 OWN_RAFT: Final = "state-lines"
 """The format of a recording of somebody's own Raft."""
 LIVE_ETCD: Final = "etcd-live"
-"""The source of a trace of `raftlab etcd up`. Its log files are deleted with the cluster."""
+"""A trace of `raftlab etcd up` names this source. The log files behind it are deleted with the cluster."""
 
 
 class Origin(Struct, frozen=True, gc=False):
@@ -21,4 +21,4 @@ class Origin(Struct, frozen=True, gc=False):
 
 
 FOUND_RUN = "shortest run"  # not for people
-"""The scenario name in the header of a run that a search has found. Such a run follows a plan, not random draws."""
+"""A run that a search has found has this scenario name. Such a run follows a plan, not random draws."""

@@ -137,7 +137,7 @@ CHOICES: Final = {
     "config_on": ("append", "apply"),
     "read_mode": ("log", "read_index", "lease"),
 }
-"""The allowed values of each parameter that is a word."""
+"""Some parameters take a word as their value. This table has the allowed words."""
 
 PAPER: Final = Parameters(vote_heeds_leader=True)
 """The paper's parameters: election timeouts of 150-300 ms, and nothing that came after the paper."""

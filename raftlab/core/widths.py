@@ -10,9 +10,9 @@ from unicodedata import combining, east_asian_width
 CHINESE: Final = r"[\u3001-\u9fff\uff01-\uff60]"
 """A pattern for one Chinese character or punctuation mark."""
 BREAK: Final = rf"(?:(?<={CHINESE})|(?={CHINESE}))(?<![（《「【“‘(\[])(?![，。、；：？！）》」】”’…—,.;:?!)\]%])"
-"""A pattern for a place without a space where a line can end. Punctuation stays with its word."""
+"""This pattern matches where a line of Chinese can break without a space. Punctuation stays with its word."""
 WORD: Final = rf"\S(?:(?!{BREAK})\S)*"
-"""A pattern for a word: a piece of text without a place where a line can end."""
+"""This pattern matches a word: a piece of text that must stay on one line."""
 _SECOND_CELL: Final = "\uffff"
 
 

@@ -51,7 +51,7 @@ def apply_committed(step: Step) -> None:
     if node.leases:
         for result in results:
             if result.lease is not None and result.lease.lease in node.leases:
-                # The lease has ended. A new one with the same name must not get its remaining time.
+                # The lease has ended. Forget its deadline, or a new lease with the same name would get it.
                 step.emit(LeaseRenewed(*step.stamp, "expire_leases", result.lease.lease, None))
     if parameters.snapshot_count or parameters.config_on == "apply" or node.reads or node.role is LEADER:
         follow_up(step, entries)
@@ -135,7 +135,8 @@ def expire_leases(step: Step) -> None:
         # The leader appends nothing during a transfer, so it tries again later.
         step.set_timer("lease", step.cluster.parameters.heartbeat_interval_us, "expire_leases")
         return
-    alive = running_leases(node)  # A second revoke entry could end a new lease with the same name.
+    # Don't revoke a lease twice: the second entry could end a new lease with the same name.
+    alive = running_leases(node)
     for name in [name for name, due_us in node.leases.items() if due_us <= clock_us and name in alive]:
         step.emit(LeaseExpired(*step.stamp, "expire_leases", name))
         step.rules.accept_batch(step, [f"lease revoke {name}"])  # not for people

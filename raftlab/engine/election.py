@@ -112,7 +112,7 @@ def can_start_election(step: Step) -> bool:
     if node.blocked_us is None or node.blocked_us < (node.heard_us or 0):
         return False
     if step.clock_us - node.clock(node.blocked_us) > step.cluster.parameters.election_timeout_max_us:
-        return False  # A candidate that still needed this node's vote would have asked again.
+        return False  # No candidate has asked for a whole timeout, so none still needs this node's vote.
     left = bool(config.voters) and name not in config.learners
     return left or is_voter(config_at(node, node.config_index - 1)[0], name)
 
@@ -214,7 +214,7 @@ def count_votes(step: Step) -> None:
     """5.2: become the leader with the votes of a majority. The candidate's own vote counts only when it is on disk."""
     node = step.node
     if node.disk is not None and (node.disk.term, node.disk.vote) != (node.current_term, node.voted_for):
-        return  # Only a node that needs no other vote gets here.
+        return  # The node's vote is not on disk yet. Only a node that needs no other vote counts this early.
     if step.rules.is_quorum(step, [name for name, yes in node.votes.items() if yes]):
         step.rules.become_leader(step)
 

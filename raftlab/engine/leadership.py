@@ -43,7 +43,8 @@ def become_leader(step: Step) -> None:
         if peer != node.name:
             step.emit(ProgressChanged(*step.stamp, "become_leader", peer, 0, last + 1, last, "probe"))
     watch_quorum(step)
-    # An unfinished membership change needs an entry of this term. A client's command can come too late for that.
+    # To finish a membership change, the leader must commit an entry of its own term.
+    # The next command of a client can come too late, so append an empty entry.
     unfinished = node.config.outgoing and node.config.auto_leave
     if parameters.noop_on_election or unfinished or not step.rules.one_change_pending(step):
         step.rules.append_noop(step)

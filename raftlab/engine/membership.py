@@ -28,7 +28,7 @@ if TYPE_CHECKING:
     from raftlab.engine.step import Step
 
 SILENT_TIMEOUTS = 10
-"""During a catch-up, a leader waits this many of the shortest election timeouts for an answer."""
+"""A leader ends a catch-up if the new node is silent for this many times `election_timeout_min_us`."""
 
 # -- What a node does with a configuration in its log -------------------------------------------------------------
 
@@ -81,7 +81,7 @@ def change_members(step: Step, command: ChangeMembers) -> None:
     reason = step.rules.forbid_change(step, wanted)
     mode = command.mode or parameters.membership
     if not reason and mode == "single":
-        # A joint change doesn't need these two rules, because it needs the old majority anyway.
+        # Only a single change needs the next two rules. A joint change needs a majority of the old voters anyway.
         changed = set(wanted.voters) ^ set(node.config.voters)
         if changed and not step.rules.commit_before_change(step):
             reason = "own term"  # not for people
@@ -180,7 +180,7 @@ def count_round(step: Step, peer: str) -> None:
         step.emit(CatchUpEnded(*step.stamp, "catch_up", "slow", peer))
     else:
         step.emit(CatchUpRound(*step.stamp, "catch_up", peer, number + 1, node.log.last_index))
-        step.rules.count_round(step, peer)  # The node can already have all entries of the new round.
+        step.rules.count_round(step, peer)  # The node can have all entries already. Then the new round ends at once.
 
 
 def give_up_catch_up(step: Step) -> None:
@@ -192,7 +192,7 @@ def give_up_catch_up(step: Step) -> None:
         if number and step.clock_us - node.clock(max(since_us, node.active_us.get(peer, 0))) >= longest_us:
             step.emit(CatchUpEnded(*step.stamp, "catch_up", "silent", peer))
             return
-        # Each new snapshot makes the leader send from the beginning again.
+        # After each new snapshot, the leader sends from the beginning again. So a slow node might never catch up.
         restarted = number and peer in node.progress and node.progress[peer].pending_snapshot > up_to
         if restarted and step.clock_us - node.clock(since_us) >= step.cluster.parameters.catch_up_rounds * longest_us:
             step.emit(CatchUpEnded(*step.stamp, "catch_up", "slow", peer))

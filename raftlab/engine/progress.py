@@ -27,14 +27,14 @@ def handle_append_entries_reply(step: Step, peer: str, reply: AppendEntriesReply
     if reply.success:
         progress = node.progress[peer]
         if reply.match_index > progress.match_index or progress.state != "replicate":
-            # Other answers have no news: they are late, or they answer an empty heartbeat.
+            # Record only news. A late answer, or the answer to an empty heartbeat, usually has none.
             step.rules.record_progress(step, peer, reply.match_index)
         elif node.catch_up is not None:
             step.rules.count_round(step, peer)  # A new node that has all entries must still answer before it is ready.
     elif step.cluster.parameters.max_inflight:
         step.rules.back_off_window(step, peer, reply)
     elif reply.rejected_index == node.progress[peer].next_index - 1 and node.progress[peer].state != "snapshot":
-        # A refusal of an older message says nothing about the newest one.
+        # Go back only if the follower refused the newest message. An older refusal is out of date.
         step.rules.back_off(step, peer, reply)
 
 
@@ -65,7 +65,7 @@ def record_progress(step: Step, peer: str, match: int) -> None:
         if node.transfer_to == peer and match == node.log.last_index:
             step.rules.let_take_over(step, peer)
         if node.role is not LEADER or peer not in node.progress:
-            return  # the commit has removed this node or the follower
+            return  # The commit has removed the leader or the follower from the cluster.
     if window:
         if was_full or old.state != "replicate":
             step.rules.replicate(step, peer, "replicate")

@@ -33,7 +33,7 @@ def accept_proposal(step: Step, text: str, client: str, sequence: int, session: 
     elif len(text.encode(errors="replace")) > parameters.max_request_bytes:
         outcome = "too large"  # not for people
     else:
-        # Only with a session does the entry name its client and sequence number, for the state machine to remember.
+        # With a session, the entry names its client and sequence number. So the state machine can notice a repeat.
         whose = (client, sequence) if session else (None, 0)
         entry = Entry(node.log.last_index + 1, node.current_term, "normal", text, *whose)
         step.because(step.emit(EntryAppended(step.now_us, step.node.name, step.cause, "accept_proposal", entry)))

@@ -67,11 +67,14 @@ def start_read(step: Step, context: str, key: str, client: str, sequence: int, o
     index = node.commit_index if rules.read_after_own_commit(step) else UNKNOWN
     since_us = step.clock_us
     if node.clock(step.now_us - 2) == since_us and not (rules.lease_holds(step) or rules.is_quorum(step, [node.name])):
-        since_us += 1  # A very slow clock showed the same time before the read came. So only a later time is a proof.
+        # A very slow clock showed this time already before the read arrived.
+        # So only a later time proves that the node led after the read arrived.
+        since_us += 1
     started = ReadStarted(*step.stamp, "read_index", context, key, client, sequence, index, since_us, origin)
     step.because(step.emit(started))
     if index is UNKNOWN and node.log.last_term != node.current_term and node.transfer_to is None:
-        rules.append_noop(step)  # 6.4: before an entry of its term commits, a leader can't know the newest commit index
+        # 6.4: a leader knows the newest commit index only after it commits an entry of its own term.
+        rules.append_noop(step)
         rules.send_out(step)
     if rules.lease_holds(step) or rules.is_quorum(step, [node.name]):
         rules.confirm_reads(step)
@@ -94,7 +97,7 @@ def lease_holds(step: Step) -> bool:
     if parameters.read_mode != "lease" or node.lease_broken:
         return False
     led_us = led_at_us(step)
-    # There is no lease before the first answers, and none from answers under other parameters.
+    # A lease needs answers from followers. Answers from before a change of the parameters don't count.
     return led_us > node.lease_after_us and step.clock_us < led_us + step.rules.lease_us(step)
 
 

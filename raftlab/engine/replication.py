@@ -129,7 +129,7 @@ def send_heartbeat(step: Step) -> None:
     beat = None
     for peer, progress in list(node.progress.items()):
         if progress.next_index > last_index and progress.state != "snapshot":
-            # Nodes that lack nothing all get the same message.
+            # All followers with a complete log get the same message, so build it only once.
             if beat is None:
                 beat = entries_message(step, last_index, ())
             step.send_to(step, peer, beat, "send_heartbeat")
@@ -158,7 +158,8 @@ def handle_append_entries(step: Step, leader: str, message: AppendEntries) -> No
     if node.role is LEADER:
         return  # This term has two leaders. So a rule is broken, and the checker has already reported that.
     if node.role is FOLLOWER and node.leader == leader:
-        rules.randomize_timeout(step)  # This is faster than hear_leader, and most messages come from a known leader.
+        # This shortcut skips `hear_leader`, because most messages come from the known leader.
+        rules.randomize_timeout(step)
     else:
         rules.hear_leader(step, leader)
     if node.reads:

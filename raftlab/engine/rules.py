@@ -25,7 +25,7 @@ from raftlab.engine import (
 )
 
 Variants = dict[str, dict[str, Callable[..., Any]]]
-"""This type maps the identifier of each broken variant to its functions, by the names of the replaced rules."""
+"""For each broken variant, such a table maps the name of a rule to the function that replaces it."""
 
 
 class Rules:

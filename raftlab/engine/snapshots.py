@@ -64,7 +64,8 @@ def send_chunk(step: Step, peer: str, offset: int) -> None:
     done = offset + len(data) >= len(text)
     match = node.progress[peer].match_index
     clock_us = step.clock_us
-    # Until the snapshot is complete, sent_index counts its characters, and inflight has the time of the last chunk.
+    # While the leader sends a snapshot, two fields have another meaning.
+    # `sent_index` counts the snapshot's characters, and `inflight` has the time of the last chunk.
     state = (match, snapshot.index + 1, offset, "snapshot", (clock_us,), snapshot.index)
     step.because(believe(step, "send_snapshot", peer, *state))
     config = snapshot.config if done else None

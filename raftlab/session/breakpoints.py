@@ -106,7 +106,7 @@ class Condition:
         try:
             return ask(event, cluster)
         except QueryError as error:
-            # The names are already checked. So a missing name is a node that has no event yet.
+            # The names were checked earlier. An unknown name is only a node without an event so far: no error.
             if not (query.needs_state and query.unknown_names(cluster.nodes)):
                 self.problem = str(error)
         except (ArithmeticError, ValueError) as error:

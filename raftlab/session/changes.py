@@ -27,7 +27,7 @@ OFFERED: Final = {
 }
 """The menu offers these parameters if a lesson names no others. Each parameter has a hint."""
 
-# A screen simulates several election timeouts at once. Without limits, their heartbeats could take minutes.
+# A screen simulates several election timeouts at once. With too many heartbeats, that could take minutes.
 LEAST_HEARTBEAT_US: Final = 10_000
 MOST_HEARTBEATS: Final = 500
 

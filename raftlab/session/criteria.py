@@ -81,7 +81,8 @@ class Criteria(Struct, frozen=True):
         if self.terms:
             found.append(tuple(f"term:{term}" for term in sorted(self.terms)))
         if self.messages:
-            # The message of a MessageDropped is in the event that sent it, so no list has it.
+            # A `MessageDropped` doesn't contain its message, so the `message:` lists miss this event.
+            # Check all dropped messages, too.
             found.append((*(f"message:{name}" for name in sorted(self.messages)), "MessageDropped"))
         if self.broken and broken_told:
             found.append(("InvariantBroken",))

@@ -30,7 +30,7 @@ if TYPE_CHECKING:
 
 EFFECTS: Final = 6
 EFFECTS_WITHIN: Final = 400
-"""The debugger shows at most EFFECTS effects, and searches EFFECTS_WITHIN events for them."""
+"""The debugger looks for an event's effects in the next EFFECTS_WITHIN events. It shows at most EFFECTS of them."""
 FILTERS: Final = (tr("all events"), tr("no routine events"), tr("only the main steps"), tr("only important events"))
 """These are the names of the list's filters, by level."""
 _LINES_AT_ONCE: Final = 1000

@@ -70,7 +70,7 @@ class Membership:
         """Put a node into a column."""
         self.places[name] = column
         if column == 2 and name not in self.cluster.nodes:
-            del self.places[name]  # A node that does not exist yet can't be outside of the cluster.
+            del self.places[name]  # The node doesn't exist yet, so "outside of the cluster" means: don't create it.
 
     def move(self, name: str) -> None:
         """Move a node to the next column. A learner moves to the left, because most learners become voters."""

@@ -45,7 +45,7 @@ class Experiment:
     """
 
     def __init__(self, name: str, options: Mapping[str, str]) -> None:
-        if name not in scenario_names():  # a link must not name a file
+        if name not in scenario_names():  # The name can come from a web link, so it must not open a file.
             raise RaftlabError(tr("raftlab has no scenario with this name."))
         self.scenario = it = open_scenario(name)
         self.seed, self.off = number_in(options, "seed", it.seed), options.get("off", "")
@@ -54,7 +54,7 @@ class Experiment:
         with _limits(is_modified=bool(self.off)):
             lane = Lane.begin(replace(it, seed=self.seed, off=(self.off,) if self.off else it.off))
             lane.run_limited(it.end_us or WITHOUT_END_US, MOST_EVENTS)
-        if self.setup():  # the author's sentences are true only for the author's run
+        if self.setup():  # The author's captions can be wrong for a changed run.
             show = Show(lane.timeline, "broken rules" if self.off else it.topic)  # not for people
         else:
             show = Show(lane.timeline, it.topic, it.teaches, it.beats)

@@ -23,7 +23,7 @@ if TYPE_CHECKING:
     Sizes = dict[Path, tuple[int, int, int]]
 
 _REST: Final = 4
-"""The pause between two reads, as a multiple of the reading time."""
+"""After each read, raftlab pauses this many times as long as the read took."""
 
 
 class Following:

@@ -189,7 +189,8 @@ class Lane:
 
         old = self.timeline
         start = old.step_start(self.position)
-        # A random simulation would finish this step differently from the found run.
+        # A run from a search follows a plan. The simulation would finish the current step at random instead.
+        # So fork after the step.
         if old.header.scenario == FOUND_RUN:
             start = next((it for it in range(start + 1, len(old)) if old.event(it).starts_step), len(old))
             self.position = start - 1

@@ -20,7 +20,7 @@ if TYPE_CHECKING:
     from raftlab.tutor.lesson import Action, Lesson
     from raftlab.tutor.text_file import Words
 
-_IDLE_US = 10_000_000  # A step must not solve itself within this simulated time.
+_IDLE_US = 10_000_000  # The check waits this long without an action. The step must still be unsolved then.
 
 
 def check_lesson(lesson: Lesson, words: Words) -> list[str]:

@@ -268,7 +268,7 @@ class LessonControls:
         """Make a move on the board."""
         verdict = self.play.verdict
         if verdict and not verdict.right and any(it.key == "enter" for it in self.play.boards[-1].controls()):
-            self.play.reset()  # The learner wants to give another answer with `enter`.
+            self.play.reset()  # After a wrong answer, start again, so that `enter` can give a new answer.
         with self._attempt():
             self.show.move(move)
 

@@ -305,7 +305,7 @@ class LessonPlay:
         """Show the solution. The step then earns no credit, but it keeps any credit from before."""
         played = self._current
         if self.revealing or (played.judge.done and not played.step.allow):
-            return  # the answer is given already
+            return  # The step already shows its answer.
         played.judge.solution_shown = True
         played.restart(self.session)
         played.script.add(played.step.solution)
@@ -369,7 +369,7 @@ class LessonPlay:
         self._played.append(played)
         self._index = self.reached
         played.show(self.session)
-        self.session.move_to(now_us)  # a cluster that was not shown has to catch up
+        self.session.move_to(now_us)  # A hidden cluster doesn't run, so it must catch up now.
         played.remember()
         played.script.add(step.setup)
         self._runner.finish_script(played)
@@ -385,12 +385,12 @@ class LessonPlay:
         last = len(ids) - 1
         at = next((ids.index(it) for it in (wanted, record.at) if it in ids), 0)
         if record.done and at == last and wanted is None:
-            return  # The learner repeats the lesson from its beginning.
+            return  # The learner has finished this lesson, so start it from the beginning.
         furthest = max(at, min(last, sum(1 for _ in takewhile(record.steps.__contains__, ids))))
         while self._index < furthest:
             self._solve()
             if not self._current.passed:
-                return  # the lesson has a mistake, which its check reports
+                return  # The lesson's own solution fails. `lessons --check` reports this mistake.
             self._enter(self.lesson.steps[self._index + 1])
         self.go(at)
 
@@ -400,7 +400,7 @@ class LessonPlay:
         played = self._current
         if not played.judge.done:
             self.reset()
-            played.judge.solution_shown = True  # the learner may have given another answer
+            played.judge.solution_shown = True  # The progress must not save this answer as the learner's own.
             self.follow(played.step.solution)
             self.conclude()
         played.kept = True

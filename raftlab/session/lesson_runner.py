@@ -18,7 +18,7 @@ if TYPE_CHECKING:
     from raftlab.session.played_step import PlayedStep
     from raftlab.session.session import Session
 
-_LONGEST_US = 120_000_000  # One call simulates at most this much time.
+_LONGEST_US = 120_000_000  # `finish_script` and `conclude` each simulate at most this much time.
 
 
 class LessonRunner:

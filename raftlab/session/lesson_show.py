@@ -31,7 +31,7 @@ LEAST_AHEAD_US: Final = 1_500_000
 AFTER_US: Final = 1_500_000
 """The clusters run this long after the last beat, because some goals must stay true for a while."""
 _REQUESTS: Final = frozenset({"propose", "read", "members", "transfer"})
-"""These commands can't prevent a failure. If a step allows only these, the picture doesn't stop before a failure."""
+"""These commands can't prevent a failure. If the learner has no others, the picture needn't stop before a failure."""
 
 
 class _Turn(NamedTuple):
@@ -96,10 +96,11 @@ class LessonShow:
             position = player.show.last_of(seen) if seen >= 0 else self._first_positions()[self.front]
             if 0 <= seen < len(beats := player.show.beats) - 1:
                 # One step of a node can make two beats, such as a confirmation and the commit.
+                # The tables must not show the second beat early.
                 position = min(position, max(beats[seen].position, beats[seen + 1].position - 1))
             position = position if self._in_step else min(position, lane.position)
         wanted = (tables, timeline, position, headings)
-        if self._tables[0] != wanted:  # the screen asks for each frame
+        if self._tables[0] != wanted:  # The screen calls this for every frame, so keep the rows.
             self._tables = wanted, tuple(row for it in tables for row in it.rows(timeline, position, heading=headings))
         return self._tables[1]
 
@@ -224,7 +225,8 @@ class LessonShow:
             return Show(lane.timeline, lines=lines, start=start, stop=stop)
         except ScenarioError as error:
             self.missed.append(str(error))
-            # A cluster can lack these beats: the step shows two clusters, or the learner has changed this one.
+            # The beats can describe the step's other cluster, or the learner has changed the run.
+            # So show the run without them.
             return Show(lane.timeline, start=start, stop=stop)
 
     def _first_positions(self) -> list[int]:
@@ -291,7 +293,7 @@ class LessonShow:
         if self._now is not None and self._in_step:
             self._catch_up()
         if self._in_step and self._now is not None and self.play.verdict is not None:
-            # There is a verdict, but the earlier beats must still be shown.
+            # The verdict is already known. Show the beats up to now, and drop the later beats.
             self._queue = [beat for beat in self._queue if beat.at_us <= self.play.session.now_us]
         if not self._queue:
             self._end()
@@ -312,7 +314,7 @@ class LessonShow:
         if self._in_step and self._now is not None and self.play.verdict is None and not self.stands_still:
             self.play.let_pass(AFTER_US)
         if self._in_step and self._now is not None and self.play.verdict is not None:
-            # Not every commit has a beat, but the verdict can mention any commit.
+            # The verdict can mention a commit that had no beat. So the last picture must show the newest commit.
             still = self._still(self.play.session.lanes[self.front])
             if _last_committed(still) > _last_committed(self.players[self.front]):
                 self.players[self.front] = still

@@ -36,7 +36,7 @@ ENDING: Final = ".notes.yaml"
 _JOINERS: Final = "\u200c\u200d"
 """These characters are invisible, but languages such as Persian need them for correct spelling."""
 _NEAR: Final = 256
-"""A note looks for its event among so many events before and after its time."""
+"""To find a note's event again, raftlab checks this many events before and after the note's time."""
 
 
 class Note(Struct, frozen=True):
@@ -72,7 +72,7 @@ class Notes:
         if trace is None:
             return
         beside, self._apart = beside_of(trace), apart_of(trace)
-        # Path.exists raises an error if the name is too long.
+        # Use os.path.exists: Path.exists would raise an error if the name is too long.
         self.where = self._apart if not os.path.exists(beside) and os.path.exists(self._apart) else beside
         self._files = (self._apart, beside)
         for file in self._files:
@@ -102,7 +102,7 @@ class Notes:
 
     def settle(self, timeline: Timeline) -> int:
         """Move the notes whose events have a new position, and return how many have moved."""
-        moves: dict[int, Note] = {}  # by the new position
+        moves: dict[int, Note] = {}  # The key is the new position.
         for note in self._all.values():
             length = len(timeline)
             if note.position < length and timeline.time_of(note.position) == note.at_us:
@@ -113,7 +113,7 @@ class Notes:
             place = _place_of(note, timeline)
             if place >= 0 and place != note.position:
                 moves.setdefault(place, note)
-        # A note can take the place of another one only if that one moves too.
+        # A note can move to a position that has a note only if this other note moves away.
         while taken := (moves.keys() & self._all.keys()) - {note.position for note in moves.values()}:
             moves = {place: note for place, note in moves.items() if place not in taken}
         for note in moves.values():
@@ -157,7 +157,8 @@ class Notes:
     def _take_away(self, note: Note) -> None:
         del self._all[note.position]
         self._new.pop(note.position, None)
-        self._gone.add(self._seen.get(note.position, note))  # Somebody else's newer text must stay in the file.
+        # Delete only the version that was last read. If somebody has saved a newer text, it stays in the file.
+        self._gone.add(self._seen.get(note.position, note))
 
     def _save(self) -> str:
         """Write the changes to the file. Keep the notes that another raftlab process has written there."""
@@ -193,7 +194,7 @@ class Notes:
     def _write(self, file: Path) -> str:
         """Change one file. Return a message for the user, or ""."""
         if os.path.lexists(file) and not os.path.isfile(file):
-            # A link that came with somebody's trace could create a file anywhere, or write to a device.
+            # Somebody's trace can come with a symbolic link here. It could create a file anywhere, or lead to a device.
             raise OSError(errno.EINVAL, tr("this is not a normal file"))
         told = ""
 
@@ -234,7 +235,8 @@ def what_of(event: Event) -> str:
 def _place_of(note: Note, timeline: Timeline) -> int:
     """Return where the event of a note is in this timeline, or the last event before its time. -1: there is none."""
     if timeline.header.unit == "us" and note.at_us > timeline.end_us:
-        return -1  # The note is from a longer run. Only the times of real clocks can get a correction.
+        # The note is from a longer run. With real clocks, a clock correction could explain the late time instead.
+        return -1
     place = timeline.index_at(note.at_us)
     if note.what:
         near = range(max(0, place - _NEAR), min(len(timeline), place + _NEAR))

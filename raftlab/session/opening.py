@@ -25,10 +25,10 @@ if TYPE_CHECKING:
     from raftlab.importers import FileReport
 
 _FIRST_STEPS: Final = ("healthy-cluster", "leader-crash", "split-vote", "symmetric-partition", "lagging-follower")
-"""The first scenarios have this order. The others are sorted by title within their topic."""
+"""These scenarios come first, in this order. The others are sorted by title within their topic."""
 
 MOST_INPUT_BYTES: Final = 4 << 30
-"""Standard input has this limit, because an endless input would fill the disk."""
+"""raftlab reads at most this many bytes from standard input. An endless input would fill the disk."""
 
 
 class Opened(Struct):
@@ -70,7 +70,7 @@ def open_traces(
     Raises:
         TraceError: a file isn't there, or can't be understood.
     """
-    paths = [path for path in paths if not path.endswith(ENDING)] or paths  # `logs/*` also names the notes
+    paths = [path for path in paths if not path.endswith(ENDING)] or paths  # `logs/*` also matches the notes file.
     for path in paths:
         check_readable(path, TraceError)
         refuse_scenario(path)

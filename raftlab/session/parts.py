@@ -84,7 +84,7 @@ def trace_part(paths: list[str], kind: str | None = None, first: str | None = No
 
     if first is not None or last is not None:
         timeline.load()
-        _range(timeline, first, last)  # say what is wrong before a window opens
+        _range(timeline, first, last)  # Report a wrong range before a window opens.
     return Part(name, name, begin)
 
 
@@ -118,10 +118,10 @@ def lesson_parts(name: str) -> list[Part]:
     found = []
     while True:
         show = SlideShow(solve_on_slides(play))
-        # A player needs a lane, even for a board. The slides say which run they show.
+        # A Player needs a lane, even if the step has only a board. Any lane will do: each slide names its own run.
         lane = play.session.lanes[0] if play.session.lanes else Lane(Timeline())
         title = plain(play.goal_text) or play.words.title
-        # A lecture has no learner whose result it could show.
+        # Leave out a step that shows the learner's result, because a lecture has no learner.
         if not any(isinstance(it, Result) for it in play.boards):
             found.append(Part(play.step.id, title, partial(Player, lane, show), notes=play.text))
         if not play.next():

@@ -94,7 +94,7 @@ class Player:
     @property
     def can_act(self) -> bool:
         """Return whether a person can do something to this cluster. A real cluster's log only shows what happened."""
-        if "members" in self.show.hidden:  # The picture hides the members, so the result would be unclear.
+        if "members" in self.show.hidden:  # This picture hides the members, so it can't show an action's result.
             return False
         return self.show.moment(self.beat) is not None and self.lane.can_fork
 
@@ -226,7 +226,7 @@ class Player:
         """
         timeline, position = self._moment()
         lane = type(self.lane)(timeline, title=self.lane.title)
-        lane.position, lane.scripted = position, False  # The script must not hide the effect of the command.
+        lane.position, lane.scripted = position, False  # Stop the script: it could hide the command's effect.
         at_us = timeline.time_of(position)
         if command is None:
             lane.fork()

@@ -136,7 +136,7 @@ class Presenter:
     def _play(self, key: str) -> None:
         player = self.player
         if self._last and key not in (*NEXT, *BACK, "home", "escape"):
-            return  # The last picture, with all rules, ignores other keys.
+            return  # The last picture lists all rules. Only the keys above work there.
         if key in NEXT:
             self._next()
         elif key in BACK:
@@ -229,7 +229,7 @@ class Presenter:
         elif key in ("left", "up"):
             self._chosen = max(0, self._chosen - 1)
         elif key in ("enter", "pagedown", "pageup") or (key == "space" and not self._typed):
-            self._open(found, self._chosen)  # a clicker has no other key to leave the list
+            self._open(found, self._chosen)  # A presentation remote has no other key to leave the list.
         elif digits in numbers or key in numbers:
             self._open(found, int(digits if digits in numbers else key) - 1)
         elif any(it.startswith(digits) for it in numbers):
@@ -339,7 +339,7 @@ class Presenter:
         assert self._cut is not None
         if key in ("down", "up"):
             self._cut = max(1, min(len(names) - 1, self._cut + (1 if key == "down" else -1)))
-        elif key.isdecimal():  # the line goes below this node, or above the last one
+        elif key.isdecimal():  # The cut goes below this node. For the last node, it goes above.
             if name := self._node_for(key):
                 self._cut = max(1, min(len(names) - 1, names.index(name) + 1))
         elif key == "enter":

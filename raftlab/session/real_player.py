@@ -82,7 +82,7 @@ class RealPlayer(Player):
             self._look_ms = 0
         self._news_ms = self._news_ms + elapsed_ms if self._has_news() else 0
         if self._news_ms >= SETTLE_MS and (self._action or self.shows_now):
-            # Without PreVote, a node that is cut off starts elections for ever. Only its term changes then.
+            # Without PreVote, a node that is cut off starts elections for ever. These alone are not worth playing.
             is_story = self._has_news(but="BecameCandidate")
             self.skip_to_now()
             if is_story:

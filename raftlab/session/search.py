@@ -97,7 +97,8 @@ class Tracks:
         self.tracks: list[Track] = []
         self.version = 0  # The version rises when a block is checked, or a track is added or removed.
         self.version_of_tracks = 0
-        self._around = (0, 0, 0)  # `catch_up` last used this centre block, number of events and version of the tracks.
+        # `catch_up` last ran with these values: the centre block, the number of events, and `version_of_tracks`.
+        self._around = (0, 0, 0)
         self._distance = 0  # All blocks that are nearer to the centre than this distance are checked.
 
     def add(self, looker: Looker) -> Track:
@@ -184,7 +185,7 @@ class Tracks:
 
 
 Eye = tuple["Callable[[Cluster, Event, int], bool]", list[tuple[int, int]]]  # not for people
-"""This pair has a looker's `sees` function, and the list for the positions and times of its hits."""
+"""An Eye has two parts: a looker's `sees` function, and a list that collects each hit's position and time."""
 
 
 def look_through(timeline: Timeline, number: int, length: int, tracks: Sequence[Track]) -> None:

@@ -30,16 +30,16 @@ if TYPE_CHECKING:
     from raftlab.engine import Rules
 
 CALM_TIMEOUTS = 60
-"""A calm lasts at most this many of the longest election timeouts. The votes can split in each election."""
+"""The calm after the faults lasts at most this many times `election_timeout_max_us`. Votes can split many times."""
 
 MOST_EVENTS = 500_000
-"""This limit is ten times the number of events in the longest run with correct rules."""
+"""A run stops at this many events. The longest run with correct rules has a tenth of them."""
 
 NO_LEADER = tr("no leader among")
 NO_COMMIT = tr("committed nothing after the faults")
 RAN_AWAY = tr("ran away")
 LINEARIZABILITY = "Linearizability"
-"""These four names are the problems that are not a broken invariant."""
+"""A run can fail in these four ways without breaking an invariant."""
 
 
 class Calm(Struct, frozen=True):
@@ -111,7 +111,7 @@ def run_calm(simulation: Simulation, calm: Calm) -> list[str]:
     before = highest_commit(cluster)
     until_us = calm.from_us
     while until_us < calm.to_us and dead(cluster, calm, before):
-        # Don't count from the cluster's own time, because it stops while nothing happens.
+        # Add to `until_us`, not to `cluster.now_us`. The cluster's time stands still while no event happens.
         until_us = min(calm.to_us, until_us + cluster.parameters.election_timeout_max_us)
         if not run_until(simulation, until_us):
             break

@@ -224,7 +224,8 @@ def refusal(cluster: Cluster, command: AnyCommand, now_us: int = 0) -> str:
 def _why_useless(cluster: Cluster, command: AnyCommand) -> str:
     """Return why no node would act on a possible command, or "". A person can still try such a command."""
     if isinstance(command, Propose) and command.retry_us is not None:
-        # A session remembers only its newest request. An older one would be confirmed and never applied.
+        # A session remembers only its newest request. After a second request, the cluster could confirm
+        # the first request without applying it.
         client = cluster.clients.get(command.client)
         if client is not None and any(it.retry_us is not None for it in client.outstanding):
             return stored("this client still waits for an answer. Wait, or use another client")
@@ -321,7 +322,7 @@ def _partition(simulation: Simulation, command: Partition, now_us: int, cause: i
     side: dict[str, int] = {}
     for number, group in enumerate(command.groups):
         for name in group:
-            # A node can be in two groups, under its own name and as "leader". The first group counts.
+            # A node can be in two groups: under its own name and as "leader". Then it stays in the first group.
             side.setdefault(name, number)
     alone = len(command.groups)
     for number, name in enumerate(cluster.nodes):
@@ -416,7 +417,7 @@ def _snapshot(simulation: Simulation, command: TakeSnapshot, now_us: int, cause:
 
 def _clock(simulation: Simulation, command: SetClock, now_us: int, cause: int) -> None:
     simulation.emit(ClockChanged(now_us, command.node, cause, None, command.rate_ppm))
-    simulation.reschedule()  # the running timers follow the clock
+    simulation.reschedule()  # The running timers must now use the new speed of the clock.
 
 
 def _disk(simulation: Simulation, command: SetDisk, now_us: int, cause: int) -> None:

@@ -38,11 +38,11 @@ def crash(cluster: Cluster, node: Node, now_us: int, cause: int, chance: Chance,
         # A node writes a snapshot before it deletes entries. So the snapshot's entries and term are on the disk.
         sure = held.index if node.snapshot is None else max(held.index, node.snapshot.index)
         if lose:
-            last = min(last, sure)  # `lose` counts only durable entries
+            last = min(last, sure)  # `lose` counts back from the last durable entry.
         elif last > sure:
             last = chance.between(sure, last, "torn tail", node.name, node.crashes)  # not for people
             while last > sure and (log.term_at(last) or 0) > held.term:
-                last -= 1  # a term is written before its entries
+                last -= 1  # A node writes a term before the entries of that term. So this entry can't be on disk.
         saved = (held.term, held.vote)
         if node.snapshot is not None and node.snapshot.term > held.term:
             saved = (node.snapshot.term, node.voted_for if node.snapshot.term == node.current_term else None)

@@ -194,7 +194,7 @@ class Drawing:
         if kind <= 4:
             return Restart(dice.pick(nodes))
         if kind <= 6:
-            # The leader often keeps too few nodes, so it stores entries that don't commit.
+            # The leader often ends up in a minority. Then it stores entries that it can't commit.
             side = tuple(dict.fromkeys((whom, *(name for name in nodes if dice.one_in(3)))))
             return Partition((side,)) if dice.one_in(3) else Partition((side, tuple(n for n in nodes if n not in side)))
         if kind == 7:
@@ -233,7 +233,7 @@ class Drawing:
             learners = tuple(name for name in everybody if name not in voters and dice.one_in(3))
             mode = dice.pick(("joint", "single"))
             if mode == "single":
-                # A random set is rarely a change of one node, so add or remove just one.
+                # A single change adds or removes exactly one node. A random set of voters would rarely do that.
                 voters = [name for name in self.nodes if name != other] or [other]
                 voters = [*self.nodes, *self.spares[:1]] if dice.one_in(2) else voters
                 learners = tuple(name for name in learners if name not in voters)

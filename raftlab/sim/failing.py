@@ -29,10 +29,10 @@ if TYPE_CHECKING:
     from raftlab.sim.campaign import Campaign
 
 ASSERTION: Final = tr("a rule's own assertion")
-"""The kind of failure in which an assertion of the engine fails. A broken rule can lead there."""
+"""In this kind of failure, an `assert` in the engine fails. A broken rule can cause that."""
 
 _RUN_AWAY_COSTS: Final = 20
-"""A run without end takes as long as twenty normal runs, so the shrinker's budget is divided by this number."""
+"""A run without end costs as much as this many normal runs. So the shrinker gets fewer tries for it."""
 
 
 def shrink_campaign(what: Campaign, *, budget: int, rules: Rules | None = None) -> Shrunk | None:
@@ -148,7 +148,7 @@ class Life:
             return None
         what = NO_COMMIT if leaders_in(simulation.cluster, calm) else NO_LEADER
         if what == NO_COMMIT and all(load.reads or load.node is not None for load in scenario.workloads):
-            return None  # no client wrote anything, or only at a node that doesn't have to be the leader
+            return None  # A missing commit proves nothing here: each client only reads, or always asks the same node.
         return Failure(what, problems[0], calm.to_us)
 
     def _whole_majority(self, cluster: Cluster, link: LinkModel) -> tuple[str, ...]:

@@ -19,10 +19,10 @@ if TYPE_CHECKING:
     from raftlab.core.events import Event
 
 LIVENESS: Final = "Liveness"
-"""Reports use this name like the name of an invariant."""
+"""Liveness is no invariant, but reports show this name in the same place."""
 
 FAIR_SHARE: Final = 0.9
-"""A working cluster confirms at least this part of the late writes."""
+"""A cluster counts as working if it confirms at least this share of the late writes."""
 
 
 class LateWrites:

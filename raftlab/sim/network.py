@@ -55,7 +55,8 @@ class Network:
     def drawer(self, sender: str, to: str) -> Drawer:
         """Return the drawer for a link. Call this for each message, because links change."""
         if self._cluster.links is not self._links:
-            self._links = self._cluster.links  # a link has changed: each change makes a new table
+            # Each change of a link makes a new table. So the saved drawers are out of date.
+            self._links = self._cluster.links
             self._drawers.clear()
         try:
             return self._drawers[sender][to]
@@ -73,7 +74,8 @@ def _drawer(link: Link, stream: str, chance: Chance) -> Drawer:
     latency_us, jitter_us, bandwidth = model.latency_us, model.jitter_us + 1, model.bandwidth
     uniform, keeps_order = model.distribution == "uniform", not model.reorder
     normally = "cut" if link.cut else "deliver"
-    # A 20-bit draw d means d * 1,000,000 >> 20 parts per million. A draw below a limit loses or copies the message.
+    # A draw has 20 bits, so convert each chance from parts per million to a limit out of 2**20.
+    # A draw below the limit loses or copies the message.
     lost_below = 0 if link.cut else -(-(model.loss_ppm << 20) // _MILLION)
     doubled_below = 0 if link.cut else -(-(model.duplicate_ppm << 20) // _MILLION)
     draws = chance.stream("link", stream)
@@ -139,7 +141,8 @@ def random_part(model: LinkModel, draw: int) -> int:
     rest = _24 - draw  # in (0, 2**24]
     if model.distribution == "exponential":
         return jitter * _minus_ln_ppm(rest) // _MILLION
-    # Pareto with exponent 2, from 0: half of the results are below 0.41 of jitter_us, and one in 10,000 is 99 times it.
+    # This is a Pareto distribution with exponent 2 that starts at 0.
+    # Half of the delays are below 0.41 * jitter, and one in 10,000 is above 99 * jitter.
     return jitter * (1 << 12) // isqrt(rest) - jitter
 
 

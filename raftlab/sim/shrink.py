@@ -155,7 +155,7 @@ def _without(scenario: Scenario, gone: str) -> Scenario:
     changed["script"] = tuple(Scheduled(at_us, it) for at_us, it in changed["script"] if it is not None)
     changed["workloads"] = tuple(it for it in changed["workloads"] if it is not None)
     for name in scenario.__struct_fields__:
-        # Settings for single nodes, such as histories, are tables by node name.
+        # A setting for single nodes, such as `histories`, is a table. Its keys are the names of the nodes.
         value = getattr(scenario, name)
         if isinstance(value, dict):
             changed[name] = _renamed_table(value, new)
@@ -206,7 +206,7 @@ def _fewer_commands(search: _Search) -> None:
         while stop > 0:
             start = max(0, stop - size)
             search.keep(_with_script(search.best, start, stop))
-            # The script can lose more than this chunk: an earlier failure also cuts its end.
+            # If the run now fails earlier, the script has also lost its end. So it can be shorter than `start`.
             stop = min(start, len(search.best.script))
         size //= 2
 
@@ -356,4 +356,4 @@ _PASSES: tuple[Callable[[_Search], None], ...] = (
     _fewer_nodes, _fewer_commands, _fewer_requests, _fewer_exceptions, _plainer_settings, _fewer_nodes,
     _plainer_commands, _less_waiting, _rounder_times,
 )  # fmt: skip
-"""The passes run in this order. The first passes remove the most, so the later runs are shorter."""
+"""The passes run in this order. The first passes remove the most, which makes the later passes faster."""

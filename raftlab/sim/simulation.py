@@ -48,13 +48,14 @@ if TYPE_CHECKING:
 # These are the kinds of heap items. Only items of the script can have the same (due, position).
 _FLIGHT, _TIMER, _FSYNC, _SCRIPT, _WORKLOAD, _RETRY = range(6)
 
-# No single event schedules workloads and retries, so they have positions of their own.
+# Heap items normally have the position of the event that scheduled them.
+# Workloads and retries have no such event, so they use these made-up positions.
 _RETRIES, _WORKLOADS = -2_000_000, -1_000_000
 _MILLION = 1_000_000
 MOST_EVENTS = 1_000_000
-"""This limit is for a scenario whose whole run stays in memory."""
+"""A scenario can have at most this many events, because its whole run stays in memory."""
 MOST_LIVE_EVENTS = 5_000_000
-"""This limit is for a live cluster, and for `raftlab run` without `--until`."""
+"""A live cluster can have at most this many events. So can `raftlab run` without `--until`."""
 
 
 class Simulation:
@@ -191,7 +192,7 @@ class Simulation:
             sent = MessageSent(now_us, name, step.cause, rule, to, message, due_us, outcome, free_us)  # type: ignore[arg-type]
             position = emit(sent)
             heappush(heap, (due_us, position, _FLIGHT, sent))
-            # Raft can't recognize a second copy of a forwarded request. etcd's connections never make one.
+            # Without a session, Raft would append a copied Proposal twice. So don't copy it. etcd never does either.
             if copy_due_us is not None and (type(message) is not Proposal or message.session):
                 self.duplicate(position, sent, now_us, copy_due_us, position)
 
@@ -327,7 +328,8 @@ class Simulation:
                 heappush(heap, (node.disk.pending.due_us, node.disk.pending.position, _FSYNC, name))
         for number in range(cluster.script_done, len(cluster.script) if self._scripted else 0):
             scheduled = cluster.script[number]
-            # Negative positions keep the script in order, and before messages and timers that are due at the same time.
+            # Negative positions keep the commands in order.
+            # They also put a command before messages and timers that are due at the same time.
             heappush(heap, (scheduled.at_us, number - len(cluster.script), _SCRIPT, scheduled.command))
         for number, (name, client) in enumerate(cluster.clients.items()):
             if client.next_due_us is not None:

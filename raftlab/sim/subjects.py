@@ -93,7 +93,7 @@ class Members(Sequences):
         )  # fmt: skip
 
     def workloads(self) -> tuple[Workload, ...]:
-        # The clients write rarely: a few entries of an old and a new leader decide which log is longer.
+        # The clients write rarely. Then a few entries decide whether the old or the new leader has the longer log.
         pace_us = self.dice.between(self.shortest, 3 * self.shortest)
         return (
             Workload(pace_us, "k{n}=v{n}"),
@@ -104,7 +104,7 @@ class Members(Sequences):
         voters = list(self.nodes)
         order = self.shuffled()
         now_us = self.whole(now_us)
-        # Go back to the first voters after an earlier sequence, and let the first leader commit something.
+        # An earlier sequence can have changed the voters, so restore them. Then let the first leader commit something.
         self.give(now_us, ChangeMembers(tuple(voters), (), "joint"))
         now_us = self.wait(now_us, 4, 8)
         self.give(now_us, TransferLeadership(order[0]))
@@ -135,11 +135,11 @@ class Members(Sequences):
         joined = [first, *self.spares]
         self.part(now_us, joined)
         self.give(now_us, ChangeMembers((*self.nodes, self.spares[0]), (), "single"))
-        # No voter helps to replace a leader that it heard within the shortest timeout.
+        # Wait first: a voter ignores candidates for one shortest timeout after it has heard the leader.
         now_us = self.wait(now_us, 4, 5)
         self.give(now_us, SetTimer(second, 0))
         now_us += self.dice.between(2 * self.link.latency_us, self.shortest // 4)
-        # One node that voted for the second leader joins the first leader's side before it gets any new entry.
+        # `third` has voted for the second leader. Move it to the first leader's side before it gets a new entry.
         self.part(now_us, [*joined, third])
         self.give(now_us, ChangeMembers(tuple(name for name in self.nodes if name != first), (), "single"))
         now_us = self.wait(now_us, 4, 6)
@@ -188,7 +188,8 @@ class Reads(Sequences):
 
     def workloads(self) -> tuple[Workload, ...]:
         dice, leases = self.dice, self.parameters.read_mode == "lease"
-        pace_us = self.shortest // (8 if leases else 2)  # a lease costs no messages
+        # A read under a lease sends no messages, so the clients can read more often.
+        pace_us = self.shortest // (8 if leases else 2)
         readers = [
             Workload(pace_us, "a", dice.between(0, pace_us), f"r{name}", "linearizable", None, name)
             for name in ([self.slow] if leases else self.nodes)

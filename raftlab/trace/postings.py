@@ -24,7 +24,7 @@ if TYPE_CHECKING:
     from raftlab.core.events import Event
 
 Alternatives = tuple[str, ...]
-"""An event needs only one of these keys."""
+"""An event matches if it has at least one of these keys."""
 
 _NONE: array[int] = array("I")
 

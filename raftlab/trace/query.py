@@ -61,7 +61,7 @@ class Source(Protocol):
         """Return the state after the event at a position."""
 
 
-# No allowed operator can make a huge value. With `*`, "x" * 10000000000 would fill the memory.
+# These operators can't make a huge value. `*` is left out, because "x" * 10000000000 would fill the memory.
 _ALLOWED: tuple[type[ast.AST], ...] = (
     ast.Expression, ast.BoolOp, ast.And, ast.Or, ast.UnaryOp, ast.Not, ast.USub, ast.Compare, ast.Eq, ast.NotEq,
     ast.Lt, ast.LtE, ast.Gt, ast.GtE, ast.In, ast.NotIn, ast.Is, ast.IsNot, ast.BinOp, ast.Add, ast.Sub,
@@ -69,7 +69,7 @@ _ALLOWED: tuple[type[ast.AST], ...] = (
     ast.comprehension, ast.Tuple, ast.List, ast.IfExp,
 )  # fmt: skip
 _MOST_WORK = 300_000
-"""This is enough for three loops over the nodes, one inside the other."""
+"""This limit on a query's work allows three nested loops over the nodes."""
 
 
 class Query:
@@ -116,7 +116,7 @@ class Query:
         self.about_state_alone = self.needs_state and not self._names & (EVENT_NAMES | {"seconds", "at"})
         """This is True if the answer can change only when the state changes."""
         self.required = required_keys(tree.body)
-        """These are groups of keys of posting lists. A match needs one key of each group. The list can be empty."""
+        """A matching event has at least one posting-list key from each of these groups. There can be no groups."""
         self._tree = tree
 
     def unknown_names(self, nodes: Collection[str]) -> list[str]:
@@ -189,7 +189,8 @@ def _check(tree: ast.AST, text: str) -> None:
                     name=type(found).__name__,
                 )
             )
-        # A loop that replaces a function could call anything, and a generator's gi_frame leads to all of Python.
+        # A loop variable with the name of a function would let a query call anything.
+        # Through a generator's `gi_frame`, the query could then reach all of Python.
         if isinstance(found, ast.GeneratorExp | ast.ListComp) and not _have_new_names(found.generators):
             raise QueryError(
                 tr("{text!r} is not a valid search: write one new name after `for`, as in `for n in nodes`", text=text)

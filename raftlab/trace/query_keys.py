@@ -84,8 +84,8 @@ def _node_key(value: object) -> str | None:
 
 
 def _message_key(value: object) -> str | None:
-    return f"message:{value}" if isinstance(value, str) else None  # no list holds the events without a message
+    return f"message:{value}" if isinstance(value, str) else None  # Events without a message have no posting list.
 
 
 def _term_key(value: object) -> str | None:
-    return f"term:{value}" if type(value) is int else None  # True equals 1 in a query, but has no posting list.
+    return f"term:{value}" if type(value) is int else None  # Exclude True: it equals 1, but `term:True` is no key.

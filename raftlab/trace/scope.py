@@ -42,8 +42,8 @@ UNASKED_KINDS: Final = frozenset(
         e.TimerCancelled,
     }
 )  # fmt: skip
-"""These events change only messages in flight and timers, which a query can't read. So they change no answer about a
-known node."""
+"""These events change only timers and messages in flight. A query can't read either. So if the event's node is already
+known, the answer stays the same."""
 
 
 class Scope(dict[str, Any]):
@@ -112,7 +112,7 @@ def _of_cluster(name: str, cluster: Cluster) -> Any:
     if name == "logs_equal":
         logs = [node.log for node in nodes if node.status is not REMOVED]
         return all(_same_log(log, logs[0]) for log in logs)
-    return cluster.now_us / 1e6  # seconds, at
+    return cluster.now_us / 1e6  # The name is `seconds` or `at`.
 
 
 def _voters(cluster: Cluster) -> Collection[str]:
@@ -244,7 +244,7 @@ _COUNTED: dict[str, Callable[[Node], Any]] = {
     "reads": lambda node: len(node.reads),
     "catch_up": lambda node: [] if node.catch_up is None else list(node.catch_up.rounds),
 }
-"""These fields of a node are calculated. If the source doesn't give a value, the predicate is false."""
+"""A query can read these calculated fields of a node. If the trace lacks a needed value, the condition is false."""
 
 _NODE_FIELDS = {
     "name": "name",

@@ -107,7 +107,7 @@ class QueryMatcher:
         for at in positions:
             place = at - base
             event = block[place]
-            # Ask again only if the answer can have changed. Two thirds of the events can't change it.
+            # Two thirds of all events can't change the query's answer. Don't test the query again after them.
             if not (alone and folded and type(event) in UNASKED_KINDS and event.node in cluster.nodes):
                 cluster.fold(block[folded : place + 1])
                 folded = place + 1

@@ -89,7 +89,8 @@ def _between(past: Past, source: str, target: str | None, since: int) -> list[Re
     dropped = past.last(e.MessageDropped, node=target, since=since, where=lambda it: _died(it, source))
     cut = _cut(past, source, target)
     if cut is None and dropped is not None:
-        cut = _cut(Past(past.timeline, dropped), source, target)  # the link can work again now
+        # The link can be repaired by now, so look at the time of the drop.
+        cut = _cut(Past(past.timeline, dropped), source, target)
     if cut is not None:
         found.append(
             Reason(cut, tr("this stopped messages from {source} to {target}", source=source, target=target), True)

@@ -218,7 +218,7 @@ class FileStore:
     def _take(self, lines: int, end: int) -> None:
         """Add the new lines that end at an offset."""
         if self._length % BLOCK:
-            # Readers already use this block, so new lines must not make it unreadable.
+            # Readers already use this block. Decode the new lines first, so that a bad line can't spoil the block.
             self._decode(self._end, end, lines)
         else:
             self._offsets.append(self._end)

@@ -20,7 +20,7 @@ from raftlab.language import stored, tr
 
 _PACKED = b"\x1f\x8b"
 _SEAL = 64
-"""The reader keeps this many of the last bytes, to check that a grown file is still the same file."""
+"""The reader remembers this many bytes from the file's end. When the file grows, they show if it was replaced."""
 
 
 class TraceFile:
@@ -44,7 +44,7 @@ class TraceFile:
         self._unpacked = 0  # This counts the packed bytes that were read.
         self._stream: IO[bytes] | None = None
         if self.packed:
-            import tempfile  # The site starts faster without this module.
+            import tempfile  # Import late: the web site starts faster without this module.
 
             self._stream = gzip.GzipFile(fileobj=io.BufferedReader(self._raw, 1 << 18))  # type: ignore[type-var,assignment]
             self._plain: IO[bytes] = tempfile.TemporaryFile(buffering=0)  # noqa: SIM115 (close() closes it)
@@ -69,7 +69,7 @@ class TraceFile:
             return False
         piece = b""
         try:
-            # Unlike read, read1 returns the data before a cut, and only then fails.
+            # If the file is cut off, `read1` still returns the data before the cut. `read` would fail at once.
             piece = stream.read1(1 << 20)  # type: ignore[attr-defined]
         except EOFError:
             self.damage = stored("the packed file is incomplete")

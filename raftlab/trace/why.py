@@ -20,7 +20,7 @@ if TYPE_CHECKING:
     from raftlab.trace.timeline import Timeline
 
 MOST: Final = 60
-"""An explanation has at most this many events. The more direct reasons stay."""
+"""An explanation has at most this many events. If there are more, it keeps the most direct reasons."""
 
 
 class Reason(Struct, frozen=True, gc=False):

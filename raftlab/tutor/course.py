@@ -15,7 +15,7 @@ from raftlab.tutor.library import course_folder, lesson_names, open_lesson, own_
 from raftlab.tutor.progress import LessonRecord
 
 INDEX = f"course.{LANGUAGE}.json"
-"""The site has the result of `course` in this file, so that a browser need not load all lessons."""
+"""The web site stores the result of `course` in this file. So a browser need not load all lessons."""
 
 
 class Entry(Struct, frozen=True):

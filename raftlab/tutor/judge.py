@@ -135,7 +135,7 @@ class Judge:
         right = failure == GENERAL
         if self.chosen is not None:
             right = self.chosen == self.step.answer
-            # A right answer keeps the failure LATE, so that `lessons --check` can report it.
+            # Don't clear `failure` after a right answer. It can be LATE, and `lessons --check` must report that.
             failure = failure if right else self.step.mistake(self.chosen)
         self.tries += not right
         self.verdict = Verdict(right, self.words.right if right else wrong_words(self.words, failure), failure)

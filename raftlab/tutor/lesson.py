@@ -21,7 +21,7 @@ if TYPE_CHECKING:
     from raftlab.tutor.steps import Step
 
 GENERAL = ""
-"""This is the name of the general text, for a wrong answer or a failure that has no text of its own."""
+"""This is the name of the general text. It appears if a wrong answer or a failure has no text of its own."""
 
 LATE = "late"
 NOT_YET = "not-yet"

@@ -35,7 +35,7 @@ if TYPE_CHECKING:
 NAME = re.compile(r"[a-z0-9]+(-[a-z0-9]+)*")
 _COMMON = ("show", "focus", "do", "tables", "beats", "real-etcd")
 _DEFAULT_WITHIN_US = 30_000_000
-_NOTHING = Query("False")  # This replaces a query with a mistake, so that the reader can find more mistakes.
+_NOTHING = Query("False")  # This replaces a query that has a mistake, so that the rest of the file is still checked.
 
 
 def read_lesson(text: str, name: str, file: str, folder: Path | None = None) -> Lesson:
@@ -108,7 +108,7 @@ def _grown(cluster: Scenario, commands: list[AnyCommand]) -> Scenario:
 
 def _steps(reader: Reader, clusters: dict[str, Scenario], boards: dict[str, Board]) -> tuple[Step, ...]:
     """Return the steps. Report each mistake, and leave out a step that lacks its kind or a required key."""
-    # These copies only say which names the steps can use. Each step adds the nodes that join in it.
+    # These copies only track which node names a step can use. If a node joins in a step, it is added to the copy.
     clusters = {name: _grown(it, [line.command for line in it.script]) for name, it in clusters.items()}
     steps: list[Step] = []
     show: tuple[str, ...] = (next(iter(clusters)),)

@@ -79,7 +79,7 @@ class LessonRecord(Struct):
 
 
 Change = Callable[[LessonRecord], object]
-"""A change is a function that changes a lesson's record. A second call must have no further effect."""
+"""A Change edits a lesson's record. Calling it twice must have the same effect as calling it once."""
 
 
 class _Version(Struct):

@@ -77,7 +77,7 @@ class Step(Struct, frozen=True, kw_only=True):
     optional: ClassVar[tuple[str, ...]] = ()
     optional_sections: ClassVar[tuple[str, ...]] = ()
     wanted: ClassVar[str] = ""
-    """The learner sees this text after trying to go on too early."""
+    """If the learner tries to go on too early, this text appears."""
     verdicts: ClassVar[tuple[str, str]] = ("", "")
     """These are the titles of the verdict, after a right try and after a wrong try."""
 
@@ -297,7 +297,7 @@ class OrderStep(AskStep, frozen=True, kw_only=True):
     def mistake(self, answer: str) -> str:
         """Return the name of the first sentence that comes too early."""
         names = {str(number): name for number, name in enumerate(self.parts, 1)}
-        # A saved answer can be older than the author's last change to the question.
+        # The author can have changed the question since the answer was saved. So the parts can differ.
         return next((names.get(it, "") for it, right in zip(answer, self.answer, strict=False) if it != right), "")
 
 

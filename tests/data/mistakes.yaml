@@ -185,7 +185,7 @@
   new: skipped[reason] = count
   why: With the logs of several nodes, the number of skipped lines is only that of the last file.
 - file: raftlab/session/criteria.py
-  old: "# The message of a MessageDropped is in the event that sent it, so no list has it.\n            found.append((*(f\"message:{name}\" for name in sorted(self.messages)),\
+  old: "found.append((*(f\"message:{name}\" for name in sorted(self.messages)),\
     \ \"MessageDropped\"))"
   new: found.append(tuple(f"message:{name}" for name in sorted(self.messages)))
   why: The filter or breakpoint `message AppendEntries` misses the events at which such a message is lost.

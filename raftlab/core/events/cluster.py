@@ -166,7 +166,8 @@ class ParameterSet(Event, frozen=True, gc=False):
         cluster.parameters = Parameters(**{**values, self.name: self.value})
         for node in cluster.nodes.values():
             if node.leader == node.name and self.name in ("election_timeout_min_us", "read_mode"):
-                # The followers answered earlier messages under the old value, so they may wait for a shorter time.
+                # A follower's earlier answer promised to wait under the old setting, which can be a shorter time.
+                # So only answers to later messages count for the lease.
                 node.lease_after_us = node.clock(self.at_us)
             cluster.spin_up(node)
 

@@ -44,7 +44,7 @@ class FsyncDone(Event, frozen=True, gc=False):
 
     def evolve(self, cluster: Cluster) -> None:
         node = cluster.nodes[self.node]
-        # The node can have installed a snapshot during the fsync. Then more entries are already on disk.
+        # If the node installed a snapshot during the fsync, more entries than `up_to` can be on disk.
         durable = self.up_to if node.disk is None else max(self.up_to, node.disk.index)
         node.disk = Disk(self.term, self.vote, durable)
 

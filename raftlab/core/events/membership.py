@@ -70,7 +70,7 @@ class CatchUpStarted(Event, frozen=True, gc=False):
     follows = "catch_up"
 
     target: Config
-    new_nodes: tuple[str, ...] = field(name="servers")  # Old traces use this name.
+    new_nodes: tuple[str, ...] = field(name="servers")  # Old traces call this field `servers`.
     up_to: int
 
     def evolve(self, cluster: Cluster) -> None:

@@ -98,8 +98,8 @@ class TimerSet(Event, frozen=True, gc=False):
         if self.drawn:
             node.timeouts_drawn += 1
             if node.leader is not None:
-                # A follower that knows its leader draws a timeout when it hears that leader. (It also draws one when
-                # it votes for a late candidate of the same term. Then `heard_us` is a little too late.)
+                # A follower draws a new timeout each time it hears its leader, so it has probably heard it now.
+                # A vote for a late candidate of the same term also draws one. Then `heard_us` is a little too late.
                 node.heard_us = self.at_us
 
 

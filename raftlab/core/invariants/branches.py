@@ -56,7 +56,7 @@ class Forest:
         self._report = report
         self.root = Branch(0, [_NO_ENTRY], [0])
         self._next = 1
-        # For the number of a log, this table has the branches that continue the log.
+        # Each log has a number. For this number, the table has the branches that continue the log.
         self._forks: dict[int, list[Branch]] = {}
         self._runs: dict[int, _Run] = {}  # The key is the term.
         self._strays: set[tuple[int, int]] = set()  # These (index, term) pairs are outside the _Run of their term.

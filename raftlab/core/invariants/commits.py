@@ -52,7 +52,7 @@ class Commits:
         self._report = report
         self._commits: list[_Commit] = []
         self._furthest: _Commit | None = None
-        # For each term, this table has the leader, and the leader's last index and log at its election.
+        # For each term, this table has the leader's name, and its last index and log when it was elected.
         self._led_with: dict[int, tuple[str, int, Branch]] = {}
         self._latest_led = 0
 

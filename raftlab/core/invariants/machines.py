@@ -26,7 +26,7 @@ if TYPE_CHECKING:
     from raftlab.core.log import Entry
 
 MOST_REQUESTS: Final = 4096
-"""The most requests of a client that the checker remembers. Clients don't repeat older ones."""
+"""The checker remembers at most this many requests of each client. Clients don't repeat older requests."""
 
 
 class Machines:
@@ -36,7 +36,8 @@ class Machines:
         self.whole = False
         self._nodes = nodes
         self._report = report
-        # The entries of `_branch` up to `_last` are applied. `_results` has their results by index, or UNKNOWN.
+        # The entries of `_branch` up to index `_last` are applied.
+        # `_results[index]` is the result of an entry, or UNKNOWN.
         self._branch = forest.root
         self._last = 0
         self._results: list[Result] = [UNKNOWN]

@@ -16,7 +16,7 @@ if TYPE_CHECKING:
     from raftlab.core.invariants.machines import Machines
 
 MOST_READS: Final = 4096
-"""The most unanswered reads that the checker remembers. Clients have given up most of the older ones."""
+"""The checker remembers at most this many unanswered reads. Clients rarely still wait for an older read."""
 
 
 class Reads:

@@ -20,7 +20,7 @@ from raftlab.core.linearizability.rules import compile_rule, initial_state, valu
 from raftlab.core.linearizability.search import Search
 
 STEPS = 2_000_000
-"""The most choices that a search tries for each group of keys. This takes about ten seconds."""
+"""The search tries at most this many choices for each group of keys. This takes about ten seconds."""
 
 PATIENCE = 2_000
 """After this number of steps without progress, raftlab tries to prove that the search can't get further."""
@@ -132,7 +132,8 @@ def _telling(members: list[Operation]) -> list[Operation]:
         elif operation.kind == SWAP and operation.succeeded:
             wanted.add(operation.expected)
         elif operation.kind != WRITE:
-            return [it for it in members if not _tells_nothing(it)]  # This operation can have seen any value.
+            # This operation can have seen any value, so every write matters.
+            return [it for it in members if not _tells_nothing(it)]
     return [it for it in members if not _tells_nothing(it) and not _is_lost_write(it, wanted)]
 
 

@@ -34,7 +34,7 @@ from raftlab.core.times import format_us
 from raftlab.language import tr
 
 NOBODY = "nobody"
-"""The client of entries that no client requested."""
+"""If no client requested an entry, this name takes the client's place."""
 
 
 class _Request(Struct):
@@ -108,7 +108,7 @@ class History:
         self._nobody_asked(position, event.at_us, tuple(entries))
 
     def _appended(self, position: int, event: EntriesAppended) -> None:
-        # Followers store the same entries, but their events name another rule.
+        # Count each entry once, at the leader. The followers' events for the same entry name another rule.
         if event.rule == "accept_proposal":
             self._nobody_asked(position, event.at_us, event.entries)
 

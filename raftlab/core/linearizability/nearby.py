@@ -21,7 +21,7 @@ from raftlab.core.linearizability.search import Found, Search
 from raftlab.core.operations import as_integer
 
 WINDOW = 8
-"""The first try begins this number of moments before the farthest place."""
+"""The first try begins this many moments before the farthest place that the search has reached."""
 
 MOST_STATES = 4096
 """If more states than this are possible at the start, the proof fails."""
@@ -73,7 +73,8 @@ def _from(
         [search.rules[it] for it in numbers],
         search.places,
         states,
-        # There can be hundreds of open operations. Each can safely repeat, except `add`: its sum would grow.
+        # There can be hundreds of open operations, and tracking which ones took effect is slow.
+        # So let them repeat. Only an `add` must not repeat, because its sum would grow.
         [place for place, it in enumerate(flying) if operations[it].kind != ADD],
     )
     found = nearby.run(steps, steps)
@@ -93,7 +94,7 @@ def _states(
     """Return a list that includes every possible state at the place `begin`. Return [] if there are too many."""
     choices: list[list[Value]] = []
     for key in keys:
-        # If an operation proves the value of the key, operations that ended before it began no longer matter.
+        # Some operations prove the value of the key. Operations that ended before such a proof began no longer matter.
         sure = [it for it in before if answered.get(it, begin) < begin and held(operations[it], key) is not UNSET]
         since = max((asked[it] for it in sure), default=-1)
         values: dict[Value, None] = {} if sure else {initial.get(key): None}

@@ -99,7 +99,8 @@ def _lift(single: Callable[[Value], object], places: Mapping[str, int], key: str
 
 
 _Single = tuple[Callable[[Value], object], object, bool]
-"""The function that applies an operation to one value, the value that it needs, and whether it is an observer."""
+"""Three facts about an operation on one value: the function that applies it, the value that it needs, and whether it
+only observes."""
 
 
 def _read(operation: Operation) -> _Single:
@@ -136,7 +137,7 @@ def _swap(operation: Operation) -> _Single:
             return IMPOSSIBLE if succeeded is False else value
         return IMPOSSIBLE if succeeded else held
 
-    # An unanswered swap that fails is the same as one that never happened.
+    # If a swap has no answer, assume that it succeeded. A failed swap is the same as no swap.
     exact = succeeded or operation.complete is None
     return apply, expected if exact else ANY, succeeded is False
 

@@ -15,7 +15,7 @@ rules keep the choices few without missing an order:
 3. A write is tried before another write only if an open operation reads its value.
 4. Of two open operations with the same effect and the same answer, the one that is answered first takes effect first.
 
-A choice that loses a value which a client reads later is tried last (see lookahead.py).
+Some choices overwrite a value that a client reads later. The search tries these choices last (see lookahead.py).
 
 An operation without an answer stays open to the end. There is no recursion, so a history can be very long.
 """
@@ -30,8 +30,8 @@ from raftlab.core.linearizability.lookahead import Demand, What
 from raftlab.core.linearizability.rules import ANY, IMPOSSIBLE, Rule, State, value_in
 
 _Configuration = tuple[int, State, int, int]
-"""The place in the history, the state, and two sets as bits: the operations that took effect, and the covered
-writes."""
+"""A configuration has four parts: the place in the history, the state, the operations that took effect, and the covered
+writes. The last two are bit sets."""
 
 
 class Found(Struct, frozen=True):
@@ -75,8 +75,9 @@ class Search:
         self.demand = Demand(self.moments, rules)
         self.places = places
         self.lost = [moment >> 1 for moment in self.moments if not moment & 1 and answered[moment >> 1] is None]
-        # The open operations at a place don't depend on the path to this place. `flying` has those that get an answer.
-        # `lost_count` counts the operations of `lost` that have begun. `noted` saves both for each place with a choice.
+        # Every path to a place has the same open operations, so a configuration doesn't store them.
+        # `flying` has the open operations that get an answer later. `lost` has the operations without an answer,
+        # and `lost_count` says how many have begun. At each choice, `noted` saves `flying` and `lost_count`.
         self.flying: dict[int, None] = {}
         self.lost_count = 0
         self.noted: dict[int, tuple[list[int], int]] = {0: ([], 0)}

@@ -92,7 +92,7 @@ class _Pass:
             if operation.kind == WRITE:
                 value: object = operation.value
                 if value not in sources:
-                    self.add(operation, operation)  # No client reads this value, so `of_value` doesn't need the family.
+                    self.add(operation, operation)  # No client reads this value, so it needs no place in `of_value`.
                 elif value not in of_value:
                     of_value[value] = self.add(operation, operation)
                 continue

@@ -39,4 +39,4 @@ PROPERTY_NAMES = (
     tr("Snapshot Term"), tr("Saved Before Seen"), tr("Persistent State"), tr("At Most Once"), tr("Linearizable Read"),
     tr("Linearizability"), tr("Liveness"), tr("Order"), tr("Only committed values"), tr("Step Down"),
 )  # fmt: skip
-"""Events and rules keep the English name of a property. This list adds the names to the catalog, for `tr(name)`."""
+"""Events and rules store a property's name in English. This list marks the names for translation with `tr(name)`."""

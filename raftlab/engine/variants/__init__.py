@@ -16,4 +16,4 @@ from raftlab.engine.variants.members import MEMBERS
 from raftlab.engine.variants.reading import READING
 
 VARIANTS: Variants = {**ELECTIONS, **LOGS, **MEMBERS, **READING, **DURABILITY, **LIVENESS}
-"""For each variant, this table has the names of the rules that it breaks, and their replacements."""
+"""For each broken variant, this table maps the name of a rule to the function that replaces it."""

@@ -27,7 +27,7 @@ MOVES: Final[dict[str, tuple[str, Callable[[str, str], AnyCommand]]]] = {
     "restart": (tr("Restart {node}"), lambda node, _: Restart(node)),
 }
 _OWN: Final = Experiment(tr("Your own experiment"), tr("You decide everything. Can you make something go wrong?"))
-_LEAVE: Final = Button(tr("Leave"), "", "L")  # With `escape`, one press too many would end the game.
+_LEAVE: Final = Button(tr("Leave"), "", "L")  # Not `escape`: one press too many would end the game.
 
 
 def suspects() -> list[str]:

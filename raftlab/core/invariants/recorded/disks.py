@@ -13,7 +13,7 @@ if TYPE_CHECKING:
     from raftlab.core.invariants.recorded.logs import Logs
 
 _KILL_US: Final = 5_000
-"""A test first disconnects a node's network and disk, and then kills the node. This is the longest time in between."""
+"""A test first disconnects a node's network and disk. At most this much later, the test kills the node."""
 
 
 class Disks:
@@ -27,7 +27,7 @@ class Disks:
         """Report a state that is not on disk."""
         old, node = state.previous, state.node
         if state.has_new_snapshot or state.restarted or not state.term:
-            return  # Other code saves snapshots, and that code often doesn't call the recorder.
+            return  # A Raft often saves snapshots in separate code, which doesn't call the recorder.
         if state.role is LEADER and state.added and state.term == old.term:
             return  # A leader can save its entries while it sends them (dissertation 10.2.1). See `committed`.
         if state.has_new_vote and state.vote == node:
@@ -102,13 +102,14 @@ class Disks:
                     else stored("{node} has voted for {vote} in term {term}.", node=node, vote=old.vote, term=old.term),
                 ),
                 Proof(state, "vote", stored("{node} restarts without this vote.", node=node)),
-                # Some nodes change their vote when they hear from the leader.
+                # In some Rafts, a node changes its vote when it hears from the leader.
+                # So in a term with a leader, a missing line could explain the lost vote.
                 needs=(Claim.EVERY_CHANGE,) if state.term in self._elections.leaders else (),
             )
         elif state.log.last_index < old.log.snapshot_index:
             self._lost_entry(state, state.log.last_index + 1)
         elif entry is not None and not state.log.snapshot_index > old.log.snapshot_index:
-            # The first line after a restart can come late. A leader can have deleted the entry before that line.
+            # The first line after a restart can come late. By then, a leader can have made the node delete the entry.
             if entry.index <= old.commit or (state.term == old.term and self._logs.leader_has(state.term, entry)):
                 self._lost_entry(state, entry.index)
             elif state.term == old.term and not state.added and state.term not in self._elections.leaders:
@@ -149,7 +150,7 @@ class Disks:
             if leader is not None and leader.node == state.vote:
                 return False
             if state.role is CANDIDATE and len(self._elections.voters[state.term, state.node]) == 1:
-                # A node that loses term 1 restarts with an empty disk, so it probably saves nothing.
+                # A node that forgets term 1 restarts with an empty disk. Such a node probably never saves anything.
                 return state.term > 1
         # A leader can write to its disk while it sends the entries (dissertation 10.2.1).
         return while_killed or state.role is LEADER or _saved(state) == _saved(state.previous)

@@ -14,7 +14,7 @@ if TYPE_CHECKING:
     from collections.abc import Sequence
 
 _LATE_US: Final = 100_000
-"""If a vote appears more than this time after the election was won, it is probably a reaction to a heartbeat."""
+"""A vote can appear after the election is won. After this time, it is probably only a reaction to a heartbeat."""
 
 
 class Elections:
@@ -25,7 +25,7 @@ class Elections:
         self.size = len(self._nodes)
         self.leaders: dict[int, State] = {}
         self.votes: dict[tuple[int, str], State] = {}
-        # `voters` is filled in advance, so it also has the votes of lines that are not checked yet.
+        # The loop below fills `voters` from all lines. So a check also sees the votes of later lines.
         self.voters: defaultdict[tuple[int, str], dict[str, State]] = defaultdict(dict)
         self._found = found
         for state in states:  # A killed process can still answer, so its votes count, too.

@@ -28,7 +28,7 @@ class Logs:
         self.commits: list[State] = []
         self.highest_commit = 0
         self._found, self._elections = found, elections
-        # Each value has an entry, the term of the entry before it, and the first state with the entry.
+        # Each value has three parts: an entry, the term of the previous entry, and the first state with the entry.
         self._stored: dict[tuple[int, int], tuple[Entry, int | None, State]] = {}
         self._committed: dict[int, tuple[Entry, State]] = {}
         for state in states:  # A killed process can still answer, so its copies count, too.
@@ -139,7 +139,7 @@ class Logs:
             self.leader_has(state.term, entry) and not state.has_new_snapshot and state.log.term_at(index) != entry.term
         ):
             text = stored("{node} deletes entry {index}, but its leader has the same entry.", node=node, index=index)
-            # If the term has changed, the leader of a term in between can have deleted the entry.
+            # If the term has changed, lines can be missing. Another leader could have deleted the entry in them.
             needs = () if state.term == old.term else (Claim.EVERY_CHANGE,)
             self._found.add("Needless Truncation", text, has, deletes, needs=needs, index=index)
         if index <= old.commit:
@@ -156,7 +156,7 @@ class Logs:
         index, term = state.log.snapshot_index, state.log.snapshot_term
         if term and index in self._committed:
             entry, first = self._committed[index]
-            # If the node commits a wrong entry in this line, the wrong snapshot is only an effect of this commit.
+            # The same line can also commit a wrong entry. Then that commit is the mistake, not the snapshot.
             if entry.term != term and not (
                 state.previous.commit < index <= state.commit and self._differs(state, index)
             ):
@@ -203,7 +203,8 @@ class Logs:
         """Check a new commit index."""
         old, node, commit, log = state.previous, state.node, state.commit, _committed_log(state)
         if commit < old.commit:
-            # Figure 2's min(leaderCommit, index of last new entry) can lower `commit`, but only if the leader is ahead.
+            # In Figure 2, a follower sets `commit` to min(leaderCommit, index of last new entry).
+            # This can lower `commit`, but only if the leader's commit index is higher than the follower's.
             if not state.restarted and (state.role is old.role is LEADER or self.highest_commit <= old.commit):
                 text = stored(
                     "{node} lowers its commit index from {commit} to {lower}.",
@@ -223,14 +224,14 @@ class Logs:
             )
             self._found.add("Commit Within Log", text, _commit_index(old), _commit_index(state))
             commit = log.last_index
-        # A new leader can have learned this commit index as a follower. So check only commits that it made as leader.
+        # A new leader can know this commit index from its time as a follower. Check only its own commits.
         if (
             state.role is LEADER
             and (entry := log.entry(commit))
             and (entry.term == state.term or (old.term == state.term and old.role is not FOLLOWER))
         ):
             self._leader_commits(state, entry)
-        # If two logs have the same entry, Log Matching checks the entries before it.
+        # Compare only the last entry. If it is the same in both logs, Log Matching checks the earlier entries.
         shared = min(commit, self.highest_commit)
         if shared > old.commit and self._differs(state, shared) and not self._found.has("State Machine Safety"):
             while shared - 1 > old.commit and self._differs(state, shared - 1):

@@ -21,11 +21,11 @@ class Claim(Enum):
 
     EVERY_CHANGE = auto()  # Each new term, vote and entry has a line.
     NUMBERED = auto()  # The numbers in the lines prove that no line is missing.
-    MAJORITIES = auto()  # The lines show for each leader and each commit whether it has a majority.
+    MAJORITIES = auto()  # The lines show whether each leader and each commit has a majority.
     ORDER = auto()  # The lines of different nodes are in their true order.
     VOTERS = auto()  # The nodes of the recording are the voters, from the start to the end.
-    VOTES = auto()  # The lines tell the votes.
-    ONLY_VOTES = auto()  # The nodes don't also store the name of their leader as their vote.
+    VOTES = auto()  # The lines show each node's vote.
+    ONLY_VOTES = auto()  # `vote` is always a real vote. Some Rafts also store the leader's name there.
     ENTRIES = auto()  # The lines list all entries.
 
 
@@ -144,7 +144,8 @@ class Findings:
         """
         if Claim.NUMBERED in self.claims:
             return True
-        # If the first lines of some nodes are missing, whole nodes can be missing, too.
+        # A majority needs the true number of nodes. If a node's first line is past term 0, the recording began late.
+        # Then whole nodes can be missing from it.
         nodes = self._by_node.values()
         if 2 * len(against) > len(nodes) and not any(it[0].term for it in nodes if it):
             return True
