@@ -60,7 +60,7 @@ class _WithTestCommand(click.Command):
     "names",
     multiple=True,
     metavar="NAME",
-    help=tr("Put NAME in place of {} in the command. Repeat this for each test."),
+    help=tr("Put NAME in place of {} in the command. Repeat this option for each test."),
 )
 @click.option(
     "--timeout",

@@ -51,7 +51,7 @@ _EXAMPLES = examples(
 @click.option(
     "--seconds",
     type=Number(1, 86400),
-    help=tr("End each measurement after this time. Without --total, the default is 2."),
+    help=tr("End each measurement after this many seconds. Without --total, the default is 2."),
 )
 @click.option("--conns", type=Number(1, 500), default=1, help=tr("The number of connections."))
 @click.option("--clients", type=Number(1, 5000), default=1, help=tr("The number of clients."))
@@ -72,7 +72,7 @@ _EXAMPLES = examples(
 def command(what: str, form: str, **options: Any) -> None:
     """Measure how fast etcd writes and reads.
 
-    Without --endpoints, raftlab starts a new cluster. The simulation predicts each row of a table.
+    Without --endpoints, raftlab starts a new cluster. In a table, the simulation's prediction is below each row.
 
     \b
     all           Puts and reads, with 1 and 1,000 clients (the default).

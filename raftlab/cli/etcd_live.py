@@ -51,7 +51,7 @@ def up(
     """Start a real etcd cluster on this machine, and try faults on it.
 
     Press `c` to crash a node, `/` to cut the network, `x` to repair it, and `p` to write a value.
-    When you quit, raftlab stops the cluster and deletes its data. A trace stays.
+    When you quit, raftlab stops the cluster and deletes its data. It keeps the trace.
     """
     from raftlab.lab.live import LiveEtcd
 
@@ -210,7 +210,7 @@ def _writable(trace: str | None, prefix: str) -> str:
         # Two runs can start in the same minute, and each one keeps its trace.
         trace = str(state_directory() / f"{prefix}-{time.strftime('%Y%m%d-%H%M')}-{os.urandom(3).hex()}.trace.gz")
     elif trace in STANDARD_OUTPUT:
-        raise click.UsageError(tr("This command needs standard output itself. Give -o the name of a file"))
+        raise click.UsageError(tr("This command can't write its trace to standard output. Give -o the name of a file"))
     with suppress(click.Abort), TraceWriter(trace, Timeline().header):
         raise click.Abort  # After an error, the writer keeps the old file.
     return trace

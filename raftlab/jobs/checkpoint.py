@@ -63,7 +63,10 @@ def load(search: Search, question: Question, path: str) -> None:
                 )
             if header.question != question:
                 raise TraceError(
-                    tr("this file has another search. Use the options of that search, or another file name"), file=path
+                    tr(
+                        "a different search is saved in this file. Use the options of that search, or another file name"
+                    ),
+                    file=path,
                 )
             _restore(search, header, file)
         except (*JSON_ERRORS, ValueError, IndexError, struct.error):

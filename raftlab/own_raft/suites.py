@@ -34,7 +34,9 @@ def find_tests(command: list[str], names: tuple[str, ...], scratch: Path) -> Tes
     start = [Path(it).name for it in command[:3]]
     if names:
         if not any("{}" in it for it in command):
-            raise RaftlabError(tr("with --test, write {} in the command where the name of the test belongs"))
+            raise RaftlabError(
+                tr("--test needs `{}` in your command. raftlab replaces `{}` with the name of each test")
+            )
         if start[:2] == ["go", "test"]:
             command = [*command, "-test.v"]
         tests = {name: [it.replace("{}", name) for it in command] for name in names}

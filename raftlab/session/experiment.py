@@ -87,7 +87,9 @@ class Replay:
             act_within_limits(self._player, command)
         except CommandError:
             self.waiting = []
-            raise CommandError(tr("An action in this link doesn't work. You see the moment before it.")) from None
+            raise CommandError(
+                tr("An action in this link doesn't work. You see the cluster just before that action.")
+            ) from None
         if not self.waiting:
             self._player.go(self._beat)
 

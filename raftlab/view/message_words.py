@@ -267,7 +267,7 @@ _PARTS: dict[type[m.Message], Callable[[Any], str | tuple[str, str]]] = {
     m.TimeoutNow: lambda message: ("TimeoutNow", tr("start an election now")),
     m.Heartbeat: lambda message: tr("a heartbeat"),
     m.HeartbeatReply: lambda message: tr("I got your heartbeat"),
-    m.ReadIndex: lambda message: ("ReadIndex", tr("which entry must be applied before a read?")),
+    m.ReadIndex: lambda message: ("ReadIndex", tr("tell me which entry must be applied before a read")),
     m.ReadIndexReply: _read_answer,
     m.Proposal: lambda message: (tr("a client's request"), entry_words(message.entries[0]) if message.entries else ""),
     m.OtherMessage: lambda message: (message.name or tr("a message"), tr("raftlab does not know this message")),

@@ -110,7 +110,7 @@ def test_a_search_continues_after_ctrl_c(tmp_path: Path, monkeypatch: pytest.Mon
         (lambda data: b"my notes", "", "not a saved search"),
         (lambda data: data[:-3], "", "damaged"),
         (lambda data: data[:-12] + bytes([data[-12] ^ 1]) + data[-11:], "", "damaged"),
-        (lambda data: data, "--limit terms=1", "another search"),
+        (lambda data: data, "--limit terms=1", "a different search"),
     ],
 )
 def test_a_wrong_file_stays_as_it_is(change: Callable[[bytes], bytes], more: str, text: str, tmp_path: Path) -> None:
@@ -132,7 +132,7 @@ def test_a_wrong_file_stays_as_it_is(change: Callable[[bytes], bytes], more: str
         ("--max-memory 0.001G", 0, "limit of 1 MB"),
         ("--max-memory much", 2, "such as 500M"),
         ("--model tla --limit reads=1", 2, "only these limits"),
-        ("--model tla --off vote-twice", 2, "engine's rules"),
+        ("--model tla --off vote-twice", 2, "raftlab's own rules"),
         ("--checkpoint no/folder", 2, "no folder"),
         ("--dask nowhere", 2, "such as tcp"),
         ("--graph states.png", 2, ".svg"),

@@ -164,7 +164,7 @@ LOGS: tuple[Rule, ...] = (
         "commit_own_term",
         "5.4.2",
         tr(
-            "A leader counts how many nodes have an entry only if the entry is from its own term. When it "
+            "A leader counts the copies of an entry only if the entry is from its own term. When it "
             "commits such an entry, it also commits all entries before it."
         ),
         "Own Term",

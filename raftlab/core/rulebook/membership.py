@@ -10,16 +10,16 @@ MEMBERS: tuple[Rule, ...] = (
         "see_config",
         "6",
         tr(
-            "A node uses a new configuration as soon as the entry is in the node's log. In etcd, the node "
-            "waits until it has applied the entry."
+            "A node uses a new configuration as soon as its log has an entry with this configuration. In etcd, "
+            "the node waits until it has applied this entry."
         ),
         "Election Safety",
         (
             Variant(
                 "config-from-commit",
                 tr(
-                    "A node uses a new configuration only after it has committed the entry. After a restart, the node "
-                    "can use an old configuration again."
+                    "A node uses a new configuration only when it knows that this configuration is committed. After "
+                    "a restart, the node can use an old configuration again."
                 ),
                 "config-before-commit",
                 ("Election Safety", "Log Matching", "State Machine Safety"),
@@ -124,8 +124,8 @@ MEMBERS: tuple[Rule, ...] = (
         "leave_joint",
         "6",
         tr(
-            "A leader must commit a joint configuration before it can end it. To end it, the leader adds an entry "
-            "with only the new configuration."
+            "A leader can end a joint configuration only after this configuration is committed. To end it, "
+            "the leader adds an entry with only the new configuration."
         ),
         "Liveness",
     ),

@@ -103,7 +103,7 @@ def _granted(event: e.VoteGranted) -> str:
 
 
 _REFUSALS: Final = {
-    "voted": tr("it has already voted for another candidate"),
+    "voted": tr("it has already voted for itself or for another candidate"),
     "log": tr("according to the request, the log of {candidate} is behind"),
     "term": tr("the request has an old term"),
     "lease": tr("it sees no need for a new leader yet"),

@@ -21,7 +21,10 @@ if TYPE_CHECKING:
     from raftlab.core.model import LinkModel
 
 
-_FATES: Final = {"lose": tr("{fact} (this message will be lost)"), "cut": tr("{fact} (the link is cut)")}
+_FATES: Final = {
+    "lose": tr("{fact}. This message will be lost"),
+    "cut": tr("{fact}. The link is cut, so this message will be lost"),
+}
 
 
 def _sent(event: e.MessageSent) -> str:
