@@ -22,7 +22,7 @@ _NEED_NO_NODE: Final = frozenset({
 })  # fmt: skip
 
 
-def checked_fold(before: Cluster, events: Sequence[e.Event], file: str) -> Cluster:
+def checked_fold(before: Cluster, events: Sequence[e.Event], file: str, *, names_its_nodes: bool) -> Cluster:
     """Return the state after some events of a file. Raise TraceError if one of them can't happen."""
     for place, event in enumerate(events, before.position):
         if not event.node and type(event) not in _NEED_NO_NODE:
@@ -30,7 +30,21 @@ def checked_fold(before: Cluster, events: Sequence[e.Event], file: str) -> Clust
     state = before.copy()
     try:
         state.fold(events)
+        if names_its_nodes and not {*state.nodes, *(event.node for event in events)} <= {None, *before.nodes}:
+            _refuse_unknown_nodes(before.copy(), events, file)
     except MISFITS as error:
         text = tr("event {place} is impossible in this cluster. Use the original trace", place=state.position)
         raise TraceError(text, file=file) from error
     return state
+
+
+def _refuse_unknown_nodes(state: Cluster, events: Sequence[e.Event], file: str) -> None:
+    """Raise TraceError if an event uses a node that is not in the created cluster, and has not joined it."""
+    for place, event in enumerate(events, state.position):
+        known = set(state.nodes)
+        state.fold([event])
+        if isinstance(event, e.ClusterCreated | e.NodeJoined):
+            continue
+        if state.nodes.keys() != known or (event.node not in known and type(event) not in _NEED_NO_NODE):
+            text = tr("event {place} is impossible in this cluster. Use the original trace", place=place)
+            raise TraceError(text, file=file)

@@ -21,6 +21,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING
 
 from raftlab.core.errors import TraceError
+from raftlab.core.events import ClusterCreated
 from raftlab.core.model import Cluster
 from raftlab.language import tr
 from raftlab.trace.checks import checked_fold
@@ -53,6 +54,7 @@ class Timeline:
         self.cut_short = ""
         self.is_from_file = isinstance(store, FileStore)
         self._length = 0
+        self._names_its_nodes = False  # In real logs, a node can appear at any time.
         self._last_us = -(1 << 62)
         self._keyframes: list[Cluster] = [Cluster.empty()]  # Keyframe b is the state before block b.
         self._live: Cluster | None = None
@@ -133,7 +135,11 @@ class Timeline:
         while self._length < len(store):
             number, place = divmod(self._length, BLOCK)
             events = store.block(number)
-            state = checked_fold(self._keyframes[number], events, str(store.path))
+            if self._length == 0:
+                self._names_its_nodes = self.header.source == "raftlab" and isinstance(events[0], ClusterCreated)
+            state = checked_fold(
+                self._keyframes[number], events, str(store.path), names_its_nodes=self._names_its_nodes
+            )
             self._check(events[place:], self._length)
             if place == 0:
                 self._starts.append(events[0].at_us)
