@@ -32,21 +32,23 @@ def command() -> None:
 @click.argument("file", type=click.Path(path_type=Path))
 @lessons_option
 def export(file: Path) -> None:
-    """Write your progress to FILE. Any progress that is already in FILE stays there."""
-    _checked(Progress.open()).export(file)
+    """Write your progress to FILE. If FILE has progress already, raftlab adds yours to it."""
+    copy = _checked(Progress.open()).export(file)
     if str(file) not in STANDARD_OUTPUT:
         say(tr("Your progress is in {file} now.", file=file))
+    _name_copy(copy)
 
 
 @command.command("import", epilog=examples("raftlab progress import mine.json"))
 @click.argument("file", type=click.Path(path_type=Path))
 @lessons_option
 def import_(file: Path) -> None:
-    """Add the progress in FILE to yours. You lose nothing."""
+    """Add the progress in FILE to yours. In an exam, a wrong first try replaces a right one."""
     progress = Progress.open()
-    progress.add(file)
+    copy = progress.add(file)
     _checked(progress)
     say(tr("Your progress now includes {file}. `raftlab learn` shows it.", file=file))
+    _name_copy(copy)
 
 
 @command.command(epilog=examples('raftlab progress report ada.html --name "Ada Okafor"'))
@@ -77,8 +79,7 @@ def reset(lessons: tuple[str, ...]) -> None:
     if progress.path is None or progress.lessons.keys().isdisjoint(names):
         say(tr("There is no progress to reset."))
         return
-    copy = progress.path.with_suffix(".before-reset.json")
-    progress.export(copy)
+    copy = progress.keep_copy("reset")
     progress.reset(names)
     _checked(progress)
     say(
@@ -86,7 +87,20 @@ def reset(lessons: tuple[str, ...]) -> None:
         if lessons
         else tr("You can begin the course again.")
     )
-    say(tr("To undo this: raftlab progress import {arguments}", arguments=course_option() + shlex.quote(str(copy))))
+    if any(progress.lesson(name).was_reset for name in names):
+        say(tr("Your report will always say that you have reset the exam."))
+    arguments = course_option() + shlex.quote(str(copy))
+    say(tr("To add your old progress again: raftlab progress import {arguments}", arguments=arguments))
+
+
+def _name_copy(copy: Path | None) -> None:
+    if copy is not None:
+        say(
+            tr(
+                "In an exam, a wrong first try or a hint has replaced a right answer. The old answers are in {copy}.",
+                copy=copy,
+            )
+        )
 
 
 def _checked(progress: Progress) -> Progress:

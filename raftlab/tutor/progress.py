@@ -9,6 +9,7 @@ from __future__ import annotations
 import os
 from collections.abc import Callable, Iterable
 from functools import partial
+from itertools import count
 from pathlib import Path
 
 import msgspec
@@ -70,6 +71,13 @@ class LessonRecord(Struct):
         self.done = self.done or other.done
         for name, step in other.steps.items():
             self.steps[name] = max(self.steps.get(name, step), step, key=lambda it: it.credit)
+
+    def loses_by(self, other: LessonRecord) -> bool:
+        """Return whether a right first try no longer counts after `add(other)`."""
+        wrong = {name for name, first in other.first_tries.items() if not first.right}
+        return any(
+            self.first_tries[name].right for name in (wrong | other.hinted - self.hinted) & self.first_tries.keys()
+        )
 
     def clear(self) -> None:
         """Forget everything, except that the learner has tried an exam before."""
@@ -159,26 +167,35 @@ class Progress:
         """Record that the learner has finished the lesson."""
         self._change(lesson, lambda it: setattr(it, "done", True))
 
-    def export(self, path: Path) -> None:
-        """Write all records to a file. Keep the records that are already in the file.
+    def export(self, path: Path) -> Path | None:
+        """Add all records to a file. If this lowers an exam's result there, return the path of a copy of the old file.
 
         Raises:
             LessonError: the file exists, but it is not a progress file.
         """
         with locked(Path(os.path.realpath(path)).parent):
             lessons = _exported(path) if path.is_file() and path.stat().st_size else {}
+            copy = _keep_copy(lessons, path, "export") if loses_answers(lessons, self.lessons) else None
             for name, record in self.lessons.items():
                 lessons.setdefault(name, LessonRecord(at=record.at)).add(record)
             with whole_file(path) as file:
                 file.write(write_records(lessons))
+        return copy
 
-    def add(self, path: Path) -> None:
-        """Add the records of an exported file.
+    def add(self, path: Path) -> Path | None:
+        """Add the records of an exported file. If this lowers an exam's result, return the path of a copy from before.
 
         Raises:
             LessonError: the file is not a progress file.
         """
-        self._change_all({name: partial(LessonRecord.add, other=record) for name, record in _exported(path).items()})
+        lessons = _exported(path)
+        copy = self.keep_copy("import") if loses_answers(self.lessons, lessons) else None
+        self._change_all({name: partial(LessonRecord.add, other=record) for name, record in lessons.items()})
+        return copy
+
+    def keep_copy(self, before: str) -> Path | None:
+        """Write the records to a new file beside the progress file, if there is one. Return the new path."""
+        return None if self.path is None else _keep_copy(self.lessons, self.path, before)
 
     def reset(self, lessons: Iterable[str]) -> None:
         """Forget what was done in these lessons."""
@@ -243,6 +260,20 @@ class Progress:
 def write_records(lessons: dict[str, LessonRecord]) -> bytes:
     """Return the content of a progress file."""
     return msgspec.json.format(msgspec.json.encode(_Kept(_VERSION, lessons)), indent=1) + b"\n"
+
+
+def loses_answers(lessons: dict[str, LessonRecord], others: dict[str, LessonRecord]) -> bool:
+    """Return whether a right first try in `lessons` no longer counts if `others` are added."""
+    return any(record.loses_by(others[name]) for name, record in lessons.items() if name in others)
+
+
+def _keep_copy(lessons: dict[str, LessonRecord], beside: Path, before: str) -> Path:
+    """Write a new file each time, because one file can't have two first tries for one question."""
+    paths = (beside.with_suffix(f".before-{before}-{number}.json") for number in count(1))
+    copy = next(path for path in paths if not os.path.lexists(path))
+    with whole_file(copy) as file:
+        file.write(write_records(lessons))
+    return copy
 
 
 def _exported(path: Path) -> dict[str, LessonRecord]:

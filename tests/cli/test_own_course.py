@@ -11,7 +11,7 @@ from click.testing import CliRunner
 from raftlab.cli import main
 from raftlab.tui.starting import learn_screen
 from raftlab.tutor.course import course, lesson_after
-from raftlab.tutor.progress import Progress, StepRecord
+from raftlab.tutor.progress import FirstTry, Progress, StepRecord
 from tests.tui.screens import showing, words_in
 
 
@@ -84,16 +84,43 @@ def test_progress_that_is_imported_keeps_the_best_of_both() -> None:
     assert progress.lesson("reads").done
 
 
-def test_a_reset_takes_only_the_named_lessons_and_can_be_undone_after_a_second_one() -> None:
+def test_a_reset_takes_only_the_named_lessons_and_each_reset_has_its_own_copy() -> None:
     for name in ("commit", "reads"):
         Progress.open().finish_lesson(name)
 
-    run("progress reset commit")
+    first = run("progress reset commit").split()[-1]
     assert [it.done for it in Progress.open().lessons.values()] == [False, True]
     copy = run("progress reset").split()[-1]
     run(f"progress import {copy}")
+    assert [it.done for it in Progress.open().lessons.values()] == [False, True]
+    run(f"progress import {first}")
 
     assert [it.done for it in Progress.open().lessons.values()] == [True, True]
+
+
+def test_a_reset_of_an_exam_keeps_each_answer_and_says_what_stays() -> None:
+    for answer in (FirstTry("1", False), FirstTry("2", True)):
+        Progress.open().note_try("final-exam", "lock", answer)
+        said = run("progress reset final-exam")
+
+        assert "report will always say" in said
+        assert Progress(Path(said.split()[-1])).lesson("final-exam").first_tries == {"lock": answer}
+
+
+@pytest.mark.parametrize("verb", ["export", "import"])
+@pytest.mark.parametrize("is_hint", [False, True])
+def test_a_right_answer_that_no_longer_counts_is_in_a_copy(verb: str, is_hint: bool) -> None:
+    here, there = Progress.open(), Progress(Path("there.json").absolute())
+    better, worse = (here, there) if verb == "import" else (there, here)
+    better.note_try("final-exam", "lock", FirstTry("2", True))
+    if is_hint:
+        worse.note_hint("final-exam", "lock")
+    worse.note_try("final-exam", "lock", FirstTry("1", is_hint))
+
+    copy = run(f"progress {verb} there.json").split("The old answers are in ")[1].removesuffix(".\n")
+
+    assert Progress(Path(copy).absolute()).lessons == better.lessons
+    assert "old answers" not in run(f"progress {verb} there.json")
 
 
 @pytest.mark.parametrize("verb", ["export", "import"])

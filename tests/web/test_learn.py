@@ -7,7 +7,7 @@ import pytest
 
 from raftlab.tutor import course
 from raftlab.tutor.library import lesson_folders
-from raftlab.tutor.progress import LessonRecord, Progress, read_records, write_records
+from raftlab.tutor.progress import FirstTry, LessonRecord, Progress, read_records, write_records
 from raftlab.web.prose import prose
 from tests.web.learner import Learner
 from tests.web.reader import Reader
@@ -99,6 +99,16 @@ def test_progress_goes_to_the_site_and_back(tmp_path):
     file.write_text(reader.now["downloads"]["raftlab-progress.json"])
     after.add(file)
     assert after.lessons == before.lessons
+
+
+def test_an_import_that_lowers_an_exam_result_downloads_a_copy(tmp_path):
+    mine = write_records({"final-exam": LessonRecord(first_tries={"lock": FirstTry("2", True)})}).decode()
+    Progress(tmp_path / "other.json").note_try("final-exam", "lock", FirstTry("1", False))
+    reader = Reader("#/learn", storage={"progress final-exam": mine})
+    reader.use("Import", "files", [str(tmp_path / "other.json")])
+    copy = read_records(reader.now["downloads"]["raftlab-progress.before-import.json"], "")
+    assert copy["final-exam"].first_tries["lock"].right
+    assert "The old answers are in" in reader.view.text
 
 
 def test_a_link_cannot_name_a_folder():

@@ -10,7 +10,7 @@ from raftlab.language import tr
 from raftlab.session.lesson_controls import preview
 from raftlab.tutor.course import Entry, Group, course
 from raftlab.tutor.library import lesson_names
-from raftlab.tutor.progress import Progress, write_records
+from raftlab.tutor.progress import Progress, loses_answers, write_records
 from raftlab.web.elements import Child, Element, button, header, marked, menu, tag
 from raftlab.web.page import Address, Browser, Page, Problem
 from raftlab.web.progress import BrowserProgress, storage_warning
@@ -100,14 +100,23 @@ class Course(Page):
 
     def _import(self, paths: list[str]) -> None:
         for path in map(Path, paths):
+            before, progress = BrowserProgress(self._browser).lessons, BrowserProgress(self._browser)
             try:
-                BrowserProgress(self._browser).add(path)
+                progress.add(path)
             except (LessonError, OSError):
                 self._said = tr(
                     "raftlab can't read any progress in {name}. Choose a file that you have exported.", name=path.name
                 )
                 return
             self._said = tr("raftlab has added the progress from {name}.", name=path.name)
+            if loses_answers(before, progress.lessons):
+                copy = "raftlab-progress.before-import.json"
+                self._browser.downloads.setdefault(copy, write_records(before).decode())
+                self._said = tr(
+                    "In an exam, a wrong first try or a hint has replaced a right answer. "
+                    "The old answers are in {copy}.",
+                    copy=copy,
+                )
 
 
 def _entry(lesson: Entry, progress: Progress, *, is_current: bool) -> Element:
