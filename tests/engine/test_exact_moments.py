@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from raftlab.core.events import CatchUpEnded, EntriesAppended
+from raftlab.core.events import CatchUpEnded, EntriesAppended, LeadConfirmed
 from raftlab.core.messages import AppendEntriesReply, ReadIndex, RequestVote, RequestVoteReply
 from raftlab.core.model import FOLLOWER, Parameters
 from raftlab.engine import Rules
@@ -83,3 +83,14 @@ def test_a_lease_of_etcd_ends_when_its_time_is_over(late_us: int) -> None:
     it.timeout("n1", "lease")
 
     assert len(it.happened(EntriesAppended, node="n1")) == (late_us >= 0)
+
+
+@AROUND
+def test_only_the_answer_to_a_later_message_confirms_the_leader_again(late_us: int) -> None:
+    it = arena(read_mode="lease")
+    it.now_us = 1_000
+    it.receive("n1", "n2", AppendEntriesReply(1, True, clock_us=500))
+
+    it.receive("n1", "n2", AppendEntriesReply(1, True, clock_us=500 + late_us))
+
+    assert len(it.happened(LeadConfirmed, peer="n2")) == (2 if late_us > 0 else 1)

@@ -15,7 +15,8 @@ from raftlab.session.lesson_check import check_lesson
 from raftlab.session.lesson_play import LessonPlay
 from raftlab.tui.learn import LearnScreen
 from raftlab.tutor import Progress, open_lesson
-from raftlab.tutor.exam import questions
+from raftlab.tutor.exam import questions, result_sheet
+from raftlab.tutor.progress import FirstTry
 from tests.tui.screens import SMALL, showing
 from tests.tutor.small import STRUCTURE, play, small
 
@@ -127,3 +128,16 @@ async def test_keys_lead_from_the_proof_to_a_report(tmp_path: Path, monkeypatch:
 
     assert "2 of 13" in it.boards[-1].sheet().sentence
     assert "<h1>Ada</h1>" in (tmp_path / "raftlab-report-2.html").read_text("utf-8")
+
+
+@pytest.mark.parametrize(("answer", "look"), [("2", "filled"), ("1", "dashed")])
+def test_only_a_right_first_try_fills_its_box(answer: str, look: str) -> None:
+    it = play(at="quorum", structure=EXAM)
+    it.answer(answer)
+    record = it.progress.lesson("small")
+
+    [(title, _, first, second)] = result_sheet(it.lesson, record).rows
+    assert (title.look, first.look, second.look) == ("strong", look, "dashed")
+
+    it.progress.note_try("small", "crash-one", FirstTry("goes-on", True))
+    assert result_sheet(it.lesson, record).rows[0][0].look == ("muted" if look == "filled" else "strong")
