@@ -18,7 +18,7 @@ from raftlab.core.errors import RaftlabError
 from raftlab.core.scenario import Scenario
 from raftlab.exports.json_ import json_pieces
 from raftlab.exports.mermaid import mermaid
-from raftlab.exports.shiviz import shiviz
+from raftlab.exports.shiviz import PATTERN, shiviz
 from raftlab.exports.svg import space_time_svg
 from raftlab.files import refuse_input, whole_file
 from raftlab.language import shown, tr
@@ -33,6 +33,14 @@ FORMS: Final = {
     ".json": tr("states and events"),
     ".html": tr("a page with the story, for any browser"),
 }
+_BEGINNINGS: Final = {
+    ".mmd": r"sequenceDiagram\n    participant p0 as ",
+    ".svg": r'<\?xml .*\n<svg .* role="img">\n<title>.*</title>\n<style>\ntext \{ font-family: "DejaVu Sans", Verdana',
+    ".shiviz": re.escape(PATTERN) + r"\n\n",
+    ".json": r'\{"source":"[^"]*","unit":',
+    ".html": r'(?s:<!doctype html>.*<meta name="generator" content="raftlab">)',  # not for people
+}
+"""A file that raftlab has exported begins like this."""
 
 
 @click.command(
@@ -76,15 +84,7 @@ def command(traces: tuple[str, ...], output: str, first: str | None, last: str |
             )
         raise RaftlabError(text.format(file=output, ending=ending, endings=there))
     refuse_input(path, (*traces, kind))
-    if ending == ".json" and path.is_file():  # `-o *.json` names a log first
-        with path.open("rb") as old:
-            if not re.match(rb'\Z|\{"source":"[^"]*","unit":', old.read(500)):
-                raise RaftlabError(
-                    tr(
-                        "{path}: this file isn't an export, so raftlab doesn't replace it. Choose another name",
-                        path=path,
-                    )
-                )
+    _refuse_foreign_file(path, ending)
     opened, scenario = _open(traces, kind)
     timeline = opened.timeline
     warn_of_source(timeline, "json")
@@ -94,6 +94,18 @@ def command(traces: tuple[str, ...], output: str, first: str | None, last: str |
         for piece in _pieces(ending, opened, asked, whole_scenario):
             file.write(piece.encode())
     say(tr("events {start} to {stop} written to {output}", start=asked.start, stop=asked.stop - 1, output=output))
+
+
+def _refuse_foreign_file(path: Path, ending: str) -> None:
+    """Raise a RaftlabError if the file has something other than an export. For example, `-o *.json` names a log."""
+    if not path.is_file():
+        return
+    with path.open(encoding="utf-8", errors="replace") as old:
+        beginning = old.read(2000)
+    if beginning and not re.match(_BEGINNINGS[ending], beginning):
+        raise RaftlabError(
+            tr("{path}: this file isn't an export, so raftlab doesn't replace it. Choose another name", path=path)
+        )
 
 
 def _open(names: tuple[str, ...], kind: str | None) -> tuple[Opened, Scenario | None]:

@@ -130,8 +130,8 @@ def _standard_input() -> Iterator[str]:
         except OSError as error:
             raise TraceError(
                 tr(
-                    "raftlab can't copy standard input to {folder}: {reason}. Save the input in a file, and "
-                    "open this file",
+                    "raftlab can't copy standard input to {folder}: {reason}. Make room there, or "
+                    "set TMPDIR to another folder",
                     folder=tempfile.gettempdir(),
                     reason=error.strerror,
                 )

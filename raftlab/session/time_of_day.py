@@ -38,7 +38,8 @@ def parse_time(text: str, timeline: Timeline) -> int:
         advice = tr("Write a time such as 12.345s or 250ms")
         if unit == "clock":
             advice = tr("Write 19:50:36.070 (UTC), 2026-11-23T19:50:36.070Z, or a time since the first event (2.5s)")
-        raise RaftlabError(sentences(tr("{text!r} isn't a time.", text=text), advice)) from None
+        start = text if len(repr(text)) <= 60 else f"{text[:10]}…"
+        raise RaftlabError(sentences(tr("{text!r} isn't a time.", text=start), advice)) from None
 
 
 def parse_position(text: str, timeline: Timeline) -> int:

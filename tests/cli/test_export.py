@@ -114,3 +114,26 @@ def test_what_is_read_is_never_written_over(trace: str, tmp_path: Path) -> None:
     for output in (own, other):
         assert "this is an input file" in raftlab("export", str(own), "-o", str(output), code=2).stderr
     assert own.read_bytes() == Path(trace).read_bytes()
+
+
+@pytest.mark.parametrize("ending", [".mmd", ".svg", ".shiviz", ".json", ".html"])
+def test_only_an_earlier_export_is_replaced(trace: str, tmp_path: Path, ending: str) -> None:
+    path = tmp_path / f"index{ending}"
+    for last in ("0", "50", "60"):
+        raftlab("export", trace, "-o", str(path), "--to", last)
+    path.write_text("mine")
+
+    assert "isn't an export" in raftlab("export", trace, "-o", str(path), "--to", "50", code=2).stderr
+    assert path.read_text() == "mine"
+
+
+def test_an_event_of_an_unknown_node_ends_in_one_message(trace: str, tmp_path: Path) -> None:
+    lines = Path(trace).read_text("utf-8").splitlines()
+    place = next(at for at, line in enumerate(lines) if '"BecameLeader"' in line)
+    lines[place] = json.dumps(json.loads(lines[place]) | {"node": "n9"}, separators=(",", ":"))
+    damaged = tmp_path / "n9.trace"
+    damaged.write_text("\n".join(lines) + "\n", "utf-8")
+
+    said = raftlab("export", str(damaged), "-o", str(tmp_path / "x.html"), code=2).stderr
+
+    assert f"event {place - 1} is impossible" in said

@@ -198,7 +198,9 @@ def test_no_command_waits_for_a_pipe(arguments: list[str], tmp_path: Path) -> No
         ("show cut --size $(printf %05000d 640)x360", 2, "--size must be"),
         ("diagnose - < /dev/null", 2, "raftlab: stdin: this file is empty"),
         ("--version; ulimit -f 1; yes | raftlab diagnose -", 2, "can't copy standard input"),
-        ('run figure-8 -o - | sed \'210s/"node":"s/"node":"x/;220q\' | raftlab export - -o new.html', 0, "written"),
+        ("--version; ulimit -f 1; yes | raftlab events -", 2, "set TMPDIR"),
+        ('run figure-8 -o - | sed \'210s/"node":"s/"node":"x/;220q\' | raftlab export - -o new.html', 2, "event 208"),
+        ("state cut --times /dev/zero", 2, "…' isn't a time"),
         ("show zero.yaml --storyboard new.png", 0, "written"),
     ],
 )
