@@ -46,7 +46,7 @@ class FinalChecks:
 
     def lines(self) -> list[str]:
         """Return the other results as lines of text."""
-        said = [histories_line(self._verdicts, self._history.left_out())]
+        said = [histories_line(self._verdicts, self._history.left_out(), len(self._history.serializable))]
         if self._writes is not None and self._writes.lives:
             said.append(f"{shown(LIVENESS)}: {self._writes.words()}")
         return [*said, *self.doubts()]

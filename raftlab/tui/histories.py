@@ -46,7 +46,7 @@ def inspect(timeline: Timeline, verdicts: list[Verdict]) -> Iterator[str]:
     for operations in keys:
         yield tr("looking for an order: {done} of {count} keys", done=len(verdicts), count=len(keys))
         verdicts += check(operations, STEPS, when=history.when)
-    yield histories_line(verdicts, history.left_out())
+    yield histories_line(verdicts, history.left_out(), len(history.serializable))
 
 
 class HistoriesScreen(Modal[int]):

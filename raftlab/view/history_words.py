@@ -16,10 +16,10 @@ if TYPE_CHECKING:
     from raftlab.core.linearizability import Verdict
 
 
-def histories_line(verdicts: Sequence[Verdict], left_out: Mapping[str, str]) -> str:
+def histories_line(verdicts: Sequence[Verdict], left_out: Mapping[str, str], serializable: int = 0) -> str:
     """Return all verdicts in one line: "client histories: linearizable (124 operations)".
 
-    The line also names the keys that were not checked, and those for which the search gave up.
+    The line also names the keys and reads that were not checked, and the keys for which the search gave up.
     """
     violated = [it for it in verdicts if it.outcome is Outcome.VIOLATED]
     unknown = [key for it in verdicts if it.outcome is Outcome.UNKNOWN for key in it.keys]
@@ -42,6 +42,9 @@ def histories_line(verdicts: Sequence[Verdict], left_out: Mapping[str, str]) -> 
         said = with_semicolons(
             said, tr("not checked: {left_out} ({reasons})", left_out=_keys(list(left_out)), reasons=reasons)
         )
+    if count := serializable:
+        reads = tr_count("not checked: {count} serializable read", "not checked: {count} serializable reads", count)
+        said = with_semicolons(said, reads)
     return tr("client histories: {verdict}", verdict=said)
 
 

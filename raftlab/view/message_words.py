@@ -266,7 +266,9 @@ _PARTS: dict[type[m.Message], Callable[[Any], str | tuple[str, str]]] = {
     m.InstallSnapshotReply: _snapshot_answer,
     m.TimeoutNow: lambda message: ("TimeoutNow", tr("start an election now")),
     m.Heartbeat: lambda message: tr("a heartbeat"),
-    m.HeartbeatReply: lambda message: tr("I got your heartbeat"),
+    m.HeartbeatReply: lambda message: by_term(
+        message.term or None, tr("I got your heartbeat (my term is {term})"), tr("I got your heartbeat")
+    ),
     m.ReadIndex: lambda message: ("ReadIndex", tr("tell me which entry must be applied before a read")),
     m.ReadIndexReply: _read_answer,
     m.Proposal: lambda message: (tr("a client's request"), entry_words(message.entries[0]) if message.entries else ""),

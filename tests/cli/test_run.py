@@ -59,3 +59,9 @@ def test_settings_are_given_together() -> None:
     assert "the heartbeat-interval (400ms) must be shorter" in run(
         "healthy-cluster", "--set", "heartbeat-interval=400ms", code=2
     )
+
+
+def test_the_verdict_names_the_serializable_reads_that_it_leaves_out() -> None:
+    said = CliRunner().invoke(main, ["run", "serializable-read"]).output
+
+    assert "linearizable (3 operations); not checked: 2 serializable reads" in said

@@ -301,7 +301,7 @@ class Entries:
         if beats:
             _add_node(beats[0], name, walk.position)
             return
-        was = tr_count("It was never committed.", "They were never committed.", len(lost)) if lost else ""
+        was = tr_count("No leader has committed it.", "No leader has committed them.", len(lost)) if lost else ""
         if any(walk.commits.has(entry.index, entry.term) for entry in lost):
             was = tr_count("But a leader had committed it.", "But at least one of them was committed.", len(lost))
         leader = walk.cluster.nodes[name].leader or getattr(walk.cluster.leader(), "name", tr("the new leader"))

@@ -11,6 +11,7 @@ from raftlab.core.log import UNKNOWN
 from raftlab.core.model import LEADER, Config
 from raftlab.core.times import format_span
 from raftlab.core.widths import cells
+from raftlab.documents.settings import PARAMETERS
 from raftlab.language import sentences, tr, tr_count
 from raftlab.scene.reach import config_of, loses_all, members, reached, runs, share_in_words, sides, weakest
 from raftlab.scene.story.words import listed
@@ -52,6 +53,8 @@ _ON_LINKS: Final = {
 """The sentences for one direction, for both directions, and for any other links."""
 _BACK: Final = (e.NodeRestarted, e.NodeResumed)
 _SETTINGS: Final = {"pre_vote": "PreVote", "check_quorum": "CheckQuorum"}
+_WORDS: Final = {field: word for word, setting in PARAMETERS.items() for field in setting.fields}
+"""For each parameter, this table has the word that scenarios use."""
 
 
 class Faults:
@@ -165,7 +168,7 @@ class Faults:
                 because = tr_count(
                     "{nodes} is still a voter.", "{nodes} are still voters.", len(needed), nodes=listed(needed)
                 )
-            elif not set(who) & set(voters_of(self._config)) and set(who) & _future_voters(cluster):
+            elif not set(who) & set(voters_of(self._config)) and set(who) & _voters_in_change(cluster):
                 because = tr("The membership change isn't finished yet.")
             elif kind is e.NodeRemoved or not set(who) & set(voters_of(self._config)):
                 about_them = tr_count(
@@ -209,6 +212,8 @@ class Faults:
         text = tr_count(
             "{nodes} is cut off from the others.", "{nodes} are cut off from the others.", len(away), nodes=listed(away)
         )
+        if len(away) > 1 and len(sides(cluster)) > 2:
+            text = tr("{nodes} are cut off from the others, and from each other.", nodes=listed(away))
         leaders = [name for name in away if cluster.nodes[name].role is LEADER]
         if leaders:
             config, near = config_of(cluster, leaders[0]), reached(cluster, leaders[0])
@@ -264,7 +269,7 @@ class Faults:
         ]
         parameters = self.walk.cluster.parameters
         on = [it.name for it, _ in now if isinstance(it, e.ParameterSet) and it.value is True]
-        on = [_SETTINGS.get(name, name) for name in on if getattr(parameters, name, True)]
+        on = [_SETTINGS.get(name, f"`{_WORDS.get(name, name)}`") for name in on if getattr(parameters, name, True)]
         for event, _ in now:
             if isinstance(event, e.ClockChanged) and event.rate_ppm == 1_000_000:
                 said.append(tr("{node}'s clock runs at normal speed.", node=event.node))
@@ -294,9 +299,9 @@ class Faults:
                     )
                 said += [] if text in said else [text]
             elif isinstance(event, e.ParameterSet) and event.value is not True:
-                name = event.name.removesuffix("_us").replace("_", "-")
+                name = _WORDS.get(event.name, event.name)
                 value = f"{int(event.value) / 1000:g} ms" if event.name.endswith("_us") else event.value
-                said.append(tr("`{name}` is {value} now.", name=name, value=value))
+                said.append(tr("`{name}` is {value} now.", name=name, value=str(value).replace("_", "-")))
         return [*said, tr("The cluster now uses {settings}.", settings=listed(on))] if on else said
 
     def _note_slow(self, event: e.LinkChanged, before: LinkModel) -> None:
@@ -412,13 +417,16 @@ def _lost_entries(crashes: list[e.NodeCrashed]) -> str:
     )
 
 
-def _future_voters(cluster: Cluster) -> set[str]:
-    """Return the voters of the configurations that the leader has stored, but hasn't applied yet."""
+def _voters_in_change(cluster: Cluster) -> set[str]:
+    """Return the old and new voters of a membership change that the leader has stored, but hasn't applied yet."""
     leader = cluster.leader()
     if leader is None or leader.last_applied is UNKNOWN or leader.log.last_index is UNKNOWN:
         return set()
     waiting = leader.log.between(leader.last_applied + 1, leader.log.last_index)
-    return {name for entry in waiting if entry.kind == "config" for name in Config.parse(entry.text).voters}
+    configs = [Config.parse(entry.text) for entry in waiting if entry.kind == "config"]
+    if configs:
+        configs += [config_of(cluster, name) for name in cluster.nodes]
+    return {name for config in configs for name in voters_of(config)}
 
 
 def _who_is_left(cluster: Cluster, config: Config, more: bool) -> str:
