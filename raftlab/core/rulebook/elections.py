@@ -64,7 +64,7 @@ ELECTIONS: tuple[Rule, ...] = (
         tr(
             "A node raises its term when it starts an election. It votes for itself and asks the other voters "
             "for their votes. A removed voter can still start an election until it knows that its removal is "
-            "committed. After a restart, it must learn this again."
+            "committed. A restart can make it forget this."
         ),
         "Candidate Term",
         (
