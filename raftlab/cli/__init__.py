@@ -37,7 +37,7 @@ COMMANDS: Final[dict[str, str]] = {
     "export": tr("Write a trace as a web page, SVG, Mermaid, ShiViz or JSON."),
     "rules": tr("Print the rules of Raft, and ways to break them."),
     "break": tr("Switch a rule of Raft off, and watch what goes wrong."),
-    "explore": tr("Search all runs for the shortest one that breaks Raft."),
+    "explore": tr("Find the shortest run that breaks a guarantee of Raft."),
     "soak": tr("Run random clusters with random faults, and check every rule."),
     "bench": tr("Measure the speed of raftlab on this machine."),
 }

@@ -60,7 +60,7 @@ class _WithTestCommand(click.Command):
     "names",
     multiple=True,
     metavar="NAME",
-    help=tr("Put NAME in place of {} in the command. Repeat this option for each test."),
+    help=tr("Run the test NAME: raftlab replaces `{}` in your command with NAME. For more tests, give --test again."),
 )
 @click.option(
     "--timeout",
@@ -69,14 +69,20 @@ class _WithTestCommand(click.Command):
     metavar="SECONDS",
     help=tr("Stop a test after this time (default: 180)."),
 )
-@click.option("-o", "--output", type=_PATH, metavar="FOLDER", help=tr("Keep the runs here, not in raftlab-runs."))
+@click.option(
+    "-o",
+    "--output",
+    type=_PATH,
+    metavar="FOLDER",
+    help=tr("Keep the recordings in this folder. The default is `raftlab-runs`."),
+)
 @click.option(
     "--gradescope", type=_PATH, metavar="FILE", help=tr("Write Gradescope's results: one point for each test.")
 )
 @click.option(
     "--strict",
     is_flag=True,
-    help=tr("With --gradescope, also give a test 0 points if it breaks a rule or has no recording."),
+    help=tr("With --gradescope, a test gets its point only if it passes, has a recording and breaks no rule."),
 )
 @click.option(
     "--html",

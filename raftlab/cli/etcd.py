@@ -34,7 +34,9 @@ command.add_command(etcd_demo.command)
 
 @command.command("config", epilog=examples("raftlab etcd config n1.conf n2.conf n3.conf"))
 @click.argument("files", nargs=-1, required=True, type=click.Path(), metavar="FILE...")
-@click.option("--all", "with_comments", is_flag=True, help=tr("Also explain the settings that have a # before them."))
+@click.option(
+    "--all", "with_comments", is_flag=True, help=tr("Also explain the settings in comment lines, which begin with #.")
+)
 @format_option
 def explain_config(files: tuple[str, ...], with_comments: bool, form: str) -> None:
     """Explain each line of etcd.conf, and find mistakes.

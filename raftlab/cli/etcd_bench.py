@@ -60,7 +60,10 @@ _EXAMPLES = examples(
 @click.option("--val-size", type=Number(0, 1_000_000), default=256, show_default=True, help=tr("Value size in bytes."))
 @click.option("--sequential-keys", is_flag=True, help=tr("Write numbered keys instead of random ones."))
 @click.option(
-    "--consistency", type=click.Choice(["l", "s"]), default="l", help=tr("Linearizable or serializable reads.")
+    "--consistency",
+    type=click.Choice(["l", "s"]),
+    default="l",
+    help=tr("Use linearizable (l) or serializable (s) reads."),
 )
 @click.option("--endpoints", metavar="URL,...", help=tr("Measure this cluster instead of a new one."))
 @click.option("--cacert", type=_FILE, help=tr("The CA certificate of that cluster."))

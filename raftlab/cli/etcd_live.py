@@ -124,8 +124,8 @@ def attach(
 ) -> None:
     """Watch a cluster that is already running. raftlab changes nothing there.
 
-    raftlab asks each node for its state twice a second. Log files add the reasons for elections, and data folders add
-    the entries.
+    raftlab asks each node for its state twice a second. If you give log files, you also see why elections start. If
+    you give data folders, you also see the entries.
     """
     from raftlab.lab.attach import Attached, read_endpoints
     from raftlab.session.following import Following

@@ -37,7 +37,7 @@ if TYPE_CHECKING:
     metavar="KEY=VALUE",
     help=tr("Change a limit, such as nodes=4, terms=3, commands=2, restarts=1 or step=message."),
 )
-@click.option("--max-seconds", type=Number(1), help=tr("Stop after this time, with a partial answer."))
+@click.option("--max-seconds", type=Number(1), help=tr("Stop after this time, even if the search is not complete."))
 @click.option(
     "--max-memory",
     metavar="SIZE",
@@ -57,7 +57,11 @@ if TYPE_CHECKING:
     default="engine",
     help=tr("Search raftlab's own rules (the default), or the specification by Raft's authors."),
 )
-@click.option("--graph", metavar="FILE.svg", help=tr("Draw the states of a small search, and mark the run it finds."))
+@click.option(
+    "--graph",
+    metavar="FILE.svg",
+    help=tr("Draw the states of a small search. The picture marks the run that was found."),
+)
 @trace_option()
 @format_option
 def command(
@@ -77,8 +81,9 @@ def command(
 ) -> None:
     """Search all runs within limits, and show the shortest one that breaks a guarantee of Raft.
 
-    Each variant has its own limits. If a variant needs clocks, raftlab tries random runs instead.
-    Without --reach, the exit code is 1 if a guarantee breaks.
+    With --off, raftlab chooses limits that fit the broken rule. If this rule depends on clocks, raftlab tries random
+    runs instead.
+    If a guarantee breaks, the exit code is 1. This doesn't apply to --reach.
     """
     from raftlab.explore import AllRuns, default_limits, reference
     from raftlab.jobs.question import Question

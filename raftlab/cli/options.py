@@ -55,7 +55,10 @@ kind_option = click.option(
     "kind",
     default=None,
     metavar="KIND",
-    help=tr("The log format, if raftlab detects the wrong one. For other formats, give a YAML file with patterns."),
+    help=tr(
+        "Name the log format if raftlab detects the wrong one. If raftlab doesn't know your format, give a YAML file "
+        "with patterns."
+    ),
 )
 
 
@@ -138,5 +141,5 @@ off_option = click.option(
     multiple=True,
     metavar="VARIANT",
     callback=_known_variants,
-    help=tr("Break a rule on purpose. `raftlab rules` lists the variants."),
+    help=tr("Break a rule on purpose. `raftlab rules` lists the names for VARIANT."),
 )

@@ -43,7 +43,8 @@ def export(file: Path) -> None:
 @click.argument("file", type=click.Path(path_type=Path))
 @lessons_option
 def import_(file: Path) -> None:
-    """Add the progress in FILE to yours. In an exam, a wrong first try replaces a right one."""
+    """Add the progress in FILE to yours. If FILE has a wrong first answer to an exam question, it replaces your
+    right answer."""
     progress = Progress.open()
     copy = progress.add(file)
     _checked(progress)

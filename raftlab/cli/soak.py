@@ -73,9 +73,10 @@ class SeedResult(Struct, frozen=True):
 def command(
     runs: int, jobs: int, dask: str | None, seed: int, off: tuple[str, ...], shrink: bool, save: str | None, form: str
 ) -> None:
-    """Run random clusters with random faults. Print the seed of each run that breaks a rule or stops working.
+    """Run random clusters with random faults. If a guarantee of Raft breaks or a cluster stops working, print the
+    seed of that run.
 
-    For each of these runs, raftlab also looks for a shorter scenario that fails.
+    raftlab then looks for a shorter scenario with the same failure.
     """
     if save is not None:
         Path(save).mkdir(parents=True, exist_ok=True)

@@ -58,7 +58,8 @@ def apply_committed(step: Step) -> None:
 
 
 def execute(step: Step, entries: tuple[Entry, ...]) -> tuple[Result, ...]:
-    """Dissertation 6.3: return the results of entries. A repeated request of a session is not applied twice."""
+    """Dissertation 6.3: return the results that applying these entries will have. A repeated request of a session is
+    not applied twice."""
     return step.node.machine.plan(entries)
 
 

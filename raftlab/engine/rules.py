@@ -31,7 +31,7 @@ Variants = dict[str, dict[str, Callable[..., Any]]]
 class Rules:
     """The rules that the nodes of a run follow.
 
-    `handlers` has the rule for each type of message, `timers` the rule for each timer of a leader.
+    `handlers` has the rule for each type of message. `timers` has the rule for each timer of a leader.
 
     Args:
         off: identifiers of the variants that replace their rules.

@@ -167,7 +167,13 @@ def _variable_lines(text: str) -> Iterator[Line]:
 
 def _yaml_lines(text: str, file: str) -> Iterator[Line]:
     if len(re.findall(r"[\[{]|[-?] ", text)) > 400:  # the YAML library crashes on very deep values
-        raise Located(tr("this file has too many lists for a configuration of etcd. Name another file"), file=file)
+        raise Located(
+            tr(
+                "this file has more than 400 brackets and dashes, so raftlab can't read it. Check that it is a "
+                "configuration of etcd"
+            ),
+            file=file,
+        )
     for key, outer in Document(text, file, Located).reader().pairs().items():
         for name, reader in (outer.pairs() if key in _GROUPS else {key: outer}).items():
             flag = _GROUPS[key] + name.replace("allowed-", "cert-allowed-") if key in _GROUPS else name

@@ -49,7 +49,7 @@ class Player:
 
     @classmethod
     def finding(cls, lane: Lane, find: Callable[[], Show]) -> Player:
-        """Return a player for a long run, whose beats are still being found in the background."""
+        """Return a player for a long run at once. The search for its beats continues in the background."""
         line = StoryLine(at_us=0, say=tr("One moment: raftlab reads all events."))
         player = cls(lane, Show(lane.timeline, stop=1, lines=(line,), only_lines=True))
         player.finish()

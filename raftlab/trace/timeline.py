@@ -4,8 +4,8 @@ To fold events means to apply them to a state, in order. A keyframe is a copy of
 to make. The timeline keeps one before every block of 512 events, so any state needs the fold of at most one block. A
 step forward folds only the events in between.
 
-With posting lists, "next election" is a binary search. A file builds them while it loads. A live timeline builds them
-at their first use.
+A posting list has the positions of similar events, so "next election" is a binary search. A file builds these
+lists while it loads. A live timeline builds a list when a search first needs it.
 
 Positions count from 0. state(i) is the state AFTER event i, and state(-1) is the first state. The caller can change a
 returned state. Positions never change. One thread can append or load while others read.

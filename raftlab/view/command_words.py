@@ -179,9 +179,9 @@ def _crash(command: c.Crash) -> str:
 def _read(command: c.Read) -> str:
     if command.consistency == "serializable":
         yours = tr("read {key} from {node}, even if the answer is old")
-        theirs = tr("client {client} asks {node} for {key}, and accepts an old value")
+        theirs = tr("client {client} asks {node} for the value of {key}, and accepts an old value")
     else:
-        yours, theirs = tr("read {key} from {node}"), tr("client {client} asks {node} for {key}")
+        yours, theirs = tr("read {key} from {node}"), tr("client {client} asks {node} for the value of {key}")
     words = yours if command.client == "you" else theirs
     return words.format(client=command.client, key=code(command.key), node=_asked(command))
 

@@ -140,7 +140,7 @@ LOGS: tuple[Rule, ...] = (
                 "match-on-rejection",
                 tr(
                     "When a follower refuses entries, the leader tries again from an earlier entry. The leader "
-                    "wrongly assumes that the follower has all entries before that one."
+                    "wrongly assumes that both logs match before this earlier entry."
                 ),
                 "refusal-with-a-hint",
                 ("Quorum Commit", "Leader Completeness", "State Machine Safety"),

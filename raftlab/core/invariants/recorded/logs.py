@@ -303,7 +303,7 @@ def _lacks(log: Log, entry: Entry) -> bool:
 
 
 def _committed_log(state: State) -> Log:
-    """Return the log with the entries that a state commits.
+    """Return the log that has the newly committed entries: this state's log, or the previous one.
 
     One recorded line can both commit entries and move them into a snapshot.
     """

@@ -26,7 +26,7 @@ def message(data: bytes) -> Fields:
             else:
                 raise ValueError(stored("wire type {wire} is not used", wire=wire))
             if length > end - at:
-                raise ValueError(stored("a field is longer than its message"))
+                raise ValueError(stored("the data ends in the middle of a field"))
             value = data[at : at + length]
             at += length
         found.setdefault(number, []).append(value)
