@@ -35,6 +35,8 @@ APART = "partition: [[n1, n2], [n3]]"
         (5, "", "100 partition: [[n1], [n2], [n3, n4, n5]]", "and from each other", "from the others."),
         (3, "", "100 set: {max-inflight-msgs: 2, back-off: by-term}", "`max-inflight-msgs` is 2", "by_term"),
         (3, "", "100 set: {separate-heartbeats: true}", "`separate-heartbeats`", "separate_heartbeats"),
+        (3, "", "100 propose: x=1|300 propose: x=2|315 crash: n2|315 crash: n3", "still count", "sends `x=2`. n"),
+        (3, "", "300 propose: x=2|315 crash: n2|315 crash: n3", "still count", "confirms `x=2`"),
         (3, "", f"{ALL_LOST}|{ONE_WAY}|120 heal:", "no longer cut", "work again"),
         (3, "", "100 crash: n2|100 pause: n3|150 restart: n2|150 resume: n3", "n3 runs again", "It reads"),
         (3, "", f"{LEARNER}|200 crash: n2|250 crash: n4|250 restart: n2", "n2 restarts", "It has no vote"),

@@ -273,8 +273,9 @@ ELECTIONS: tuple[Rule, ...] = (
         "check_quorum",
         "dissertation 6.2",
         tr(
-            "With CheckQuorum, a leader steps down if no majority has answered it for an election timeout. A "
-            "new voter doesn't have to answer before the next check: the leader counts it anyway."
+            "With CheckQuorum, a leader checks its followers once in each election timeout. If no majority has "
+            "answered since the last check, the leader steps down. A new voter doesn't have to answer before the next "
+            "check: the leader counts it anyway."
         ),
         "Liveness",
         (
@@ -319,7 +320,8 @@ ELECTIONS: tuple[Rule, ...] = (
         "dissertation 3.10",
         tr(
             "A leader gives up an unfinished transfer after an election timeout. Then it accepts new commands "
-            "again. If the chosen node is no longer a voter, the leader gives up at once."
+            "again. If the chosen node is no longer a voter, the leader gives up at once. After the start of a "
+            "transfer, the leader uses no read lease for the rest of its term."
         ),
         "Liveness",
     ),

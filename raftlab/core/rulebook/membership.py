@@ -115,8 +115,9 @@ MEMBERS: tuple[Rule, ...] = (
         "dissertation 4.2.1",
         tr(
             "A new node copies the log in rounds. When a round takes less than an election timeout, the "
-            "leader makes the node a voter. If the node is too slow or doesn't answer, the leader gives up. "
-            "In etcd, a new voter can vote immediately."
+            "leader makes the node a voter. If the node is too slow or doesn't answer, the leader gives up. A change "
+            "of the leader also ends the attempt, and the node stays a learner. In etcd, a new voter can vote "
+            "immediately."
         ),
         "Liveness",
     ),

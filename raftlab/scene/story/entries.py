@@ -173,7 +173,17 @@ class Entries:
         }  # fmt: skip
         majority, safe, can_commit = (it.format(**facts) for it in (_OF_VOTERS if config.learners else _OF_NODES))
         is_own = entry.term == leader.current_term
-        if not walk.has("entry.commit"):
+        near = reached(walk.cluster, leader.name)
+        gone = [name for name in others if name not in near]
+        if is_own and gone and walk.timeline.header.source != OWN_RAFT:
+            because = tr("{node} has lost contact with {nodes}, but earlier confirmations still count.")
+            because = because.format(node=leader.name, nodes=listed(gone))
+            if not walk.has("entry.commit"):
+                walk.note("entry.commit", **facts, because=because, situation=walk.situation)
+            elif not any(walk.has(kind, situation=walk.situation) for kind in ("entry.commit", "entry.can")):
+                text = tr("{node} commits {what}.").format(**facts)
+                walk.note("entry.can", **facts, nodes=others, text=text, because=because, situation=walk.situation)
+        elif not walk.has("entry.commit"):
             if is_own and not walk.has("entry.wait", index=entry.index) and others:
                 walk.note("entry.send", stored_at, **facts)
                 itself = tr("{leader} counts itself, too.", leader=leader.name) if leader.name in have else ""
