@@ -21,6 +21,8 @@ from msgspec import MsgspecError
 from raftlab.core.errors import Located, RaftlabError, TraceError
 from raftlab.language import tr
 
+EXPORTED_PAGE: Final = r'(?s:<!doctype html>.*<meta name="generator" content="raftlab">)'  # not for people
+"""A page with a story begins like this."""
 JSON_ERRORS = (MsgspecError, RecursionError, UnicodeDecodeError)
 """The errors that damaged JSON can cause."""
 STANDARD_OUTPUT: Final = ("-", "/dev/stdout", "/dev/fd/1", "/proc/self/fd/1")
@@ -243,6 +245,16 @@ def change_file(path: Path, change: Callable[[bytes | None], bytes]) -> None:
         document = change(read_saved_file(path) if path.exists() else None)
         with whole_file(path) as file:
             file.write(document)
+
+
+def refuse_other_kind(path: Path, beginning: str) -> None:
+    """Raise a RaftlabError if a file has text that doesn't begin with this pattern. `-o *.json` can name a log file."""
+    if os.path.isfile(path):
+        with path.open(encoding="utf-8", errors="replace") as file:
+            old = file.read(2000)
+        if old and not re.match(beginning, old):
+            text = tr("{path}: this is another kind of file, so raftlab doesn't replace it. Choose another name")
+            raise RaftlabError(text.format(path=path))
 
 
 def set_aside(path: Path) -> Path:

@@ -13,7 +13,7 @@ from raftlab.cli.output import role_word, say, say_styled, styled
 from raftlab.core.errors import RaftlabError
 from raftlab.core.screen_text import screen_text
 from raftlab.core.widths import cells, padded
-from raftlab.files import STANDARD_OUTPUT, whole_file
+from raftlab.files import EXPORTED_PAGE, STANDARD_OUTPUT, refuse_other_kind, whole_file
 from raftlab.language import sentences, shown, tr, tr_as
 from raftlab.own_raft.folders import on_all_cores
 from raftlab.own_raft.runs import Run, by_test
@@ -155,6 +155,7 @@ def _write_page(task: tuple[Path, str, list[Run]]) -> None:
     from raftlab.session import open_traces
 
     path, student, runs = task
+    refuse_other_kind(path, EXPORTED_PAGE)
     run = min(runs, key=Run.rank)
     text = "".join(
         f"<{tag}>" + re.sub(r"`([^`]*)`", r"<code>\1</code>", escape(words)) + f"</{tag}>"

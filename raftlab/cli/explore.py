@@ -13,7 +13,7 @@ from raftlab.cli.explore_work import Means, memory_limit, work
 from raftlab.cli.help import examples
 from raftlab.cli.options import Number, dask_option, format_option, off_option, trace_option
 from raftlab.cli.output import beside_trace, print_json, say
-from raftlab.files import output_target, refuse_input, whole_file
+from raftlab.files import output_target, refuse_input, refuse_other_kind, whole_file
 from raftlab.language import sentences, tr
 
 if TYPE_CHECKING:
@@ -104,6 +104,8 @@ def command(
     refuse_input(trace, ())
     for path in filter(None, (trace, graph)):
         output_target(path)  # A wrong name must fail now, not after an hour.
+    if graph:
+        refuse_other_kind(Path(graph), r'<svg [^>]* font-family="sans-serif" font-size="14">\n<rect')  # not for people
     if trace:
         keep_others(Path(trace))
     work(exploration, question, Means(max_seconds, max_memory, checkpoint, jobs, dask))

@@ -20,7 +20,7 @@ from raftlab.exports.json_ import json_pieces
 from raftlab.exports.mermaid import mermaid
 from raftlab.exports.shiviz import PATTERN, shiviz
 from raftlab.exports.svg import space_time_svg
-from raftlab.files import refuse_input, whole_file
+from raftlab.files import EXPORTED_PAGE, refuse_input, refuse_other_kind, whole_file
 from raftlab.language import shown, tr
 from raftlab.session import Opened, open_scenario, open_traces
 from raftlab.session.opening import scenario_names
@@ -38,7 +38,7 @@ _BEGINNINGS: Final = {
     ".svg": r'<\?xml .*\n<svg .* role="img">\n<title>.*</title>\n<style>\ntext \{ font-family: "DejaVu Sans", Verdana',
     ".shiviz": re.escape(PATTERN) + r"\n\n",
     ".json": r'\{"source":"[^"]*","unit":',
-    ".html": r'(?s:<!doctype html>.*<meta name="generator" content="raftlab">)',  # not for people
+    ".html": EXPORTED_PAGE,
 }
 """A file that raftlab has exported begins like this."""
 
@@ -84,7 +84,7 @@ def command(traces: tuple[str, ...], output: str, first: str | None, last: str |
             )
         raise RaftlabError(text.format(file=output, ending=ending, endings=there))
     refuse_input(path, (*traces, kind))
-    _refuse_foreign_file(path, ending)
+    refuse_other_kind(path, _BEGINNINGS[ending])
     opened, scenario = _open(traces, kind)
     timeline = opened.timeline
     warn_of_source(timeline, "json")
@@ -94,18 +94,6 @@ def command(traces: tuple[str, ...], output: str, first: str | None, last: str |
         for piece in _pieces(ending, opened, asked, whole_scenario):
             file.write(piece.encode())
     say(tr("events {start} to {stop} written to {output}", start=asked.start, stop=asked.stop - 1, output=output))
-
-
-def _refuse_foreign_file(path: Path, ending: str) -> None:
-    """Raise a RaftlabError if the file has something other than an export. For example, `-o *.json` names a log."""
-    if not path.is_file():
-        return
-    with path.open(encoding="utf-8", errors="replace") as old:
-        beginning = old.read(2000)
-    if beginning and not re.match(_BEGINNINGS[ending], beginning):
-        raise RaftlabError(
-            tr("{path}: this file isn't an export, so raftlab doesn't replace it. Choose another name", path=path)
-        )
 
 
 def _open(names: tuple[str, ...], kind: str | None) -> tuple[Opened, Scenario | None]:

@@ -67,7 +67,9 @@ class SeedResult(Struct, frozen=True):
 @off_option
 @click.option("--shrink/--no-shrink", default=True, show_default=True, help=tr("Look for shorter scenarios that fail."))
 @click.option(
-    "--save", metavar="FOLDER", help=tr("Save each failing scenario in this folder. `raftlab run` can run it again.")
+    "--save",
+    metavar="FOLDER",
+    help=tr("Save each failing scenario in this folder. To repeat one, use `raftlab run FILE`."),
 )
 @format_option
 def command(

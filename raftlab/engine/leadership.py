@@ -104,7 +104,8 @@ def count_pre_vote(step: Step, voter: str, reply: PreVoteReply) -> None:
 
 
 def keep_to_leader(step: Step, candidate: str, request: RequestVote | PreVote) -> bool:
-    """Dissertation 4.2.3: return whether this node refuses a candidate because it leads or heard a leader recently."""
+    """Dissertation 4.2.3: return whether this node refuses all candidates. A leader does, and so does a node that
+    has heard a leader recently."""
     node, parameters = step.node, step.cluster.parameters
     pre = type(request) is PreVote
     if type(request) is RequestVote and request.transfer:

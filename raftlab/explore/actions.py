@@ -99,11 +99,11 @@ class Read(Action, frozen=True):
     def run(self, step: Step) -> None:
         # A leader must know which messages it sent before a read. So its clock moves here, and nowhere else.
         step.node.clock_us += 1
-        step.rules.accept_read(step, "x", "reader", self.number, "linearizable")
+        step.rules.accept_read(step, "x", "bob", self.number, "linearizable")
         step.finish()
 
     def commands(self) -> tuple[commands.AnyCommand, ...]:
-        return (commands.Read("x", self.node, client="reader"),)
+        return (commands.Read("x", self.node, client="bob"),)
 
 
 class Keep(Chance):

@@ -81,7 +81,7 @@ SETTINGS: Final = {
             link=LinkModel(2_000, 0),
             workloads=(
                 Workload(40_000, start_us=400_000),
-                Workload(40_000, "x", 410_000, "reader", "linearizable", node="n1"),
+                Workload(40_000, "x", 410_000, "bob", "linearizable", node="n1"),
             ),
             end_us=1_500_000,
         ),

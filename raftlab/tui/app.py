@@ -87,6 +87,7 @@ class RaftlabApp(App[None]):
         super().__init__(ansi_color="NO_COLOR" in os.environ)
         self._first, self._save = first, save
         self.failure: RaftlabError | None = None
+        self.last_saves: list[Callable[[], object]] = []
         self.unsaved: list[str] = []
         self._harmless = _Harmless()
         for theme in THEMES.values():
@@ -115,14 +116,15 @@ class RaftlabApp(App[None]):
         self.exit(return_code=_HUNG_UP)
 
     def _leave_if_closed(self) -> None:
-        """Leave at once if the terminal is closed: nobody reads what we write. Only `save` runs before."""
+        """Leave at once if the terminal is closed: nobody reads what we write. Only save the user's work first."""
         import termios
 
         try:
             termios.tcgetattr(0)
         except termios.error:
             try:
-                self._save()
+                for save in (*self.last_saves, self._save):
+                    save()
             finally:
                 os._exit(_HUNG_UP)
 

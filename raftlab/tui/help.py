@@ -72,7 +72,7 @@ class KeyHelp(Modal[None]):
 def _signs(of_screen: Iterable[tuple[str, str]]) -> list[Line]:
     """What the signs mean."""
     signs = [
-        ("n1  2", tr("node n1, in term 2. The colour shows the term")),
+        ("n1  2", tr("node n1 in term 2. Each term has a colour")),
         (CROWN, tr("the leader")),
         ("■ ■ ┃ □", tr("a majority fills the boxes up to the line")),
         ("×", tr("crashed")),

@@ -10,7 +10,7 @@ from pathlib import Path
 from string import Template
 from typing import TYPE_CHECKING
 
-from raftlab.files import whole_file
+from raftlab.files import refuse_other_kind, whole_file
 from raftlab.language import LANGUAGE, tr
 from raftlab.scene.colours import term_colour, text_on_term
 from raftlab.tutor.course import course
@@ -31,7 +31,9 @@ def write_report(path: Path, progress: Progress, name: str, exams: Sequence[tupl
     Raises:
         OSError: the file can't be written.
         LessonError: the course has mistakes.
+        RaftlabError: the file exists, and isn't a report.
     """
+    refuse_other_kind(path, r"(?s)<!doctype html>.*print-color-adjust: exact; }\nhtml { --fill")  # not for people
     page = report_page(progress, name, exams)
     with whole_file(path) as file:
         file.write(page.encode(errors="replace"))

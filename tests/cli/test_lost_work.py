@@ -1,6 +1,9 @@
 """A wrong file name, a full disk or an endless run must not cost the user's work."""
 
+import termios
+from contextlib import suppress
 from pathlib import Path
+from unittest.mock import Mock, patch
 
 import pytest
 from click.testing import CliRunner
@@ -114,3 +117,39 @@ def test_a_recording_of_etcd_survives_a_failed_save(tmp_path, monkeypatch):
     (kept,) = tmp_path.glob("*.trace.gz")
     assert str(kept) in str(raised.value)
     assert CliRunner().invoke(main, ["events", str(kept)]).exit_code == 0
+
+
+@pytest.mark.parametrize(
+    "line", ["progress report a.html", "check --html a.html -- false", "explore --reach term==1 --graph a.svg"]
+)
+def test_an_output_replaces_its_older_version_but_no_other_file(line):
+    path = Path("a.svg" if "svg" in line else "a.html")
+    path.write_text("mine")
+    assert "another kind of file" in CliRunner().invoke(main, line).output
+    assert path.read_text() == "mine"
+
+    path.unlink()
+    CliRunner().invoke(main, line)
+    assert path.exists()
+    assert "another kind of file" not in CliRunner().invoke(main, line).output
+
+
+def test_a_trace_replaces_an_empty_file():
+    Path("a.trace").touch()
+    assert CliRunner().invoke(main, "run healthy-cluster --until 1ms -o a.trace").exit_code == 0
+
+
+def test_a_closed_terminal_saves_the_notes_that_a_full_disk_has_refused(monkeypatch):
+    async def hang_up(pilot):
+        monkeypatch.setattr("termios.tcgetattr", Mock(side_effect=termios.error))
+        monkeypatch.setattr("os._exit", lambda _: saved.extend(Notes(Path("a.trace"))))
+        pilot.app._hang_up()
+
+    run, notes, saved = RaftlabApp.run, Notes(Path("a.trace")), []
+    monkeypatch.setattr(RaftlabApp, "run", lambda app: run(app, headless=True, size=(80, 24), auto_pilot=hang_up))
+    with patch("raftlab.session.notes.change_file", side_effect=OSError(28, "full")), pytest.raises(RaftlabError):
+        notes.put(0, 0, "my idea")
+    with suppress(SystemExit):
+        starting._run(lambda: DebugScreen(Session([Lane.begin(open_scenario("healthy-cluster"))]), notes=notes))
+
+    assert [note.text for note in saved] == ["my idea"]

@@ -156,7 +156,7 @@ def test_a_stale_read_in_words() -> None:
     assert verdict.words == (
         "c2 read x = 1. The request ran from 40 to 45. But another request ended before this read. "
         "The cluster confirmed x = 2 to c1. The request ran from 12 to 20. "
-        "A third request ended even earlier. c0 wrote x = 1. The answer came at 9"
+        "The read returned an older value. c0 wrote x = 1. The answer came at 9"
     )
     assert verdict.offender == read("1", 40, 45)
     assert verdict.evidence == (wrote("2", 12, 20), wrote("1", 5, 9, "c0"))
@@ -186,12 +186,12 @@ def test_readers_that_disagree_in_words() -> None:
     assert seen.words == (
         "c2 read x = 1. The request ran from 8 to 9. But another request ended before this read. "
         "c4 wrote x = 2. The request ran from 5 to 6. "
-        "A third request ended even earlier. c3 read x = 1. The answer came at 4"
+        "The read returned an older value. c3 read x = 1. The answer came at 4"
     )
     assert crossed.words == (
         "c2 read x = 1. The request ran from 5 to 6. But another request ended before this read. "
         "c3 read x = 2. The request ran from 3 to 4. "
-        "A third request ended even earlier. c2 read x = 1. The answer came at 2"
+        "The read returned an older value. c2 read x = 1. The answer came at 2"
     )
 
 

@@ -225,7 +225,7 @@ async def test_help_groups_keys_by_what_they_are_for(size: tuple[int, int]) -> N
             assert f" {title} " in found.replace("\n", " "), title
         assert "run back to the previous breakpoint" in found
         assert "…" not in found, "a sentence is cut"
-        assert "undo `u`, or go" in found
+        assert "return after `u`, or go" in found
         titles = [group[0][0].text for group in app.screen._keys()]
         assert "keys" not in titles, "every key of the debugger has a group"
 

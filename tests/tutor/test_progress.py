@@ -184,3 +184,12 @@ def test_progress_is_not_read_from_a_device(tmp_path) -> None:
     (tmp_path / "progress.json").symlink_to("/dev/null")
 
     assert "not a normal file" in Progress(tmp_path / "progress.json").notice
+
+
+@pytest.mark.parametrize("field", ["done", "was_reset"])
+@pytest.mark.parametrize("is_ours", [True, False])
+def test_a_merge_keeps_a_mark_that_only_one_record_has(field: str, is_ours: bool) -> None:
+    ours = LessonRecord(**{field: is_ours})
+    ours.add(LessonRecord(**{field: not is_ours}))
+
+    assert getattr(ours, field)

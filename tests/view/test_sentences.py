@@ -132,16 +132,16 @@ def test_a_snapshot_says_what_stays_in_the_log() -> None:
 def test_a_read_goes_from_the_follower_to_its_leader_and_back() -> None:
     context = "c1/3@n2"
     assert at(e.ReadStarted, context, "x", "c1", 3, node="n2", rule="follower_read") == (
-        "n2 wants to answer read 3 of client c1 (key `x`). It first asks for the leader's commit index."
+        "n2 wants to answer read request 3 of client c1 (key `x`). It first asks for the leader's commit index."
     )
     assert at(e.ReadStarted, context, "", "", 0, 7, 30, "n2", rule="read_index") == (
-        "n1 hears that n2 wants to answer read 3 of client c1. The answer must contain all changes up to entry 7."
+        "n1 hears that n2 wants to answer read request 3 of client c1. The answer must contain all changes up to entry 7."
     )
     assert at(e.ReadConfirmed, context, 7, node="n2", rule="follower_read") == (
-        "n2 can answer read 3 of client c1 after it has applied entry 7."
+        "n2 can answer read request 3 of client c1 after it has applied entry 7."
     )
     assert at(e.ReadAnswered, context, "x", None, "c1", 3, "linearizable", 5, node="n2") == (
-        "n2 answers read 3 of client c1: `x` does not exist (revision 5)."
+        "n2 answers read request 3 of client c1: `x` does not exist (revision 5)."
     )
     assert at(e.ReadStarted, "0x7f", "x") == "n1 gets read 0x7f (key `x`)."
 

@@ -9,7 +9,7 @@ remembers the past. These are its invariants:
   node;
 - Vote Once: a node votes only once in a term, even if it crashes in between;
 - Election Quorum, Quorum Commit, Joint Quorum: a leader has a majority for its election and for each commit, and two
-  majorities in a joint configuration. The votes and the entries on disk are real;
+  majorities in a joint configuration. Only given votes and entries on disk count;
 - Own Term: a majority commits only an entry from the leader's own term (5.4.2);
 - Candidate Term: a candidate has no entry from its new term, and no log has one before a node wins that term;
 - Linearizable Read: a read never returns an older state than a client already knew when the read began;

@@ -141,7 +141,7 @@ def _too_old(found: Overwritten, when: When) -> Reason:
     fact = _but_before(read, _timed(said, best, when), when)
     if source is None:
         return Reason(fact, (best,))
-    return Reason(_joined(fact, tr("A third request ended even earlier"), _answered(source, when)), (best, source))
+    return Reason(_joined(fact, tr("The read returned an older value"), _answered(source, when)), (best, source))
 
 
 def _gave_way(found: Contradiction, when: When) -> Reason:
@@ -153,7 +153,7 @@ def _gave_way(found: Contradiction, when: When) -> Reason:
     if before is not None:
         earlier = _answered(before, when)
     if first is last:
-        order = "" if before is None else tr("A third request ended even earlier")
+        order = "" if before is None else tr("The read returned an older value")
         return Reason(_joined(fact, order, earlier), _present(first, before))
     text = _joined(
         fact,
@@ -236,4 +236,4 @@ def _but_before(read: Operation, earlier: str, when: When) -> str:
 
 def _joined(*sentences: str) -> str:
     """Return whole sentences with full stops between them."""
-    return tr_as("between sentences", ". ").join(filter(None, sentences))
+    return tr_as("between sentences", ". ").join(filter(None, sentences)).replace(". you ", ". You ")

@@ -274,8 +274,8 @@ ELECTIONS: tuple[Rule, ...] = (
         "dissertation 6.2",
         tr(
             "With CheckQuorum, a leader checks its followers once in each election timeout. If no majority has "
-            "answered since the last check, the leader steps down. A new voter doesn't have to answer before the next "
-            "check: the leader counts it anyway."
+            "answered since the last check, the leader steps down. At the first check after a node becomes a voter, "
+            "the leader assumes that this node has answered."
         ),
         "Liveness",
         (

@@ -40,7 +40,10 @@ def read(sources: Sequence[Source], progress: Progress | None = None) -> Importe
     from raftlab.dialect import run_script  # No other format needs the engine.
 
     if len(sources) > 1:
-        raise TraceError(tr("a script contains a whole cluster. Open one script at a time"), file=sources[1].name)
+        raise TraceError(
+            tr("you gave several files, but a test script of etcd describes all nodes. Open one script at a time"),
+            file=sources[1].name,
+        )
     file = sources[0].name
     texts = [line.removesuffix(b"\n").decode(errors="replace") for _, line in sources[0].lines(progress)]
     text = "\n".join(printable(text.expandtabs().removesuffix("\r")) for text in texts)

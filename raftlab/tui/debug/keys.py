@@ -76,9 +76,9 @@ DEBUG_KEYS: list[BindingType] = [
         hidden("minus", "speed(-1)", tr("play slower"), display="-"),
         hidden("r,f5", "do('breaks.run', 1)", tr("run to the next breakpoint"), display="r"),
         hidden("R,shift+f5", "do('breaks.run', -1)", tr("run back to the previous breakpoint"), display="R"),
-        hidden("b,f9", "do('breaks.ask')", tr("set a breakpoint for events or a condition"), display="b"),
+        hidden("b,f9", "do('breaks.ask')", tr("set a breakpoint"), display="b"),
         hidden("B", "do('breaks.all')", tr("list the breakpoints")),
-        hidden("escape", "stop", tr("stop playing or searching, or clear the filter"), display="esc"),
+        hidden("escape", "stop", tr("stop, or clear the filter"), display="esc"),
     ),
     *group(
         tr("watch and compare"),
@@ -86,7 +86,7 @@ DEBUG_KEYS: list[BindingType] = [
         hidden("V", "do('watches.all')", tr("list the watched values")),
         hidden("x", "do('watches.go', 1)", tr("next change of a watched value")),
         hidden("X", "do('watches.go', -1)", tr("previous change of a watched value")),
-        hidden("m", "mark", tr("mark this event, to compare it with others")),
+        hidden("m", "mark", tr("mark this event for a comparison")),
         hidden("M", "to_mark", tr("go to the mark")),
     ),
     *group(

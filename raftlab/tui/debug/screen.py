@@ -132,6 +132,8 @@ class DebugScreen(Screen[None]):
         yield KeyLine(id="keys")
 
     def on_mount(self) -> None:
+        if isinstance(self.app, RaftlabApp):
+            self.app.last_saves.append(self.workbench.notes.save_again)
         self.set_timer(LOAD_AFTER_S, self._load)
         if self._follow is not None:
             self.set_interval(LOOK_EVERY_S, self._follow.look)

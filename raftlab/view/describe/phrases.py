@@ -60,7 +60,7 @@ def read_name(context: str, node: str | None = None) -> str:
     read = (
         tr("your read request {sequence}", sequence=sequence)
         if client == "you"
-        else tr("read {sequence} of client {client}", sequence=sequence, client=client)
+        else tr("read request {sequence} of client {client}", sequence=sequence, client=client)
     )
     return read if name == node else tr("{read} at {name}", read=read, name=name)
 
