@@ -42,7 +42,7 @@ soak: $(VENV)/.installed-dev
 	$(BIN)/raftlab soak --runs 100000 --jobs 2
 
 bench: $(VENV)/.installed
-	@$(BIN)/python -c 'import pysyncobj, playwright' 2>/dev/null || $(BIN)/python -m pip install --quiet --disable-pip-version-check --editable '.[bench,site]'
+	@$(BIN)/python -c 'import pysyncobj, imageio_ffmpeg, playwright' 2>/dev/null || $(BIN)/python -m pip install --quiet --disable-pip-version-check --editable '.[bench,site]'
 	$(BIN)/raftlab bench
 
 format: $(VENV)/.installed-dev

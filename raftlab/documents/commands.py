@@ -174,4 +174,6 @@ def read_commands(fields: dict[str, Reader], at: Reader) -> list[c.AnyCommand]:
 
 def _set(reader: Reader) -> list[c.AnyCommand]:
     values = read_words(reader.fields((), PARAMETERS), PARAMETERS)
+    if "config_on" in values:  # A node could miss a configuration that it has stored, but hasn't applied.
+        reader.wrong(tr("`config-on` can't change during a run. Set it in `parameters`"))
     return [c.SetParameters(values)] if values else []

@@ -104,7 +104,7 @@ class AllRuns(SearchedRuns):
         assert texts, f"the checker doesn't confirm that the run breaks {name}"
         if name == "Linearizable Read":  # the checker names revisions, but the run shows none
             return timeline, [
-                tr("A run breaks {name}: a node answers a read with old data.", name=shown(name)),
+                tr("A run breaks {name}: a node answers a read from an old state.", name=shown(name)),
                 shortest,
             ]
         return timeline, [tr("A run breaks {name}: {text}.", name=shown(name), text=shown(texts[0])), shortest]

@@ -129,7 +129,7 @@ class RandomRuns:
         text = self._broken(found, timeline.append)
         sentences = [tr("A run breaks {name}. {text}.", name=shown(name), text=shown(text))]
         if name == "Linearizable Read":  # the checker names revisions, but the run shows none
-            sentences = [tr("A run breaks {name}: a node answers a read with old data.", name=shown(name))]
+            sentences = [tr("A run breaks {name}: a node answers a read from an old state.", name=shown(name))]
         if name == LIVENESS:
             sentences.append(tr("With all rules on, the cluster confirms at least 90% of these commands."))
         sentences.append(tr("This rule depends on time, so raftlab tried random runs. Perhaps a shorter run exists."))

@@ -24,13 +24,14 @@ _NEED_NO_NODE: Final = frozenset({
 
 def checked_fold(before: Cluster, events: Sequence[e.Event], file: str, *, names_its_nodes: bool) -> Cluster:
     """Return the state after some events of a file. Raise TraceError if one of them can't happen."""
-    for place, event in enumerate(events, before.position):
+    names = {event.node for event in events}
+    for place, event in enumerate(() if all(names) else events, before.position):
         if not event.node and type(event) not in _NEED_NO_NODE:
             raise TraceError(tr("event {place} has no node. Use the original trace", place=place), file=file)
     state = before.copy()
     try:
         state.fold(events)
-        if names_its_nodes and not {*state.nodes, *(event.node for event in events)} <= {None, *before.nodes}:
+        if names_its_nodes and not {*state.nodes, *names} <= {None, *before.nodes}:
             _refuse_unknown_nodes(before.copy(), events, file)
     except MISFITS as error:
         text = tr("event {place} is impossible in this cluster. Use the original trace", place=state.position)

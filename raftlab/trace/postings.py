@@ -72,7 +72,7 @@ class Postings:
             if start < self.length:
                 events = events[self.length - start :]
                 start = self.length
-            kinds, nodes, parts = self._kinds, self._nodes, self._parts
+            kinds, nodes, parts, messages, terms = self._kinds, self._nodes, self._parts, self._messages, self._terms
             for position, event in enumerate(events, start):
                 kind = type(event)
                 kinds[kind](position)
@@ -80,20 +80,19 @@ class Postings:
                 part = parts.get(kind)
                 if part is None:
                     part = parts[kind] = _telling_part(kind)
-                if part:
+                if part == "message":  # Half of all events have a message, so this case makes no call.
+                    if (message := event.message) is not None:  # type: ignore[attr-defined]
+                        messages[type(message)](position)
+                        if message.term is not UNKNOWN:
+                            terms[message.term](position)
+                elif part:
                     self._speak(position, event, part)
             self.length = start + len(events)
 
     def _speak(self, position: int, event: Any, part: str) -> None:
-        """Add an event to the lists of its terms and of its message type. `part` comes from `_telling_part`."""
+        """Add an event to the lists of its terms. `part` comes from `_telling_part`."""
         if part == "term":
             term = event.term
-        elif part == "message":
-            message = event.message
-            if message is None:
-                return
-            self._messages[type(message)](position)
-            term = message.term
         elif part == "entry":
             term = event.entry.term
         else:

@@ -383,3 +383,8 @@ def test_the_examples_of_the_page_run(number: int) -> None:
 def test_a_wrong_setting_is_named_as_it_was_typed() -> None:
     with pytest.raises(ScenarioError, match=r"^--set elction-timeout=3: unknown key 'elction-timeout'. Did you mean"):
         apply_settings(Scenario(), ["elction-timeout=3"])
+
+
+def test_a_running_cluster_cannot_change_when_its_configurations_count() -> None:
+    with pytest.raises(ScenarioError, match="config-on"):
+        read("script: [{at: 1s, set: {config-on: apply}}]")

@@ -165,7 +165,7 @@ def test_a_found_run_can_go_on_from_each_event() -> None:
         ("--off same-timeout --limit terms=1", 0, "no clocks"),
         ("--reach len(leaders)==2", 0, "The run has 2 steps."),
         ("--reach len(leaders)>=2", 0, "different terms"),
-        ("--off read-at-once", 1, "a node answers a read with old data."),
+        ("--off read-at-once", 1, "a node answers a read from an old state."),
         ("--reach n3.leads", 0, "only one step"),
         ("--reach term==0", 0, "0 steps"),
         ("--reach n9.leads", 2, "'n9'"),

@@ -37,6 +37,12 @@ APART = "partition: [[n1, n2], [n3]]"
         (3, "", "100 set: {separate-heartbeats: true}", "`separate-heartbeats`", "separate_heartbeats"),
         (3, "", "100 propose: x=1|300 propose: x=2|315 crash: n2|315 crash: n3", "still count", "sends `x=2`. n"),
         (3, "", "300 propose: x=2|315 crash: n2|315 crash: n3", "still count", "confirms `x=2`"),
+        (3, "batch-delay: 40ms", "100 propose: x=1", "n1 commits `x=1`", "and sends it"),
+        (
+            5, "membership: single", "50 propose: x=1|100 members: [n1, n2, n3, n4]|140 members: [n1, n2, n3]|"
+            "180 members: [n1, n2]|220 members: [n1]", "removes n2", "refuses",
+        ),
+        (2, "", ALL_LOST, "It gets no answers from n2", "n1 leads, and"),
         (3, "", f"{ALL_LOST}|{ONE_WAY}|120 heal:", "no longer cut", "work again"),
         (3, "", "100 crash: n2|100 pause: n3|150 restart: n2|150 resume: n3", "n3 runs again", "It reads"),
         (3, "", f"{LEARNER}|200 crash: n2|250 crash: n4|250 restart: n2", "n2 restarts", "It has no vote"),

@@ -135,7 +135,8 @@ def test_a_read_goes_from_the_follower_to_its_leader_and_back() -> None:
         "n2 wants to answer read request 3 of client c1 (key `x`). It first asks for the leader's commit index."
     )
     assert at(e.ReadStarted, context, "", "", 0, 7, 30, "n2", rule="read_index") == (
-        "n1 hears that n2 wants to answer read request 3 of client c1. The answer must contain all changes up to entry 7."
+        "n1 hears that n2 wants to answer read request 3 of client c1. "
+        "The answer must contain all changes up to entry 7."
     )
     assert at(e.ReadConfirmed, context, 7, node="n2", rule="follower_read") == (
         "n2 can answer read request 3 of client c1 after it has applied entry 7."

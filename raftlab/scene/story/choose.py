@@ -14,7 +14,7 @@ from raftlab.core.log import UNKNOWN
 from raftlab.core.origin import LIVE_ETCD, OWN_RAFT
 from raftlab.language import LANGUAGE, sentences, shown, tr, tr_count
 from raftlab.scene.evidence import first_proven
-from raftlab.scene.reach import config_of, members, reached, runs, weakest
+from raftlab.scene.reach import config_of, loses_all, members, reached, runs, weakest
 from raftlab.scene.story.beat import Beat
 from raftlab.scene.story.elections import Elections
 from raftlab.scene.story.entries import Entries
@@ -299,7 +299,7 @@ def _weigh(found: list[Beat], about: tuple[str, ...], *, has_setup: bool) -> Non
         lasting = kind in ("elect.win", "fault")
         repeated = min(2, seen[kind]) if lasting else min(4, 2 * seen[kind])
         beat.weight = TEXTS[kind][0] + 3 * beat.is_about(*about) - repeated
-        seen[kind] += 1
+        seen[kind] += kind != "conf.new"  # Each change of the voters is news.
         if kind == "fault":
             # After an action, an election is news again.
             for other in seen:
@@ -383,6 +383,9 @@ def status(cluster: Cluster) -> str:
     if voters == (leader.name,):
         return tr("{leader} leads. It is the only voter.", leader=leader.name)
     near, last = reached(cluster, leader.name), (leader.log.last_index, leader.log.last_term)
+    link = cluster.link
+    lossy = [it for it in near if loses_all(link(it, leader.name)) or loses_all(link(leader.name, it))]
+    near = [it for it in near if it == leader.name or it not in lossy]
     down = [name for name in voters if not runs(cluster, name)]
     away = [name for name in voters if name not in (*down, *near)]
     behind = [name for name in voters if (logs[name].last_index, logs[name].last_term) != last]

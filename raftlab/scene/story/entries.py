@@ -184,7 +184,8 @@ class Entries:
                 text = tr("{node} commits {what}.").format(**facts)
                 walk.note("entry.can", **facts, nodes=others, text=text, because=because, situation=walk.situation)
         elif not walk.has("entry.commit"):
-            if is_own and not walk.has("entry.wait", index=entry.index) and others:
+            is_sent_at_once = not (walk.cluster.parameters.batch_delay_us or walk.has("entry.wait", index=entry.index))
+            if is_own and is_sent_at_once and others:
                 walk.note("entry.send", stored_at, **facts)
                 itself = tr("{leader} counts itself, too.", leader=leader.name) if leader.name in have else ""
                 because = sentences(itself, majority)

@@ -412,7 +412,7 @@ class Others:
         cluster, because = self.walk.cluster, ""
         text = tr("{sentence}.", sentence=shown(event.text))
         if event.invariant == "Linearizable Read":  # the checker names revisions, but the picture shows none
-            text = tr("{node} answers a read with old data.", node=event.node)
+            text = tr("{node} answers a read from an old state.", node=event.node)
         if set(cluster.off) == {"no-pre-vote"}:
             because = tr("PreVote, an extension of Raft, is off in this run.")
         elif cluster.off:

@@ -88,7 +88,7 @@ TEXTS: Final[dict[str, tuple[int, str, str]]] = {
     "snap.take": (
         5,
         tr("{node} replaces entries 1 to {index} with a snapshot."),
-        tr("The snapshot has the result of these entries, so the log can be short."),
+        tr("The snapshot includes the result of these entries, so the log can be short."),
     ),
     "snap.send": (
         8,

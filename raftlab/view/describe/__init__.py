@@ -26,8 +26,10 @@ _FULL_STOP = tr("{sentence}.", sentence="")
 
 def describe(event: Event) -> str:
     """Return what happened, in one or two sentences."""
-    sentence = close_gaps(_WORDS[type(event)](event))
-    if len(event.node or "") == 1 and sentence.startswith(f"{event.node} "):
+    sentence = _WORDS[type(event)](event)
+    if not sentence.isascii():
+        sentence = close_gaps(sentence)
+    if sentence[1:2] == " " and sentence[0] == event.node:
         sentence = tr("Node {sentence}", sentence=sentence)  # A node "a" looks like the word "a".
     return sentence if sentence[-1] in ".?!。？！" else sentence + _FULL_STOP
 
