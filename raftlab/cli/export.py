@@ -28,7 +28,7 @@ from raftlab.view.modified import modified_label, variants_of
 
 FORMS: Final = {
     ".mmd": tr("a Mermaid sequence diagram"),
-    ".svg": tr("a space-time picture"),
+    ".svg": tr("a space-time diagram"),
     ".shiviz": tr("a log for ShiViz"),
     ".json": tr("states and events"),
     ".html": tr("a page with the story, for any browser"),
@@ -63,10 +63,10 @@ def command(traces: tuple[str, ...], output: str, first: str | None, last: str |
 
     \b
     .mmd     a Mermaid sequence diagram
-    .svg     a space-time picture
+    .svg     a space-time diagram
     .shiviz  a log for ShiViz
-    .json    the state before the first event, and all events
-    .html    one web page that tells the story in pictures, also offline
+    .json    the chosen events, and the state before them
+    .html    one web page that shows the run in pictures. It works offline
     """
     path = Path(output)
     ending = path.suffix.lower()

@@ -126,7 +126,7 @@ class Scenario(Struct, frozen=True):
 
 
 def is_alias(name: str) -> bool:
-    """Return whether a name means a role at the time of a command: leader, follower-1 ..., crashed-1 ..."""
+    """Return whether a name is `leader`, `follower-N` or `crashed-N`. Such a name gets its node when a command runs."""
     kind, _, number = name.partition("-")
     return name == "leader" or (kind in ("follower", "crashed") and number.isdecimal())
 

@@ -216,7 +216,9 @@ def head_of(data: bytes) -> bytes:
     try:
         return _beginning(unpacked(io.BytesIO(data)))
     except (*_DAMAGES, ValueError) as error:
-        raise TraceError(tr("this packed data is damaged ({error}). Copy it again", error=shown(str(error)))) from None
+        raise TraceError(
+            tr("this compressed data is damaged ({error}). Copy it again", error=shown(str(error)))
+        ) from None
 
 
 def _beginning(file: BinaryIO) -> bytes:

@@ -112,7 +112,8 @@ class LessonPlay:
         return bool(self.step.answer) and not self.step.options
 
     def form(self, typed: str) -> list[str]:
-        """Return the Markdown lines for a typed answer. Until the learner types again, they show the last answer."""
+        """Return the Markdown lines for a typed answer. The lines show the last answer until the learner types
+        again."""
         if self.chosen and (self.passed or not typed):
             return self.step.form(self.chosen, self._words.options, "")
         return self.step.form(typed, self._words.options, "`▏`")

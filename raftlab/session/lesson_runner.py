@@ -24,7 +24,7 @@ _LONGEST_US = 120_000_000  # `finish_script` and `conclude` each simulate at mos
 class LessonRunner:
     """Acts on the session that shows a step.
 
-    `problems` has the lesson's mistakes found so far, such as an impossible command in a script.
+    `problems` lists the mistakes that the runner has found in the lesson, such as an impossible command in a script.
     """
 
     def __init__(self, session: Session, file: str) -> None:

@@ -1,6 +1,7 @@
 """The ways in which a campaign fails, as predicates that the shrinker can ask again and again.
 
-Safety is easy to shrink: a broken invariant is always a bug, even in a strange scenario. Liveness is harder: without
+A scenario that breaks safety is easy to shrink, because a broken invariant is a bug in any scenario. Liveness is
+harder: without
 its "restart n1", a scenario can have no leader although all rules are correct. So a smaller scenario counts as a
 failure only if it is as fair as the original. After its last command, a majority must be up and connected, and no other
 node can disturb that majority. The parameters and the pace of the clients are the same, the links are no worse, and the

@@ -145,7 +145,7 @@ class Simulation:
     # -- what rules and commands use (engine.World) ----------------------------------------------------------
 
     def _emitter(self, sink: Callable[[Event], object]) -> Callable[[Event], int]:
-        """Return `emit`, which lets an event happen and returns its position.
+        """Return the function `emit`. It changes the cluster as an event says, and returns the event's position.
 
         `emit` runs for every event. It uses local names, because looking up attributes would take half of its time.
         """

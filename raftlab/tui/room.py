@@ -45,7 +45,7 @@ class RoomScreen(Acting):
     BINDINGS: ClassVar[list[BindingType]] = [
         hidden("up", "move(-1)", tr("the line above")),
         hidden("down", "move(1)", tr("the line below")),
-        hidden("enter", "press('enter')", tr("choose, or go on")),
+        hidden("enter", "press('enter')", tr("choose the marked line, or continue")),
         hidden("right,space", "next", tr("play the next step")),
         hidden("left", "press('left')", tr("go to the previous step")),
         hidden("escape", "press('escape')", tr("go back to the list")),

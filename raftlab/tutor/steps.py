@@ -125,7 +125,7 @@ class Step(Struct, frozen=True, kw_only=True):
         return answer
 
     def is_done(self, right: bool | None) -> bool:
-        """Return whether the learner can go on. `right` is the verdict, None before there is one."""
+        """Return whether the learner can go on. `right` says whether the learner was right (None: not decided yet)."""
         return bool(right)
 
 

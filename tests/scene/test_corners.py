@@ -43,6 +43,12 @@ APART = "partition: [[n1, n2], [n3]]"
             "180 members: [n1, n2]|220 members: [n1]", "removes n2", "refuses",
         ),
         (2, "", ALL_LOST, "It gets no answers from n2", "n1 leads, and"),
+        (
+            2, "preset: etcd", "100 propose: x=1|300 members: [n2]|315 link: {from: n1, to: n2, cut: true}|"
+            "500 remove: n1", "still count", "is still a voter",
+        ),
+        (2, "membership: single", "50 propose: x=1|99 members: [n2]|100 partition: [[n2]]", "1 voters", "of 1 nodes"),
+        (3, "", f"{ALL_LOST}|100 crash: n3|110 propose: x=1", "can't commit it", "n1 commits"),
         (3, "", f"{ALL_LOST}|{ONE_WAY}|120 heal:", "no longer cut", "work again"),
         (3, "", "100 crash: n2|100 pause: n3|150 restart: n2|150 resume: n3", "n3 runs again", "It reads"),
         (3, "", f"{LEARNER}|200 crash: n2|250 crash: n4|250 restart: n2", "n2 restarts", "It has no vote"),

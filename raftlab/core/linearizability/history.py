@@ -52,7 +52,8 @@ class History:
     """The operations of a trace, for `check`. Their moments are positions in the trace.
 
     Pass each event to `observe`. It is faster to call the function in `handlers` for the event's class directly.
-    `serializable` has the reads that can return old values. These reads are not checked, and `overwritten` says how old
+    `serializable` has the reads that can return old values. `check` skips these reads. `evidence.overwritten` says
+    how old
     their values are.
     """
 

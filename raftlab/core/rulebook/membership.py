@@ -135,9 +135,9 @@ MEMBERS: tuple[Rule, ...] = (
         "6",
         tr(
             "A leader steps down after committing a configuration in which it is not a voter. In etcd, this "
-            "node then starts no elections. With `config-on: apply`, raftlab makes one exception. If the node "
-            "refuses a candidate because the candidate's log is behind, the node can start an election. "
-            "For this, the node must have entries after its commit index."
+            "node then starts no elections. With `config-on: apply`, raftlab makes one exception. The exception is "
+            "for a node that has entries after its commit index. If this node refuses a candidate whose log is "
+            "behind, it can start an election."
         ),
         "Liveness",
     ),

@@ -84,11 +84,11 @@ class Entries:
         """A leader that reaches no majority can't commit."""
         walk, name = self.walk, leader.name
         near, config = reached(walk.cluster, name), config_of(walk.cluster, name)
-        if is_quorum(config, near):
-            return
         near = [it for it in near if it == name or walk.cluster.nodes[it].stalled_us <= walk.now_us]
         link = walk.cluster.link
         near = [it for it in near if it == name or not (loses_all(link(name, it)) or loses_all(link(it, name)))]
+        if is_quorum(config, near):
+            return
         parameters = walk.cluster.parameters
         last = walk.beats[-1] if walk.beats else None
         if last is not None and last.kind == "entry.wait" and last.facts["node"] == name:

@@ -168,6 +168,8 @@ class Faults:
                 because = tr_count(
                     "{nodes} is still a voter.", "{nodes} are still voters.", len(needed), nodes=listed(needed)
                 )
+                if any(name not in voters_of(config_of(cluster, name)) for name in needed):
+                    because = tr("Other nodes still count {nodes} among the voters.", nodes=listed(needed))
             elif not set(who) & set(voters_of(self._config)) and set(who) & _voters_in_change(cluster):
                 because = tr("The membership change isn't finished yet.")
             elif kind is e.NodeRemoved or not set(who) & set(voters_of(self._config)):
@@ -220,7 +222,7 @@ class Faults:
             end = _is_enough(is_quorum(config, near))
             leader, count = leaders[0], count_words(config, near)
             side = tr("Leader {leader} has {count} nodes on its side.", leader=leader, count=count)
-            if config.learners:
+            if config.learners or leader not in voters_of(config):
                 side = tr("Leader {leader} has {count} voters on its side.", leader=leader, count=count)
             return text, sentences(side, end)
         good = [name for name in voters if name in rest and runs(cluster, name)]

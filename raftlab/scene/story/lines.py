@@ -89,10 +89,9 @@ def follow(found: Sequence[Beat], lines: Sequence[StoryLine], timeline: Timeline
         if line.check and not Query(line.check).holds(timeline.state(_end_of_step(timeline, position))):
             raise ScenarioError(
                 tr(
-                    "the check `{check}` isn't true at {time}. It belongs to this text: {value}",
+                    "the check `{check}` isn't true at {time}. Correct this check, or the time of its beat",
                     check=line.check,
                     time=_seconds(timeline, position),
-                    value=line.say or line.ask,
                 )
             )
         beats.append(beat)

@@ -60,7 +60,7 @@ TEXTS: Final[dict[str, tuple[int, str, str]]] = {
     "transfer": (
         8,
         tr("{node} wants {target} to lead."),
-        tr("{node} sends {target} all missing entries and accepts no new commands."),
+        tr("{node} accepts no new commands. If {target} lacks entries, {node} sends them."),
     ),
     "transfer.end": (8, tr("{node} accepts new commands again."), "{because}"),
     # Entries
