@@ -89,7 +89,7 @@ class CompareScreen(Screen[None]):
 
     def update_views(self) -> None:
         """Show both runs at the time of the session."""
-        if not self.is_mounted or not self.children:  # not there yet, or closed
+        if not (self.is_mounted and self.children and self.display):  # not there yet, or closed
             return
         session = self.session
         notes = tr("both runs are the same")

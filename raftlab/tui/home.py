@@ -107,6 +107,8 @@ class HomeScreen(Screen[None]):
 
     def show_all(self) -> None:
         """Show the list around the cursor, and what the chosen lesson is about."""
+        if not self.display:  # The screen is closing.
+            return
         wide = self.size.width >= _WIDE
         self.query_one("#home").set_class(wide, "beside")
         self._cluster.show(Sheet())
@@ -121,6 +123,8 @@ class HomeScreen(Screen[None]):
         self.query_one("#keys", KeyLine).redraw()
 
     def _show_lines(self) -> None:
+        if not self.display:  # The screen is closing.
+            return
         lessons = self.query_one("#lessons", Pane)
         lines = self._list(lessons.size.width - 2)
         row, height = self._rows.index(self._current) if self._lessons else 0, lessons.size.height

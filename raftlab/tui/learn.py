@@ -127,7 +127,7 @@ class LearnScreen(Acting):
 
     def update_views(self) -> None:
         """Show the lesson as it is now."""
-        if not self.is_mounted or not self.children:  # not there yet, or closed
+        if not (self.is_mounted and self.children and self.display):  # not there yet, or closed
             return
         self._show_text()
         self._show_clusters()

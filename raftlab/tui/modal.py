@@ -77,6 +77,8 @@ class Modal(Window[Result]):
 
     def refresh_lines(self) -> None:
         """Show the lines as they are now; the box is as high as they need, within the screen."""
+        if not self.display:  # The screen is closing.
+            return
         lines, pane = self.lines(), self.pane
         widest = max((sum(cell_len(said.text) for said in line) for line in lines), default=0)
         pane.styles.width = max(40, min(widest + 2, self.app.size.width - 8))

@@ -100,7 +100,7 @@ class RealEtcdScreen(WatchScreen):
         self.set_interval(0.5, self.update_views)
 
     def update_views(self) -> None:
-        if self.is_mounted and self.children:
+        if self.is_mounted and self.children and self.display:
             note = tr("live") if self.player.shows_now else tr("slow replay (End: live)")
             self.query_one(TitleLine).show(self._title, "", note)
             self.query_one(Hints).redraw()

@@ -88,7 +88,7 @@ class RoomScreen(Acting):
 
     def update_views(self) -> None:
         """Show the room as it is now."""
-        if not self.children:
+        if not self.children or not self.display:
             return  # the screen is closed
         panel, (width, height) = self.room.panel(), self.size
         is_wide = width >= _WIDE

@@ -67,7 +67,7 @@ class WatchScreen(Acting):
 
     def update_views(self) -> None:
         """Show the story where it is."""
-        if self.is_mounted and self.children:  # else it is not there yet, or closed
+        if self.is_mounted and self.children and self.display:  # else it is not there yet, or closed
             label = modified_label(variants_of(self.timeline(), self.cluster()))
             note = tr("now you decide what happens") if self.player.has_acted else ""
             self.query_one(TitleLine).show(self._title, "", note, "", label)

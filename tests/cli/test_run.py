@@ -65,3 +65,9 @@ def test_the_verdict_names_the_serializable_reads_that_it_leaves_out() -> None:
     said = CliRunner().invoke(main, ["run", "serializable-read"]).output
 
     assert "linearizable (3 operations); not checked: 2 serializable reads" in said
+
+
+def test_a_compressed_trace_has_no_time_in_its_header(tmp_path: Path) -> None:
+    CliRunner().invoke(main, ["run", "healthy-cluster", "--until", "1ms", "-o", str(tmp_path / "a.gz")])
+
+    assert (tmp_path / "a.gz").read_bytes()[4:8] == bytes(4)

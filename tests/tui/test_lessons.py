@@ -90,3 +90,14 @@ async def test_a_lesson_can_be_played_to_its_end(name: str, size: tuple[int, int
                 await pilot.press("enter")
 
         assert play.done
+
+
+async def test_a_late_redraw_leaves_a_lesson_alone_that_is_half_closed() -> None:
+    async with showing(lambda: learn_screen("why-logs"), WIDE) as (app, _):
+        screen = app.screen
+        await screen.query_one("#text").remove()
+        closing = screen.remove()
+
+        screen.update_views()
+
+        await closing

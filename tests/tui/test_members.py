@@ -113,7 +113,7 @@ def test_reads_watches_and_leases_are_shown() -> None:
     )
     facts = node_facts(cluster.nodes["n1"], at_us)
 
-    assert facts["reads waiting"] == "read 3 of client c1 (from entry 5)"
+    assert facts["reads waiting"] == "read request 3 of client c1 (from entry 5)"
     assert facts["watches"] == "you on x"
     assert facts["lease L1"] == "3.0 s left"
 

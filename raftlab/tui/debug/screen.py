@@ -224,7 +224,7 @@ class DebugScreen(Screen[None]):
 
     def update_views(self) -> None:
         """Show the chosen event everywhere."""
-        if self.is_mounted and self.children:  # else the screen isn't open
+        if self.is_mounted and self.children and self.display:  # else the screen isn't open
             with self.staying():
                 self._show_views()
                 self._shown = self.session.position
@@ -235,7 +235,7 @@ class DebugScreen(Screen[None]):
         is_beside_picture = self.front != "space-time" and not self.has_class("-narrow")
         if not (self.session.playing and is_beside_picture) or self._frames % FRAMES == 0:
             self.update_views()
-        elif self.is_mounted and self.children:
+        elif self.is_mounted and self.children and self.display:
             with self.staying():
                 self._keep_up()
                 self.query_one(SceneView).show(self._scene(self.view))
