@@ -38,12 +38,12 @@ signs:
     - 'tocommit\({had}\) is out of range \[lastIndex\({has}\)'
     - 'state.commit {had} is out of range \[\d+, {has}\]'
   already-bootstrapped: ['has already been bootstrapped']
-  disk-error: ['no space left on device|read-only file system|input/output error|disk quota exceeded|(?P<size_limit>file too large)']
+  disk-error: ['(?P<full>(write|open|mkdir) \S+: no space left on device)', 'no space left on device|read-only file system|input/output error|disk quota exceeded|(?P<size_limit>file too large)']
   file-limit: ['file descriptors are used|file descriptor limit|too many open files']
   no-memory: ['cannot allocate memory|out of memory']
   memory-fault: ['^fatal: fatal error: fault']
   aborted: ['^fatal: (?P<signal>SIG[A-Z]+): ']
-  no-access: ['^fatal: …(error listing data dir|failed to list data dir|cannot (access|write to) \w+ directory|/member…(permission denied|operation not permitted|(is|not) a directory))']
+  no-access: ['^fatal: error listing data dir: {directory}', '^fatal: …(error listing data dir|failed to list data dir|cannot (access|write to) \w+ directory|/member…(permission denied|operation not permitted|(is|not) a directory))']
   alarm-removed: ['alarm disarmed']
   no-space: ['exceeded backend quota(…quota-size: (?P<limit>[\d.]+ \w+))?', 'alarm…NOSPACE((, from:| raised by peer) (?P<owner>[^\s,)]+))?', 'database space exceeded|etcdserver: no space']
   corrupt-alarm:

@@ -152,9 +152,11 @@ no-space:
     defragmented: "{defragmented} finishes a defragmentation. This doesn't remove the alarm."
     last: ["{?removed}The alarm is back.", "{last} has the alarm, and refuses writes."]
 disk-error:
-  headline: "{node} could not write to its disk."
+  headline: ["{?full}{node}'s disk was full.", "{node} could not write to its disk."]
   together: "{nodes} could not write to their disks."
-  effect: &can-be-fatal "{?ends}The first sign is at {time}. {node} stops at {ends.time}."
+  effect: &can-be-fatal
+    - "{?no_reserve}{node} stops at {ends.time}. If one more node fails, nobody can write."
+    - "{?ends}The first sign is at {time}. {node} stops at {ends.time}."
   steps: {first: *logs, last: &again "{last} logs this problem again. There are {count} such lines.", new_leader: &leads ["{new_leader} leads term {new_leader.term}.", "{new_leader} leads."]}
 
 # -- identity ----------------------------------------------------------------------------------------------------
@@ -647,6 +649,16 @@ paused-leader:
   headline: "{node} was probably paused, so {first} replaced it as the leader."
   effect: "{node} noticed nothing for {length} after the election at {time}."
   steps: *takeover
+updated-address:
+  sign: unreachable
+  about: peer
+  when: [should_answer, address_was_updated]
+  unless: [node]
+  headline: "Somebody changed the address of {node} to {new_url}. {others} could not reach it there."
+  effect: "The address changes at {update.time}. Connections that are already open can still work."
+  steps:
+    update: "The cluster stores the new address of {node}."
+    first: &no-connection ["{?was_open}{first} gets no data from {node}: `{error}`.", "{first} can't connect to {node}: `{error}`.", "{first} gets no answer from {node}."]
 not-listening:
   symptom: true
   sign: unreachable
@@ -655,8 +667,8 @@ not-listening:
   unless: [node]
   headline: "{node} runs, but its address refuses connections."
   together: "{nodes} run, but their addresses refuse connections."
-  effect: "From {first.time} on, {others} can't connect to {node}."
-  steps: {first: &no-connection ["{?was_open}{first} gets no data from {node}: `{error}`.", "{first} can't connect to {node}: `{error}`.", "{first} gets no answer from {node}."], runs: "{node} still writes to its log file.", connected: "{connected} has a connection with {node}, and logs no end of it.", stop: *stops}
+  effect: "A connection fails at {first.time}. {others} can't connect to {node}."
+  steps: {first: *no-connection, runs: "{node} still writes to its log file.", connected: "{connected} has a connection with {node}, and logs no end of it.", stop: *stops}
 crashed:
   sign: down
   each: sign
@@ -897,15 +909,6 @@ mute-leader:
   headline: "Leader {node} could not reach {others}, and {new_leader} replaced it."
   effect: "{new_leader} leads from {new_leader.time} on."
   steps: {first: "{node} gets no answer from {peer}.", <<: *takeover}
-updated-address:
-  sign: unreachable
-  about: peer
-  when: [should_answer, address_was_updated]
-  unless: [node]
-  headline: "Somebody changed the address of {node} to {new_url}. {others} could not reach it there."
-  steps:
-    update: "The cluster stores the new address of {node}."
-    first: *no-connection
 learner-missing:
   sign: unreachable
   about: peer

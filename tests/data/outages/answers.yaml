@@ -222,3 +222,7 @@ tlsflags-34:
 - n2 had a higher term and made the leader step down.
 configfile-35:  # n3 got `--config-file`, so etcd ignored its name and its data directory
   - After n3 stopped, etcd started as `default` without a `--data-dir` setting, and made a cluster of its own.
+update-34:
+- Somebody changed the address of n3 to http://127.0.0.1:23428. n1 and n2 could not reach it there.
+enospc-35:
+- n2's disk was full.
