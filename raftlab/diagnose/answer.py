@@ -222,8 +222,12 @@ class _Writer:
         values["rest"] = [it for it in nodes if it not in first.nodes]
         names = [rf"(?a)(?<!\w){re.escape(node.removeprefix(UNNAMED))}(?!\w)" for node in first.nodes]
         names_one = any(re.search(name, it.text) for it in first.do_first for name in names)
-        more = [Action(fill(tr("For {rest}, repeat only the steps that name {node}."), values))] if names_one else []
-        effect = fill(tr("The first sign is at {time}."), {"time": steps[0].when})
+        more = (
+            [Action(fill(tr("Some steps name {node}. Do only these steps for {rest}, too."), values))]
+            if names_one
+            else []
+        )
+        effect = fill(tr("The files show this at {time}."), {"time": steps[0].when})
         return replace(
             first, headline=fill(kinds()[first.kind].together, values), effect=effect,
             nodes=tuple(nodes), from_us=min(it.from_us for it in found), to_us=max(it.to_us for it in found),
@@ -249,7 +253,7 @@ class _Writer:
         if sign := case.warning():
             text = fill(tr("{node} logs `{text}`."), {**sign.values, "node": sign.node})
             ranked.insert(1, self.step(text, sign, sign.at_us))
-        effect = fill(kind.effect, values) or fill(tr("The first sign is at {time}."), values)
+        effect = fill(kind.effect, values) or fill(tr("The files show this at {time}."), values)
         effect = sentences(effect, fill(tr("{alone} found no majority for {alone_for}."), values))
         if len(cases) > 1:
             again = tr("This happened {count:,} times, first at {time}.")

@@ -41,7 +41,7 @@ class View(Struct, frozen=True):
 
     `causes` has the event and its chain of causes, with words that link them. `term` is the term of the event's node.
     `level` is the lowest importance that the list shows. `listing` has the events that match the user's criteria.
-    `node` is the node that the details are about.
+    `node` is the node that the details are about. `down` has the crashes and pauses that only the diagnosis knows.
     """
 
     timeline: Timeline
@@ -58,6 +58,7 @@ class View(Struct, frozen=True):
     needle: str = ""
     node: str | None = None
     diagnosis: Diagnosis | None = None
+    down: Sequence[tuple[Event, range]] = ()
 
     @property
     def sentence(self) -> str:
@@ -128,6 +129,7 @@ def look(lane: Lane, scan: Scan, workbench: Workbench, down: Sequence[tuple[Even
         term,
         scan,
         workbench,
+        down=down,
         **more,
     )
 

@@ -40,7 +40,8 @@ def test_each_outage_gets_the_same_findings_in_chinese(tmp_path: Path) -> None:
 
 
 def test_headlines_that_join_findings_stay_different_in_chinese() -> None:
-    english, chinese = {it.together for it in kinds().values() if it.together}, texts.read()
+    choices = ([it.together] if isinstance(it.together, str) else it.together for it in kinds().values())
+    english, chinese = {text for it in choices for text in it if text}, texts.read()
 
     assert len({chinese[None, it] for it in english}) == len(english)
 

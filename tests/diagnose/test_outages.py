@@ -52,7 +52,7 @@ def test_the_headlines_say_what_was_done(name: str) -> None:
         ("patch-35", "04:39:04  n3 finds no majority"),
         ("readd-35", "Do this first: Stop n3, and move its data directory away."),
         ("disarm-35", "Do this first: If each database is now below its limit"),
-        ("listen-34", "n3 runs, but its address refuses connections."),
+        ("listen-34", "n3 now listens at 127.0.0.2:27263, but the cluster still has its old address."),
         ("wrongrm-35", "Somebody removed n2 while n3 was down."),
         ("disk-35", "1  07:24:42  n1 starts a write to disk"),
         ("away-35", "n1 asks for votes 5 times. It gets no answer from n2 and n3."),

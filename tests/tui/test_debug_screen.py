@@ -17,6 +17,7 @@ from raftlab.trace.writer import TraceWriter
 from raftlab.tui.app import TooSmall
 from raftlab.tui.debug import DebugScreen
 from raftlab.tui.debug.event_list import EventList
+from raftlab.tui.debug.time_scale import TimeScale
 from raftlab.tui.help import KeyHelp
 from raftlab.tui.keys import bindings_of
 from raftlab.tui.prompt import Prompt
@@ -334,3 +335,13 @@ async def test_chinese_punctuation_works_as_keys_and_stays_as_it_is_in_a_field()
             app.post_message(Key(sign, sign))  # `pilot.press` loses these signs
             await pilot.pause()
         assert getattr(app.focused, "value", None) == "？、"
+
+
+async def test_the_time_scale_ends_a_lead_where_only_the_diagnosis_sees_the_stop() -> None:
+    opened = open_traces([str(ETCD[0].parents[2] / "outages" / "moved-34")])
+    async with showing(lambda: debugger(opened.timeline, opened)) as (app, pilot):
+        await pilot.pause()
+        marks, bar, _ = app.screen.query_one(TimeScale).draw().lines()
+
+        assert marks.count("×") == 3
+        assert bar.count("─") > len(bar) // 3

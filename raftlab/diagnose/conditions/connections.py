@@ -107,6 +107,16 @@ def peer_runs(case: Case) -> bool:
     return not history.period("down", node, after.at_us, after.at_us - at_us) and case.mark("runs", after)
 
 
+def find_new_listen_address(case: Case) -> bool:
+    """Always true. Note if the refused address is the one at which the node listened before its restart."""
+    settings = case.history.all("setting", case.node, end_us=case.marks["first"].at_us)
+    addresses = [it.values["value"] for it in settings if it.values["flag"] == "listen-peer-urls"]
+    tried = re.search(r"dial tcp ([\d.]+:\d+)", case.values["error"])
+    if tried and addresses and not re.search(rf"0\.0\.0\.0|::|{re.escape(tried[1])}", addresses[-1]):
+        case.values["new_address"] = addresses[-1] if any(tried[1] in it for it in addresses) else ""
+    return True
+
+
 def _stays_connected(case: Case) -> bool:
     """Whether the node has just restarted, and its new connection to the node that complains never breaks."""
     history, first = case.history, case.marks["first"]

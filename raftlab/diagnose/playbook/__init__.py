@@ -35,7 +35,7 @@ class Kind(Struct, frozen=True, forbid_unknown_fields=True):
     headline: Sentences
     steps: dict[str, Sentences]
     effect: Sentences = ()
-    together: str = ""
+    together: Sentences = ""
     symptom: bool = False
     minor: bool = False
     sign: str = ""

@@ -426,7 +426,7 @@ advice:  # a list inside a list is a group of actions that several kinds share
       command: etcdctl member list -w table
       reason: "If {node} isn't in the list, run `etcdctl member add` first."
   already-running: [{text: Find the other process., command: ss -ltnp; lslocks; pgrep -a etcd, reason: Don't stop it before you know if it is the working node.}]
-  version-skew: [{text: "Start {node} with the version that the cluster uses.", reason: Upgrade only one minor version at a time.}]
+  version-skew: [{text: "Start {node} with the version that the cluster uses.", reason: Upgrade only one minor version at a time. You can't downgrade by only replacing the program.}]
   no-access:
     - text: Check that the directory and its files belong to the user who runs etcd.
       command: "namei -l {directory}; ls -lR {directory}"
@@ -482,7 +482,13 @@ advice:  # a list inside a list is a group of actions that several kinds share
       reason: The cluster uses only the features of its oldest version.
     - text: If you planned these restarts, they need no repair.
       reason: "Otherwise find out who sent the signals: a person, an automatic update, or a liveness probe."
-  not-listening: [{text: "Compare {node}'s `--listen-peer-urls` with its address in this list.", command: etcdctl member list -w table, reason: "If the node has moved, run `etcdctl member update`. If the addresses fit, look for a firewall or a proxy."}, {text: "{?still_searches}If no node leads, `member update` fails. Then use the old addresses, or restore all nodes with the new ones."}]
+  not-listening:
+    - text: "{?too_few}{?new_address}Get a leader back: start the nodes that are down, and start the moved nodes at their old addresses."
+    - text: "Compare {node}'s `--listen-peer-urls` with its address in this list."
+      command: etcdctl member list -w table
+      reason: If the node has moved, run `etcdctl member update`. If the addresses fit, look for a firewall or a proxy.
+    - text: "{?still_searches}If no node leads, `member update` fails. Then use the old addresses, or restore all nodes with the new ones."
+      reason: "Risk: all changes after the snapshot are lost. Keep the old directories."
   snapshot-fails: &smaller
     - {text: "Check the bandwidth, and make the database smaller with `etcdctl compact` and `etcdctl defrag`.", reason: "Risk: a node doesn't answer during its `defrag`."}
   snapshot-slow: *smaller

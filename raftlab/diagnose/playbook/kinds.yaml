@@ -156,7 +156,7 @@ disk-error:
   together: "{nodes} could not write to their disks."
   effect: &can-be-fatal
     - "{?no_reserve}{node} stops at {ends.time}. If one more node fails, nobody can write."
-    - "{?ends}The first sign is at {time}. {node} stops at {ends.time}."
+    - "{?ends}The files show this at {time}. {node} stops at {ends.time}."
   steps: {first: *logs, last: &again "{last} logs this problem again. There are {count} such lines.", new_leader: &leads ["{new_leader} leads term {new_leader.term}.", "{new_leader} leads."]}
 
 # -- identity ----------------------------------------------------------------------------------------------------
@@ -426,7 +426,7 @@ already-running:
 version-skew:
   when: [find_unused_id]
   headline: "{node}'s version of etcd doesn't fit the cluster."
-  together: "{nodes} report versions of etcd that don't fit together."
+  together: "{nodes} report a conflict between versions of etcd."
   steps: {<<: *line-steps, stop: *stops}
 unknown-peer-removal:
   headline: "{node} stopped at the removal of a node that it doesn't know. This is a bug of etcd."
@@ -663,10 +663,10 @@ not-listening:
   symptom: true
   sign: unreachable
   about: peer
-  when: [should_answer, peer_runs]
+  when: [should_answer, peer_runs, find_new_listen_address]
   unless: [node]
-  headline: "{node} runs, but its address refuses connections."
-  together: "{nodes} run, but their addresses refuse connections."
+  headline: ["{node} now listens at {new_address}, but the cluster still has its old address.", "{node} runs, but its address refuses connections."]
+  together: ["{?new_address}{nodes} now listen at other addresses, but the cluster still has their old ones.", "{nodes} run, but their addresses refuse connections."]
   effect: "A connection fails at {first.time}. {others} can't connect to {node}."
   steps: {first: *no-connection, runs: "{node} still writes to its log file.", connected: "{connected} has a connection with {node}, and logs no end of it.", stop: *stops}
 crashed:

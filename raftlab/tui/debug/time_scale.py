@@ -6,6 +6,7 @@ from typing import TYPE_CHECKING, Final
 
 from rich.cells import cell_len
 
+from raftlab.core.events import NodeCrashed
 from raftlab.language import tr
 from raftlab.scene.cells import BOLD
 from raftlab.scene.cells.palette import hue
@@ -67,7 +68,9 @@ class TimeScale(Cells):
                 self._span(canvas, view, span)
         self._signs(canvas, view, view.workbench.break_times(), "●", palette.gold)
         self._signs(canvas, view, (note.at_us for note in view.workbench.notes), "✎", palette.gold)
-        for x, sign in self._faults(view).items():
+        last = (it for it, where in view.down if isinstance(it, NodeCrashed) and where.stop == len(view.timeline))
+        crashes = {self._x(view, it.at_us): SIGNS["crash"] for it in last}  # A restart has its own mark.
+        for x, sign in (crashes | self._faults(view)).items():
             canvas.text(x, 0, sign, palette.bad, style=BOLD)
         canvas.text(self._x(view, view.now_us), 0, "▼", palette.ink, style=BOLD)
         self._times(canvas, view)
@@ -84,7 +87,9 @@ class TimeScale(Cells):
     def _span(self, canvas: Canvas, view: View, span: Span) -> None:
         """Draw how long somebody led."""
         palette, term = self.palette, hue(span.term)
-        left, right = self._x(view, span.from_us), self._x(view, span.to_us)
+        crashes = (it for it, _ in view.down if isinstance(it, NodeCrashed))
+        ends = (it.at_us for it in crashes if it.node == span.leader and it.at_us > span.from_us)
+        left, right = self._x(view, span.from_us), self._x(view, min([span.to_us, *ends]))
         width = max(1, right - left)
         canvas.fill(left, 1, width, 1, palette.fills[term])
         for words in (

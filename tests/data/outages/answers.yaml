@@ -226,3 +226,6 @@ update-34:
 - Somebody changed the address of n3 to http://127.0.0.1:23428. n1 and n2 could not reach it there.
 enospc-35:
 - n2's disk was full.
+moved-34:
+- n1 and n3 now listen at other addresses, but the cluster still has their old ones.
+- n2 was stopped with a signal.
