@@ -90,6 +90,7 @@ PLAIN = "20 a gets-error c HTTP response to HTTPS"
         (f"{MOVES}; 10 c is-taken-for b; 10 b is-taken-for c", "instead of", False),
         (UPGRADE, "a and b changed to etcd 3.5.1, but c did not", True),
         (f"{UPGRADE}; 30 c stops; 31 c warns etcd Version: 3.5.1; 31 c starts 2", "did not", False),
+        (UPGRADE.replace("2 abc", "2 ab"), "did not", False),
         ("10 c fails write db: file too large", "LimitFSIZE", True),
         ("10 c fails write db: no space left on device", "LimitFSIZE", False),
         (f"10 c fails {SHADOWED}", "variable `ETCD_NAME`", True),

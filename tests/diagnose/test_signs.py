@@ -4,7 +4,8 @@ from __future__ import annotations
 
 import pytest
 
-from raftlab.core.events import ClusterCreated, SourceNoted
+from raftlab.core.events import ClusterCreated, MessageReceived, SourceNoted, TermAdvanced
+from raftlab.core.messages import Heartbeat, HeartbeatReply
 from raftlab.diagnose import diagnose
 from raftlab.diagnose.playbook import pattern_of, system_of
 from raftlab.diagnose.signs import SECOND, read_signs
@@ -55,3 +56,14 @@ def test_each_sample_gives_its_sign_and_each_sign_its_answer(system: str) -> Non
         return rows
 
     check_table(f"signs/{system}", result)
+
+
+def test_a_higher_term_in_a_heartbeat_reply_counts_as_an_answer(system: str) -> None:
+    timeline = notes(system, [])
+    for cause, message in ((1, Heartbeat(2)), (3, HeartbeatReply(3))):
+        timeline.append(MessageReceived(SECOND, "n1", None, None, sender="n2", message=message))
+        timeline.append(TermAdvanced(SECOND, "n1", cause, None, term=message.term))
+
+    signs = read_signs(timeline, system_of(system), ())
+
+    assert [it.values["answer"] for it in signs if it.name == "higher-term"] == [False, True]

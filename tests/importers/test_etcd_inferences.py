@@ -169,6 +169,14 @@ def test_a_rotated_file_needs_one_clear_owner(writers: tuple[str, str], owners: 
     assert [it.node for it in of(read([folder]), e.SourceNoted)] == owners
 
 
+def test_the_files_in_a_hidden_folder_are_not_read(tmp_path: Path) -> None:
+    (tmp_path / ".git").mkdir()
+    write(tmp_path / "a.log", zap34(0, f"{A} became follower at term 2"))
+    write(tmp_path / ".git" / "b.log", zap34(0, f"{B} became follower at term 2"))
+
+    assert [it.node for it in of(read([tmp_path]), e.BecameFollower)] == [A]
+
+
 def test_a_pre_vote_does_not_hide_the_real_vote(tmp_path: Path) -> None:
     line = "b [logterm: 1, index: 3, vote: c] {} a [logterm: 1, index: 3] at term 2"
     lines = zap34(0, line.format("cast MsgPreVote for")), zap34(50, line.format("rejected MsgVote from"))

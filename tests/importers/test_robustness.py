@@ -21,6 +21,7 @@ from raftlab.core.events import NodeObserved, SourceNoted
 from raftlab.core.messages import OtherMessage
 from raftlab.core.model import Config
 from raftlab.importers import KINDS, read
+from raftlab.importers.imported import TraceBuilder
 from raftlab.importers.printable import printable
 from tests.importers.corpus import FAMILIES, PATTERNS, sample
 from tests.importers.mutating import check_account, make, run, try_out, write
@@ -84,6 +85,16 @@ def test_texts_that_a_terminal_would_obey_are_written_out() -> None:
     event = NodeObserved(1, "n1", None, None, id="7")
     assert printable(event) is event
     assert printable(SourceNoted(1, "n1", None, None, text="ok")).text == "ok"
+
+
+def test_the_name_of_a_node_is_written_out_in_each_event() -> None:
+    trace = TraceBuilder()
+
+    for _ in range(2):
+        trace.emit(SourceNoted, "n\x1b", text="ok")
+
+    assert [it.node for it in trace.events[1:]] == ["n\\x1b", "n\\x1b"]
+    assert list(trace.nodes) == ["n\\x1b"]
 
 
 def within(megabytes: int, code: str, *arguments: str) -> str:

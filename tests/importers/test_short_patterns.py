@@ -8,6 +8,9 @@ from __future__ import annotations
 from pathlib import Path
 from tempfile import mkdtemp
 
+from raftlab.core.model import CANDIDATE
+from raftlab.importers.imported import TraceBuilder
+from raftlab.importers.known_node import KnownNode
 from raftlab.importers.patterns.events import read_with
 from raftlab.importers.patterns.format_file import read_format
 from raftlab.importers.source import gather_sources
@@ -27,3 +30,12 @@ def whole_trace(steps: str, folder: Path) -> list[str]:
 
 def test_the_lines_give_the_trace_below_them(tmp_path: Path) -> None:
     check_table("short-patterns", lambda steps: whole_trace(steps, Path(mkdtemp(dir=tmp_path))))
+
+
+def test_a_candidate_that_knows_no_leader_stays_a_candidate() -> None:
+    node = KnownNode("a", TraceBuilder())
+    node.start_election(2)
+
+    node.learn_leader(None, 2)
+
+    assert node["role"] == CANDIDATE
