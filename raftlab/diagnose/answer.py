@@ -40,6 +40,8 @@ _ABOUT_REMOVALS: Final = (
 )
 _NO_FAILED_STARTS: Final = ("down", "started", "leads")
 """Kinds with these signs are about a stop or a restore. New flags are normal there."""
+_NEED_NO_FLAG: Final = ("rolling-restart", "forced-new-cluster")
+"""These kinds have their explanation, so no other new flag is a suspect."""
 _RIGHT_AFTER: Final = 60 * SECOND
 _COMMAND_SIGNS: Final = ("voters", "removed", "address-updated")
 _VALUE: Final = re.compile(r"\{(\??)([a-z_.]+)\}")
@@ -303,7 +305,7 @@ class _Writer:
         nodes = finding.nodes or (() if kind.symptom else self.history.files)
         own = [it for it in changes if it.is_new_flag and it.sign.node in nodes]
         recent = [it for it in own if self._has_just_started(it.sign, main.at_us)]
-        if recent and kind.sign not in _NO_FAILED_STARTS and finding.kind != "rolling-restart":
+        if recent and kind.sign not in _NO_FAILED_STARTS and finding.kind not in _NEED_NO_FLAG:
             return recent[:3]
         # If the last added node has answered or replaces this node, the membership commands did what they should.
         answered = {*self.history.files, *(it.peer for it in self.history.all("connected"))}

@@ -36,6 +36,7 @@ _ODD_FLAG: Final = (
 _COMMANDS: Final = {
     "address-updated": tr("Somebody sets the peer URL of {peer} to {url}."),
     "auth-enabled": tr("Somebody turns on authentication."),
+    "password-changed": tr("Somebody changes the password of the user `{user}`."),
     "permission-revoked": tr("Somebody takes a permission away from the role `{role}`."),
 }
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any, Final
 
-from raftlab.diagnose.signs import SECOND
+from raftlab.diagnose.signs import SECOND, Sign
 from raftlab.language import tr
 
 if TYPE_CHECKING:
@@ -57,8 +57,18 @@ def leaders_of_one_term(history: History) -> dict[str, Any]:
     return {}
 
 
+def still_leads(history: History, won: Sign, at_us: int) -> bool:
+    """Return whether the winner of an election logs no end of its lead, and still runs 2 s after this time."""
+    has_ended = any(history.first(name, won.node, won.at_us + 1) for name in _NO_LONGER_LEADS)
+    return not has_ended and bool(history.first("line", won.node, at_us + 2 * SECOND))
+
+
 def _has_rival(history: History, leader: str) -> bool:
-    """Return whether a node outside the cluster of this leader still leads, and sees another cluster ID."""
+    """Return whether a node outside the cluster of this leader still leads, in another cluster."""
+    forced = history.last("forced-new-cluster", leader)
+    old = forced and history.last("new-leader", end_us=forced.at_us)
+    if forced and old and old.node != leader and still_leads(history, old, forced.at_us):
+        return True
     voters = history.voters(leader)
     if not voters:
         return False

@@ -7,6 +7,7 @@ signs:
   place: ['^data-dir: {directory…}, first-known-peer-urls: (?P<url>.*)']
   default-directory: ['data-dir. was empty; using default|no data-dir provided']
   auth-enabled: ['^enabled authentication']
+  password-changed: ['^changed a password of a user \(user-name: (?P<user>.+)\)']
   permission-revoked: ['^revoked a permission on range \(role-name: (?P<role>.+)\)']
   poll: ['^[\w ]*answers?( a)? polls?']
   connected: ['^peer became active \(peer-id: {peer}']
@@ -116,6 +117,7 @@ signs:
   too-many-requests: ['(?P<error>etcdserver: too many requests)']
   revision-back: ['(?P<error>required revision is a future revision)']
   access-denied:
+    - '\(user: {user}, error: (?P<error>auth: authentication failed[\w ,]*)'
     - '(?P<error>auth: (permission denied|user name is empty|authentication failed|revision in header is old))'
     - '(?P<error>invalid authentication)…\buser:? {user}'
     - '(?P<error>invalid (auth|JWT) token|invalid authentication|failed to parse a JWT token)'
@@ -329,7 +331,7 @@ advice:  # a list inside a list is a group of actions that several kinds share
       reason: "Each cluster can have keys that the others don't have."
     - text: "{?only_one}{?gone}Keep the data of {gone}, although etcd tells you to remove it."
       reason: "It can have changes that {node} lacks."
-    - text: "{?only_one}Remove the flag. If the other nodes still run, stop {node} at once."
+    - text: "{?only_one}If the other nodes still run, stop {node} at once. Remove `--force-new-cluster`."
       reason: Otherwise two clusters take requests, and their data differs more and more.
     - text: Choose the side whose data you keep. Add the other nodes to it with empty directories.
   certificate-expired: &certificates

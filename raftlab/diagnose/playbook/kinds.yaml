@@ -229,10 +229,12 @@ stranger:
   steps: &line-steps {first: *logs, last: *again}
 forced-new-cluster:
   when: [name_all_who_stop]
-  headline: "{node} was started with `--force-new-cluster`, and left the other nodes."
+  headline:
+    - "{node} was started with `--force-new-cluster`, but {rival} still leads the old cluster."
+    - "{node} was started with `--force-new-cluster`, and left the other nodes."
   together: "{nodes} were started with `--force-new-cluster`. Each one left the other nodes."
-  effect: ["From {time} on, {node} is a cluster of its own. {gone} stopped because of this.", "From {time} on, {node} is a cluster of its own."]
-  steps: {first: "{node} removes all other nodes from its list.", told: "{told} learns that it was removed, and stops.", stop: *stops}
+  effect: ["{?rival}From {time} on, two clusters can accept writes. Each one has its own data.", "From {time} on, {node} is a cluster of its own. {gone} stopped because of this.", "From {time} on, {node} is a cluster of its own."]
+  steps: {first: "{node} removes all other nodes from its list.", told: "{told} learns that it was removed, and stops.", rival: "{rival} still runs, and has logged no end of its lead.", stop: *stops}
 certificate-expired:
   about: peer
   headline: "{node}'s certificate expired on {date}."

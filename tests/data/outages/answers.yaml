@@ -229,3 +229,7 @@ enospc-35:
 moved-34:
 - n1 and n3 now listen at other addresses, but the cluster still has their old ones.
 - n2 was stopped with a signal.
+twoleaders-35:
+- n1 was started with `--force-new-cluster`, but n2 still leads the old cluster.
+password-34:
+- etcd refused clients because of their login or their permissions.

@@ -32,6 +32,7 @@ ZAP_NOTES: Final[dict[str, tuple[str, ...]]] = {
     "kvstore restored": ("current-rev",),
     "forcing restart member": (),
     "enabled authentication": (),
+    "changed a password of a user": ("user-name",),
     "revoked a permission on range": ("role-name",),
 }  # fmt: skip
 """Messages that become notes, with the fields to show. etcd 3.4 swaps `clock-drift` and `rtt`."""
