@@ -224,11 +224,7 @@ class _Writer:
         values["rest"] = [it for it in nodes if it not in first.nodes]
         names = [rf"(?a)(?<!\w){re.escape(node.removeprefix(UNNAMED))}(?!\w)" for node in first.nodes]
         names_one = any(re.search(name, it.text) for it in first.do_first for name in names)
-        more = (
-            [Action(fill(tr("Some steps name {node}. Do only these steps for {rest}, too."), values))]
-            if names_one
-            else []
-        )
+        more = [Action(fill(tr("Repeat the steps about {node} for {rest}."), values))] if names_one else []
         effect = fill(tr("The files show this at {time}."), {"time": steps[0].when})
         return replace(
             first, headline=fill(kinds()[first.kind].together, values), effect=effect,

@@ -236,7 +236,7 @@ advice:  # a list inside a list is a group of actions that several kinds share
       reason: The defaults are 100 and 1000 ms. The timeout should be at least 10 times as long as a round trip.
   rare-heartbeats: *timers
   access-denied:
-    - text: Check the user, the password and the roles of the client. Ask if somebody has turned on authentication.
+    - text: Give the client the current password, and check its user and its roles. Ask if somebody has turned on authentication.
       command: etcdctl --user root user get USER --detail
   request-failed: [{text: "Read the request in these lines, and find the client that sends it."}]
   cleanup-fails: [{text: "Read the error in this line. Check {node}'s free disk space, and the size of its database.", command: df -h; etcdctl endpoint status -w table}]
@@ -447,7 +447,7 @@ advice:  # a list inside a list is a group of actions that several kinds share
     - text: If the network is fast, check the disks and the CPUs.
   file-limit:
     - text: "{?ends}If {node} is still down, start it with its old data."
-    - {text: Find the client with the most connections., command: "ss -tn 'sport = :2379'"}
+    - {text: Find the client with the most connections., command: ss -tnp | grep etcd}
     - text: Raise the limit with `LimitNOFILE=65536` in the service.
   restored: [*watchers]
   revision-back: [*watchers]
