@@ -12,7 +12,7 @@ from msgspec.structs import replace
 from raftlab.core import events as e
 from raftlab.core import messages as m
 from raftlab.core.log import UNKNOWN
-from raftlab.core.model import CANDIDATE, LEADER, PRE_CANDIDATE, UP
+from raftlab.core.model import CANDIDATE, LEADER, PRE_CANDIDATE, REMOVED, UP
 from raftlab.core.origin import OWN_RAFT
 from raftlab.language import tr
 from raftlab.scene.acts import NO, Flight
@@ -89,6 +89,11 @@ class Moments:
             picture = replace(picture, rows=rows)
             return Scene(sentence, reason, picture, picture, 1.0, (), (), 0, 0)
         is_recording = self._stage.is_recording
+        is_from_log_files = self.timeline.header.unit == "clock" and not is_recording
+        if is_from_log_files and (node := cluster.nodes.get(event.node or "")) and node.status is REMOVED:
+            cluster = cluster.copy()  # A removed node has no row, but its own event needs one.
+            cluster.nodes[node.name].status = UP
+            e.NodeCrashed(event.at_us, node.name, None, None).evolve(cluster)
         votes = _votes(cluster, event, given=is_recording)
         bars = votes or _confirmations(cluster, event)
         columns, lit = self._stage.columns(cluster), _entry_of(event)
@@ -100,8 +105,9 @@ class Moments:
             replace(row, last=UNTOLD) if cluster.nodes[row.name].log.last_index is UNKNOWN and not row.snapshot else row
             for row in self._stage.rows(cluster, position, columns)
         )
-        is_from_log_files = self.timeline.header.unit == "clock" and not is_recording
         if is_from_log_files:
+            if all(node.config is UNKNOWN or not node.config.voters for node in cluster.nodes.values()):
+                bars = ()  # The nodes that have appeared so far need not be all voters.
             # A node that starts logs its voters one by one, so a missing name proves nothing.
             learners = {name for node in cluster.nodes for name in config_of(cluster, node).learners}
             if cluster.leaders():  # The leader can belong to another cluster, so the node's own list must agree.

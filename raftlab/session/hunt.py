@@ -11,21 +11,23 @@ from raftlab.trace.search import QueryMatcher, TextMatcher, sweep
 from raftlab.view.describe import describe
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator
+    from collections.abc import Callable, Iterator
 
     from raftlab.trace import Timeline
     from raftlab.trace.query import Query
     from raftlab.trace.search import Matcher
 
 
-def _lines_with(text: str, path: str) -> set[int]:
-    """Return the numbers of the lines with this lower-case text. A file that can't be read has none."""
+def _lines_with(text: str, path: str, place: Callable[[str, int], str]) -> set[int]:
+    """Return the numbers of the lines with this lower-case text or place. A file that can't be read has none."""
     from raftlab.importers.source import Source  # A raftlab trace needs no importer.
 
+    digits = text.rpartition(":")[2]
+    named = int(digits) if digits.isdecimal() and place(path, int(digits)).lower() == text else None
     try:
         source = Source(path)
         lines = () if source.binary else source.lines()
-        return {number for number, line in lines if text in line.decode("utf-8", "replace").lower()}
+        return {number for number, line in lines if number == named or text in line.decode("utf-8", "replace").lower()}
     except (TraceError, OSError):
         return set()
 
@@ -34,17 +36,24 @@ class Hunt:
     """Looks for the next position (way 1) or the previous one (-1) that matches a text, or a predicate.
 
     A predicate about the state matches where it becomes true. `found` is the position of the match. `over` means that
-    the search has ended. If the trace is still loading, the search waits. With `in_lines`, an event also matches if its
-    line in the log file has the text.
+    the search has ended. If the trace is still loading, the search waits. With `place`, an event also matches if its
+    line in the log file has the text, or if `place` gives this text for the line: "n2.log:100".
     """
 
     def __init__(
-        self, timeline: Timeline, what: str, start: int, way: int, *, query: Query | None = None, in_lines: bool = False
+        self,
+        timeline: Timeline,
+        what: str,
+        start: int,
+        way: int,
+        *,
+        query: Query | None = None,
+        place: Callable[[str, int], str] | None = None,
     ) -> None:
         self.what, self.query, self.way = what, query, way
         self.found: int | None = None
         self.over = False
-        self._timeline, self._in_lines = timeline, in_lines
+        self._timeline, self._place = timeline, place
         self._lines: dict[str, set[int]] = {}
         self._matcher: Matcher = (
             TextMatcher(what, timeline.sentences(describe)) if query is None else QueryMatcher(query, rising=True)
@@ -76,7 +85,7 @@ class Hunt:
                 self.over = True
                 return
             end, matches = block
-            if self._in_lines:
+            if self._place:
                 in_lines = filter(self._line_matches, range(min(self._at, end), max(self._at, end)))
                 matches = sorted({*matches, *in_lines}, reverse=self.way < 0)
             self._at = end
@@ -86,13 +95,15 @@ class Hunt:
             if perf_counter() >= until:
                 return
 
+    def lines_in(self, file: str) -> set[int]:
+        """Return the numbers of the matching lines of a log file, with the lines that made no event."""
+        if file not in self._lines:
+            self._lines[file] = _lines_with(self.what.lower(), file, self._place) if self._place else set()
+        return self._lines[file]
+
     def _line_matches(self, position: int) -> bool:
         origin = self._timeline.origin(position)
-        if origin is None:
-            return False
-        if origin.file not in self._lines:
-            self._lines[origin.file] = _lines_with(self.what.lower(), origin.file)
-        if origin.line not in self._lines[origin.file]:
+        if origin is None or origin.line not in self.lines_in(origin.file):
             return False
         # One line can give several events in a row. Only the first one counts.
         before = self._timeline.origin(position - 1) if position else None

@@ -76,7 +76,10 @@ def _down(past: Past, name: str, since: int, heard: int) -> list[Reason]:
 def _notes(past: Past, name: str | None, other: str, since: int) -> list[Reason]:
     """Find the source's own notes about another node."""
     notes = (at for at, note in past.back(e.SourceNoted, node=name, since=since) if _names(note.text, other))
-    return [Reason(at, tr("this note names {other}", other=other), True) for at in islice(notes, _NOTES)]
+    return [
+        Reason(at, tr("this line mentions {other}, so it can show the cause", other=other), True)
+        for at in islice(notes, _NOTES)
+    ]
 
 
 def _names(text: str, name: str) -> bool:

@@ -104,7 +104,7 @@ REASONS: dict[str, tuple[list[e.Event], list[tuple[int, str]]]] = {
     ),
     "a check of the quorum, by what the source says about a peer": (
         [LEADS, happens(e.SourceNoted, "n1", "n3 is slow"), happens(e.SourceNoted, "n1", "n33 is slow"), QUORUM],
-        [(1, "only a leader has this timer"), (2, "this note names n3")],
+        [(1, "only a leader has this timer"), (2, "this line mentions n3, so it can show the cause")],
     ),
     "a leader that steps down because of its quorum": (
         [LEADS, happens(e.NodePaused, "n3"), happens(e.BecameFollower, "n1", 2, None, "no quorum", cause=1)],
@@ -171,8 +171,8 @@ REASONS: dict[str, tuple[list[e.Event], list[tuple[int, str]]]] = {
     "an election timeout, by what the source says about the leader": (
         [FOLLOWS_N1, *(happens(e.SourceNoted, "n2", f"lost n1, {number}") for number in range(4)), TIMEOUT],
         [
-            (1, "after this, n2 heard no leader for a while"), (5, "this note names n1"), (4, "this note names n1"),
-            (3, "this note names n1"),
+            (1, "after this, n2 heard no leader for a while"),
+            *((at, "this line mentions n1, so it can show the cause") for at in (5, 4, 3)),
         ],
     ),
     "the election timeout of an old leader": (

@@ -17,6 +17,7 @@ from raftlab.diagnose.answer import history_of
 from raftlab.diagnose.periods import Period, periods
 from raftlab.scene.colours import DARK
 from raftlab.scene.moment import Moments
+from raftlab.scene.picture import short_name
 from raftlab.session import Lane, Opened
 from raftlab.session.opening import open_traces
 from raftlab.trace import Timeline
@@ -341,7 +342,7 @@ def test_a_step_skips_events_that_only_forget_values():
     reader.use("n2 leads term 8.")
     for label in ["Next event"] * 5 + ["Previous event"] * 5:
         reader.use(label)
-        assert "no longer knows" not in texts(reader, "sentence")[0]
+        assert "can have changed" not in texts(reader, "sentence")[0]
 
 
 def test_your_own_command_needs_no_cause():
@@ -364,7 +365,7 @@ def test_a_whole_new_set_of_files_replaces_a_single_open_file():
 
 def test_why_explains_the_lines_of_a_node_that_cannot_start():
     reader = dropped(OUTAGES / "disc-35" / "n1.log.gz")
-    assert "n1 counts as down" in reader.view.text
+    assert "n1 wrote this line while it was stopping or trying to start." in reader.view.text
 
     reader.use("Next event")
     reader.use("Next event")
@@ -435,3 +436,58 @@ def test_why_names_no_diagnosis_that_a_newer_one_has_replaced():
 
     assert "10.99.0.3:36324" in texts(reader, "raw")[-1]
     assert "for this time: n1 and n2 refused" not in reader.view.text
+
+
+def test_the_picture_counts_no_majority_while_the_voters_are_unknown(tmp_path):
+    lines = gzip.decompress(LOGS[0].read_bytes()).decode().splitlines()
+    (tmp_path / "n1.log").write_text("\n".join(it for it in lines if "became candidate" in it))
+    timeline = open_traces([str(tmp_path / "n1.log")]).timeline
+
+    pictures = [Moments(timeline).scene(it, "").after for it in timeline.postings("BecameCandidate")]
+
+    assert {(it.rows[0].role, it.bars) for it in pictures} == {("candidate", ())}
+
+
+@pytest.mark.parametrize(
+    ("text", "line"), [("N2.log.gz:187", "n2.log.gz:187 "), ("n2.log.gz:2", "n2.log.gz:2 "), ("go-arch", "go-arch")]
+)
+def test_the_search_finds_a_line_by_its_place_and_a_line_without_an_event(text, line):
+    reader = dropped(*LOGS)
+    reader.use("All events")
+
+    reader.use("Find a text or a time", "enter", text)
+    reader.wait()
+
+    assert line in texts(reader, "raw")[0]
+
+
+def test_a_removed_node_is_in_the_picture_of_its_own_event():
+    reader = dropped(*sorted((OUTAGES / "removed-35").iterdir()))
+    reader.use("All events")
+
+    reader.use("n1 is removed from the cluster")
+
+    assert "n1 is down." in reader.view.text
+
+
+def test_a_step_without_an_event_of_its_own_gives_the_picture_its_sentence():
+    reader = dropped(*sorted((OUTAGES / "frozen-35").iterdir()))
+
+    reader.use(texts(reader, "proof")[0])
+
+    assert texts(reader, "sentence")[0].startswith("n2 is paused.")
+    assert "n2 is paused." in texts(reader, "event")[0]
+
+
+def test_only_a_click_on_a_step_scrolls_to_the_picture():
+    reader = dropped(*LOGS)
+    assert not any("data-reveal" in it.attributes for it in reader.view.walk())
+
+    reader.use("n2 leads term 8.")
+
+    assert any("data-reveal" in it.attributes for it in reader.view.walk())
+
+
+@pytest.mark.parametrize(("name", "label"), [("5b6620c8d9ee1f04", "5b6"), ("5b6620c8d9ee1f04+", "5b+")])
+def test_the_label_of_a_long_id_is_its_start(name, label):
+    assert short_name(name) == label

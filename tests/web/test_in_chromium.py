@@ -189,3 +189,14 @@ def test_a_chinese_browser_gets_chinese_until_the_reader_switches(visit, site):
     page.goto(site)
 
     assert page.inner_text("button.language") == "中文"
+
+
+def test_on_a_low_screen_a_click_on_a_step_brings_the_picture_into_view(visit):
+    page = visit("#/debug/example", reduced_motion="reduce")
+    page.set_viewport_size({"width": 1366, "height": 768})
+
+    page.locator(".proof").last.click()
+
+    page.wait_for_selector(".card[data-reveal]")
+    picture = page.locator(".stepper .picture").bounding_box()
+    assert 0 <= picture["y"] <= 769 - picture["height"]

@@ -167,6 +167,12 @@ def _catch_up_ended(event: e.CatchUpEnded) -> str:
     return tr("{node} gives up the membership change: {new} is too slow to catch up", node=event.node, new=new)
 
 
+def _removed(event: e.NodeRemoved) -> str:
+    if event.cause is None:  # In a simulation, a command only switches the node off. It can still be a voter.
+        return tr("{node} is removed from the cluster", node=event.node)
+    return tr("{node} stops for ever", node=event.node)
+
+
 WORDS: Words = {
     e.ClusterCreated: _created, e.ParameterSet: _parameter, e.NodeCrashed: _crashed, e.ConfigChanged: _config,
     e.ConfigRefused: _change_refused, e.CatchUpStarted: _catch_up, e.CatchUpRound: _catch_up_round,
@@ -186,5 +192,5 @@ WORDS |= (
         lambda event: tr("The clock of {node} now runs {rate}", node=event.node, rate=clock_text(event.rate_ppm)),
     ),
     short(e.NodeJoined, lambda event: tr("{node} joins with an empty log", node=event.node)),
-    short(e.NodeRemoved, lambda event: tr("{node} stops for ever", node=event.node)),
+    short(e.NodeRemoved, _removed),
 )

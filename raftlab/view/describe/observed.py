@@ -43,7 +43,7 @@ def _observed(event: e.NodeObserved) -> str:
         said.append(config_text(event.config))
     if event.unknown:
         fields = ", ".join(_NAMES.get(name, name) for name in event.unknown)
-        said.append(tr("raftlab no longer knows some values ({fields})", fields=fields))
+        said.append(tr("some values can have changed, but the new ones are not recorded ({fields})", fields=fields))
     return with_detail(tr("Recorded state of {node}", node=event.node), with_commas(*said))
 
 

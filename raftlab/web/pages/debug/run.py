@@ -56,7 +56,7 @@ class RunView:
         self.about = " · ".join(filter(None, (title, length, modified, cut_short)))
         self._diagnose()
         leaders = timeline.postings("BecameLeader")
-        self._go(self._findings.chosen.main if self._findings.chosen else leaders[0] if leaders else 0)
+        self._go(self._findings.chosen.main if self._findings.chosen else leaders[0] if leaders else 0, scrolls=False)
 
     def _diagnose(self) -> None:
         timeline = self.stepper.lane.timeline
@@ -84,8 +84,8 @@ class RunView:
     def _proof(self, step: Step) -> str:
         return self.stepper.place(self.stepper.proofs[step])
 
-    def _go(self, position: int) -> None:
-        self.stepper.seek(position)
+    def _go(self, position: int, *, scrolls: bool = True) -> None:
+        self.stepper.show_step(position, scrolls=scrolls)
         if finding := self._findings.chosen:
             self._scale.show([it.at_us for it in finding.steps])
 

@@ -34,6 +34,7 @@ from raftlab.web.stage import Stage, caption
 _ROWS: Final = 40
 """The list has three times so many rows, around the chosen event."""
 _LONGEST_LINE: Final = 4000
+_NAMED_LINES: Final = 5
 _WENT_ON: Final = {
     1: tr("The search started again at the first event."),
     -1: tr("The search started again at the last event."),
@@ -47,6 +48,9 @@ class Stepper:
     def __init__(self, browser: Browser, lane: Lane, opened: Opened, place: Callable[[str, int], str]) -> None:
         self._browser, self._place, self._stage = browser, place, Stage(browser)
         self._has_lines = bool(opened.files)
+        self._files = [it.file for it in opened.files]
+        self._scene: Scene
+        self._clicks = 0  # Each click on a step scrolls to the picture.
         self._workbench = Workbench(lane.timeline, broken={it.position for it in opened.broken})
         self._search: Hunt | Search | None = None
         self._second_search: Hunt | None = None  # it starts at the other end
@@ -86,11 +90,23 @@ class Stepper:
             if min(later.causes) < self._asked and self._asked in later.causes:
                 self._explained = later
 
+    def show_step(self, position: int, *, scrolls: bool) -> None:
+        """Go to a step. If the event there is about something else, the picture gets the step's words."""
+        self.seek(position)
+        self._clicks += scrolls
+        for step in (it for finding in self.findings()[:1] for it in finding.steps if it.event == position):
+            event, proof = self.lane.timeline.event(position), self.lane.timeline.event(self.proofs[step])
+            if event.node != proof.node or event.at_us < proof.at_us:
+                self._is_named_by_step = True
+                self._scene = replace(self._scene, sentence=screen_text(step.text), reason=step.when)
+
     def _visit(self, position: int) -> None:
         """Go to an event. The list of causes stays as it is."""
         timeline = self.lane.timeline
         self.lane.position = position = max(0, min(position, len(timeline) - 1))
         self._search, self._said = None, ""
+        self._is_named_by_step = False
+        self._found_line: Child = None
         self._now = look(self.lane, self._scan, self._workbench, self.down, level=self._level)
         when = short_time(self._now.now_us, timeline.header.unit)
         reason = tr("{when} · event {position:,} of {count:,}", when=when, position=position, count=len(timeline))
@@ -139,6 +155,8 @@ class Stepper:
             if search.found is not None:
                 self.seek(search.found)
                 self._said = _WENT_ON[search.way]
+            else:
+                self._find_lines(search)
         elif search.found is None and isinstance(search, Hunt):
             start = -1 if search.way > 0 else len(self.lane.timeline)
             self._search = self._second_search = self._hunt(search.what, start, search.way)
@@ -148,7 +166,15 @@ class Stepper:
             self.seek(search.found)
             self._said = self._workbench.breakpoints.hit_words(search.found)
 
+    def _find_lines(self, hunt: Hunt) -> None:
+        """Name the first matching lines that made no event, and show one."""
+        if lines := [(file, line) for file in self._files for line in sorted(hunt.lines_in(file))]:
+            places = ", ".join(self._place(*it) for it in lines[:_NAMED_LINES]) + " …" * (len(lines) > _NAMED_LINES)
+            self._said = tr("No event matches, but the log files do: {places}", places=places)
+            self._found_line = self._raw(*lines[0])
+
     def _find(self, way: int) -> None:
+        self._found_line = None
         text = self._typed["find"].strip()
         if _TIME.fullmatch(text) and (position := position_at(text, self.lane.timeline)) is not None:
             self.seek(position)
@@ -156,7 +182,7 @@ class Stepper:
             self._search = self._hunt(text, self.lane.position, way)
 
     def _hunt(self, text: str, start: int, way: int) -> Hunt:
-        return Hunt(self.lane.timeline, text, start, way, in_lines=self._has_lines)
+        return Hunt(self.lane.timeline, text, start, way, place=self._place if self._has_lines else None)
 
     def _run(self, way: int) -> None:
         self._search = self._workbench.breakpoints.search(self.lane.position, way)
@@ -181,14 +207,16 @@ class Stepper:
             tag("div.panel-names", tabs),
             tag("div.row", tag("b", self._said, role="status"), stop),
             tag("div.panel", self.panels[self.front][1](), id=f"panel-{self.front}"),
-            (self.front == "why" and self._proof()) or self._line(self.lane.position),
+            self._found_line or (self.front == "why" and self._proof()) or self._line(self.lane.position),
             self._name_note(),
         )
-        moment = tag("div.card", tag("div.moment", caption(self._scene), steps), picture)
+        moment = tag(
+            "div.card", tag("div.moment", caption(self._scene), steps), picture, data_reveal=self._clicks or None
+        )
         return tag("section.stepper", moment, tag("div.panels", panel), aria_label=tr("The events"))
 
     def _bring(self, name: str) -> None:
-        self.front, self._said = name, ""
+        self.front, self._said, self._found_line = name, "", None
 
     def _name_note(self) -> Child:
         """Explain the first name with a "+", if there is one."""
@@ -214,8 +242,11 @@ class Stepper:
         origin = self.lane.timeline.origin(position)
         if origin is None or not self._has_lines:  # a trace can name any file
             return None
-        text = screen_text(line_of(origin.file, origin.line)[:_LONGEST_LINE])
-        return tag("p.raw", tag("b", self.place(position)), " ", text, tabindex=0)
+        return self._raw(origin.file, origin.line)
+
+    def _raw(self, file: str, line: int) -> Element:
+        text = screen_text(line_of(file, line)[:_LONGEST_LINE])
+        return tag("p.raw", tag("b", self._place(file, line)), " ", text, tabindex=0)
 
     def _row(self, position: int, go: Callable[[int], None], note: str = "", **attributes: object) -> Element:
         timeline, is_here = self.lane.timeline, position == self.lane.position
@@ -237,6 +268,8 @@ class Stepper:
         return tag("div.scrolls", rows, style=f"--term:{term_line(self._explained.term, self._browser.theme)}")
 
     def _why(self) -> Child:
+        if self._is_named_by_step:  # The causes of the event at this time would explain something else.
+            return self._list(self._row(self.proofs[it], self.seek, it.text) for it in self.findings()[0].steps)
         explained, here = self._explained, self.lane.position
         effects = [self._row(it, self._visit) for it in explained.effects]
         causes, event = explained.causes, self.lane.timeline.event(here)
@@ -252,7 +285,10 @@ class Stepper:
         down = (
             writer is not None
             and writer.status is Status.CRASHED
-            and tr("{node} counts as down until its log file shows that Raft runs.", node=event.node)
+            and tr(
+                "{node} wrote this line while it was stopping or trying to start. So it counts as down.",
+                node=event.node,
+            )
         )
         remark = len(causes) == 1 and tr("The trace does not link this event to an earlier one.")
         if remark and (steps := next((it for it in chains if self._asked in it), None)):
