@@ -79,8 +79,8 @@ class Hall:
         moving = frame.moving
         if view.keys:
             moving = [shape for shape in moving if not shape.key.startswith(("beat", "clock"))] + self._keys(view)
-        elif view.message:
-            has_text = any(shape.key == "text 0" for shape in frame.still)  # it takes the place of the reason
+        has_text = any(shape.key == "text 0" for shape in frame.still)  # it takes the place of the reason
+        if view.message and not (has_text and view.keys):
             hidden, y = (("beat", "clock"), 1035) if has_text else (("reason",), 172)
             moving = [shape for shape in moving if not shape.key.startswith(hidden)]
             size = size_to_fit(view.message, 38, 1776)
@@ -88,6 +88,12 @@ class Hall:
         if view.node is not None:
             return Frame([*self._lit_row(view.scene, view.node), *frame.still], moving)
         return Frame(frame.still, moving)
+
+    def node_area(self, scene: Scene, name: str) -> tuple[float, float, float, float]:
+        """Return the left, top, width and height of a node in the scene that was drawn last."""
+        height, y = self._drawing.row_of(scene.after, name)
+        height = min(130, height)
+        return self._drawing.x_of(scene.after, name) - 65, y - height / 2, 130, height
 
     def _lit_row(self, scene: Scene, name: str) -> list[Shape]:
         """Draw light behind the row of a chosen node."""

@@ -104,6 +104,12 @@ class Show:
         self._landings: dict[int, list[tuple[int, Picture]]] = {}
         self.terms = tuple(self._term(beat) for beat in self.beats)
 
+    def ask_at_end(self, asked: Beat) -> None:
+        """Ask the question of another show's beat after the last beat."""
+        last = self.beats[-1]
+        self.beats.append(replace(asked, position=last.position, at_us=last.at_us, facts={"of": last}))
+        self.terms += self.terms[-1:]
+
     def _term(self, beat: Beat) -> int:
         nodes = self.timeline.state(beat.position).nodes.values()
         return max((node.current_term for node in nodes if isinstance(node.current_term, int)), default=0)

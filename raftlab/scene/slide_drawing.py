@@ -77,6 +77,12 @@ class SlideDrawing(Drawing):
         height, y = self._nodes.row_of(picture, name)
         return height * self._room[2], y * self._room[2]
 
+    def x_of(self, picture: Picture, name: str) -> float:
+        """Return the x of a node's centre."""
+        drawing, scale = (self, 1.0) if self._nodes is None else (self._nodes, self._room[2])
+        row = next(it for it in picture.rows if it.name == name)
+        return WIDTH * (1 - scale) / 2 + drawing.painting(picture).x(row) * scale
+
     def _nodes_in(self, top: float, bottom: float, scale: float) -> Drawing:
         """Return a drawing whose nodes fill this room after they are scaled."""
         scale = max(0.1, scale)

@@ -9,6 +9,7 @@ from typing import TYPE_CHECKING, Final
 from msgspec.structs import replace
 
 from raftlab.core.errors import RaftlabError, ScenarioError
+from raftlab.core.rulebook import RULES
 from raftlab.core.scenario import StoryLine
 from raftlab.documents.lecture import read_lecture
 from raftlab.files import read_text_file
@@ -149,11 +150,15 @@ def _scene(scene: LectureScene, folder: Path) -> Part:
         else:
             lane = recorded(scenario())
         lines = (*scene.beats, StoryLine(say=scene.rule)) if scene.rule else scene.beats
-        return Player(lane, Show(lane.timeline, lines=lines, only_lines=True, hidden=scene.hide, cuts=scene.cuts))
+        show = Show(lane.timeline, lines=lines, only_lines=True, hidden=scene.hide, cuts=scene.cuts)
+        return Player(lane, show, is_live=scene.is_live)
 
     def begin_without() -> Player:
         lane = recorded(replace(scenario(), off=(scene.without,)))
-        return Player(lane, Show(lane.timeline, "broken rules"))  # not for people
+        mistake = next(it.sentence for rule in RULES for it in rule.variants if it.id == scene.without)
+        show = Show(lane.timeline, "broken rules")  # not for people
+        show.beats[0].reason = tr("A rule is off: {mistake}", mistake=mistake)
+        return Player(lane, show)
 
     without = (
         Part(scene.without, tr("{title} Without the rule", title=scene.title), begin_without) if scene.without else None

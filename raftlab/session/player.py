@@ -10,6 +10,7 @@ from threading import Thread
 from typing import TYPE_CHECKING, Final
 
 from raftlab.core.errors import CommandError
+from raftlab.core.model import CRASHED
 from raftlab.core.scenario import StoryLine
 from raftlab.language import tr
 from raftlab.scene.scene import Show
@@ -20,6 +21,7 @@ if TYPE_CHECKING:
     from raftlab.core.commands import AnyCommand
     from raftlab.core.model import Cluster
     from raftlab.scene.scene import Scene
+    from raftlab.scene.story.beat import Beat
     from raftlab.session.lane import Lane
     from raftlab.trace import Timeline
 
@@ -27,14 +29,21 @@ AHEAD_US: Final = 3_000_000
 """After an action, the player simulates at least this much time, because a beat depends on later events."""
 
 
+def _down(show: Show, beat: Beat) -> int:
+    """Return the number of crashed nodes at a beat."""
+    return sum(node.status is CRASHED for node in show.timeline.state(beat.position).nodes.values())
+
+
 class Player:
     """Plays the beats of one cluster.
 
     `beat` is the number of the current beat, and `at_ms` is the time within this beat. With `playing`, the beats follow
-    each other automatically. Otherwise the player stops at the result of each beat.
+    each other automatically. Otherwise the player stops at the result of each beat. With `is_live`, a prepared question
+    also follows a person's action, if as many nodes are down as in the question's own picture.
     """
 
-    def __init__(self, lane: Lane, show: Show) -> None:
+    def __init__(self, lane: Lane, show: Show, *, is_live: bool = False) -> None:
+        self._questions = [(it, _down(show, it)) for it in show.beats if it.question] if is_live else []
         self.lane = lane
         self.show = show
         self.beat = 0
@@ -239,6 +248,9 @@ class Player:
         self._before.append((self.lane, self.show, self.beat, command))
         self.lane = lane
         self.show = Show(lane.timeline, start=position + 1)
+        for beat, down in self._questions:
+            if down == _down(self.show, self.show.beats[-1]):
+                self.show.ask_at_end(beat)
         self._begin(0, by_key=True)
 
     def undo(self) -> bool:

@@ -12,6 +12,7 @@ from string import ascii_letters
 from typing import TYPE_CHECKING, Final
 
 from msgspec import Struct
+from msgspec.structs import replace
 
 from raftlab.core.commands import Crash, Heal, Partition, Pause, Propose, Restart, Resume
 from raftlab.core.errors import CommandError
@@ -170,12 +171,12 @@ class Presenter:
             self._message = tr(
                 "Nothing more happens. Change something, or press the key again to go on with the lecture."
             )
-            if self.part.is_live:
-                self._message = self.part.rule  # The students have just seen this rule work.
         elif not self.part.is_live and self.player.leave_actions():
             self._leaving = False
             self._message = tr("Back to the moment before your first change. The story goes on from here.")
         elif self.at + 1 < len(self.parts):
+            if self.player.has_acted:
+                self._message = tr("This scene starts with a new cluster.")
             self.go(self.at + 1)
             self.player.start()
         else:
@@ -185,13 +186,13 @@ class Presenter:
         if self._last:
             self._last = False
         elif not self.player.back() and not self.player.undo() and self.at:
-            self.go(self.at - 1)
+            self.at -= 1  # The teacher's actions in that scene stay.
             self.player.go(len(self.player.show.beats) - 1)
 
     def go(self, number: int) -> None:
         """Show a scene from its beginning."""
         self.at = number
-        self._last = self._listing = False
+        self._last = self._listing = self._leaving = False
         self._node = self._cut = None
         self.player.leave_actions()
         self.player.rewind()
@@ -275,8 +276,12 @@ class Presenter:
         if not self.player.can_act:
             self._refuse()
         elif name := self._node_for(key):
-            self.player.finish()
-            self._node = name
+            self.choose_node(name)
+
+    def choose_node(self, name: str) -> None:
+        """Choose the node that the next key acts on."""
+        self.player.finish()
+        self._node, self._leaving = name, False
 
     def _node_keys(self, name: str) -> tuple[Key, ...]:
         node = self.player.state().nodes[name]
@@ -342,11 +347,17 @@ class Presenter:
         elif key.isdecimal():  # The cut goes below this node. For the last node, it goes above.
             if name := self._node_for(key):
                 self._cut = max(1, min(len(names) - 1, names.index(name) + 1))
+        elif key in ("l", "L") and (leader := self._leader()):
+            self._cut = None
+            self._do(self._partition((leader,)))
         elif key == "enter":
             place, self._cut = self._cut, None
             self._do(self._partition(names[:place]))
         else:
             self._cut = None
+
+    def _leader(self) -> str | None:
+        return next((row.name for row in self.player.scene().after.rows if row.role == "leader"), None)
 
     def _partition(self, part: Sequence[str]) -> Partition:
         """Return a partition that cuts some nodes off from the others. The existing sides stay apart."""
@@ -381,11 +392,18 @@ class Presenter:
         scene = self.player.scene()
         if self._cut is not None:
             keys: tuple[Key, ...] = (("↑ ↓", tr("move the line")), ("enter", tr_as("action", "cut")))
+            if leader := self._leader():
+                keys += (("L", tr("cut off only {leader}", leader=leader)),)
             return View(scene, cut=self._cut, keys=keys)
         if self._node is not None:
             return View(scene, node=self._node, keys=self._node_keys(self._node))
         if self._helping:
             rule = (("o", tr("rule off")),) if self.part.without is not None else ()
             keys = tuple(it for it in KEYS if it[0] != "u" or self.player.lane.can_fork)
-            return View(scene, keys=(*(keys if self.player.can_act else KEYS[-2:]), *rule))
+            if not self.player.can_act:
+                return View(scene, keys=(*KEYS[-2:], *rule))
+            hint = tr("Press a node's number first. Then c crashes the node, r restarts it, and / cuts it off.")
+            return View(scene, keys=(*keys, *rule), message=hint)
+        if self._leaving and self.part.is_live and self.part.rule:  # The students have just seen this rule work.
+            scene = replace(scene, sentence=self.part.rule, question=None)
         return View(scene, message=self._message)

@@ -246,11 +246,11 @@ b: black
 w: one 0
 .: black
 escape: one 0
-?: one 0 1-9 w / x u b esc
+?: one 0 1-9 w / x u b esc Press a node's number first. Then c crashes the node, r restarts it, and / cuts it off.
 x: one 0 The network isn't cut.
-h: one 0 1-9 w / x u b esc
+h: one 0 1-9 w / x u b esc Press a node's number first. Then c crashes the node, r restarts it, and / cuts it off.
 home: one 0
-?: one 0 1-9 w / x u b esc
+?: one 0 1-9 w / x u b esc Press a node's number first. Then c crashes the node, r restarts it, and / cuts it off.
 escape: '': [One] Two
 right: '': One [Two]
 enter: two 0
@@ -490,7 +490,7 @@ def test_after_live_actions_the_rule_stands_over_the_cluster_that_the_hall_has_s
     it.player.go(len(it.player.show.beats) - 1)
     press(it, "pagedown")
 
-    assert it.view().message == it.part.rule
+    assert it.view().scene.sentence == it.part.rule
     assert given(it)
 
 

@@ -251,3 +251,59 @@ def test_the_number_12_opens_the_real_database_which_shows_its_partition():
 
 def test_the_hall_tells_a_screen_reader_no_role_while_crowns_are_hidden():
     assert "n1 runs." in Reader("#/present/lecture").view.text
+
+
+def test_the_link_of_the_hall_keeps_a_rule_turned_off():
+    hall = Reader("#/present/lecture?scene=8&step=4")
+    press(hall, "o")
+    assert "A leader commits an entry from an older term" in hall.view.text
+    press(hall, "pagedown pagedown 2 c")
+    assert values(hall, "data-copy") == [hall.now["address"]]
+    assert follow(hall.now["address"]).view.text == hall.view.text
+    press(hall, "escape 7")
+    assert "without" not in hall.now["address"]
+
+
+def test_a_live_scene_asks_its_question_and_is_still_there_after_the_next_scene():
+    hall = Reader("#/present/lecture?scene=5")
+    press(hall, "1 c 2 c")
+    seen = []
+    while "scene=5" in hall.now["address"]:
+        live = hall.now["address"]
+        seen.append(hall.view.text)
+        press(hall, "pagedown")
+    assert "The right answer is C." in seen[-2]
+    assert "It never guesses." in seen[-1]
+    assert "a new cluster" in hall.view.text
+    press(hall, "pageup")
+    assert hall.now["address"] == live
+    assert follow(live).view.text == hall.view.text
+
+
+def test_a_live_scene_does_not_ask_a_question_about_another_number_of_crashes():
+    hall = Reader("#/present/lecture?scene=5")
+    press(hall, "1 c")
+    while "scene=5" in hall.now["address"]:
+        assert "A third one crashes" not in hall.view.text
+        press(hall, "pagedown")
+
+
+def test_the_dialog_for_a_cut_offers_to_cut_off_the_leader_alone():
+    hall = Reader("#/present/scenario/leader-crash?step=4")
+    press(hall, "/")
+    assert "cut off only n4" in hall.view.text
+    press(hall, "l")
+    assert "One part has n4." in hall.view.text
+
+
+def test_a_click_on_a_node_in_the_hall_chooses_it():
+    hall = Reader("#/present/scenario/leader-crash?step=4")
+    hall.use("n2")
+    press(hall, "c")
+    assert "n2 is down." in hall.view.text
+
+
+def test_the_keys_of_the_hall_say_how_to_crash_and_restart_a_node():
+    hall = Reader("#/present/lecture?scene=5")
+    press(hall, "?")
+    assert "c crashes the node, r restarts it" in hall.view.text

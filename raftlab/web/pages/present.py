@@ -56,6 +56,8 @@ class Lecture(Page):
         self._presenter = Presenter(parts, act=act_within_limits)
         self._hall = Hall(LIGHT if address.options.get("light") else DARK)
         self._presenter.go(max(1, min(len(parts), number_in(address.options, "scene", 1))) - 1)
+        if "without" in address.options:
+            self._presenter.press("o")
         if "scene" in address.options:
             self._presenter.player.finish()
         self._replay = Replay(self._presenter.player, address.options)
@@ -65,9 +67,11 @@ class Lecture(Page):
 
     def address(self) -> str | None:
         part, player = self._presenter.part, self._presenter.player
-        if self._replay.waiting or part not in self._parts:
+        number = next((at for at, it in enumerate(self._parts, 1) if part is it or part is it.without), None)
+        if self._replay.waiting or number is None:
             return None
-        place = {"scene": self._parts.index(part) + 1, "do": "", "step": 1, "light": int(self._hall.theme is LIGHT)}
+        place = {"scene": number, "do": "", "step": 1, "light": int(self._hall.theme is LIGHT)}
+        place["without"] = int(part is not self._parts[number - 1])
         options = {name: it for name, it in (self._address.options | place | moment_options(player)).items() if it}
         return f"#/present/{self._address.name}?{urlencode(options)}"
 
@@ -100,6 +104,11 @@ class Lecture(Page):
         elif key:
             self.press(key)
 
+    def _click_node(self, name: str) -> None:
+        self._note = ""
+        self._presenter.choose_node(name)
+        self._click()
+
     def _change_colours(self) -> None:
         self._hall = Hall(DARK if self._hall.theme is LIGHT else LIGHT)
         self._click()
@@ -131,9 +140,11 @@ class Lecture(Page):
             for place, title in enumerate(view.titles)
         )  # fmt: skip
         off = self._presenter.player.lane.timeline.header.modified if view.scene and not view.rules else ()
+        words = self._words(view)  # This draws the scene, so the hall knows where its nodes are.
+        label = tag("p.modified", modified_label(off))
         screen = tag(
-            "main", picture(self._draw, _AREA, self.title, tag("p.modified", modified_label(off)), scenes),
-            self._words(view), description(view.scene.after) if view.scene else None, id="screen",
+            "main", picture(self._draw, _AREA, self.title, label, scenes, self._nodes(view)),
+            words, description(view.scene.after) if view.scene else None, id="screen",
             tabindex=0 if self._is_embedded else -1,
             data_focus=not self._is_embedded and str(self._clicks), on_click=partial(self.press, "pagedown"),
         )  # fmt: skip
@@ -142,6 +153,18 @@ class Lecture(Page):
         return tag(
             "div.hall", screen, bar, id="hall", style=colours, data_black=view.black, data_clicker=True, data_leave=keys
         )
+
+    def _nodes(self, view: View) -> list[Element]:
+        """Return a button on each node, if the teacher can choose a node now."""
+        if not view.scene or view.rules or view.cut is not None or not self._presenter.player.can_act:
+            return []
+        return [
+            tag(
+                "button.node", on_click=partial(self._click_node, row.name), aria_label=row.name,
+                style=placed(self._hall.node_area(view.scene, row.name), _AREA),
+            )
+            for row in view.scene.after.rows
+        ]  # fmt: skip
 
     def _leaving_keys(self, view: View) -> str | None:
         if view.rules:
