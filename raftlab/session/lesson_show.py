@@ -135,7 +135,11 @@ class LessonShow:
         timeline = lane.timeline
         at_us = timeline.time_of(max(0, lane.position)) - timeline.time_of(0)
         line = StoryLine(at_us=at_us, say=status(lane.state()))
-        player = Player(lane, Show(timeline, lines=(line,), only_lines=True))
+        show = Show(timeline, lines=(line,), only_lines=True)
+        if self.play.allowed and lane.state().leader() is not None and show.act(0).end.bars:
+            # The sentence is about the leader, so the bar counts whom it reaches, and not a candidate's votes.
+            show = Show(timeline, only_lines=True, lines=(line,), beats=[replace(show.beats[0], kind="stays")])
+        player = Player(lane, show)
         player.go(0)
         return player
 

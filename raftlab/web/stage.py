@@ -73,7 +73,7 @@ class Stage:
         self.is_still = False  # True: a picture that fits keeps no room for what can come later
         self.is_wide = False  # True: even a phone gets the wide picture
         self.zooms = False  # True: a wide picture is larger while all logs are empty
-        self._was_crowded = False  # it stays True, so the rows don't jump up and down
+        self.was_crowded = False  # it stays True, so the rows don't jump up and down
         self._drawings: dict[tuple[bool, bool | Places], Drawing] = {}
 
     def view(
@@ -113,8 +113,8 @@ class Stage:
         theme, is_dark = self._browser.theme, self._browser.is_dark
         if self._fits:
             is_still = self.is_still and not (shown.bars or shown.client)
-            self._was_crowded |= len(shown.bars) + bool(shown.client) > 1
-            is_tall = is_narrow and not self._browser.is_phone and (is_still or not self._was_crowded)
+            self.was_crowded |= is_crowded(shown)
+            is_tall = is_narrow and not self._browser.is_phone and (is_still or not self.was_crowded)
             places = fitted(shown, is_narrow=is_narrow, is_still=is_still, is_tall=is_tall)
             left, top = (0, 10) if is_narrow else (56, 190)
             top = int(places.top) - 70 if is_still else top
@@ -123,6 +123,11 @@ class Stage:
         drawing = self._drawings.setdefault((is_dark, is_narrow), Drawing(theme, narrow if is_narrow else wide))
         is_zoomed = self.zooms and not any(it.log or it.last or it.snapshot for it in shown.rows)
         return drawing, _NARROW if is_narrow else _WIDE_WITHOUT_LOGS if is_zoomed else _WIDE
+
+
+def is_crowded(shown: Picture) -> bool:
+    """Return whether a picture needs room for more than one bar or client."""
+    return len(shown.bars) + bool(shown.client) > 1
 
 
 def calm(scene: Scene) -> Scene:
@@ -160,7 +165,9 @@ def description(shown: Picture) -> Element:
         lines.append(
             tr("{node} counts {count} of {total} nodes.", node=bar.node, count=len(bar.counted), total=len(bar.voters))
         )
-    if client := shown.client:
+    if (client := shown.client) and client.name == tr("client"):
+        lines.append(tr("Client at {node}: {words}", node=client.node, words=client.words))
+    elif client:
         lines.append(tr("Client {name}, at {node}: {words}", name=client.name, node=client.node, words=client.words))
     return tag("ul.unseen", (tag("li", line) for line in lines))
 

@@ -5,10 +5,13 @@ from __future__ import annotations
 import msgspec
 import pytest
 
+from raftlab.core.commands import Crash, Partition
+from raftlab.scene.picture import Client, Picture
 from raftlab.tutor import course
 from raftlab.tutor.library import lesson_folders
 from raftlab.tutor.progress import FirstTry, LessonRecord, Progress, read_records, write_records
 from raftlab.web.prose import prose
+from raftlab.web.stage import description
 from tests.web.learner import Learner
 from tests.web.reader import Reader
 
@@ -165,3 +168,29 @@ def test_the_timers_agree_with_the_text_of_the_task():
 
 def test_a_lesson_has_a_legend_for_its_picture():
     assert "small number of an entry" in Learner("why-logs").host.page.view().text
+
+
+def test_two_clusters_side_by_side_have_rows_of_the_same_height():
+    learner = at("split-votes", "narrow-or-wide", width=1366)
+    learner.press("2", "enter")
+    learner.see_all()
+    assert learner.play.passed
+    canvases = [it.attributes for it in learner.host.page.view().walk() if it.tag == "canvas"]
+    left, right = ([it.y for it in canvas["draw"]().still if it.key.endswith(" name")] for canvas in canvases)
+    assert sorted(left)[1] - min(left) == pytest.approx(sorted(right)[1] - min(right))
+
+
+def test_a_screen_reader_hears_no_name_for_a_client_without_one():
+    shown = Picture(client=Client("client", "asks", "n3"))
+    assert description(shown).text == "Client at n3: asks"
+
+
+def test_a_task_at_rest_counts_for_the_leader_that_its_sentence_names():
+    show = at("quorum-math", "stop-it").host.page._show
+    show.play.do(Partition((("n1", "n2"), ("n3", "n4", "n5"))))
+    show.play.do(Crash("n3"))
+    show.play.let_pass(2_000_000)
+    show.rest()
+    scene = show.players[0].scene()
+    assert scene.sentence.startswith("n1 leads.")
+    assert [bar.node for bar in scene.after.bars] == ["n1"]

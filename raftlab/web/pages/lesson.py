@@ -31,7 +31,7 @@ from raftlab.web.page import Browser, Page
 from raftlab.web.progress import BrowserProgress, storage_warning
 from raftlab.web.prose import inline, prose
 from raftlab.web.sheet import table
-from raftlab.web.stage import Stage, caption
+from raftlab.web.stage import Stage, calm, caption, is_crowded
 
 
 class LessonPage(Page):
@@ -232,8 +232,14 @@ class LessonPage(Page):
 
         if show.board is not None:
             yield figure(step.board, show.board_tells, self._board(show.board))
+        # Clusters side by side must look alike. So if one needs more room for its bars, all get this room.
+        needs_room = any(
+            self._stages[name].was_crowded or is_crowded(calm(self._scene(number)).after)
+            for number, name in enumerate(step.show)
+        )
         for number, name in enumerate(step.show):
             stage, scene = self._stage(name), partial(self._scene, number)
+            stage.was_crowded = needs_room
             view = partial(self._acting.picture, stage) if number == self.play.session.focus else stage.view
             is_told = show.telling and not show.board_tells and number == show.front
             yield figure(name, is_told, caption(scene()), tag("div.room", view(scene, is_narrow=self._lacks_room)))
