@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import gzip
 import json
+import re
 from itertools import pairwise
 from pathlib import Path
 from unittest.mock import Mock
@@ -128,6 +129,22 @@ def test_without_the_crash_nothing_goes_wrong():
     assert texts(reader, "aside") == []
     reader.use("What happened")
     assert texts(reader, "h1") == real
+
+
+@pytest.mark.parametrize("options", ["step=11", "seed=7&step=3", "do=W1syLG51bGxdXQ&step=1"])
+def test_what_if_opens_the_moment_that_the_reader_watches(options):
+    watcher = Reader(f"#/watch/figure-8?{options}")
+    watcher.wait()
+    time = next(it.text for it in watcher.view.walk() if re.fullmatch(r"[\d.]+ s", it.text))
+
+    reader = Reader(
+        next(it.attributes["href"] for it in watcher.view.walk() if "#/debug/" in it.attributes.get("href", ""))
+    )
+    reader.wait()
+
+    shown = re.search(r"(\d\.\d+) s · event", reader.view.text)[1]
+    assert float(shown) == pytest.approx(float(time.removesuffix(" s")), abs=0.0011)  # Only one page rounds up.
+    assert "Add an action at this event" in reader.view.text
 
 
 def test_a_wrong_clock_is_named_under_the_headline(tmp_path):

@@ -217,7 +217,8 @@ class ScenarioPage(Page):
                 note = tr("Break a rule to see why Raft needs it.")
         again = button(tr("Start again"), lambda: self._begin(run.setup()))
         present = tag("a.button", tr("Present"), href=self._link("present/scenario"), data_fullscreen=True)
-        debug = tag("a.button", tr("What if?"), href=f"#/debug/{self._name}")
+        moment = run.options() | {"step": str(self._player.beat + 1)}
+        debug = tag("a.button", tr("What if?"), href=f"#/debug/{self._name}?{urlencode(moment)}")
         return tag(
             "div.levers",
             _section(

@@ -11,6 +11,8 @@ def open_page(browser: Browser, address: Address) -> Page:
     page = Debug(browser, address.name)
     if address.name == EXAMPLE:
         page.open_example()
+    elif address.name and "step" in address.options:
+        page.open_moment(address.options)
     elif address.name:
         page.open_scenario(address.name)
     return page

@@ -9,6 +9,7 @@ from functools import partial
 from pathlib import Path
 from time import monotonic
 from typing import TYPE_CHECKING, Final
+from urllib.parse import urlencode
 
 from raftlab.content import data_path
 from raftlab.core.errors import RaftlabError, SeveralClustersError, TraceError, UnknownFormatError
@@ -46,6 +47,7 @@ class Debug(Page):
         self._browser, self._name = browser, name
         self._names: dict[str, str] = {}
         self._run: RunView | None = None
+        self._replay: Callable[[], None] | None = None  # It repeats the next action of a link.
         self._notice = self._empty()
         self._files_read, self._shown_s = 0, 0.0
 
@@ -62,10 +64,12 @@ class Debug(Page):
         return f"#/debug/{self._name}".rstrip("/")
 
     def is_moving(self) -> bool:
-        return self._run is not None and self._run.stepper.is_busy
+        return self._replay is not None or (self._run is not None and self._run.stepper.is_busy)
 
     def tick(self, elapsed_ms: float) -> None:
-        if self._run is not None:
+        if self._replay is not None:
+            self._replay()
+        elif self._run is not None:
             self._run.stepper.work()
 
     # -- opening ------------------------------------------------------------------------------------------------------
@@ -85,6 +89,31 @@ class Debug(Page):
         lane = recorded(open_scenario(name))
         self._show(Opened(lane.timeline, [], []), lane.title)
 
+    def open_moment(self, options: dict[str, str]) -> None:
+        """Open the run and the step that a reader has watched, and ask "What if?" there."""
+        from raftlab.session.experiment import Experiment, Replay
+        from raftlab.web.sharing import replay_notice
+
+        player = Experiment(self._name, options).player
+        replay = Replay(player, options)
+        self._name += f"?{urlencode(options)}"
+
+        def advance() -> None:
+            self._replay = None  # An error ends the replay.
+            try:
+                if replay.waiting:
+                    replay.advance()
+            finally:
+                if not replay.waiting:
+                    self._show(Opened(player.lane.timeline, [], []), player.lane.title)
+                    assert self._run is not None
+                    now = player.lane.timeline.index_at(player.show.beats[player.beat].at_us)
+                    self._run.ask_what_if(min(now, player.show.last_of(player.beat)))
+            if replay.waiting:
+                self._replay, self._notice = advance, replay_notice()
+
+        advance()
+
     def take_files(self, paths: Sequence[str]) -> None:
         if not paths:
             return
@@ -92,7 +121,7 @@ class Debug(Page):
         if any(map(_is_recording, paths)) and not any(it.endswith(".html") for it in paths):
             self._browser.go("#/check", paths)
             return
-        self._name, self._names, self._run = "", _names(paths), None
+        self._name, self._names, self._run, self._replay = "", _names(paths), None, None
         # A packed log file has about a tenth of its real size.
         size = sum(Path(it).stat().st_size * (10 if it.endswith((".gz", ".zst")) else 1) for it in paths)
         if size < LARGE_BYTES:

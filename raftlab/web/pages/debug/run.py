@@ -89,6 +89,11 @@ class RunView:
         if finding := self._findings.chosen:
             self._scale.show([it.at_us for it in finding.steps])
 
+    def ask_what_if(self, position: int) -> None:
+        """Go to an event, and open the panel "What if?"."""
+        self.stepper.seek(position)
+        self.stepper.front = "what-if"
+
     def view(self) -> Child:
         """Return all parts."""
         stepper, finding = self.stepper, self._findings.chosen
