@@ -230,7 +230,7 @@ class Director:
             for row in picture.rows
             if row.role == "leader"
             or (row.role == "old" and not is_quorum(config_of(cluster, row.name), reached(cluster, row.name)))
-            for bar in _bars(cluster, row.name, reached(cluster, row.name), row.term or 0, "reaches")
+            for bar in _bars(cluster, row.name, _can_follow(cluster, row.name), row.term or 0, "reaches")
         )
 
     # Elections
@@ -282,7 +282,8 @@ class Director:
         cluster, facts = self.state(position), beat.facts
         node, yes = facts["node"], tuple(facts["voters"])
         bars = _bars(cluster, node, yes, facts["term"], "votes") if facts.get("yes") is not UNKNOWN else ()
-        end = self.show(position, about=(node, *yes), bars=bars, faint_logs=True)
+        leaders = (it.name for it in cluster.leaders())
+        end = self.show(position, about=(node, *yes, *leaders), bars=bars, faint_logs=True)
         role = "candidate" if beat.kind in ("elect.lost", "elect.seen") else "leader"
         end = _with(end, {node: role})
         return Act(_with(end, {node: "candidate"}), end)
@@ -575,6 +576,12 @@ class Director:
         answers = _answers(yes, node, term, ROUND_TRIP_MS)
         asks = tuple(Flight("ask", node, name, "?", term) for name in near if name != node)
         return Act(start, replace(start, bars=full), asks + answers)
+
+
+def _can_follow(cluster: Cluster, leader: str) -> list[str]:
+    """Return the nodes that a leader reaches, without those in a higher term: they refuse its messages."""
+    terms = {name: node.current_term or 0 for name, node in cluster.nodes.items()}
+    return [name for name in reached(cluster, leader) if terms[name] <= terms[leader]]
 
 
 def _answers(who: Sequence[str], node: str, term: int, after_ms: int = 0) -> tuple[Flight, ...]:

@@ -101,6 +101,13 @@ class Player:
         return [(beat, command) for _, _, beat, command in self._before]
 
     @property
+    def question_waits_for(self) -> int:
+        """Return how many nodes must be down for a prepared question, or 0 if so many have been down already."""
+        shown = [(show, beat) for _, show, beat, _ in self._before] + [(self.show, -1)]
+        most = max(_down(show, show.beats[beat]) for show, beat in shown)
+        return min((down for _, down in self._questions if down > most), default=0)
+
+    @property
     def can_act(self) -> bool:
         """Return whether a person can do something to this cluster. A real cluster's log only shows what happened."""
         if "members" in self.show.hidden:  # This picture hides the members, so it can't show an action's result.

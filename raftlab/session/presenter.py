@@ -171,6 +171,11 @@ class Presenter:
             self._message = tr(
                 "Nothing more happens. Change something, or press the key again to go on with the lecture."
             )
+            if count := self.player.question_waits_for:
+                self._message = tr(
+                    "The question comes when {count} nodes are down. Crash a node, or press the key again to go on.",
+                    count=count,
+                )
         elif not self.part.is_live and self.player.leave_actions():
             self._leaving = False
             self._message = tr("Back to the moment before your first change. The story goes on from here.")
@@ -404,6 +409,7 @@ class Presenter:
                 return View(scene, keys=(*KEYS[-2:], *rule))
             hint = tr("Press a node's number first. Then c crashes the node, r restarts it, and / cuts it off.")
             return View(scene, keys=(*keys, *rule), message=hint)
-        if self._leaving and self.part.is_live and self.part.rule:  # The students have just seen this rule work.
+        if self._leaving and self.part.is_live and self.part.rule and not self.player.question_waits_for:
+            # The students have just seen this rule work.
             scene = replace(scene, sentence=self.part.rule, question=None)
         return View(scene, message=self._message)

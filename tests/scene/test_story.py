@@ -155,12 +155,12 @@ def test_an_old_leader_steps_down_before_it_leaves_a_client_without_an_answer() 
         (
             "several-at-once",
             "n2 and n3 are cut off from the others.",
-            "On the other side, 1 of 3 voters runs. That is not a majority.",
+            "The other side has 1 of 3 voters. That is not a majority.",
         ),
         (
             "one-change-at-a-time",
             "n2 and n3 are cut off from the others.",
-            "On the other side, 1 of 3 voters runs. That is not a majority.",
+            "The other side has 1 of 3 voters. That is not a majority.",
         ),
         ("vote-arrives-twice", "The network works again.", ""),
         ("symmetric-partition", "All nodes reach each other again.", ""),

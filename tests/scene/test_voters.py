@@ -22,7 +22,7 @@ from tests.session.test_lesson_tables import STRUCTURE, play
         (
             "{partition: [[n1], [n2, n3, n4, n5]]}, {members: {voters: [n1, n2, n3, n4], mode: single}}, {wait: 50ms}, "
             "{partition: [[n1], [n2], [n3, n4, n5]]}",
-            "On the other side, 3 of 5 voters run. That is a majority.",
+            "The other side has 3 of 5 voters. That is a majority.",
         ),
     ],
 )

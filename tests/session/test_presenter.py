@@ -486,12 +486,39 @@ def committed(it: Presenter) -> set[str]:
 
 def test_after_live_actions_the_rule_stands_over_the_cluster_that_the_hall_has_seen() -> None:
     it = part_of_lecture("crash-any-node")
-    press(it, "1", "c")
+    press(it, "1", "c", "2", "c", "3", "c", "1", "r", "2", "r")
     it.player.go(len(it.player.show.beats) - 1)
     press(it, "pagedown")
 
     assert it.view().scene.sentence == it.part.rule
     assert given(it)
+
+
+def test_after_too_few_crashes_the_teacher_is_asked_once_for_another_one() -> None:
+    it = at_step(5, 1)
+    press(it, "3", "c")
+    it.player.go(len(it.player.show.beats) - 1)
+    press(it, "pagedown")
+
+    assert "when 2 nodes are down" in it.view().message
+    assert it.view().scene.sentence != it.part.rule
+    press(it, "pagedown")
+    assert it.at == 5
+
+
+def test_an_old_leader_stays_bright_when_another_node_wins() -> None:
+    it = presenter("symmetric-partition")
+    it.player.go(7)
+
+    assert [row.name for row in it.view().scene.after.rows if row.is_dim] == ["n2"]
+
+
+def test_a_leader_does_not_count_nodes_in_a_higher_term() -> None:
+    it = presenter("leader-crash")
+    it.player.go(3)
+    press(it, "/", "l", "w", "pagedown", "2", "c", "x")
+
+    assert [bar.label for bar in it.view().scene.after.bars] == ["reaches 1 of 5"]
 
 
 def test_the_list_of_scenes_gives_back_the_place() -> None:

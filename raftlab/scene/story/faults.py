@@ -231,11 +231,13 @@ class Faults:
             end = ""
         joint = any(node.config is not UNKNOWN and node.config.outgoing for node in cluster.nodes.values())
         side = tr_count(
-            "On the other side, {count} of {total} voters runs.",
-            "On the other side, {count} of {total} voters run.",
+            "{count} of {total} voters is on the other side and runs.",
+            "{count} of {total} voters are on the other side and run.",
             len(good),
             total=len(voters),
         )
+        if all(runs(cluster, name) for name in voters if name in rest):
+            side = tr("The other side has {count} of {total} voters.", count=len(good), total=len(voters))
         return text, "" if joint else sentences(side, end)
 
     def _some_links(self, links: list[e.LinkChanged]) -> tuple[str, str]:
