@@ -250,6 +250,7 @@ class History:
     def _down(self, node: str, sign: Sign, how: str, moment: str = "seen") -> Sign:
         """Return a period that lasts to the end. With `moment` "unseen", it began at some time before the sign."""
         values = {"how": how, moment: True, "witness": sign.node if sign.node != node else ""}
+        values["is_crash"] = how == "sudden"
         return replace(sign, name="down", node=node, end_us=self.end_us, values=values, marks={})
 
     def _seen_to_end(self, node: str, started_us: int, next_start_us: int) -> Sign | None:
@@ -299,8 +300,14 @@ def _wiped(signs: list[Sign]) -> list[Sign]:
 def _without_removed(signs: list[Sign]) -> list[Sign]:
     """Leave out how a removed node ends, and that the others miss it."""
     gone = {it.node: it.at_us - 2 * SECOND for it in reversed(signs) if it.name == "removed"}
+    starts = [it for it in signs if it.name == "started"]
 
     def is_expected(sign: Sign) -> bool:
+        if sign.name == "connection-broke" and sign.node in gone:
+            # The peer restarts before the removal, as with `--force-new-cluster`. So the line shows the peer's end.
+            removed_us = gone[sign.node] + 2 * SECOND
+            if any(it.node == sign.peer and sign.at_us < it.at_us <= removed_us for it in starts):
+                return sign.at_us >= gone.get(sign.peer, EVER)
         if sign.name in ("connection-broke", "unreachable"):
             return sign.at_us >= min(gone.get(sign.peer, EVER), gone.get(sign.node, EVER))
         return sign.name in ("ended", "fatal", "error") and sign.at_us >= gone.get(sign.node, EVER)

@@ -324,6 +324,10 @@ def short_name(name: str) -> str:
     """Return a name that fits into a disc: "n1", or "L1" for "leader1". A replacement keeps its "+"."""
     if re.fullmatch(r"[1-9a-f][0-9a-f]{11,}\+*", name):  # People know a long id by its start.
         return name[:2] + "+" if name.endswith("+") else name[:3]
+    if re.fullmatch(r"127\.0\.0\.1:\d\d+", name):  # On one machine, only the ports differ.
+        return ":" + name[-2:]
+    if address := re.fullmatch(r"\d+\.\d+\.\d+(\.\d+)(:\d+)?", name):
+        return address[1][-3:]
     if len(name) > 3 and name.endswith("+"):
         return short_name(name.rstrip("+"))[-2:] + "+"
     return name if len(name) <= 3 else name[0].upper() + "".join(it for it in name[-2:] if it.isdecimal())

@@ -508,3 +508,23 @@ def test_only_a_click_on_a_step_scrolls_to_the_picture():
 @pytest.mark.parametrize(("name", "label"), [("5b6620c8d9ee1f04", "5b6"), ("5b6620c8d9ee1f04+", "5b+")])
 def test_the_label_of_a_long_id_is_its_start(name, label):
     assert short_name(name) == label
+
+
+@pytest.mark.parametrize(
+    ("name", "label"), [("10.9.2.16:8300", ".16"), ("10.0.0.9", ".9"), ("10.0.0.116", "116"), ("127.0.0.1:7002", ":02")]
+)
+def test_the_label_of_an_address_is_its_end(name, label):
+    assert short_name(name) == label
+
+
+def test_the_list_of_events_shows_the_hour():
+    assert {it.count(":") for it in texts(dropped(*LOGS), "time")} == {2}
+
+
+def test_a_crash_that_another_node_logs_gives_the_picture_its_sentence():
+    reader = dropped(*sorted((OUTAGES / "killeach-34").iterdir()))
+
+    reader.use("The next leader, n5, ends.")
+
+    assert texts(reader, "sentence")[0].startswith("The next leader, n5, ends.")
+    assert "unexpected EOF" in texts(reader, "raw")[0]

@@ -123,7 +123,9 @@ def name_all_who_stop(case: Case) -> bool:
             case.start_us = sign.at_us
             case.marks.pop("stop", None)
     told = case.history.all("removed-still-running", "", case.start_us, case.end_us + OLD_NEWS)
-    case.values["gone"] = sorted({it.node for it in told})
+    case.values["gone"] = gone = sorted({it.node for it in told})
+    voters = case.history.voters(gone[0], case.start_us - 1) if gone else []
+    case.values["all_gone" if {*voters} - {case.node} == {*gone} and gone else "some_left"] = True
     forced = {it.node for it in case.history.all("forced-new-cluster")}
     case.values["only_one" if len(forced) == 1 else "several_forced"] = True
     case.mark("told", told[0] if told else None)

@@ -331,7 +331,9 @@ advice:  # a list inside a list is a group of actions that several kinds share
       reason: "Each cluster can have keys that the others don't have."
     - text: "{?only_one}{?gone}Keep the data of {gone}, although etcd tells you to remove it."
       reason: "It can have changes that {node} lacks."
-    - text: "{?only_one}If the other nodes still run, stop {node} at once. Remove `--force-new-cluster`."
+    - text: "{?only_one}{?all_gone}Remove `--force-new-cluster` from {node}'s flags."
+      reason: With this flag, each restart removes all other nodes again.
+    - text: "{?only_one}{?some_left}Remove `--force-new-cluster`. If other nodes still run, stop {node} at once."
       reason: Otherwise two clusters take requests, and their data differs more and more.
     - text: Choose the side whose data you keep. Add the other nodes to it with empty directories.
   certificate-expired: &certificates

@@ -49,7 +49,7 @@ wrong-id:
   effect: "This begins at {first.time}. The process uses {owner}'s data or a copy of it, or the address is wrong."
   steps:
     first: "The process refuses a connection for {node}, because its own ID is that of {owner}."
-    stop: &stops "{?stop.seen}{node} stops."
+    stop: &stops ["{?stop.seen}{?stop.is_crash}{node} crashes.", "{?stop.seen}{node} stops."]
     panic: "A process with this ID stops: it lacks entries that {owner} had confirmed."
 empty-majority:
   sign: wiped
@@ -115,7 +115,7 @@ damaged-files:
     <<: &fatal-steps
       first: ["{node} stops with `{error}`.", "{node} stops with `{text}`."]
       stop: *stops
-      last: "{node} has logged this error in {count} lines."
+      last: "{count} lines in {node}'s log file show this error."
       back: *works
     attempt: "{?stop.seen}{node} tries to restart."
 inconsistent-data:
@@ -702,7 +702,7 @@ killed:
     back: *restarts
 leaders-killed:  # chains.py makes it from several cases of `killed`
   headline: "{count} times in a row, the leader ended suddenly."
-  effect: "This happened to {nodes}, from {time} to {end}. A common cause is likely."
+  effect: "This happened to {nodes}, from {time} to {last.time}. A common cause is likely."
   steps: {first: "Leader {first} ends.", second: "The next leader, {second}, ends.", last: "Leader {last} ends.", back: "{back} restarts."}
 stopped:
   sign: down
@@ -772,7 +772,7 @@ returning-node:
   effect: ["At {first.time} the cluster lost its leader. Nobody could write for {leaderless}.", "{first} lost its role at {first.time}."]
   steps:
     first: ["{?away}{node} is back. Its term is higher, so {first} steps down.", "{first} sees the higher term of {node} and steps down."]
-    asks: "{node} starts elections. Its term goes up to {term}."
+    asks: "{node} starts elections. Its term later reaches {term}."
     heard: "{heard} gets {node}'s request. So {node} can still send."
     gave_up: &gives-up "{node} hears no majority and steps down."
     new_leader: *leads

@@ -10,7 +10,7 @@ from typing import Final
 
 from msgspec.structs import replace
 
-from raftlab.core.events import ALARM, TURN, CommandGiven, Event, NodeObserved, SourceNoted
+from raftlab.core.events import ALARM, TURN, CommandGiven, Event, NodeCrashed, NodeObserved, SourceNoted
 from raftlab.core.model import Status
 from raftlab.core.screen_text import screen_text
 from raftlab.diagnose.answer import Finding, Step
@@ -96,6 +96,12 @@ class Stepper:
         self._clicks += scrolls
         for step in (it for finding in self.findings()[:1] for it in finding.steps if it.event == position):
             event, proof = self.lane.timeline.event(position), self.lane.timeline.event(self.proofs[step])
+            ended = {it.node for it, where in self.down if isinstance(it, NodeCrashed) and where.start == position}
+            if isinstance(event, SourceNoted) and ended - {event.node}:  # The writer only saw another node end.
+                picture = self._scene.after
+                picture = replace(picture, rows=tuple(replace(it, is_dim=it.name not in ended) for it in picture.rows))
+                words = screen_text(step.text)
+                self._scene = replace(self._scene, sentence=words, before=picture, after=picture)
             if event.node != proof.node or event.at_us < proof.at_us:
                 self._is_named_by_step = True
                 self._scene = replace(self._scene, sentence=screen_text(step.text), reason=step.when)
@@ -250,14 +256,14 @@ class Stepper:
 
     def _row(self, position: int, go: Callable[[int], None], note: str = "", **attributes: object) -> Element:
         timeline, is_here = self.lane.timeline, position == self.lane.position
-        event = timeline.event(position)
+        event, unit = timeline.event(position), timeline.header.unit
         looks = {
             "cause": position in self._explained.causes, "routine": event.importance() < TURN,
             "alarm": event.importance() >= ALARM, "hit": self._workbench.breakpoints.at(position),
         }  # fmt: skip
         return tag(
             ".".join(["button.event", *(name for name, is_so in looks.items() if is_so)]),
-            tag("time", row_time(event.at_us, timeline.header.unit)), " ",
+            tag("time", (short_time if unit == "clock" else row_time)(event.at_us, unit)), " ",
             tag("span", screen_text(words_of(event)), " ", tag("small", marked(screen_text(note)))), " ",
             tag("cite", self.place(position)),
             on_click=partial(go, position), aria_current=is_here and "true", data_centre=is_here and str(position),
@@ -376,14 +382,9 @@ class Stepper:
         def switch(it: Breakpoint) -> Callable[[], None]:
             return partial(setattr, it, "enabled", not it.enabled)
 
-        kind, is_off = type(self._now.event).__name__, not breakpoints.enabled
+        is_off = not breakpoints.enabled
         node = next((it for it in self.nodes if it.isidentifier()), "NODE")
-        hint = tr(
-            "Type `kind {kind}` to stop at events like this one. Or type a condition, such as `term > 2` or "
-            "`{node}.leads`.",
-            kind=kind,
-            node=node,
-        )
+        hint = tr("Type a condition, such as `term > 2` or `{node}.leads`.", node=node)
         runs = (
             button(tr("Run back"), partial(self._run, -1), disabled=is_off, data_keys="R"),
             button(tr("Run to the next breakpoint"), partial(self._run, 1), main=True, disabled=is_off, data_keys="r"),
