@@ -470,6 +470,12 @@ def test_nobody_sends_an_entry_before_leading() -> None:
         (3, 505, "", "n1 leads. n2 and n3 do not have the leader's log yet."),
         (3, 505, "{at: 400ms, partition: [[n1, n2], [n3]]}", "n1 leads. It gets no answers from n3."),
         (3, 505, "{at: 400ms, crash: n3}", "n1 leads. n3 does not run."),
+        (
+            3,
+            505,
+            "{at: 400ms, partition: [[n1, n2], [n3]]}\n  - {at: 400ms, crash: n2}",
+            "n1 leads. It gets no answers from n2 and n3.",
+        ),
     ],
 )
 def test_the_last_sentence_says_who_follows_and_who_has_all_entries(

@@ -387,10 +387,10 @@ def status(cluster: Cluster) -> str:
     lossy = [it for it in near if loses_all(link(it, leader.name)) or loses_all(link(leader.name, it))]
     near = [it for it in near if it == leader.name or it not in lossy]
     down = [name for name in voters if not runs(cluster, name)]
-    away = [name for name in voters if name not in (*down, *near)]
+    silent = [name for name in voters if name in down or name not in near]
     behind = [name for name in voters if (logs[name].last_index, logs[name].last_term) != last]
-    if away:
-        return tr("{leader} leads. It gets no answers from {nodes}.", leader=leader.name, nodes=listed(away))
+    if silent != down:
+        return tr("{leader} leads. It gets no answers from {nodes}.", leader=leader.name, nodes=listed(silent))
     if down:
         return tr_count(
             "{leader} leads. {nodes} does not run.",
