@@ -237,9 +237,16 @@ class LessonPage(Page):
             self._stages[name].was_crowded or is_crowded(calm(self._scene(number)).after)
             for number, name in enumerate(step.show)
         )
+        # On a phone, two wide pictures fit on one screen. With longer logs, their letters would be too small.
+        are_flat = (
+            self._browser.is_phone
+            and len(step.show) > 1
+            and all(len(self._scene(number).after.columns) <= 3 for number in range(len(step.show)))
+        )
         for number, name in enumerate(step.show):
             stage, scene = self._stage(name), partial(self._scene, number)
             stage.was_crowded = needs_room
+            stage.is_wide = are_flat
             view = partial(self._acting.picture, stage) if number == self.play.session.focus else stage.view
             is_told = show.telling and not show.board_tells and number == show.front
             yield figure(name, is_told, caption(scene()), tag("div.room", view(scene, is_narrow=self._lacks_room)))
