@@ -21,6 +21,8 @@ if TYPE_CHECKING:
     from raftlab.session.lesson_play import LessonPlay
 
 _KEY: Final = r"`(?:[a-z/]|enter|space)`"
+_BUTTON: Final = re.compile(rf'(?:(?<=[Pp]ress )|(?<=\w with ))"[^"]+" \(({_KEY})\)')
+_CHINESE_BUTTON: Final = re.compile(rf"按“[^”]+”（{_KEY}）(?!。)，?")
 _KEYS: Final = re.compile(
     rf" with {_KEY}(?: and {_KEY})?| \((?:Press )?{_KEY}[^)]*\)| Press \d.*|`↑`.*|▸ | with ← and →"
 )
@@ -115,5 +117,6 @@ def plain(text: str) -> str:
     """Return a text in one line, without emphasis and the keys of the terminal. Code keeps its backticks."""
     parts = spans(" ".join(text.replace("**", "").split()))
     line = "".join(f"`{words}`" if style == "code" else words for style, words in parts)
+    line = _BUTTON.sub(r"\1", _CHINESE_BUTTON.sub("", line))
     line = _KEYS.sub("", _CHINESE_KEYS.sub("", line))
     return _PRESS.sub(lambda it: it[1].upper(), _ABOUT_A_KEY.sub("", line)).strip()

@@ -92,6 +92,11 @@ def test_a_hall_reads_what_to_do_without_the_keys_of_the_terminal() -> None:
     assert paragraphs(text) == ("Is it safe? Watch. Send an entry.", "    a  1", "    b  2")
 
 
+def test_a_hall_reads_what_to_do_without_the_buttons_of_the_site() -> None:
+    assert paragraphs('Press "Watch" (`enter`), and count the votes.') == ("Count the votes.",)
+    assert paragraphs("按“观看”（`enter`），数一数选票。") == ("数一数选票。",)
+
+
 def test_a_hall_reads_no_sentence_that_only_explains_a_key() -> None:
     assert paragraphs("`x` is 1. `e` starts an election. With `e`, a timer runs out. Win.") == ("`x` is 1. Win.",)
 
