@@ -67,6 +67,16 @@ async def act(pilot: Pilot[None], screen: LearnScreen, action: Action) -> None:
         play.follow([action])
 
 
+async def pictures_appear(pilot: Pilot[None], screen: LearnScreen) -> bool:
+    """Wait for all pictures. After a new layout, a busy machine can need several frames."""
+    for _ in range(20):
+        await pilot.pause()
+        pictures = [view.canvas for view in screen.query(SceneView) if view.display and view.size.height]
+        if all(canvas is not None and any(canvas.lines()) for canvas in pictures):
+            return True
+    return False
+
+
 @pytest.mark.parametrize("size", [WIDE, SMALL], ids=["140x45", "80x24"])
 @pytest.mark.parametrize("name", lesson_names())
 async def test_a_lesson_can_be_played_to_its_end(name: str, size: tuple[int, int]) -> None:
@@ -75,9 +85,7 @@ async def test_a_lesson_can_be_played_to_its_end(name: str, size: tuple[int, int
         screen, play = app.screen, app.screen.play
         for step in play.lesson.steps:
             assert play.step is step
-            await pilot.pause()
-            pictures = [view.canvas for view in screen.query(SceneView) if view.display and view.size.height]
-            assert all(canvas is not None and any(canvas.lines()) for canvas in pictures), f"{name}: {step.id}"
+            assert await pictures_appear(pilot, screen), f"{name}: {step.id} has an empty picture"
             for action in step.solution:
                 await act(pilot, screen, action)
             if step.kind == "watch":
