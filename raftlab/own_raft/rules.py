@@ -197,7 +197,10 @@ RULES: Final = {
         tr("A node saves its term, its vote and its log before it answers."),
         _FORGETS,
         tr("Look at the code that makes this change."),
-        tr("It must save the new state before it releases the lock or sends a message."),
+        tr(
+            "It must save the new state before it releases the lock or sends a message. A follower's log "
+            "usually changes in the code that answers AppendEntries."
+        ),
     ),
     "Persistent State": Rule(
         "5",

@@ -58,6 +58,11 @@ def evidence(stage: Stage, broken: e.InvariantBroken, position: int) -> Picture:
             is_wrong = row.name == broken.node and position >= broken.proofs[-1][0]
             snapshot_term = broken.snapshot_term if is_wrong else cluster.nodes[row.name].log.snapshot_term or 0
         rows.append(replace(row, role=role, snapshot_term=snapshot_term))
+        log = cluster.nodes[row.name].log
+        if broken.invariant == "Vote Up To Date" and log.last_index > columns[-1]:
+            # Only the last entry counts for a vote, and this one is outside the picture.
+            last = tr("{last_index} (term {last_term})", last_index=log.last_index, last_term=log.last_term)
+            rows[-1] = replace(rows[-1], log=(), snapshot=0, last=last)
     return Picture(
         tuple(rows), tuple(bars) or _one_vote(timeline, broken, position), columns, lit, longest=stage.longest
     )

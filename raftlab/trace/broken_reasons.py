@@ -28,7 +28,7 @@ _STORING: Final = (e.EntryAppended, e.EntriesAppended, e.CommitAdvanced, e.Entry
 def broken(past: Past, event: e.InvariantBroken) -> list[Reason]:
     """Find the relevant events of each node that the sentence names."""
     if event.proofs:
-        return [Reason(at, tr("this is part of the problem"), True) for at, _ in event.proofs if at != event.cause]
+        return [Reason(at, tr("this is part of the proof"), True) for at, _ in event.proofs if at != event.cause]
     named = [name for name in past.timeline.header.nodes if re.search(rf"(?<!\w){re.escape(name)}(?!\w)", event.text)]
     terms = [int(number) for number in re.findall(r"\bterm (\d+)", event.text)]
     indices = [int(number) for number in re.findall(r"\bentry (\d+)", event.text)]

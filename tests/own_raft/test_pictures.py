@@ -133,3 +133,32 @@ def test_the_story_shows_a_term_and_a_commit_index_that_fall(tmp_path):
     show = Show(played(tmp_path, f"{STORED}; a commit=1; b commit=1; b boot=1 term=0 commit=0"))
     row = show.act(len(show.beats) - 1).end.row("b")
     assert (row.term, row.log[0].state) == (0, "waiting")
+
+
+@pytest.mark.parametrize(
+    ("changes", "words"),
+    [
+        ("b log=11 unsaved=true", "b stores entry 2,"),
+        ("b log=111 unsaved=true", "b stores entries 2 to 3,"),
+        ("b term=2 vote=none; b log=2 unsaved=true", "b deletes its entries from entry 1 on,"),
+    ],
+)
+def test_an_unsaved_log_says_what_has_changed(tmp_path, changes, words):
+    timeline = played(tmp_path, f"{STORED}; a log=111; {changes}")
+    assert timeline.event(timeline.postings("InvariantBroken")[0]).text.startswith(words)
+
+
+@pytest.mark.parametrize(("log", "words"), [("1" * 20, "A higher last term wins"), ("12", "the longer log wins")])
+def test_a_vote_for_a_log_that_is_behind_says_why_it_is_behind(tmp_path, log, words):
+    timeline = played(
+        tmp_path, f"b term=2 log=122; c term=2 log={log}; c term=3 role=candidate vote=c; b term=3 vote=c"
+    )
+    text = timeline.event(timeline.postings("InvariantBroken")[0]).proofs[-1][1]
+    assert "ends with entry 3 from term 2" in text
+    assert words in text
+
+
+def test_a_long_log_that_is_behind_shows_where_it_ends(tmp_path):
+    changes = f"b term=2 log=122; c term=2 log={'1' * 20}; c term=3 role=candidate vote=c; b term=3 vote=c"
+    picture = last_picture(played(tmp_path, changes), "InvariantBroken")
+    assert (picture.row("c").last, picture.row("b").log[-1].index) == ("20 (term 1)", 3)

@@ -111,7 +111,7 @@ def node(view: View) -> list[Line]:
         return _muted(tr("There is no node yet."))
     facts = node_facts(found, view.now_us)
     width = max(map(cell_len, facts), default=0)
-    others = "   " + tr("1 to {last}: another node, 0: the node of the event", last=min(9, len(view.cluster.nodes)))
+    others = "   " + tr("keys 1 to {last}: another node, key 0: the event's node", last=min(9, len(view.cluster.nodes)))
     lines: list[Line] = [(Said(found.name, "ink", BOLD), Said(others, "muted"))]
     lines += [(Said(f"{padded(field, width)}  ", "muted"), Said(value)) for field, value in facts.items()]
     if found.log is not UNKNOWN and len(found.log):

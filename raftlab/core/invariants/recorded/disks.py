@@ -37,7 +37,7 @@ class Disks:
         elif state.term != old.term:
             text = stored("{node} goes to term {term}, but doesn't save it.", node=node, term=state.term)
         elif state.log is not old.log:
-            text = stored("{node} changes its log, but doesn't save it.", node=node)
+            text = _unsaved_log(state)
         else:
             text = stored("{node} changes its state, but doesn't save it.", node=node)
         self._found.add(
@@ -68,7 +68,7 @@ class Disks:
                     node=state.node,
                     index=entry.index,
                 ),
-                Proof(storing, "unsaved", stored("{node} changes its log, but doesn't save it.", node=state.node)),
+                Proof(storing, "unsaved", _unsaved_log(storing)),
                 Proof(
                     state,
                     "commit",
@@ -154,6 +154,27 @@ class Disks:
                 return state.term > 1
         # A leader can write to its disk while it sends the entries (dissertation 10.2.1).
         return while_killed or state.role is LEADER or _saved(state) == _saved(state.previous)
+
+
+def _unsaved_log(state: State) -> str:
+    """Return a sentence that says how the log has changed."""
+    node, added = state.node, state.added
+    if state.deleted is not None:
+        return stored(
+            "{node} deletes its entries from entry {index} on, but doesn't save its log.",
+            node=node,
+            index=state.deleted.index,
+        )
+    if len(added) > 1:
+        return stored(
+            "{node} stores entries {first} to {last}, but doesn't save them to disk.",
+            node=node,
+            first=added[0].index,
+            last=added[-1].index,
+        )
+    if added:
+        return stored("{node} stores entry {index}, but doesn't save it to disk.", node=node, index=added[0].index)
+    return stored("{node} changes its log, but doesn't save it.", node=node)
 
 
 def _saved(state: State) -> tuple[object, ...]:

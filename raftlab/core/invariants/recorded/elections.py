@@ -126,11 +126,19 @@ class Elections:
                     state,
                     "vote",
                     stored(
-                        "{node} has entry {last_index} from term {last_term}, but votes for {vote}.",
+                        "The log of {node} ends with entry {last_index} from term {last_term}. "
+                        "A higher last term wins, even against a longer log.",
                         node=state.node,
                         last_index=mine.last_index,
                         last_term=mine.last_term,
-                        vote=vote,
+                    )
+                    if mine.last_term > theirs.last_term
+                    else stored(
+                        "The log of {node} ends with entry {last_index} from term {last_term}. "
+                        "With equal last terms, the longer log wins.",
+                        node=state.node,
+                        last_index=mine.last_index,
+                        last_term=mine.last_term,
                     ),
                 ),
                 needs=needs,
