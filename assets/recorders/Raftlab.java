@@ -10,6 +10,9 @@
 //         s.commandAt = i -> log.get(i - 1).command;
 //     });
 //
+//    If log.get(0) is a placeholder, write s.last = log.size() - 1, and use log.get(i).
+//    If your first real entry has index 0, add 1 to s.commit.
+//
 // 2. Add these lines, where the node has its lock:
 //
 //     raftlab.record();   before the node sends a message, and at the end of each handler

@@ -6,12 +6,15 @@ package raft
 //
 //	func (rf *Raft) raftlab() RaftlabState {
 //		return RaftlabState{
-//			Node: rf.me, Term: rf.currentTerm, Vote: rf.votedFor, Commit: rf.commitIndex, Down: rf.killed(),
+//			Node: rf.me, Term: rf.currentTerm, Vote: rf.votedFor, Commit: rf.commitIndex,
 //			Role:  [...]string{"follower", "candidate", "leader"}[rf.role],
 //			First: 1, Last: len(rf.log) - 1, // log[0] is a placeholder
 //			Entry: func(i int) (int, interface{}) { return rf.log[i].Term, rf.log[i].Command },
 //		}
 //	}
+//
+// If log[0] is a real entry, write Last: len(rf.log), and use rf.log[i-1]. If it has index 0, add 1 to Commit.
+// Optional: if you have rf.killed(), add Down: rf.killed(). Then raftlab shows when a node crashes.
 //
 // 2. Change three lines:
 //
@@ -19,7 +22,8 @@ package raft
 //	rf.mu.Record(rf.raftlab)   in Make(), after readPersist() and before the first goroutine
 //	rf.mu.Saved()              at the end of persist()
 //
-// 3. Run: raftlab check -n 20 -- go test -run 3A
+// 3. Run: raftlab check -n 20 -- go test
+//    This runs all your tests. To run only some, add for example -run 3A.
 //
 // With a snapshot, First is the first index after it, and Before is the term of its last entry.
 // Last and i also count the entries in the snapshot.

@@ -12,6 +12,9 @@
 //!         }, |i| (self.log[i as usize - 1].term, &self.log[i as usize - 1].command));
 //!     }
 //!
+//!    If log[0] is a placeholder, subtract 1 from `last`, and use `self.log[i as usize]`.
+//!    If your first real entry has index 0, add 1 to `commit`.
+//!
 //! 2. Add these lines:
 //!
 //!     recorder: raftlab::Recorder           in your struct; use `Default::default()` at each start

@@ -6,8 +6,10 @@
         return dict(
             node=self.name, term=self.current_term, vote=self.voted_for, commit=self.commit_index,
             role=self.role,  # "follower", "candidate" or "leader"
-            log=[(entry.term, entry.command) for entry in self.log],  # pairs, without a placeholder
+            log=[(entry.term, entry.command) for entry in self.log],
         )
+
+   If log[0] is a placeholder, write `self.log[1:]`. If your first real entry has index 0, add 1 to `commit`.
 
 2. Write `from raftlab_recorder import Record`, and add three lines:
 
@@ -15,7 +17,8 @@
     self.record()                        before the node sends a message, and at the end of each handler
     self.record.saved()                  after the node has written to its disk
 
-   With threads, use `with self.record:` as your lock. It records before it unlocks.
+   With threads, use `with self.record:` as your lock. It records at the end of the block, so it replaces
+   `self.record()`. Only if you send a message inside the block, call `self.record()` before you send it.
 
 3. Run: raftlab check -n 20 -- pytest
 
