@@ -36,7 +36,7 @@ def test_the_true_rule_tells_the_new_value(variant: str, value: str) -> None:
 
 def test_6_4_1_a_lease_is_over_before_a_successor_can_lead() -> None:
     true, wrong = (played("lease-without-drift", off) for off in (False, True))
-    (asked,) = true.all(e.ClientAsked, client="reader")
+    (asked,) = true.all(e.ClientAsked, client="bob")
     assert wrong.all(e.ReadAnswered)[0].at_us == asked.at_us
     assert not true.all(e.ReadAnswered)
     assert true.leaders() == wrong.leaders() == [("n1", 1), ("n2", 2)]
