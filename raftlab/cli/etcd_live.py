@@ -95,12 +95,6 @@ def up(
             watch_etcd(live, save)
         else:
             _print_events(news, seconds, form)
-    if not flags and live.timeline.postings("LinkChanged"):
-        say(tr("With etcd's option PreVote, a node starts an election only if a majority would vote for it."), err=True)
-        if live.timeline.postings("BecamePreCandidate"):
-            say(tr("PreVote was on. To try the same without it: raftlab etcd up -- --pre-vote=false"), err=True)
-        else:
-            say(tr("To try the same with PreVote: raftlab etcd up -- --pre-vote=true"), err=True)
 
 
 @click.command(epilog=examples("raftlab etcd attach --endpoints 10.0.0.1:2379,10.0.0.2:2379,10.0.0.3:2379"))

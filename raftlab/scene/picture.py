@@ -295,6 +295,8 @@ def _command(entry: Entry) -> str:
 
 def _change(cluster: Cluster, node: Node, entry: Entry) -> str:
     """Return what a membership entry does to the voters, such as "+n4"."""
+    if added := re.fullmatch(r"member add (n\d+) \w+ \S+", entry.text):  # not for people
+        return f"+{added[1]}"  # etcd's entry names one node, and not the whole list.
     new = Config.parse(entry.text)
     if new.outgoing:
         return JOINT

@@ -4,6 +4,8 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Final
 
+from msgspec.structs import replace
+
 from raftlab.core.commands import Propose
 from raftlab.language import tr
 from raftlab.scene.scene import Show
@@ -14,6 +16,7 @@ if TYPE_CHECKING:
     from raftlab.core.commands import AnyCommand
     from raftlab.core.model import Cluster
     from raftlab.lab.live import LiveEtcd
+    from raftlab.scene.scene import Scene
     from raftlab.trace import Timeline
 
 LOOK_MS: Final = 200
@@ -28,9 +31,9 @@ _NEWS: Final = (
 
 
 def _show(timeline: Timeline, start: int) -> Show:
-    """Return the show from an event on. Add a reason to entries such as `n1 up`, which no client has sent."""
+    """Return the show from an event on. Add a reason to entries such as `n1 addr`, which no client has sent."""
     show = Show(timeline, start=start)
-    nodes = {f"`{name} up`": name for name in timeline.header.nodes}  # not for people
+    nodes = {f"`{name} addr`": name for name in timeline.header.nodes}  # not for people
     for beat in show.beats:
         if beat.kind == "entry.send" and (name := nodes.get(beat.facts["what"])):
             beat.reason = tr("With this entry, {name} tells all nodes its address for clients.", name=name)
@@ -46,7 +49,7 @@ class RealPlayer(Player):
         self.playing = True
         self._start, self._stop = 0, len(live.timeline)
         self._action: int | None = None  # This is the position of a command that is not shown yet.
-        self._look_ms = self._news_ms = 0.0
+        self._look_ms = self._news_ms = self._clock_ms = 0.0
 
     @property
     def moving(self) -> bool:
@@ -61,6 +64,14 @@ class RealPlayer(Player):
     def shows_now(self) -> bool:
         """Return whether the picture shows the last beat, which follows the cluster."""
         return self.beat == len(self.show.beats) - 1
+
+    def scene(self) -> Scene:
+        """Return the current picture. The last sentence tells of the present, so its picture and clock don't wait."""
+        if not self.shows_now:
+            return super().scene()
+        scene = self.show.scene(self.beat, self.show.duration_ms(self.beat))
+        # Whole seconds are enough, and the screen isn't drawn again for each frame.
+        return replace(scene, at_us=max(scene.at_us, int(self._clock_ms // 1000) * 1_000_000))
 
     def state(self) -> Cluster:
         """Return the cluster's newest state, because a command acts on this state."""
@@ -77,6 +88,8 @@ class RealPlayer(Player):
             self._news_ms = 0
 
     def tick(self, elapsed_ms: float) -> None:
+        timeline = self.live.timeline
+        self._clock_ms = max(self._clock_ms + elapsed_ms, (timeline.end_us - timeline.time_of(0)) / 1000)
         self._look_ms += elapsed_ms
         if self._look_ms >= LOOK_MS and self.live.read_some():
             self._look_ms = 0

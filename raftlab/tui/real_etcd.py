@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Final
 
 from rich.cells import cell_len
 
-from raftlab.language import tr
+from raftlab.language import sentences, tr
 from raftlab.scene.picture import MEMBERS
 from raftlab.session import Lane, Opened, Session
 from raftlab.session.drafts import Membership
@@ -29,10 +29,11 @@ if TYPE_CHECKING:
 
 _OFFERED: Final = ("read", "transfer", "members", "link")
 _OWN_ENTRIES: Final = {
-    "–": tr("`{entry}` is empty: a new leader adds one."),
-    r"v\d+\.\d+": tr("`{entry}` is etcd's version."),
-    r"n\d+ up": tr("`{entry}` has a node's address."),  # not for people
-    re.escape(MEMBERS): tr("`{entry}` changes the list of nodes."),
+    "–": tr("[{entry}] is empty: a new leader adds one."),
+    r"v\d+\.\d+": tr("[{entry}] is etcd's version."),
+    r"n\d+ addr": tr("[{entry}] has a node's address."),  # not for people
+    r"\+n\d+": tr("[{entry}] adds a voter."),
+    re.escape(MEMBERS): tr("[{entry}] changes the list of nodes."),
 }
 
 
@@ -55,6 +56,9 @@ class Hints(Cells):
                 line += " " + meanings.pop(pattern).format(entry=cell.text)
                 if cell_len(line) < canvas.width:
                     canvas.text(1, 0, line, ink)
+        line = sentences(line, tr("A number before an entry is its term."))
+        if cell_len(line) < canvas.width:
+            canvas.text(1, 0, line, ink)
         # The command must work now, also while the picture shows the past.
         leader = live.timeline.state(len(live.timeline) - 1).leader()
         if leader and (node := live.cluster.nodes.get(leader.name)):
@@ -76,7 +80,7 @@ class RealEtcdScreen(WatchScreen):
     unused_keys: Final = ("e", "o", "u")
     SIGNS: Final = (
         ("–", tr("an empty entry")),
-        ("n1 up", tr("an entry with the address of n1")),  # not for people
+        ("n1 addr", tr("an entry with the address of n1")),  # not for people
         ("v3.5", tr("an entry with the version of etcd")),
     )
     player: RealPlayer

@@ -15,6 +15,7 @@ from pathlib import Path
 
 import pytest
 from click.testing import CliRunner
+from msgspec.structs import replace
 
 from raftlab.cli import main
 from raftlab.core import commands as c
@@ -30,6 +31,7 @@ from raftlab.session import Opened
 from raftlab.session.opening import open_traces
 from raftlab.session.presenter import Part, Presenter
 from raftlab.session.real_player import RealPlayer
+from raftlab.trace import Timeline
 from raftlab.tui.real_etcd import RealEtcdScreen
 from raftlab.tui.starting import debug_screen
 from tests.lab import faults, killed
@@ -252,6 +254,58 @@ async def test_the_resting_screen_explains_the_leader_and_the_entries() -> None:
             await pilot.press("end")
 
             assert "more than half" in screen.player.scene().reason
-            assert "Log entries: `" in screen.query_one("Hints").render_line(0).text
+            assert "Log entries: [" in screen.query_one("Hints").render_line(0).text
             assert "etcdctl --endpoints=http" in screen.query_one("Hints").render_line(1).text
             assert "http" not in screen.query_one("#title").render_line(0).text
+
+
+def _partition() -> Timeline:
+    """Return a run of `etcd up`: leader n3 is cut off, the network is repaired, and a client writes."""
+    return open_traces((str(Path(__file__).parents[1] / "data" / "etcd-up-partition.trace.gz"),)).timeline
+
+
+def test_the_first_entries_name_the_nodes_that_they_add() -> None:
+    row = Show(_partition()).act(1).end.row("n3")
+
+    assert row
+    assert [it.text for it in row.log[:3]] == ["+n3", "+n2", "+n1"]
+
+
+def test_three_confirmations_are_not_counted_as_two() -> None:
+    run = _partition()
+    write = run.postings("CommandGiven")[-1]
+    commit = next(it for it in run.postings("CommitAdvanced") if it > write)
+    progress = run.event(max(it for it in run.postings("ProgressChanged") if it < commit))
+    timeline = Timeline(run.header)
+    for event in (*islice(run, commit), replace(progress, peer="n3", match_index=10), run.event(commit)):
+        timeline.append(event)
+
+    confirmed = next(it for it in Show(timeline, start=write).beats if it.kind == "entry.yes")
+
+    assert confirmed.reason.endswith("more than necessary. 2 of 3 nodes are enough to commit `x=10`.")
+
+
+def test_the_story_explains_two_leaders_and_the_return_of_the_old_one() -> None:
+    timeline = _partition()
+    cut, repair, _ = timeline.postings("CommandGiven")
+
+    during = " ".join(it.reason for it in Show(timeline, start=cut, stop=repair).beats)
+    after = [it.sentence for it in Show(timeline, start=repair).beats]
+
+    assert "Each node waits a random time" in during
+    assert "n3 still leads the older term 2. This is allowed" in during
+    assert after[1] == "n3 hears that n2 leads term 3, and follows it."
+
+
+def test_the_live_picture_fits_its_sentence_at_once_and_its_clock_runs() -> None:
+    with LiveEtcd(1, etcd=etcd_of("3.5"), flags=faults.FAST) as live:
+        faults.write(live, "x")
+        faults.settle(live)
+        player = RealPlayer(live)
+        player.skip_to_now()
+        player.at_ms = 0
+        first = player.scene()
+        player.tick(60_000)
+
+        assert (first.after, first.change) == (player.show.act(first.beat).end, 1)
+        assert player.scene().at_us >= 60_000_000

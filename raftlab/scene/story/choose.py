@@ -124,7 +124,7 @@ def tell(
         found = add_lines(found, lines, timeline)
     beats = _best(found, most + 1)
     if timeline.header.source == LIVE_ETCD:
-        return Story(_explain_terms(_written(_whole_elections(found, beats), cluster)), walk.commits)
+        return Story(_explain_terms(_written(_whole_elections(found, beats), cluster), timeline), walk.commits)
     return Story(_written(beats, cluster), walk.commits)
 
 
@@ -163,10 +163,15 @@ def _whole_elections(found: list[Beat], kept: list[Beat]) -> list[Beat]:
     return [it for it in found if it in kept or (it.is_about(*parts) and (it.facts["node"], it.facts["term"]) in tries)]
 
 
-def _explain_terms(beats: list[Beat]) -> list[Beat]:
+def _explain_terms(beats: list[Beat], timeline: Timeline) -> list[Beat]:
     """Say what a term is, and that it wins no vote. A user of `etcd up` has perhaps seen no lesson."""
-    if win := next((it for it in beats if it.kind == "elect.win"), None):
-        win.reason = sentences(win.reason, tr("A term is the number of an election period."))
+    for number, win in enumerate(it for it in beats if it.kind == "elect.win"):
+        leaders = timeline.state(win.position).leaders()
+        if old := next((it for it in leaders if it.current_term < win.facts["term"]), None):
+            text = tr("{old} still leads the older term {term}. This is allowed: {old} can't commit any new entry.")
+            win.reason = sentences(win.reason, text.format(old=old.name, term=old.current_term))
+        elif number == 0:
+            win.reason = sentences(win.reason, tr("A term is the number of an election period."))
     for beat in beats:
         if beat.facts.get("refusal") == "log":
             beat.reason = tr("{node}'s log is behind. A high term isn't enough to get a vote.", node=beat.facts["node"])

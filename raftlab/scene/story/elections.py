@@ -94,6 +94,7 @@ class Elections:
         name, walk = str(event.node), self.walk
         is_live = walk.timeline.header.source == LIVE_ETCD  # No lesson has explained the timer there.
         cause = tr("Its timer has run out.")
+        waited = tr("Each node waits a random time for a leader, and {node}'s time is over.", node=name)
         trigger = None if event.cause is None else walk.timeline.event(event.cause)
         is_asked = isinstance(trigger, e.MessageReceived) and isinstance(trigger.message, TimeoutNow)
         if event.rule == "take_over" or is_asked:
@@ -105,9 +106,9 @@ class Elections:
         elif self._leads and walk.cluster.is_cut(leader := max(self._leads, key=self._leads.__getitem__), name):
             cause = tr("Its timer has run out, and it can't hear {leader}.", leader=leader)
             if is_live:
-                cause = tr("It can't hear {leader}, and has waited long enough.", leader=leader)
+                cause = sentences(tr("It can't hear {leader}.", leader=leader), waited)
         elif is_live:
-            cause = tr("It has waited for a leader long enough.")
+            cause = waited
         self.end(event)
         is_pre_vote = isinstance(event, e.BecamePreCandidate)
         term, config = walk.cluster.nodes[name].current_term, config_of(walk.cluster, name)
@@ -182,8 +183,9 @@ class Elections:
             self.walk.situation += 1
 
     def follow(self, event: e.BecameFollower) -> None:
-        """A leader steps down."""
+        """A leader steps down, or another node follows a leader."""
         if self.walk.before.role is not LEADER:
+            self._follow_late(event)
             return
         name, walk = str(event.node), self.walk
         term = walk.cluster.nodes[name].current_term
@@ -196,6 +198,18 @@ class Elections:
             text = tr("{name} hears of term {term} from {sender} and steps down.", name=name, term=term, sender=sender)
         walk.note(kind, node=name, term=term, by=sender, text=text)
         walk.situation += 1
+
+    def _follow_late(self, event: e.BecameFollower) -> None:
+        """A node of `etcd up` finds a leader that it had lost or has never known."""
+        walk, name = self.walk, str(event.node)
+        if walk.timeline.header.source != LIVE_ETCD or event.cause is None or event.leader not in self._leads:
+            return
+        election = self._running.get(event.leader)
+        if election is not None and election.won > max(walk.actions, default=0):
+            return  # The election has just been told.
+        before, term = walk.timeline.state(event.cause).nodes[name], walk.cluster.nodes[name].current_term
+        if before.role is not FOLLOWER or before.current_term != term:
+            walk.note("down.follow", node=name, leader=event.leader, term=term)
 
     def _sender(self, event: e.Event) -> str | None:
         """Return who sent the message that led to an event."""

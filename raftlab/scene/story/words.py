@@ -56,6 +56,7 @@ TEXTS: Final[dict[str, tuple[int, str, str]]] = {
     ),
     "down.quorum": (8, tr("{node} steps down."), tr("{node} has waited long enough, and no majority has answered.")),
     "down.left": (7, tr("{node} steps down. It isn't a voter any more."), ""),
+    "down.follow": (8, tr("{node} hears that {leader} leads term {term}, and follows it."), ""),
     "down.seen": (6, tr("{node} isn't the leader any more."), ""),
     "transfer": (
         8,
