@@ -108,7 +108,7 @@ famous:
   membership-2015:
     title: The membership bug of 2015
     variant: change-before-own-commit
-    about: Even the author of Raft missed this rule. He added it in 2015.
+    about: Even Diego Ongaro, one of Raft's two authors, missed this rule. He added it in 2015.
   partition-2020:
     title: The partial partition of 2020
     variant: no-pre-vote

@@ -85,7 +85,7 @@ class AllRuns(SearchedRuns):
 
     def _found(self, path: list[int], name: str) -> tuple[Timeline, list[str]]:
         actions = [action for step in pairwise(path) for action in self.model.actions(*step)]
-        timeline, broken = replay(self.model, actions, name)
+        timeline, broken = replay(self.model, actions, "" if self.reach else name)
         steps = len(path) - 1
         shortest = tr("The run has {steps} steps. No run within the limits needs fewer steps.", steps=steps)
         if steps == 1:

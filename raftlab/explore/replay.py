@@ -34,16 +34,23 @@ PAUSE_US: Final = 20_000
 """The time before a command. It is longer than a message needs, so a story shows one thing after the other."""
 
 
-def empty_timeline(scenario: Scenario) -> Timeline:
-    """Return a timeline for a scenario's events."""
+def empty_timeline(scenario: Scenario, found: str = "") -> Timeline:
+    """Return a timeline for a scenario's events. `found` is the guarantee that its story is about."""
     return Timeline(
-        TraceHeader(VERSION, nodes=scenario.nodes, seed=scenario.seed, scenario=scenario.name, modified=scenario.off)
+        TraceHeader(
+            VERSION,
+            nodes=scenario.nodes,
+            seed=scenario.seed,
+            scenario=scenario.name,
+            modified=scenario.off,
+            found=found,
+        )
     )
 
 
 def replay(model: ClusterModel, actions: list[Action], guarantee: str = "") -> tuple[Timeline, list[Broken]]:
     """Return the trace of a run until a guarantee breaks, and what the checker finds in it."""
-    timeline, checker = empty_timeline(model.scenario), Checker()
+    timeline, checker = empty_timeline(model.scenario, guarantee), Checker()
     plan = Plan(model, actions)
     simulation = Planned(plan, replace(model.scenario, end_us=plan.end_us), timeline, checker)
     for at_us, action in plan.actions:

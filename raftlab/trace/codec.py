@@ -44,7 +44,7 @@ class TraceHeader(Struct, frozen=True, omit_defaults=True):
     at_us counts events). `modified` lists the broken variants of the run. `clocks` says how many microseconds the
     clocks of real nodes were ahead, before their times were corrected. `events` is the number of events in the whole
     trace, so a reader can notice a missing end. It is None for gzip, which marks its own end, and for a pipe.
-    `cut_short` marks a copy of an incomplete trace.
+    `cut_short` marks a copy of an incomplete trace. `found` is the guarantee whose break a search has found.
     """
 
     raftlab_trace: int
@@ -59,6 +59,7 @@ class TraceHeader(Struct, frozen=True, omit_defaults=True):
     clocks: dict[str, int] = {}
     events: int | None = None
     cut_short: str = ""
+    found: str = ""
 
 
 class _WithOrigin(Struct, frozen=True):

@@ -74,7 +74,7 @@ def test_only_the_broken_rule_in_its_full_limits_breaks_a_guarantee(variant: str
         ("commit-old-term-by-counting", "Leader Completeness", "It is from term 1, but n1 leads term 3."),
         ("count-vote-twice", "Election Safety", "n1 gets the vote of n2 once more."),
         ("append-compacted-again", "Log Matching", "n3 gets a late message from n1."),
-        ("commit-past-message", "State Machine Safety", "Here n1 makes the mistake."),
+        ("commit-past-message", "State Machine Safety", "Here n1 makes a mistake."),
     ],
 )
 def test_the_story_of_a_found_run_tells_what_decides(variant: str, guarantee: str, sentence: str) -> None:
@@ -83,6 +83,16 @@ def test_the_story_of_a_found_run_tells_what_decides(variant: str, guarantee: st
     assert result.property == guarantee
     assert result.timeline is not None
     assert any(sentence in beat.sentence + beat.reason for beat in tell(result.timeline).beats)
+
+
+@pytest.mark.parametrize("guarantee", ["Log Matching", "State Machine Safety"])
+def test_the_story_ends_with_the_guarantee_of_the_headline(guarantee: str) -> None:
+    limits = Limits(terms=2, commands=3, window=1, elections="won")
+
+    result = finished(explore(("append-without-comparing",), limits, guarantee))
+
+    assert result.timeline is not None
+    assert tell(result.timeline).beats[-1].sentence == f"This run breaks {guarantee}."
 
 
 @pytest.mark.parametrize(
@@ -157,7 +167,7 @@ def test_a_found_run_can_go_on_from_each_event() -> None:
 @pytest.mark.parametrize(
     ("arguments", "code", "text"),
     [
-        ("--off vote-twice", 1, "Here n2 makes the mistake."),
+        ("--off vote-twice", 1, "Here n2 makes a mistake."),
         ("--off vote-twice --limit step=message", 1, "The run has 6 steps."),
         ("--off vote-twice --property log-matching --limit commands=2", 1, "A run breaks Log Matching"),
         ("--off commit-old-term-by-counting --limit terms=2", 0, "terms=4"),

@@ -36,7 +36,7 @@ def test_each_rule_protects_a_guarantee_that_its_variant_breaks() -> None:
         assert rule.protects in content().symptoms
 
 
-@pytest.mark.parametrize(("guess", "verdict"), [("two leaders", "You were right"), ("old value", "not what")])
+@pytest.mark.parametrize(("guess", "verdict"), [("two leaders", "You were right"), ("old value", "perhaps")])
 def test_a_reader_predicts_watches_and_checks_the_true_rule(guess: str, verdict: str) -> None:
     reader = Reader("#/break/double-vote")
     reader.use(guess)
@@ -148,3 +148,17 @@ def test_a_broken_run_names_the_values_and_explains_the_guarantee(secret: str, k
     room = after_experiment(secret, key)
     assert values in room.game.run.player.show.beats[-1].reason
     assert content().symptoms[room.game.run.broken] in room.panel().news
+
+
+@pytest.mark.parametrize(
+    ("secret", "guess", "answer"),
+    [
+        ("lead-on-in-higher-term", "append-without-comparing", "experiment 6 would go wrong in another way"),
+        ("vote-twice", "forget-vote-at-restart", "could explain experiment 3"),
+        ("vote-twice", "read-at-once", "But it goes well"),
+    ],
+)
+def test_a_wrong_guess_explains_only_an_experiment_with_its_own_problem(secret: str, guess: str, answer: str) -> None:
+    room = game_with(secret)
+    press(room, "n", str(suspects().index(guess) + 1))
+    assert answer in room.panel().news

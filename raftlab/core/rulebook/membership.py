@@ -96,8 +96,8 @@ MEMBERS: tuple[Rule, ...] = (
         "commit_before_change",
         "dissertation 4.1",
         tr(
-            "A leader adds or removes a single voter only after committing an entry of its own term. The "
-            "author of Raft added this rule after the dissertation. A joint change doesn't need this rule."
+            "A leader adds or removes a single voter only after committing an entry of its own term. "
+            "Diego Ongaro added this rule after his dissertation. A joint change doesn't need this rule."
         ),
         "Leader Completeness",
         (

@@ -41,7 +41,9 @@ def found_beats(timeline: Timeline, stop: int) -> list[Beat]:
     steps = _steps(timeline, 1, stop)
     beats = _told(steps)
     beats += _mistake(steps, beats)
-    for broken in [broken for step in steps for broken in step.all(e.InvariantBroken)][-1:]:
+    findings = [broken for step in steps for broken in step.all(e.InvariantBroken)]
+    # One step can break several guarantees. The story ends with the one that the answer of the search names.
+    for broken in ([it for it in findings if it.invariant == timeline.header.found] or findings)[-1:]:
         sentence, facts = tr("This run breaks {invariant}.", invariant=shown(broken.invariant)), {"node": broken.node}
         reason = broken_reason(timeline, stop - 1, broken)
         beats.append(Beat("broken", stop - 1, timeline.time_of(stop - 1), facts, 99, sentence, reason))
@@ -386,7 +388,7 @@ def _mistake(steps: list[NodeStep], beats: list[Beat]) -> Iterator[Beat]:
         # A shortest run has a restart only if it needs one. So the mistake that matters is probably on that node.
         for step in ([it for it in wrong if it.start <= restarts.get(it.name, 0)] or wrong)[-1:]:
             told = next((it for it in beats if it.facts["start"] <= step.start <= it.position), step.beat(""))
-            sentence = tr("Here {name} makes the mistake.", name=step.name)
+            sentence = tr("Here {name} makes a mistake.", name=step.name)
             yield Beat("found.mistake", told.position, told.at_us, {"node": step.name}, 99, sentence, variant.sentence)
 
 

@@ -118,11 +118,16 @@ class Game:
             self._show(self._won)
             return
         self._wrong.add(variant)
-        if SecretRun(self._secret, [command for _, command in moves_of(experiment)]).broken:
+        broken = SecretRun(self._secret, [command for _, command in moves_of(experiment)]).broken
+        if broken == content().rules[variant].protects:
             self._news = tr(
                 "**Not yet.** This rule could explain experiment {number}. But it can't explain experiment {other}.",
                 other=_experiment_for(self._secret)[0],
                 number=number,
+            )
+        elif broken:
+            self._news = tr(
+                "**Not yet.** If this rule were off, experiment {number} would go wrong in another way.", number=number
             )
         else:
             self._news = tr(

@@ -133,9 +133,12 @@ class Trial:
         main = Button(tr("Next"), partial(step_on, player), "enter")
         if is_last(player):
             found = self._broken
-            verdict = tr("**You were right.**") if found == self._guess else tr("**This is not what you predicted.**")
-            if found != self._guess and self._guess in VARIANTS[self._variant].breaks:
+            if found == self._guess:
+                verdict = tr("**You were right.**")
+            elif self._guess in VARIANTS[self._variant].breaks:
                 verdict = tr("**Your prediction can happen, too.** This run shows another problem.")
+            else:  # `breaks` is not complete, so the prediction can still be right.
+                verdict = tr("Another run can perhaps show what you predicted. **This run shows something else.**")
             text = sentences(verdict, symptoms.get(found, ""))
             news = tr("**Why the rule exists:** {why}", why=self._rule.why)
             main = Button(tr("Search with the rule on"), self._switch_on, "enter")
