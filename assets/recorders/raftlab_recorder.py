@@ -17,8 +17,8 @@
     self.record()                        before the node sends a message, and at the end of each handler
     self.record.saved()                  after the node has written to its disk
 
-   With threads, use `with self.record:` as your lock. It records at the end of the block, so it replaces
-   `self.record()`. Only if you send a message inside the block, call `self.record()` before you send it.
+   With threads, replace each `with lock:` by `with self.record:`, and add no `self.record()` calls.
+   But if this same thread sends a message before the block ends, call `self.record()` before it sends.
 
 3. Run: raftlab check -n 20 -- pytest
 
