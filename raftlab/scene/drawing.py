@@ -11,7 +11,7 @@ from msgspec.structs import replace
 from raftlab.language import tr
 from raftlab.scene.colours import mix, term_colour, term_line, text_on_term
 from raftlab.scene.measure import size_to_fit, two_lines, width_of
-from raftlab.scene.picture import COLUMNS, UNTOLD, short_name, snapshot_text
+from raftlab.scene.picture import COLUMNS, EMPTY_LOG, UNTOLD, short_name, snapshot_text
 from raftlab.scene.places import PILL, Places, wide
 from raftlab.scene.reach import share_of
 from raftlab.scene.shapes import DASHED, DOTTED, SOLID, Box, Circle, Path, Shape, Text, between, faded, moved
@@ -317,7 +317,7 @@ class Painting:
         if self.picture.faint_logs:
             found = self._faded(found, FAINT)
         if row.last or row.never_ran:
-            last = UNTOLD if row.last == UNTOLD else tr("last entry {last}", last=row.last)
+            last = row.last if row.last in (UNTOLD, EMPTY_LOG) else tr("last entry {last}", last=row.last)
             words, x = tr("not started") if row.never_ran else last, self.places.log_x
             size = size_to_fit(words, 36, self.places.right - x)
             found.append(Text(f"{row.name} last", 1, x, y + 13, words, size, self.theme.muted))

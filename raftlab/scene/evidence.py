@@ -8,12 +8,14 @@ from typing import TYPE_CHECKING
 from msgspec.structs import replace
 
 from raftlab.core import events as e
+from raftlab.core.log import UNKNOWN
 from raftlab.core.model import CANDIDATE
 from raftlab.language import tr
-from raftlab.scene.picture import Bar, Picture
+from raftlab.scene.picture import EMPTY_LOG, UNTOLD, Bar, Picture
 from raftlab.scene.reach import share_of
 
 if TYPE_CHECKING:
+    from raftlab.core.model import Node
     from raftlab.scene.picture import Stage
     from raftlab.trace import Timeline
 
@@ -58,14 +60,23 @@ def evidence(stage: Stage, broken: e.InvariantBroken, position: int) -> Picture:
             is_wrong = row.name == broken.node and position >= broken.proofs[-1][0]
             snapshot_term = broken.snapshot_term if is_wrong else cluster.nodes[row.name].log.snapshot_term or 0
         rows.append(replace(row, role=role, snapshot_term=snapshot_term))
-        log = cluster.nodes[row.name].log
-        if broken.invariant == "Vote Up To Date" and log.last_index > columns[-1]:
-            # Only the last entry counts for a vote, and this one is outside the picture.
-            last = tr("{last_index} (term {last_term})", last_index=log.last_index, last_term=log.last_term)
-            rows[-1] = replace(rows[-1], log=(), snapshot=0, last=last)
-    return Picture(
-        tuple(rows), tuple(bars) or _one_vote(timeline, broken, position), columns, lit, longest=stage.longest
-    )
+    bars = bars or list(_one_vote(timeline, broken, position))
+    if broken.invariant == "Vote Up To Date":  # Only the last entry counts for a vote. Commands would look like terms.
+        ends = (replace(row, log=(), snapshot=0, last=_end(cluster.nodes[row.name])) for row in rows)
+        return Picture(tuple(ends), tuple(bars), only_ends=True)
+    return Picture(tuple(rows), tuple(bars), columns, lit, longest=stage.longest)
+
+
+def _end(node: Node) -> str:
+    """Return the last entry of a node with its term, such as "16 (term 4)"."""
+    log = node.log
+    if node.never_ran:
+        return ""
+    if log.last_index == 0:
+        return EMPTY_LOG
+    if UNKNOWN in (log.last_index, log.last_term):
+        return UNTOLD
+    return tr("{last_index} (term {last_term})", last_index=log.last_index, last_term=log.last_term)
 
 
 def _one_vote(timeline: Timeline, broken: e.InvariantBroken, position: int) -> tuple[Bar, ...]:

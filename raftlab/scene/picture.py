@@ -38,6 +38,7 @@ LONGEST: Final = 8
 MEMBERS: Final = tr_as("entry", "nodes")
 JOINT: Final = tr_as("entry", "old+new")
 """The texts of membership entries: one group, or two that must both agree."""
+EMPTY_LOG: Final = tr("empty log")
 UNTOLD: Final = tr("log not known")
 """What stands in place of a node's log if the files don't tell of it."""
 
@@ -115,6 +116,7 @@ class Picture(Struct, frozen=True):
     `columns` are the indices of the log that are shown, `lit` is the one that the beat is about. `cuts` are the rows
     above which a red line runs. `faint_logs`: the beat isn't about logs. `without_terms`: learners don't know them yet.
     `is_asked`: the options of a question stand at the left. `longest`: the letters that the commands of the run need.
+    `only_ends`: there are no columns, and each row says in words where its log ends.
     """
 
     rows: tuple[Row, ...] = ()
@@ -130,6 +132,7 @@ class Picture(Struct, frozen=True):
     joint: Config | None = None  # the old and new voters during a joint change
     is_from_log_files: bool = False  # a node can be down before any line shows it
     without_roles: bool = False  # every node looks like a follower, even a leader
+    only_ends: bool = False
 
     def row(self, name: str) -> Row | None:
         """Return a node's row."""

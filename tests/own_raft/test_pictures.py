@@ -7,6 +7,9 @@ from raftlab.core.model import CRASHED
 from raftlab.diagnose.answer import history_of
 from raftlab.diagnose.own_raft import diagnose_recording
 from raftlab.diagnose.periods import down_ranges
+from raftlab.scene.cells.drawing import CellDrawing
+from raftlab.scene.cells.places import places
+from raftlab.scene.colours import DARK
 from raftlab.scene.moment import Moments
 from raftlab.scene.scene import Show
 from raftlab.session.opening import open_traces
@@ -158,7 +161,12 @@ def test_a_vote_for_a_log_that_is_behind_says_why_it_is_behind(tmp_path, log, wo
     assert words in text
 
 
-def test_a_long_log_that_is_behind_shows_where_it_ends(tmp_path):
-    changes = f"b term=2 log=122; c term=2 log={'1' * 20}; c term=3 role=candidate vote=c; b term=3 vote=c"
-    picture = last_picture(played(tmp_path, changes), "InvariantBroken")
-    assert (picture.row("c").last, picture.row("b").log[-1].index) == ("20 (term 1)", 3)
+@pytest.mark.parametrize("width", [74, 80, 120])
+def test_a_wrong_vote_shows_only_where_each_log_ends(tmp_path, width):
+    changes = f"a term=1; b term=2 log=122; c term=2 log={'1' * 120}; c term=3 role=candidate vote=c; b term=3 vote=c"
+    timeline = played(tmp_path, changes)
+    scene = Moments(timeline).scene(timeline.postings("InvariantBroken")[0], "")
+    canvas = CellDrawing(width, 24, DARK).draw(scene)
+    x = places(scene.after, width, 24).log_x
+    ends = [line[x:].strip() for line in canvas.lines()]
+    assert [it for it in ends if it] == ["empty log", "last 3 (term 2)", "last 120 (term 1)"]

@@ -109,7 +109,7 @@ class Painting:
         """Draw the end of a log. If no log is known as a whole, the ends stand in a column of their own."""
         canvas, x = self.canvas, self.places.log_x
         told = LAST.fullmatch(row.last)
-        if told is None or any(other.log for other in self.picture.rows):
+        if told is None or self.picture.only_ends or any(other.log for other in self.picture.rows):
             canvas.text(x, y, tr("last {last}", last=row.last) if told else row.last, palette.muted)
             return
         index, term = told[1], int(told[2])

@@ -6,6 +6,8 @@ from typing import TYPE_CHECKING, Final
 
 from msgspec import Struct
 
+from raftlab.core.widths import cells
+from raftlab.language import tr
 from raftlab.scene.picture import COLUMNS
 
 if TYPE_CHECKING:
@@ -71,6 +73,8 @@ def places(picture: Picture, width: int, height: int, *, flat: bool = False) -> 
     fewest = 2 if room >= 3 * least else 1  # It takes two entries to show where logs begin to differ.
     columns = min(wanted, max(fewest, (room - LEAST_FAN) // least))
     column = max(least, min(11, (room - 20) // columns))
+    if picture.only_ends:  # One column takes the words. It grows only for very long numbers, so the nodes stay still.
+        column = 1 + max(cells(tr("last {last}", last=it)) for it in (" " * 13, *(row.last for row in picture.rows)))
     line_x = forward_x + forward_width + 1 + min(MOST_FAN, room - columns * column + 1)
 
     count, roomy = max(1, len(picture.rows)), height >= 18
