@@ -56,7 +56,7 @@ def lesson(name, step):
 
 
 def at_crash():
-    screen = debugger()
+    screen = debugger(title="leader-crash.trace")
     screen.session.seek(crash())
     return screen
 
@@ -96,7 +96,14 @@ WINDOW = {
     ),
     "lesson": (lambda: lesson_parts("joint-consensus")[1:], "=start right =2 right =3"),
 }
-SITE = [*PAGES, "learn/elections", "watch/figure-8?step=9", "present/lecture", "break/game", "debug/figure-8"]
+SITE = [
+    *(it for it in PAGES if it != "present"),
+    "learn/elections",
+    "watch/figure-8?step=9",
+    "present/lecture",
+    "break/game",
+    "debug/figure-8",
+]
 SITE_GRIDS = {(1280, 720): (2, 3), (390, 780): (6, 2)}
 
 

@@ -282,7 +282,7 @@ def test_three_confirmations_are_not_counted_as_two() -> None:
 
     confirmed = next(it for it in Show(timeline, start=write).beats if it.kind == "entry.yes")
 
-    assert confirmed.reason.endswith("more than necessary. 2 of 3 nodes are enough to commit `x=10`.")
+    assert confirmed.reason.endswith("it than necessary. 2 of 3 nodes are enough to commit `x=10`.")
 
 
 def test_the_story_explains_two_leaders_and_the_return_of_the_old_one() -> None:
@@ -293,7 +293,7 @@ def test_the_story_explains_two_leaders_and_the_return_of_the_old_one() -> None:
     after = [it.sentence for it in Show(timeline, start=repair).beats]
 
     assert "Each node waits a random time" in during
-    assert "n3 still leads the older term 2. This is allowed" in during
+    assert "n3 still leads the older term 2. This is safe" in during
     assert after[1] == "n3 hears that n2 leads term 3, and follows it."
 
 

@@ -12,6 +12,7 @@ from textual.screen import Screen
 from textual.widget import Widget
 
 from raftlab.core.events import CommandGiven
+from raftlab.language import tr
 from raftlab.session import Lane, Opened, Session, open_scenario
 from raftlab.trace import Timeline
 from raftlab.tui.acting import Acting
@@ -32,16 +33,16 @@ def recorded(name: str = "leader-crash", until_us: int = 6_000_000) -> Timeline:
     return lane.timeline
 
 
-def debugger(timeline: Timeline | None = None, opened: Opened | None = None) -> DebugScreen:
+def debugger(timeline: Timeline | None = None, opened: Opened | None = None, title: str = "a recording") -> DebugScreen:
     """The debugger on a recording."""
     timeline = recorded() if timeline is None else timeline
-    return DebugScreen(Session([Lane(timeline)], speed=1.0), opened, "a recording")
+    return DebugScreen(Session([Lane(timeline)], speed=1.0), opened, title)
 
 
 def watching(at_us: int = 3_000_000) -> WatchScreen:
     """Return a healthy cluster that lives on from a moment."""
     timeline = recorded("healthy-cluster")
-    return WatchScreen.at(timeline, timeline.index_at(at_us), "A healthy cluster")
+    return WatchScreen.at(timeline, timeline.index_at(at_us), tr("A healthy cluster"))
 
 
 def given(app: RaftlabApp) -> list[object]:

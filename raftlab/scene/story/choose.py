@@ -168,7 +168,10 @@ def _explain_terms(beats: list[Beat], timeline: Timeline) -> list[Beat]:
     for number, win in enumerate(it for it in beats if it.kind == "elect.win"):
         leaders = timeline.state(win.position).leaders()
         if old := next((it for it in leaders if it.current_term < win.facts["term"]), None):
-            text = tr("{old} still leads the older term {term}. This is allowed: {old} can't commit any new entry.")
+            text = tr(
+                "{old} still leads the older term {term}. This is safe: no majority follows {old}, so it can't finish "
+                "new writes."
+            )
             win.reason = sentences(win.reason, text.format(old=old.name, term=old.current_term))
         elif number == 0:
             win.reason = sentences(win.reason, tr("A term is the number of an election period."))

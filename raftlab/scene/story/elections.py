@@ -94,7 +94,7 @@ class Elections:
         name, walk = str(event.node), self.walk
         is_live = walk.timeline.header.source == LIVE_ETCD  # No lesson has explained the timer there.
         cause = tr("Its timer has run out.")
-        waited = tr("Each node waits a random time for a leader, and {node}'s time is over.", node=name)
+        waited = tr("Each node waits a random time for a leader, and {node} has waited long enough.", node=name)
         trigger = None if event.cause is None else walk.timeline.event(event.cause)
         is_asked = isinstance(trigger, e.MessageReceived) and isinstance(trigger.message, TimeoutNow)
         if event.rule == "take_over" or is_asked:

@@ -138,11 +138,13 @@ class TimeScale:
                 yield tag("text.tick", words, x=self._x(time_us), y=self._bottom + 14)
 
     def _radii(self, periods: list[Period]) -> Iterator[int]:
-        """Yield the radius of each period's mark. Close marks in one lane get smaller.
+        """Yield the radius of each period's mark. Close marks get smaller, and so does one that ends a short lead.
 
         A mark without room gets 0. Crashes come first in `periods`, so they get their room first.
         """
         lanes: dict[str, dict[int, int]] = {it.node: {} for it in periods}
+        leads = ((it.node, self._x(it.from_us), self._x(it.to_us)) for it in periods if it.kind == "leads")
+        bars = {(node, right): max(3, (right - left) // 3) for node, left, right in leads}
         for place, period in enumerate(periods):
             marks, x = lanes[period.node], self._x(period.from_us)
             has_mark = period.kind == "lost" or (period.kind == "crashed" and period.from_us >= self._start_us)
@@ -150,7 +152,8 @@ class TimeScale:
                 marks[place] = x
         for place, period in enumerate(periods):
             marks, x = lanes[period.node], self._x(period.from_us)
-            yield min([11, *(abs(x - at) // 2 for at in marks.values() if at != x)]) if place in marks else 0
+            room = (abs(x - at) // 2 for at in marks.values() if at != x)
+            yield min([11, *room, bars.get((period.node, x), 11)]) if place in marks else 0
 
     def _period(self, period: Period, radius: int) -> Element:
         kind, term = period.kind, period.term
