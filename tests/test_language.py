@@ -187,6 +187,7 @@ def test_help_and_clicks_own_errors_are_chinese_and_fit_the_terminal():
 
     assert re.findall(r"\b(?!Raft)[A-Z][a-z]+", output) == []
     assert max(map(widths.cells, output.splitlines())) <= 100
+    assert re.findall("(?:用法|选项|示例):", output) == []
 
 
 def test_an_empty_file_in_the_cache_is_compiled_again(tmp_path, monkeypatch):

@@ -52,6 +52,11 @@ def translate_click() -> None:
     ):
         vars(module).update(_=tr, ngettext=lambda one, many, count: tr(one if count == 1 else many))
     vars(click.formatting).update(term_len=cells, wrap_text=_wrap_text)
+    click.HelpFormatter.write_heading = _write_heading  # type: ignore[method-assign]
+
+
+def _write_heading(self: click.HelpFormatter, heading: str) -> None:
+    self.write(" " * self.current_indent + tr("{heading}:", heading=heading) + "\n")
 
 
 def _wrap_text(text: str, width: int, initial_indent: str = "", subsequent_indent: str = "", **_: object) -> str:

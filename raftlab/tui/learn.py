@@ -415,8 +415,10 @@ class LearnScreen(Acting):
     def key_words(self, action: str) -> str | None:
         """Say what a key does now, where that changes. None: it needs no place at the foot."""
         play = self.play
-        if action == "more" and len(words := play.allowed.intersection(_WORDS[action])) == 1:
-            return next(it.label for it in ACTIONS.values() if it.word in words)
+        if action == "more":
+            words = play.allowed.intersection(_WORDS[action])
+            labels = [it.label for it in ACTIONS.values() if it.word in words]
+            return labels[0] if len(labels) == 1 else ""
         if action == "ask_for('set')" and len(play.step.parameters) == 1:
             return tr("set {parameter}", parameter=play.step.parameters[0])
         if action == "tab":
@@ -426,7 +428,7 @@ class LearnScreen(Acting):
         if action == "do('space')":
             if self.show.moving:
                 return tr_as("key", "stop")
-            return tr("go on") if self.show.telling or play.kind == "watch" else tr_as("key", "wait")
+            return tr_as("key", "play") if self.show.telling or play.kind == "watch" else tr_as("key", "wait")
         if action == "do('reset')" and self.controls.has_failed:
             return None
         if action == "do('hint')" and play.passed:

@@ -59,7 +59,7 @@ def test_the_headlines_say_what_was_done(name: str) -> None:
         ("wipenew-35", "etcdctl member remove 5c44cfd05d5b063c"),
         ("wipenew-35", "etcdctl member add n2 --peer-urls=http://10.99.0.2:2380"),
         ("emptymajority-35", "Do this first: Stop n3 at once"),
-        ("torn-35", "n2 fails at 07:24:48.\n"),
+        ("torn-35", "n2 logs the error at 07:24:48.\n"),
         ("torn-35", "Then: Get a majority back"),
         ("clone-35/n3.log.gz", "Don't remove n2"),
         ("cid-35/n1.log.gz", "n1 and n3 have different cluster IDs. raftlab can't tell which"),

@@ -74,9 +74,9 @@ empty-disk:
     - "{node} lost its data and [can't|could not] start."
   together: "{nodes} found no data and could not start."
   effect: &start-fails
-    - "{node} fails at {first.time}. It starts again at {back.time}."
-    - "{?no_reserve}{node} fails at {first.time}. If one more node fails, nobody can write."
-    - "{node} fails at {first.time}."
+    - "{node} logs the error at {first.time}. It starts again at {back.time}."
+    - "{?no_reserve}{node} logs the error at {first.time}. If one more node fails, nobody can write."
+    - "{node} logs the error at {first.time}."
   steps:
     first: ["{node} had confirmed {had} entries. Now they are gone, and it stops.", "{node} finds no data."]
     start: ["{?directory_flag}{node} restarts with an empty log.", "{node} restarts, but its disk is empty."]
@@ -90,8 +90,8 @@ old-data:
     - "{node} lost entries that it had confirmed, and [can't|could not] start."
   together: "{nodes} lost entries that they had confirmed, and could not start."
   effect:
-    - "{?start.restored}{node} fails at {first.time}. A restore is for a whole cluster, and can't repair one node."
-    - "{node} fails at {first.time}. Its data is an old copy, or its disk lost the last writes."
+    - "{?start.restored}{node} logs the error at {first.time}. A restore is for a whole cluster, and can't repair one node."
+    - "{node} logs the error at {first.time}. Its data is an old copy, or its disk lost the last writes."
   steps:
     first: ["{node} had confirmed entry {had}. Now its log ends at entry {has}, and it stops.", "{node} logs `{text}`."]
     start: &restarts "{node} restarts."
