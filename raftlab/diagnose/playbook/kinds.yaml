@@ -49,7 +49,7 @@ wrong-id:
   effect: "This begins at {first.time}. The process uses {owner}'s data or a copy of it, or the address is wrong."
   steps:
     first: "The process refuses a connection for {node}, because its own ID is that of {owner}."
-    stop: &stops ["{?stop.seen}{?stop.is_crash}{node} crashes.", "{?stop.seen}{node} stops."]
+    stop: &stops ["{?stop.seen}{?stop.is_crash}{node} seems to end suddenly.", "{?stop.seen}{node} stops."]
     panic: "A process with this ID stops: it lacks entries that {owner} had confirmed."
 empty-majority:
   sign: wiped
