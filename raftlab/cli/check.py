@@ -74,7 +74,7 @@ class _WithTestCommand(click.Command):
     "--output",
     type=_PATH,
     metavar="FOLDER",
-    help=tr("Keep the recordings in this folder. The default is `raftlab-runs`."),
+    help=tr("Keep the recordings in this folder. The default is a new folder in `raftlab-runs`."),
 )
 @click.option(
     "--gradescope", type=_PATH, metavar="FILE", help=tr("Write Gradescope's results: one point for each test.")
@@ -142,7 +142,7 @@ def command(
             write_gradescope(gradescope, runs, strict)
         if html and runs:
             say(write_pages(html, students or {"report": runs}, jobs or cores()), err=True)
-    except OSError:  # A full disk must not cost the answer of a long check.
+    except (OSError, RaftlabError):  # A full disk or a wrong name must not cost the answer of a long check.
         if form != "json":
             _print(students or by_test(runs), pages)
         raise

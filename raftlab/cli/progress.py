@@ -43,7 +43,8 @@ def export(file: Path) -> None:
 @click.argument("file", type=click.Path(path_type=Path))
 @lessons_option
 def import_(file: Path) -> None:
-    """Add the progress in FILE to yours. If FILE has a wrong first answer to an exam question, it replaces your
+    """Add the progress in FILE to yours. If FILE has a hint or a wrong first answer for an exam question, it
+    replaces your
     right answer."""
     progress = Progress.open()
     copy = progress.add(file)

@@ -87,7 +87,7 @@ class RaftlabApp(App[None]):
         super().__init__(ansi_color="NO_COLOR" in os.environ)
         self._first, self._save = first, save
         self.failure: RaftlabError | None = None
-        self.last_saves: list[Callable[[], object]] = []
+        self.last_saves: set[Callable[[], object]] = set()
         self.unsaved: list[str] = []
         self._harmless = _Harmless()
         for theme in THEMES.values():

@@ -11,6 +11,7 @@ from click.testing import CliRunner
 from raftlab.cli import main
 from raftlab.cli.check_reports import write_pages
 from raftlab.cli.etcd_live import _recording
+from raftlab.content import data_path
 from raftlab.core.errors import RaftlabError, ScenarioError
 from raftlab.own_raft.runs import Run
 from raftlab.session import Lane, Session, open_scenario
@@ -153,3 +154,10 @@ def test_a_closed_terminal_saves_the_notes_that_a_full_disk_has_refused(monkeypa
         starting._run(lambda: DebugScreen(Session([Lane.begin(open_scenario("healthy-cluster"))]), notes=notes))
 
     assert [note.text for note in saved] == ["my idea"]
+
+
+def test_a_refused_page_does_not_cost_the_answer():
+    Path("a.html").write_text("mine")
+    recording = data_path("assets", "recorders", "double-vote.jsonl")
+
+    assert "Vote Once" in CliRunner().invoke(main, ["check", str(recording), "--html", "a.html"]).output

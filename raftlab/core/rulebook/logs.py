@@ -39,8 +39,8 @@ LOGS: tuple[Rule, ...] = (
         tr(
             "A leader sends each follower the next entries, starting at `nextIndex`. The message also names "
             "the index and term of the entry before them. With pipelining, the leader does not repeat an "
-            "entry while it waits for the answer. Pipelining starts when the follower accepts an AppendEntries, "
-            "and stops when it refuses one."
+            "entry while it waits for the answer. If `max-inflight-msgs` is above 0, pipelining starts when the "
+            "follower accepts an AppendEntries. It stops when the follower refuses new entries."
         ),
         "Log Matching",
     ),

@@ -116,7 +116,7 @@ MEMBERS: tuple[Rule, ...] = (
         tr(
             "A new node copies the log in rounds. When a round takes less than an election timeout, the "
             "leader makes the node a voter. If the node is too slow or doesn't answer, the leader gives up. A change "
-            "of the leader also ends the attempt, and the node stays a learner. In etcd, a new voter can vote "
+            "of the leader also ends the attempt. Then you must ask again. In etcd, a new voter can vote "
             "immediately."
         ),
         "Liveness",

@@ -430,7 +430,7 @@ advice:  # a list inside a list is a group of actions that several kinds share
       command: etcdctl member list -w table
       reason: "If {node} isn't in the list, run `etcdctl member add` first."
   already-running: [{text: Find the other process., command: ss -ltnp; lslocks; pgrep -a etcd, reason: Don't stop it before you know if it is the working node.}]
-  version-skew: [{text: "Start {node} with the version that the cluster uses.", reason: Upgrade only one minor version at a time. You can't downgrade by only replacing the program.}]
+  version-skew: [{text: "Start {node} with the version that the cluster uses.", reason: Upgrade only one minor version at a time. You can't go back to an older minor version by only replacing the program.}]
   no-access:
     - text: Check that the directory and its files belong to the user who runs etcd.
       command: "namei -l {directory}; ls -lR {directory}"

@@ -143,7 +143,7 @@ no-space:
   about: cluster
   when: [alarm_stays]
   headline: ["{?defragmented}The database became full (NOSPACE). After a defragmentation, the alarm is still on.", "The database [is|was] full (NOSPACE)."]
-  effect: ["Nobody could write from {time} to {back.time}.", "etcd refuses writes at {time}. Nobody can write until you remove the alarm."]
+  effect: ["Nobody could write from {time} to {back.time}.", "etcd refuses writes at {time}. Nobody can write until you make room and remove the alarm."]
   steps:
     first: ["{first}'s database reaches its limit of {limit}.", "{owner}'s database reaches its limit.", "{first} reports that a database has reached its limit."]
     back: *disarmed

@@ -133,13 +133,15 @@ class DebugScreen(Screen[None]):
 
     def on_mount(self) -> None:
         if isinstance(self.app, RaftlabApp):
-            self.app.last_saves.append(self.workbench.notes.save_again)
+            self.app.last_saves.add(self.workbench.notes.save_again)
         self.set_timer(LOAD_AFTER_S, self._load)
         if self._follow is not None:
             self.set_interval(LOOK_EVERY_S, self._follow.look)
 
     def on_unmount(self) -> None:
-        if (lines := self.workbench.notes.save_again()) and isinstance(self.app, RaftlabApp):
+        lines = self.workbench.notes.save_again()
+        if isinstance(self.app, RaftlabApp):
+            self.app.last_saves.discard(self.workbench.notes.save_again)
             self.app.unsaved += lines
 
     def on_resize(self) -> None:

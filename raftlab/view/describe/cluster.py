@@ -184,7 +184,7 @@ WORDS |= (
         e.CommandLeftOut,
         lambda event: tr("This command is left out: {command}", command=describe_command(event.command)),
     ),
-    short(e.NodeRestarted, lambda event: tr("{node} reads its disk and starts as a follower", node=event.node)),
+    short(e.NodeRestarted, lambda event: tr("{node} restarts as a follower", node=event.node)),
     short(e.NodePaused, lambda event: tr("{node} pauses. Messages to {node} have to wait", node=event.node)),
     short(e.NodeResumed, lambda event: tr("{node} runs again and can receive messages", node=event.node)),
     short(
