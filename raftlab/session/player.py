@@ -13,6 +13,7 @@ from raftlab.core.errors import CommandError
 from raftlab.core.model import CRASHED
 from raftlab.core.scenario import StoryLine
 from raftlab.language import tr
+from raftlab.scene.reach import members, reached, runs
 from raftlab.scene.scene import Show
 
 if TYPE_CHECKING:
@@ -34,12 +35,20 @@ def _down(show: Show, beat: Beat) -> int:
     return sum(node.status is CRASHED for node in show.timeline.state(beat.position).nodes.values())
 
 
+def _others_work(show: Show) -> bool:
+    """Return whether, at the last beat, all nodes that have not crashed run and reach each other."""
+    cluster = show.timeline.state(show.beats[-1].position)
+    others = {name for name in members(cluster) if cluster.nodes[name].status is not CRASHED}
+    return all(runs(cluster, name) and others <= {*reached(cluster, name)} for name in others)
+
+
 class Player:
     """Plays the beats of one cluster.
 
     `beat` is the number of the current beat, and `at_ms` is the time within this beat. With `playing`, the beats follow
     each other automatically. Otherwise the player stops at the result of each beat. With `is_live`, a prepared question
-    also follows a person's action, if as many nodes are down as in the question's own picture.
+    also follows a person's action, if as many nodes are down as in the question's own picture, and all other nodes
+    run and reach each other. People see such a question only once.
     """
 
     def __init__(self, lane: Lane, show: Show, *, is_live: bool = False) -> None:
@@ -102,10 +111,17 @@ class Player:
 
     @property
     def question_waits_for(self) -> int:
-        """Return how many nodes must be down for a prepared question, or 0 if so many have been down already."""
+        """Return how many nodes must be down for a prepared question, or 0 if more crashes bring no question."""
         shown = [(show, beat) for _, show, beat, _ in self._before] + [(self.show, -1)]
         most = max(_down(show, show.beats[beat]) for show, beat in shown)
-        return min((down for _, down in self._questions if down > most), default=0)
+        return min((down for _, down in self._open_questions() if down > most), default=0)
+
+    def _open_questions(self) -> list[tuple[Beat, int]]:
+        """Return the prepared questions that can still come, each with its number of crashed nodes."""
+        if not self._questions or not _others_work(self.show):
+            return []
+        seen = [it.question for _, show, beat, _ in self._before for it in show.beats[: beat + 1]]
+        return [(beat, down) for beat, down in self._questions if beat.question not in seen]
 
     @property
     def can_act(self) -> bool:
@@ -255,7 +271,7 @@ class Player:
         self._before.append((self.lane, self.show, self.beat, command))
         self.lane = lane
         self.show = Show(lane.timeline, start=position + 1)
-        for beat, down in self._questions:
+        for beat, down in self._open_questions():
             if down == _down(self.show, self.show.beats[-1]):
                 self.show.ask_at_end(beat)
         self._begin(0, by_key=True)

@@ -506,6 +506,34 @@ def test_after_too_few_crashes_the_teacher_is_asked_once_for_another_one() -> No
     assert it.at == 5
 
 
+@pytest.mark.parametrize(
+    ("keys", "is_asked"), [("2c3c", True), ("2c3z4z5c", False), ("2c3/5c", False), ("2c3/5cx", True)]
+)
+def test_the_live_question_comes_only_if_all_other_nodes_run_and_reach_each_other(keys: str, is_asked: bool) -> None:
+    it = part_of_lecture("crash-any-node")
+    press(it, *keys)
+
+    assert bool(it.player.show.beats[-1].question) == is_asked
+
+
+def test_the_live_question_is_not_promised_while_a_node_is_paused() -> None:
+    it = part_of_lecture("crash-any-node")
+    press(it, *"2c3z")
+
+    assert not it.player.question_waits_for
+
+
+@pytest.mark.parametrize("was_seen", [True, False])
+def test_the_hall_sees_the_live_question_once(was_seen: bool) -> None:
+    it = part_of_lecture("crash-any-node")
+    press(it, *"2c3c")
+    if was_seen:
+        it.player.go(len(it.player.show.beats) - 1)
+    it.player.act(None)
+
+    assert bool(it.player.show.beats[-1].question) != was_seen
+
+
 def test_an_old_leader_stays_bright_when_another_node_wins() -> None:
     it = presenter("symmetric-partition")
     it.player.go(7)
