@@ -329,6 +329,10 @@ def short_name(name: str) -> str:
     """Return a name that fits into a disc: "n1", or "L1" for "leader1". A replacement keeps its "+"."""
     if re.fullmatch(r"[1-9a-f][0-9a-f]{11,}\+*", name):  # People know a long id by its start.
         return name[:2] + "+" if name.endswith("+") else name[:3]
+    if port := re.fullmatch(r"127\.0\.0\.1:(\d\d)(379|380|\d00)", name):  # etcd uses 12380, 22380 and 32380.
+        return ":" + port[1]
+    if subnet := re.fullmatch(r"10\.0\.([1-9])\.(\d+)(:\d+)?", name):  # In a cloud, often only the subnets differ.
+        return subnet[1] + f".{subnet[2]}"[-2:]
     if re.fullmatch(r"127\.0\.0\.1:\d\d+", name):  # On one machine, only the ports differ.
         return ":" + name[-2:]
     if address := re.fullmatch(r"\d+\.\d+\.\d+(\.\d+)(:\d+)?", name):

@@ -517,6 +517,20 @@ def test_the_label_of_an_address_is_its_end(name, label):
     assert short_name(name) == label
 
 
+@pytest.mark.parametrize(
+    ("names", "labels"),
+    [
+        ("127.0.0.1:12380 127.0.0.1:22380 127.0.0.1:32380", ":12 :22 :32"),
+        ("127.0.0.1:11000 127.0.0.1:12000", ":11 :12"),
+        ("127.0.0.1:50051 127.0.0.1:50052", ":51 :52"),
+        ("10.0.1.10 10.0.2.10 10.0.2.11:8300", "110 210 211"),
+        ("10.0.1.5 10.0.2.5", "1.5 2.5"),
+    ],
+)
+def test_the_usual_addresses_of_a_cluster_get_different_labels(names, labels):
+    assert [short_name(name) for name in names.split()] == labels.split()
+
+
 def test_the_list_of_events_shows_the_hour():
     assert {it.count(":") for it in texts(dropped(*LOGS), "time")} == {2}
 
