@@ -176,6 +176,9 @@ class LessonShow:
         if self._in_step and self._now is not None:
             self._catch_up()
             self._from = [lane.position for lane in self.play.session.lanes]
+            # The action meets the result of this beat, so the picture must show that result.
+            player = self.players[self.front]
+            player.at_ms = max(player.at_ms, float(player.show.result_ms(self._now.beat)))
 
     def _shown_us(self) -> int:
         """Return the time of the last event that the picture shows."""

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import pytest
+
 from raftlab.core.commands import Propose, Read, SetTimer
 from tests.tui.screens import SMALL, given, showing, watching, words_in
 from tests.tui.test_task_keys import screen_at
@@ -48,3 +50,15 @@ def test_a_vote_request_raises_no_term_before_it_arrives() -> None:
 
     shown = {row.name: row.term for row in show.players[0].show.act(0).end.rows}
     assert shown["n3"] == show.play.session.state().nodes["n3"].current_term
+
+
+async def test_after_a_refused_command_the_picture_shows_the_crash_before_it(monkeypatch: pytest.MonkeyPatch) -> None:
+    screen = screen_at("why-logs", 3)
+    monkeypatch.setattr(screen.show, "tick", lambda _: None)  # The learner is faster than the picture.
+    async with showing(lambda: screen, size=SMALL) as (_, pilot):
+        await pilot.press("c", "enter", "p", "enter")
+
+        player = screen.show.players[0]
+        assert "no leader" in screen.controls.said
+        assert player.scene().after.rows[0].status == "crashed"
+        assert player.at_ms >= player.show.result_ms(player.beat)
