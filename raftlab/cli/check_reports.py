@@ -10,7 +10,6 @@ from pathlib import Path
 from typing import Any, Final
 
 from raftlab.cli.output import role_word, say, say_styled, styled
-from raftlab.core.errors import RaftlabError
 from raftlab.core.screen_text import screen_text
 from raftlab.core.widths import cells, padded
 from raftlab.files import EXPORTED_PAGE, STANDARD_OUTPUT, refuse_other_kind, whole_file
@@ -18,7 +17,7 @@ from raftlab.language import sentences, shown, tr, tr_as
 from raftlab.own_raft.folders import on_all_cores
 from raftlab.own_raft.runs import Run, by_test
 
-_RESULTS_START: Final = rb'\s*(\Z|\{\s*(\}|"(score|tests|\w*output\w*|\w*visibility|execution_time|leaderboard)"))'
+_RESULTS_START: Final = r'\s*(\Z|\{\s*(\}|"(score|tests|\w*output\w*|\w*visibility|execution_time|leaderboard)"))'
 """A teacher's script can write its own results first, in case the tests never end."""
 _EVENTS_BEFORE: Final = 60
 """A page shows this many events before the broken rule."""
@@ -105,14 +104,8 @@ def _explanation(run: Run) -> list[tuple[str, str]]:
 
 def refuse_other_than_results(path: Path) -> None:
     """Refuse to write Gradescope's results over another kind of file: `--gradescope *.log` names a log first."""
-    if str(path) not in STANDARD_OUTPUT and path.is_file():
-        with path.open("rb") as old:
-            if not re.match(_RESULTS_START, old.read(500)):
-                text = tr(
-                    "{path}: this file has no Gradescope results, so raftlab doesn't replace it. Choose another name",
-                    path=path,
-                )
-                raise RaftlabError(text)
+    if str(path) not in STANDARD_OUTPUT:
+        refuse_other_kind(path, _RESULTS_START)
 
 
 def write_gradescope(path: Path, runs: list[Run], strict: bool, error: str = "") -> None:

@@ -57,17 +57,18 @@ def leaders_of_one_term(history: History) -> dict[str, Any]:
     return {}
 
 
-def still_leads(history: History, won: Sign, at_us: int) -> bool:
-    """Return whether the winner of an election logs no end of its lead, and still runs 2 s after this time."""
-    has_ended = any(history.first(name, won.node, won.at_us + 1) for name in _NO_LONGER_LEADS)
-    return not has_ended and bool(history.first("line", won.node, at_us + 2 * SECOND))
+def rival_of(history: History, node: str, forced_us: int) -> Sign | None:
+    """Return the last line of the old leader, if it still leads 2 s after this node has forced a new cluster."""
+    won = history.last("new-leader", end_us=forced_us)
+    if not won or won.node == node or any(history.first(name, won.node, won.at_us + 1) for name in _NO_LONGER_LEADS):
+        return None
+    return history.last("line", won.node, forced_us + 2 * SECOND)
 
 
 def _has_rival(history: History, leader: str) -> bool:
     """Return whether a node outside the cluster of this leader still leads, in another cluster."""
     forced = history.last("forced-new-cluster", leader)
-    old = forced and history.last("new-leader", end_us=forced.at_us)
-    if forced and old and old.node != leader and still_leads(history, old, forced.at_us):
+    if forced and rival_of(history, leader, forced.at_us):
         return True
     voters = history.voters(leader)
     if not voters:

@@ -76,7 +76,7 @@ class LessonRecord(Struct):
         """Return whether a right first try no longer counts after `add(other)`."""
         wrong = {name for name, first in other.first_tries.items() if not first.right}
         return any(
-            self.first_tries[name].right for name in (wrong | other.hinted - self.hinted) & self.first_tries.keys()
+            self.first_tries[name].right for name in (wrong | (other.hinted - self.hinted)) & self.first_tries.keys()
         )
 
     def clear(self) -> None:

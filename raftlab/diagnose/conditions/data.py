@@ -6,7 +6,7 @@ import re
 
 from raftlab.diagnose.case import Case
 from raftlab.diagnose.changes import changes_before
-from raftlab.diagnose.ending import still_leads
+from raftlab.diagnose.ending import rival_of
 from raftlab.diagnose.history import EVER, OLD_NEWS
 from raftlab.diagnose.signs import SECOND, Sign
 
@@ -129,9 +129,8 @@ def name_all_who_stop(case: Case) -> bool:
     forced = {it.node for it in case.history.all("forced-new-cluster")}
     case.values["only_one" if len(forced) == 1 else "several_forced"] = True
     case.mark("told", told[0] if told else None)
-    old = case.history.last("new-leader", end_us=case.start_us)
-    if old and old.node not in forced and not told and still_leads(case.history, old, case.start_us):
-        case.marks["rival"] = case.history.last("line", old.node) or old
+    if not told and len(forced) == 1:
+        case.mark("rival", rival_of(case.history, case.node, case.start_us))
     return True
 
 
