@@ -105,7 +105,7 @@ class RealEtcdScreen(WatchScreen):
 
     def update_views(self) -> None:
         if self.is_mounted and self.children and self.display:
-            note = tr("live") if self.player.shows_now else tr("slow replay (End: live)")
+            note = tr("live") if self.player.shows_now else tr("slow replay. Press End to catch up")
             self.query_one(TitleLine).show(self._title, "", note)
             self.query_one(Hints).redraw()
             self.query_one(SceneView).follow()

@@ -189,7 +189,7 @@ advice:  # a list inside a list is a group of actions that several kinds share
           etcdctl member add {name} --peer-urls={peer_url}
         reason: >-
           First check that all other nodes are healthy, and save a snapshot. Move `{directory}` away, and start {node} with
-          `--initial-cluster-state=existing`. Risk: until then, the cluster has one working node less.
+          `--initial-cluster-state=existing`. Risk: until then, one of the cluster's nodes is missing.
     - text: "Find out why the data was gone: a new machine, a wrong volume, or an old backup."
   old-data: *lost-data
   wiped:
