@@ -284,7 +284,7 @@ class _Writer:
         changes.sort(key=lambda it: it.values.get("node", it.sign.peer) not in finding.nodes)
         steps = [self.step(fill(it.text, it.values), it.sign, it.sign.at_us) for it in changes[:MOST_STEPS]]
         if suspects := [fill(it.text, it.values) for it in self._suspects(finding, changes)]:
-            text = tr("Check if this was a mistake: {change}", change=sentences(*suspects))
+            text = tr("Ask if this change was a mistake. {change}", change=sentences(*suspects))
             reason = tr("The files don't prove that it is the cause.")
             finding = replace(finding, do_first=(Action(text, "", reason), *finding.do_first))
         # Each node logs a command, so a step can already have it from another file.

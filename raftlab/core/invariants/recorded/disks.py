@@ -43,7 +43,7 @@ class Disks:
         self._found.add(
             "Saved Before Seen",
             text,
-            Proof(old, "unsaved", stored("{node} has no unsaved changes.", node=node)),
+            Proof(old, "unsaved", stored("Before this change, {node} has saved everything.", node=node)),
             Proof(
                 state, "unsaved", stored("Others can see the new state of {node}, but it is not on disk.", node=node)
             ),
