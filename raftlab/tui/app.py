@@ -95,8 +95,8 @@ class RaftlabApp(App[None]):
         self.theme = f"raftlab-{remembered().theme}"
 
     def on_mount(self) -> None:
-        self._leave_on_signals()
-        if not self.is_headless:
+        if not self.is_headless:  # In a test, a signal must stop pytest, and not only this application.
+            self._leave_on_signals()
             gc.set_threshold(50_000)  # each frame makes thousands of objects that live only until the next one
             self.set_interval(_LOOK_S, self._leave_if_closed)  # SIGHUP does not come to every process
         self.app_resume_signal.subscribe(self, lambda _: self.screen.refresh(layout=True))
@@ -109,7 +109,7 @@ class RaftlabApp(App[None]):
             try:
                 loop.add_signal_handler(number, self._hang_up if number == signal.SIGHUP else self.exit)
             except (NotImplementedError, RuntimeError, ValueError):
-                return  # not on this system, or not in the main thread (tests)
+                return  # This system has no such signals, or this is not the main thread.
 
     def _hang_up(self) -> None:
         self._leave_if_closed()

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import signal
+
 import pytest
 from textual.pilot import Pilot
 
@@ -109,3 +111,10 @@ async def test_a_late_redraw_leaves_a_lesson_alone_that_is_half_closed() -> None
         screen.update_views()
 
         await closing
+
+
+async def test_a_screen_under_test_leaves_the_signals_to_pytest() -> None:
+    before = signal.getsignal(signal.SIGTERM)
+
+    async with showing(lambda: learn_screen("why-logs"), WIDE):
+        assert signal.getsignal(signal.SIGTERM) is before
