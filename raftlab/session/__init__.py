@@ -1,6 +1,6 @@
-"""The live or recorded timelines that a user sees and changes. They share one time.
+"""This package holds what a user sees and changes: live or recorded runs, lessons and the debugger's tools.
 
-Displays know no Raft and run no simulation. They read a session's states and give it commands.
+The terminal, the window and the site show these objects, and give them the user's commands.
 """
 
 from raftlab.session.lane import Lane

@@ -1,4 +1,4 @@
-"""The menu of further actions on a cluster, and the questions that each one asks.
+"""Define the menu of less common actions on a cluster, and the questions that each action asks.
 
 If an action isn't possible, the user sees the reason from sim.commands. This module also refuses a few commands that
 would change nothing.
@@ -41,10 +41,11 @@ if TYPE_CHECKING:
 
 
 class Action(Struct, frozen=True):
-    """An action has its words for the menu, and the `word` that lessons use for its command.
+    """An action is one row of the menu. `word` is the name of its command in lessons, such as "transfer".
 
-    `command` makes the command from a node and a typed text. `question` asks for the node, if there must be one.
-    `field` asks for the text. It has a label, a first value and a hint. In the hint, {} means the node.
+    `command` makes the command from a node's name and a typed text. If the action needs a node, `question` asks for it.
+    If the action needs a text, `field` has the label, the default value and the hint of the input field. The node's
+    name replaces {} in the hint.
     """
 
     label: str
@@ -169,7 +170,7 @@ ACTIONS: Final = {
 }
 """The menu offers the actions in this order."""
 WITH_KEY: Final = ("timer", "link", "set")
-"""These actions also have a key of their own."""
+"""The user can also start these actions with a keyboard shortcut."""
 
 
 def refusal(cluster: Cluster, command: AnyCommand) -> str:
@@ -219,14 +220,14 @@ def leases(cluster: Cluster) -> list[str]:
 
 
 def members_now(cluster: Cluster) -> ChangeMembers:
-    """Return the current voters and learners as a command."""
+    """Return a `ChangeMembers` command that lists the current voters and learners, without removed nodes."""
     config, there = configuration(cluster), present(cluster)
     voters, learners = (tuple(name for name in names if name in there) for names in (config.voters, config.learners))
     return ChangeMembers(voters, learners)
 
 
 def last_key(cluster: Cluster) -> str:
-    """Return the last key written near the end of the longest log, or "x" if there is none."""
+    """Return the key of the newest write among the last 64 entries of the longest log, or "x" if there is none."""
     return next((put.key for put in written(cluster)), "x")
 
 
@@ -236,7 +237,7 @@ def present(cluster: Cluster) -> dict[str, Node]:
 
 
 def written(cluster: Cluster) -> Iterator[Put]:
-    """Yield the writes near the end of the longest log, newest first."""
+    """Yield the writes among the last 64 entries of the longest log, newest first."""
     longest = max((node.log for node in cluster.nodes.values()), key=lambda log: log.last_index)
     for entry in reversed(longest.tail(64)):
         operation = parse(entry.text)
@@ -245,7 +246,7 @@ def written(cluster: Cluster) -> Iterator[Put]:
 
 
 def next_value(cluster: Cluster) -> str:
-    """Return a command such as "shop=7": the last key that got a number, with a higher number."""
+    """Suggest a client's next command. After "shop=6", the result is "shop=7"."""
     if puts := [put for put in written(cluster) if put.value.isdecimal() and len(put.value) < 10]:
         key = puts[0].key
         return f"{key}={max(int(put.value) for put in puts if put.key == key) + 1}"
@@ -253,7 +254,7 @@ def next_value(cluster: Cluster) -> str:
 
 
 def next_name(taken: list[str]) -> str:
-    """Return a name that no node has had: "n6". Names are never given twice."""
+    """Return a name for a new node: "n6" if the highest name in `taken` is "n5"."""
     numbers = [int(name[1:]) for name in taken if name[:1] == "n" and name[1:].isdecimal()]
     number = max(numbers, default=0) + 1
     return f"n{number}"

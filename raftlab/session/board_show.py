@@ -1,4 +1,4 @@
-"""Show the states of a lesson's board, one beat after the other."""
+"""Animate a lesson's board, such as a table or a plot. Each state of the board is one beat of the animation."""
 
 from __future__ import annotations
 
@@ -29,16 +29,16 @@ class BoardShow:
 
     @property
     def telling(self) -> bool:
-        """Return whether a movement or a later beat is still to come."""
+        """Return whether the animation has not ended yet."""
         return self._beat < self._last or self._at_ms < self._result_ms()
 
     @property
     def sheet(self) -> Sheet:
-        """Return the sheet that is shown now."""
+        """Return the content of the board (a `Sheet`) that is on the screen now."""
         return self.show.sheets[self._beat]
 
     def scene(self) -> Scene | None:
-        """Return the picture of the sheet's nodes now, or None if the sheet has only a table."""
+        """Return the current picture of the board's nodes, or None if the board shows no nodes."""
         return None if self.sheet.act is None else self.show.scene(self._beat, self._at_ms, by_key=True)
 
     def tick(self, elapsed_ms: float) -> None:
@@ -48,7 +48,7 @@ class BoardShow:
             self.skip()
 
     def skip(self) -> None:
-        """Show the result of this beat at once, or go to the next one."""
+        """Skip to the end of the current movement. If nothing moves, go to the next state of the board."""
         if self._at_ms < self._result_ms() and self.show.moving_ms(self._beat):
             self._at_ms = self._result_ms()
         elif self._beat < self._last:

@@ -1,10 +1,10 @@
-"""A breakpoint says where continue and reverse-continue stop. Here are some conditions:
+"""A breakpoint has a condition that says where the debugger stops. Here are some conditions:
 
     kind BecameLeader            node n1 message AppendEntries term 3         invariant
     n1.role == "leader" and n2.term > 3                                       kind CommitAdvanced if n1.term > 3
 
-Criteria stop at each event that meets them (see `criteria`). A predicate about the state stops only where it BECOMES
-true. A predicate about the event (kind, node, message ...) stops at each matching event.
+With criteria (see `criteria`) or a predicate about the event, the debugger stops at each matching event. With a
+predicate about the cluster's state, it stops only where the predicate changes from false to true.
 """
 
 from __future__ import annotations
@@ -32,13 +32,13 @@ _NOBODY: Final = frozenset[int]()
 
 
 class Condition:
-    """A condition has criteria, a predicate, or both (`kind X if PREDICATE`). This class is a `Looker`.
+    """A condition has criteria, a predicate, or both (`kind X if PREDICATE`). It implements `search.Looker`.
 
     Args:
         text: the condition as the user typed it.
         timeline: the timeline to search.
         nodes: the valid node names.
-        broken: positions where the checker found an invariant broken, besides what the trace says itself.
+        broken: the positions where the checker found a broken invariant that the trace doesn't record.
 
     Raises:
         QueryError: the text is not a valid condition.
@@ -76,7 +76,7 @@ class Condition:
         return " if ".join(part for part in parts if part)
 
     def _try_out(self, timeline: Timeline, position: int) -> None:
-        """Test the condition once, so that the user sees a mistake at once."""
+        """Test the condition at `position`, and raise QueryError if it has a mistake."""
         self._holds(timeline.state(position), timeline.event(position))
         if self.problem:
             raise QueryError(self.problem)
@@ -106,7 +106,7 @@ class Condition:
         try:
             return ask(event, cluster)
         except QueryError as error:
-            # The names were checked earlier. An unknown name is only a node without an event so far: no error.
+            # The names were checked earlier. So an unknown name is a node that has had no event yet. Ignore it.
             if not (query.needs_state and query.unknown_names(cluster.nodes)):
                 self.problem = str(error)
         except (ArithmeticError, ValueError) as error:
@@ -115,7 +115,7 @@ class Condition:
 
 
 class Breakpoint:
-    """A breakpoint is a numbered condition that can be on or off. `track` has the positions of its hits."""
+    """A breakpoint is a numbered condition that can be on or off. `track` has the positions of the matching events."""
 
     def __init__(self, number: int, condition: Condition, track: Track) -> None:
         self.number = number
@@ -125,7 +125,6 @@ class Breakpoint:
 
     @property
     def words(self) -> str:
-        """Return the condition as text."""
         return self.condition.words
 
 
@@ -148,7 +147,7 @@ class Breakpoints:
         return Condition(text, self.tracks.timeline, self.nodes, self._broken)
 
     def add(self, text: str) -> Breakpoint:
-        """Add a breakpoint, or enable one with the same words.
+        """Add a breakpoint and return it. If a breakpoint has the same condition, enable and return that one.
 
         Raises:
             QueryError: the text is not a valid condition.
@@ -164,7 +163,7 @@ class Breakpoints:
         return found
 
     def change(self, breakpoint: Breakpoint, text: str) -> None:
-        """Change the condition.
+        """Replace the condition of a breakpoint.
 
         Raises:
             QueryError: the text is not a valid condition. Nothing has changed then.
@@ -174,33 +173,31 @@ class Breakpoints:
         breakpoint.condition, breakpoint.track = condition, self.tracks.add(condition)
 
     def remove(self, breakpoint: Breakpoint) -> None:
-        """Delete a breakpoint."""
         self.all.remove(breakpoint)
         self.tracks.remove(breakpoint.track)
 
     @property
     def enabled(self) -> list[Breakpoint]:
-        """Return the enabled breakpoints."""
         return [breakpoint for breakpoint in self.all if breakpoint.enabled]
 
     def at(self, position: int) -> list[Breakpoint]:
-        """Return the breakpoints with a known hit at a position."""
+        """Return the enabled breakpoints that match the event at `position`, if this event is already checked."""
         return [breakpoint for breakpoint in self.enabled if breakpoint.track.has(position)]
 
     def search(self, position: int, way: int) -> Search:
-        """Start a search for the next (way 1) or previous (-1) hit of an enabled breakpoint."""
+        """Start a search for the next (`way` 1) or previous (`way` -1) event that matches an enabled breakpoint."""
         what = tr("to a breakpoint") if way > 0 else tr("back to a breakpoint")
         return Search(self.tracks, [breakpoint.track for breakpoint in self.enabled], position, way, what)
 
     def hit_words(self, position: int) -> str:
-        """Name the hits: "breakpoint 2: kind BecameLeader"."""
+        """Return a text that names the breakpoints at `position`, such as "breakpoint 2: kind BecameLeader"."""
         return " · ".join(
             tr("breakpoint {number}: {words}", number=it.number, words=it.words) for it in self.at(position)
         )
 
 
 def _parts(text: str, nodes: Collection[str]) -> tuple[str, str]:
-    """Split a text into criteria and predicate."""
+    """Split a condition into its criteria and its predicate. A missing part is ""."""
     if not text:
         raise QueryError(tr("type a condition, such as `kind BecameLeader` or `n1.term > 3`"))
     if is_criteria(text, nodes):

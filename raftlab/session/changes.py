@@ -17,17 +17,17 @@ if TYPE_CHECKING:
     from raftlab.core.model import Cluster, Parameters
 
 OFFERED: Final = {
-    "election-timeout": tr("a range, such as 1s-2s. Each timer takes a random time in it"),
+    "election-timeout": tr("a range, such as 1s-2s. Each timeout is random in this range"),
     "heartbeat-interval": tr("the time between two heartbeats, such as 100ms"),
     "pre-vote": tr("a node asks the others before it raises its term"),
     "check-quorum": tr("a leader without a majority steps down"),
     "noop-on-election": tr("a new leader adds an empty entry"),
     "read-mode": tr("log, read-index or lease"),
-    "snapshot-count": tr("a node takes a snapshot after so many entries (0: never)"),
+    "snapshot-count": tr("a node takes a snapshot after this many entries (0: never)"),
 }
 """The menu offers these parameters if a lesson names no others. Each parameter has a hint."""
 
-# A screen simulates several election timeouts at once. With too many heartbeats, that could take minutes.
+# After an action, raftlab simulates several election timeouts. With too many heartbeats, that could take minutes.
 LEAST_HEARTBEAT_US: Final = 10_000
 MOST_HEARTBEATS: Final = 500
 
@@ -46,7 +46,7 @@ def link_changes(cluster: Cluster, one: str, other: str) -> dict[str, SetLink]:
 
 
 def link_delay(source: str, target: str, text: str) -> SetLink:
-    """Return the command that delays one direction by a typed time, or raise CommandError."""
+    """Return the command that delays messages from `source` to `target`. `text` is a time such as "500ms"."""
     try:
         delay_us = parse_duration(text)
     except ValueError as error:
@@ -57,7 +57,7 @@ def link_delay(source: str, target: str, text: str) -> SetLink:
 
 
 def link_state(cluster: Cluster, one: str, other: str) -> str:
-    """Return whether the link between two nodes works, in words."""
+    """Describe the link between two nodes: "the link works", "the link is cut" or "n1 → n2 is cut"."""
     cut = [tr("{a} → {b} is cut", a=a, b=b) for a, b in ((one, other), (other, one)) if cluster.is_cut(a, b)]
     return tr("the link is cut") if len(cut) == 2 else cut[0] if cut else tr("the link works")
 
@@ -68,10 +68,10 @@ def parameter_text(parameters: Parameters, word: str) -> str:
 
 
 def parameter_change(parameters: Parameters, word: str, text: str) -> SetParameters:
-    """Return the command that gives a parameter a typed value.
+    """Return the command that sets the parameter `word` to the value in `text`.
 
     Raises:
-        CommandError: the parameter can't have this value, or the value doesn't fit the other parameters.
+        CommandError: the parameter can't have this value, or the value conflicts with another parameter.
     """
     if PARAMETERS[word].fields[0].endswith("_us") and text[:1].isdecimal() and text[-1].isdecimal():
         raise CommandError(tr("a time needs a unit: write {text}ms or {text}s", text=text))

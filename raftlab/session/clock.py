@@ -18,11 +18,11 @@ _EPOCH: Final = datetime(1970, 1, 1, tzinfo=UTC)
 STEPS_US: Final = tuple(
     unit * count for unit in (1, 1_000, 1_000_000) for count in (1, 2, 5, 10, 20, 50, 100, 200, 500)
 )[:-5] + tuple(60_000_000 * count for count in (1, 2, 5, 10, 20, 30, 60, 120, 240, 720, 1440, 14400))  # fmt: skip
-"""These round numbers are the possible distances between two times on a scale."""
+"""These are the possible distances between two labels on a time axis."""
 
 
 def short_time(time_us: int, unit: str) -> str:
-    """Return a time in at most 12 characters: 12.430 s, 19:50:36.070, step 412."""
+    """Format a time in a short form: "12.430 s", "19:50:36.070" or "step 412"."""
     if unit == "clock":
         return format_clock(time_us)
     if unit == "step":
@@ -32,17 +32,17 @@ def short_time(time_us: int, unit: str) -> str:
 
 
 def full_time(time_us: int, unit: str) -> str:
-    """Return a time with all its digits, and with the date if the source has a clock."""
+    """Format a time with all its digits. A time from a real clock also gets its date."""
     if unit == "clock":
         return (_EPOCH + timedelta(microseconds=time_us)).strftime("%Y-%m-%d %H:%M:%S.%f UTC")
     return tr("step {number}", number=time_us) if unit == "step" else format_us(time_us)
 
 
 def parse_place(text: str, timeline: Timeline) -> int:
-    """Return the position that a person names: an event's number, or a time (then the last event up to that time).
+    """Parse an event's number or a time, and return a position. A time means the last event up to that time.
 
     Raises:
-        RaftlabError: the text is neither a number nor a time, the time is ambiguous, or the source has no clock.
+        RaftlabError: the text is neither a number nor a time, the time is ambiguous, or the trace has no times.
     """
     with suppress(ValueError):
         return max(-1, min(int(text), len(timeline) - 1))
@@ -58,7 +58,7 @@ def parse_place(text: str, timeline: Timeline) -> int:
 
 
 def position_at(text: str, timeline: Timeline) -> int | None:
-    """Return the last event up to a time, or None if the text is not a time of this source."""
+    """Return the position of the last event up to a typed time, or None if `text` is not a valid time here."""
     unit = timeline.header.unit
     if unit == "step":
         return None
@@ -72,7 +72,7 @@ def position_at(text: str, timeline: Timeline) -> int | None:
 
 
 def row_time(time_us: int, unit: str) -> str:
-    """Return a time for a list, in at most 9 letters: 12.430 (seconds), 50:36.070 (minutes and seconds), 412."""
+    """Format a time for a narrow column: "12.430" (seconds), "50:36.070" (minutes and seconds) or "412" (a step)."""
     if unit == "step":
         return f"{time_us}"
     text = short_time(time_us, unit)
@@ -80,7 +80,7 @@ def row_time(time_us: int, unit: str) -> str:
 
 
 def scale_time(time_us: int, unit: str, step_us: int) -> str:
-    """Return a round time for a scale on which two times are `step_us` apart: 35 s, 250 ms, 19:50, step 400."""
+    """Format a label for a time axis, such as "35 s" or "19:50". The labels are `step_us` apart."""
     if unit == "step":
         return tr("step {number}", number=time_us)
     if unit == "clock" and step_us >= 60_000_000:
@@ -92,7 +92,7 @@ def scale_time(time_us: int, unit: str, step_us: int) -> str:
 
 
 def round_times(start_us: int, end_us: int, least_us: int, unit: str) -> range:
-    """Return round times for a scale. They are at least `least_us` apart."""
-    least_us = max(least_us, 1 if unit == "step" else 1000)  # A scale shows only whole milliseconds.
+    """Return the times for the labels of a time axis. They are round numbers, at least `least_us` apart."""
+    least_us = max(least_us, 1 if unit == "step" else 1000)  # A time axis shows only whole milliseconds.
     step = next((it for it in STEPS_US if it >= least_us), least_us)
     return range(-(-start_us // step) * step, end_us + 1, step)

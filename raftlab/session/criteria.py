@@ -40,7 +40,10 @@ _OPERATORS: Final = frozenset({"in", "is", "not", "and", "or", "if", "for"})
 
 
 class Criteria(Struct, frozen=True):
-    """Criteria select events. An empty field allows all. `texts` has parts of an event's sentence, in lower case."""
+    """Criteria select events. An empty field matches every event.
+
+    `texts` has lower-case texts to find in the sentence that describes an event.
+    """
 
     kinds: frozenset[str] = frozenset()
     nodes: frozenset[str] = frozenset()
@@ -51,9 +54,10 @@ class Criteria(Struct, frozen=True):
     invariants: frozenset[str] = frozenset()
 
     def matches(self, event: Event, position: int, timeline: Timeline, broken: Collection[int] = ()) -> bool:
-        """Return whether an event matches. `broken` has the positions where only the checker found a problem.
+        """Return whether an event matches all criteria.
 
-        `broken` counts only if the criteria name no invariant, because a position doesn't say which one broke.
+        `broken` has the positions of broken invariants that have no event in the trace. These positions don't say which
+        invariant broke. So they match the criterion `invariant` only if it has no name after it.
         """
         if self.kinds and type(event).__name__ not in self.kinds:
             return False
@@ -68,7 +72,7 @@ class Criteria(Struct, frozen=True):
         return not self.texts or self._has_text(event)
 
     def required(self, *, broken_told: bool = True) -> list[Alternatives]:
-        """Return the posting lists that a match needs (see `trace.postings`).
+        """Return groups of index keys (see `trace.postings`). A matching event has one key of each group.
 
         Args:
             broken_told: True if the trace has an event for each broken invariant.
@@ -114,14 +118,14 @@ class Criteria(Struct, frozen=True):
 
 
 def message_of(event: Event, timeline: Timeline) -> str | None:
-    """Return the type of an event's message. For a lost message, read the type from the event that sent it."""
+    """Return the type of an event's message, or None. For a dropped message, look at the event that sent it."""
     if isinstance(event, MessageDropped) and event.cause is not None:
         return message_type(timeline.event(event.cause))
     return message_type(event)
 
 
 def is_criteria(text: str, nodes: Collection[str] = ()) -> bool:
-    """Return whether a text has criteria (`kind X`, `n1`) and not only a predicate (`kind == "X"`)."""
+    """Return whether a text begins with criteria (`kind X`, `n1`), and not with a predicate (`kind == "X"`)."""
     first, *rest = text.split(maxsplit=1)
     if first not in WORDS and first not in nodes and not spelt(first.rstrip(","), KINDS + MESSAGES):
         return False
@@ -129,7 +133,7 @@ def is_criteria(text: str, nodes: Collection[str] = ()) -> bool:
 
 
 def parse_criteria(text: str, nodes: Iterable[str]) -> Criteria:
-    """Parse the criteria.
+    """Parse a text such as `kind BecameLeader node n1`.
 
     Args:
         nodes: the valid node names.
@@ -187,7 +191,7 @@ def _made(found: dict[str, list[str]]) -> Criteria:
 
 
 def spelt(value: str, values: Iterable[str]) -> str | None:
-    """Return the exact name for any spelling (BecameLeader, became-leader), or None."""
+    """Return the name in `values` that `value` spells, or None. For example, "became-leader" gives "BecameLeader"."""
     small = _small(value)
     return next((name for name in values if name.lower() == small), None)
 
@@ -197,7 +201,7 @@ def _small(value: str) -> str:
 
 
 def _word_of(value: str, quoted: str | None, known: list[str], word: str) -> str:
-    """Guess what a bare value is: a kind, a node, a message or a quoted text."""
+    """Guess the criterion of a value that the user typed alone. For example, "n1" gives "node"."""
     if quoted is not None:
         return "text"
     if word == "invariant" or (word == "term" and value.isdecimal()):
@@ -214,7 +218,7 @@ def _word_of(value: str, quoted: str | None, known: list[str], word: str) -> str
 
 
 def _meant(word: str, value: str, known: list[str]) -> str:
-    """Fix a value's spelling."""
+    """Return a criterion's value in its correct spelling. Raise QueryError if the value is not valid."""
     if word == "term":
         if not value.isdecimal():
             raise QueryError(tr("a term must be a number, not {value!r}", value=value))
@@ -229,7 +233,7 @@ def _meant(word: str, value: str, known: list[str]) -> str:
 
 
 def _chosen(problem: str, value: str, values: tuple[str, ...]) -> str:
-    """Return the matching exact name."""
+    """Return the name in `values` that `value` means, or raise a QueryError that suggests names."""
     found = spelt(value, values)
     if found:
         return found

@@ -1,4 +1,4 @@
-"""Collect what all parts of the debugger show about one moment of a run."""
+"""Collect the data that the debugger shows for one event of a run."""
 
 from __future__ import annotations
 
@@ -32,16 +32,17 @@ EFFECTS: Final = 6
 EFFECTS_WITHIN: Final = 400
 """The debugger looks for an event's effects in the next EFFECTS_WITHIN events. It shows at most EFFECTS of them."""
 FILTERS: Final = (tr("all events"), tr("no routine events"), tr("only the main steps"), tr("only important events"))
-"""These are the names of the list's filters, by level."""
+"""These are the names of the event list's filters, from level 0 to level 3."""
 _LINES_AT_ONCE: Final = 1000
 
 
 class View(Struct, frozen=True):
     """A view has the event at `position` (-1: before the first one), and the cluster after this event.
 
-    `causes` has the event and its chain of causes, with words that link them. `term` is the term of the event's node.
-    `level` is the lowest importance that the list shows. `listing` has the events that match the user's criteria.
-    `node` is the node that the details are about. `down` has the crashes and pauses that only the diagnosis knows.
+    `causes` maps the positions of the event and its causes to words that explain each link in this chain. `term` is the
+    term of the event's node. `level` is the lowest importance that the event list shows. `listing` has the events that
+    match the user's criteria. `needle` is the text that the user searched for. `node` is the node whose details are
+    shown. `down` has the crashes and pauses that the diagnosis found, but that have no event in the trace.
     """
 
     timeline: Timeline
@@ -67,7 +68,7 @@ class View(Struct, frozen=True):
 
     @property
     def listed(self) -> Sequence[int]:
-        """Return the positions of all events in the list, as far as they are known."""
+        """Return the positions of the events in the filtered list. The list can still grow (see `is_behind`)."""
         return self.scan.listed(self.level) if self.listing is None else self.listing.positions
 
     @property
@@ -78,7 +79,11 @@ class View(Struct, frozen=True):
         return [place for place, event in nearby if event.cause == self.position][:EFFECTS]
 
     def step(self, way: int, rows: int = 1) -> int | None:
-        """Return the event that is so many rows below (way 1) or above (-1) this one in the list."""
+        """Return the position of the event that is `rows` rows below (`way` 1) or above (`way` -1) the current event.
+
+        Above the first row, the result is -1. Below the last row, the result is the last event. Moving down in an empty
+        list gives None.
+        """
         listed, row = self.listed, self.row_of(self.position)
         on_row = row >= 0 and listed[row] == self.position
         wanted = row + way * rows if way > 0 or on_row else row - rows + 1
@@ -87,7 +92,7 @@ class View(Struct, frozen=True):
         return listed[min(wanted, len(listed) - 1)]
 
     def row_of(self, position: int) -> int:
-        """Return the row of an event in the list, or the last row before the event. Return -1 if there is none."""
+        """Return the row of the last listed event at or before `position`, or -1 if there is none."""
         return self.scan.row_of(self.level, position) if self.listing is None else self.listing.row_of(position)
 
     @property
@@ -99,12 +104,12 @@ class View(Struct, frozen=True):
 
 
 def words_of(event: Event) -> str:
-    """Return an event's sentence. A picture and a list show code without backticks."""
+    """Return the sentence that describes an event, without backticks."""
     return describe(event).replace("`", "")
 
 
 def with_ends(cluster: Cluster, position: int, down: Sequence[tuple[Event, range]]) -> Cluster:
-    """Return the cluster with the crashes and pauses that only the diagnosis knows. `down` is from `down_ranges`."""
+    """Return the cluster with the crashes and pauses that the diagnosis found. `down` is from `down_ranges`."""
     for event, positions in down:
         node = cluster.nodes.get(event.node or "") if position in positions else None
         if node and (node.status in (UP, UNKNOWN)) != isinstance(event, NodeObserved):
@@ -114,7 +119,7 @@ def with_ends(cluster: Cluster, position: int, down: Sequence[tuple[Event, range
 
 
 def look(lane: Lane, scan: Scan, workbench: Workbench, down: Sequence[tuple[Event, range]] = (), **more: Any) -> View:
-    """Return the view of a lane's current event. `more` has the fields that don't depend on the event."""
+    """Return the view of the current event of a run. `more` has further fields of `View`."""
     timeline, position, cluster, event = lane.timeline, lane.position, lane.state(), lane.event()
     causes = {reason.position: reason.words for reason in explain(timeline, position)} if event is not None else {}
     node = cluster.nodes.get(event.node or "") if event is not None else None
@@ -136,7 +141,7 @@ def look(lane: Lane, scan: Scan, workbench: Workbench, down: Sequence[tuple[Even
 
 @lru_cache(maxsize=64)
 def line_of(path: str, number: int) -> str:
-    """Return a line of a log file, or why it can't be read."""
+    """Return a line of a log file. If the line can't be read, return a sentence that says why."""
     from raftlab.importers.source import Source  # A raftlab trace needs no importer.
 
     try:
@@ -149,7 +154,7 @@ def line_of(path: str, number: int) -> str:
 
 @lru_cache(maxsize=9)
 def _lines(path: str, size: int, block: int) -> dict[int, bytes]:
-    """Return many lines, so that a large file isn't read at each step. A file with a new `size` is read again."""
+    """Return a block of lines by their numbers. `size` is only for the cache: a file that has grown is read again."""
     from raftlab.importers.source import Source
 
     first = min(block * _LINES_AT_ONCE, 1 << 30)

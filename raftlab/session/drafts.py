@@ -1,4 +1,4 @@
-"""Make the commands for a partition or a membership change (section 6). A person moves nodes between columns."""
+"""Plan a partition or a membership change (section 6). The user does this by moving nodes between columns."""
 
 from __future__ import annotations
 
@@ -26,7 +26,7 @@ class Cut:
         self.places[name] = 1 - self.places[name]
 
     def commands(self, *, one_way: bool = False) -> tuple[AnyCommand, ...]:
-        """Return the commands for this cut. There are none while a side is empty."""
+        """Return the commands that make this partition. There are none while a side is empty."""
         this, that = _first_columns(self.places)
         if one_way:
             return tuple(SetLink(one, other, cut=True) for one in this for other in that)
@@ -53,7 +53,7 @@ class Membership:
 
     @property
     def is_new(self) -> bool:
-        """Return whether a node has moved."""
+        """Return whether the planned voters and learners differ from the current ones."""
         return (set(self.wish.voters), set(self.wish.learners)) != (set(self._now.voters), set(self._now.learners))
 
     def words(self) -> str:
@@ -63,14 +63,14 @@ class Membership:
         return refusal(self.cluster, self.wish) or describe_command(self.wish)
 
     def commands(self) -> tuple[AnyCommand, ...]:
-        """Return the command for this change, if it is possible."""
+        """Return the command for this change in a tuple. The tuple is empty if nothing changes or it isn't possible."""
         return (self.wish,) if self.is_new and not refusal(self.cluster, self.wish) else ()
 
     def put(self, name: str, column: int) -> None:
         """Put a node into a column."""
         self.places[name] = column
         if column == 2 and name not in self.cluster.nodes:
-            del self.places[name]  # The node doesn't exist yet, so "outside of the cluster" means: don't create it.
+            del self.places[name]  # The node was only planned. Outside the cluster, it isn't needed.
 
     def move(self, name: str) -> None:
         """Move a node to the next column. A learner moves to the left, because most learners become voters."""
@@ -85,7 +85,7 @@ class Membership:
         return True
 
     def change_way(self) -> None:
-        """Choose the next way to change the voters."""
+        """Switch to the next method for the change: the default, joint consensus, or one voter at a time."""
         self.way = _WAYS[(_WAYS.index(self.way) + 1) % len(_WAYS)]
         self.stays = self.stays and self.way == "joint"
 

@@ -1,4 +1,4 @@
-"""Find the events that match the list's criteria and are important enough. Work only for a short time at once."""
+"""Filter the debugger's list of events. The work is done in short pieces, so the screen doesn't freeze."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ _SLICE = 512
 
 
 class Listing:
-    """Keeps the positions that pass a filter, among the first `seen` events of a timeline."""
+    """Collects the positions of the events that match `criteria` and have an importance of at least `weight`."""
 
     def __init__(self, timeline: Timeline, criteria: Criteria, weight: int = 0) -> None:
         self.timeline, self.criteria, self.weight = timeline, criteria, weight
@@ -29,7 +29,6 @@ class Listing:
 
     @property
     def words(self) -> str:
-        """Return the criteria as text."""
         return self.criteria.words
 
     def catch_up(self, budget_s: float = 0.004) -> None:
@@ -49,5 +48,5 @@ class Listing:
                 return
 
     def row_of(self, position: int) -> int:
-        """Return the row at or before a position, or -1 if there is none."""
+        """Return the row of the last listed event at or before `position`, or -1 if there is none."""
         return bisect_right(self.positions, position) - 1

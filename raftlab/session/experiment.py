@@ -1,6 +1,6 @@
-"""An experiment is a scenario with a seed, a broken rule and a person's actions. It fits into a link.
+"""An experiment is a scenario with a seed, a broken rule and a person's actions. A web link can store all this.
 
-Anybody can write a link. So a link can have only commands that the menus offer, and the work for it is limited.
+Anybody can write a link. So raftlab accepts only the commands that the menus offer, and limits the number of events.
 """
 
 from __future__ import annotations
@@ -34,7 +34,7 @@ _LARGEST_NUMBER: Final = 3_600_000_000
 _DAMAGED: Final = tr("A part of this link is wrong or missing. Ask for the whole link.")
 
 Action = tuple[int, c.AnyCommand | None]
-"""An action is the number of a beat and the command at this beat. The command None only lets time pass."""
+"""An action has the number of a beat, and the command that the user gave there. None means: let time pass."""
 
 
 class Experiment:
@@ -54,24 +54,24 @@ class Experiment:
         with _limits(is_modified=bool(self.off)):
             lane = Lane.begin(replace(it, seed=self.seed, off=(self.off,) if self.off else it.off))
             lane.run_limited(it.end_us or WITHOUT_END_US, MOST_EVENTS)
-        if self.setup():  # The author's captions can be wrong for a changed run.
+        if self.setup():  # The scenario's own captions can be wrong for a changed run.
             show = Show(lane.timeline, "broken rules" if self.off else it.topic)  # not for people
         else:
             show = Show(lane.timeline, it.topic, it.teaches, it.beats)
         self.player = Player(Lane(lane.timeline, title=it.title), show)
 
     def setup(self) -> dict[str, str]:
-        """Return the options that make this run differ from the author's run, before anybody acts."""
+        """Return the link's options `seed` and `off`. Leave out an option if the scenario has its original value."""
         found = {"seed": str(self.seed) if self.seed != self.scenario.seed else "", "off": self.off}
         return {name: text for name, text in found.items() if text}
 
     def options(self) -> dict[str, str]:
-        """Return the options of a link to this moment."""
+        """Return the options for a link that opens this run at the current beat."""
         return self.setup() | moment_options(self.player)
 
 
 class Replay:
-    """Repeats a link's actions one by one, so that the reader can leave between them. Then it shows the link's step."""
+    """Repeats a link's actions one at a time, so the page doesn't freeze. Then it goes to the link's `step`."""
 
     def __init__(self, player: Player, options: Mapping[str, str]) -> None:
         self._player, self._beat = player, number_in(options, "step", 1) - 1
@@ -95,7 +95,7 @@ class Replay:
 
 
 def act_within_limits(player: Player, command: c.AnyCommand | None) -> None:
-    """Give a command at the player's beat, if a link allows this command. After a CommandError, nothing changes."""
+    """Give a command at the current beat. If it breaks a limit for links, change nothing and raise CommandError."""
     if not player.can_act:
         raise CommandError(tr("You can't change this picture."))
     if len(player.actions) >= MOST_ACTIONS:
@@ -107,7 +107,7 @@ def act_within_limits(player: Player, command: c.AnyCommand | None) -> None:
 
 
 def moment_options(player: Player) -> dict[str, str]:
-    """Return the actions and the step of a player, as options of a link."""
+    """Return the user's actions and the current beat as the options `do` and `step` of a link."""
     found = {}
     if player.actions:
         found["do"] = urlsafe_b64encode(msgspec.json.encode(player.actions)).decode().rstrip("=")
@@ -148,7 +148,7 @@ def _actions_in(options: Mapping[str, str]) -> list[Action]:
         return []
     try:
         data = urlsafe_b64decode(text + "==")
-        if data.count(b"[") + data.count(b"{") <= 6 * MOST_ACTIONS:  # deep nesting would overflow a browser's stack
+        if data.count(b"[") + data.count(b"{") <= 6 * MOST_ACTIONS:  # Deep nesting overflows a browser's stack.
             return msgspec.json.decode(data, type=list[Action])
     except (ValueError, msgspec.DecodeError):
         pass

@@ -1,7 +1,7 @@
-"""Follow growing files, like `tail -f` for a cluster.
+"""Read new events from files that are still growing, as `tail -f` does.
 
-A raftlab trace continues where it ended. Log files are read again from the start, because one node's line can change
-the meaning of another's. So larger files are read less often.
+For a raftlab trace, only the new part is read. Log files are read again from the start, because a new line of one node
+can change the meaning of another node's lines. So raftlab reads large log files less often.
 """
 
 from __future__ import annotations
@@ -23,7 +23,7 @@ if TYPE_CHECKING:
     Sizes = dict[Path, tuple[int, int, int]]
 
 _REST: Final = 4
-"""After each read, raftlab pauses this many times as long as the read took."""
+"""After reading the log files, raftlab waits. The wait is this many times as long as the reading took."""
 
 
 class Following:
@@ -50,7 +50,7 @@ class Following:
         """Read the new events, or return None if there are none. This can take as long as opening the files.
 
         Raises:
-            TraceError: the data is gone or damaged. This is raised once, and loaded events stay.
+            TraceError: a file is gone or damaged. The error comes only once, and the loaded events stay.
         """
         if self.ours:
             return self.opened if self.opened.timeline.refresh() else None
@@ -88,7 +88,7 @@ class Following:
 
 
 def same_place(position: int, old: Timeline, new: Timeline) -> int:
-    """Return the position of an event after the files were read again: by its file and line, else by its time."""
+    """Return the position in `new` of an event from `old`. Find the event by its file and line, or else by its time."""
     if position < 0 or not len(new):
         return -1
     wanted, kind, at_us = old.origin(position), type(old.event(position)), old.time_of(position)

@@ -1,4 +1,4 @@
-"""Search the events for a text or a condition, in short slices of time."""
+"""Search the events for a text or a condition. The search works in short pieces, so the screen doesn't freeze."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ if TYPE_CHECKING:
 
 
 def _lines_with(text: str, path: str, place: Callable[[str, int], str]) -> set[int]:
-    """Return the numbers of the lines with this lower-case text or place. A file that can't be read has none."""
+    """Return the numbers of the lines that contain the lower-case `text`, or that `text` names ("n2.log:100")."""
     from raftlab.importers.source import Source  # A raftlab trace needs no importer.
 
     digits = text.rpartition(":")[2]
@@ -33,11 +33,13 @@ def _lines_with(text: str, path: str, place: Callable[[str, int], str]) -> set[i
 
 
 class Hunt:
-    """Looks for the next position (way 1) or the previous one (-1) that matches a text, or a predicate.
+    """Looks for the next (`way` 1) or previous (`way` -1) event that matches a text or a predicate.
 
     A predicate about the state matches where it becomes true. `found` is the position of the match. `over` means that
-    the search has ended. If the trace is still loading, the search waits. With `place`, an event also matches if its
-    line in the log file has the text, or if `place` gives this text for the line: "n2.log:100".
+    the search has ended. If the trace is still loading, the search waits.
+
+    `place` makes a name such as "n2.log:100" from a file and a line number. With `place`, the search also looks at each
+    event's line in the log file. The line matches if it contains the text, or if the text is its name.
     """
 
     def __init__(
@@ -96,7 +98,7 @@ class Hunt:
                 return
 
     def lines_in(self, file: str) -> set[int]:
-        """Return the numbers of the matching lines of a log file, with the lines that made no event."""
+        """Return the numbers of all matching lines of a log file, including the lines that made no event."""
         if file not in self._lines:
             self._lines[file] = _lines_with(self.what.lower(), file, self._place) if self._place else set()
         return self._lines[file]

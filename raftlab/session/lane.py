@@ -1,9 +1,9 @@
-"""A lane has one timeline and a position in it. It can also have a live cluster that adds events.
+"""A `Lane` is one run of a cluster: its timeline, the current position, and perhaps a simulation that adds events.
 
-You can fork a recorded simulation at any position, and continue it from there. A step is atomic. So a fork inside a
-step first finishes this step with the same events.
+You can fork a recorded simulation: drop the events after any position, and simulate again from there. A simulation step
+is atomic. So a fork inside a step first finishes this step with the same events.
 
-Only a live cluster imports the simulation and the checker. A recording opens without them.
+The simulation and the checker are imported only when they are needed, so that a recording opens quickly.
 """
 
 from __future__ import annotations
@@ -31,7 +31,7 @@ if TYPE_CHECKING:
 
 @contextmanager
 def continuing(timeline: Timeline) -> Iterator[None]:
-    """Raise CommandError if the simulator fails on a state from a file. Any other failure is a bug in raftlab."""
+    """Turn a failure of the simulator into a CommandError, but only if the trace comes from a file."""
     try:
         yield
     except MISFITS as error:
@@ -41,7 +41,7 @@ def continuing(timeline: Timeline) -> Iterator[None]:
 
 
 class Simulated:
-    """Lets a simulation work as a live source (`core.live.Live`)."""
+    """Wraps a `Simulation`, so that it has the interface `core.live.Live`."""
 
     def __init__(self, simulation: Simulation) -> None:
         self._simulation = simulation
@@ -67,7 +67,7 @@ class Simulated:
 
 
 class Lane:
-    """A lane has one timeline and a position in it.
+    """A lane is one run of a cluster. It has the run's timeline, and the position that the user sees.
 
     `position` is the position of the last event that has happened (-1: none). `live` is None for a recording.
     With `scripted`, the rest of the scenario's script continues after a fork.
@@ -82,7 +82,7 @@ class Lane:
 
     @classmethod
     def forked(cls, timeline: Timeline, position: int, title: str) -> Lane:
-        """Return a new run that goes on from an event of a timeline."""
+        """Return a new live run that continues from `position` in `timeline`. The old timeline doesn't change."""
         lane = cls(timeline, title=title)
         lane.position = position
         lane.fork()
@@ -90,7 +90,7 @@ class Lane:
 
     @classmethod
     def begin(cls, scenario: Scenario, until_us: int = 0) -> Lane:
-        """Return a new live cluster that has run until a time. Raise ScenarioError if that run is too long."""
+        """Start a scenario, and simulate it until `until_us`. Raise ScenarioError if it makes too many events."""
         from raftlab.core.invariants import Checker
         from raftlab.sim import Simulation
 
@@ -103,7 +103,7 @@ class Lane:
 
     @property
     def can_fork(self) -> bool:
-        """Return whether the run can take commands. Only a raftlab simulation can, live or recorded."""
+        """Return whether the user can change this run. This is true only for a live or recorded raftlab simulation."""
         return self.timeline.header.source == "raftlab" and self.timeline.header.unit == "us"
 
     @property
@@ -121,7 +121,7 @@ class Lane:
         return self.timeline.state(self.position)
 
     def event(self) -> Event | None:
-        """Return the event that happened last."""
+        """Return the event at `position`, or None before the first event."""
         return self.timeline.event(self.position) if self.position >= 0 else None
 
     def move_to(self, time_us: int) -> None:
@@ -150,7 +150,7 @@ class Lane:
         return True
 
     def back(self) -> bool:
-        """Go back one event. Return False if the lane is already before the first event."""
+        """Go back one event. Return False if the position is already before the first event."""
         if self.position < 0:
             return False
         self.position -= 1
@@ -189,8 +189,8 @@ class Lane:
 
         old = self.timeline
         start = old.step_start(self.position)
-        # A run from a search follows a plan. The simulation would finish the current step at random instead.
-        # So fork after the step.
+        # In a run that a search has found, the search made all choices. The simulation would make other, random
+        # choices in the rest of the current step. So fork after the step.
         if old.header.scenario == FOUND_RUN:
             start = next((it for it in range(start + 1, len(old)) if old.event(it).starts_step), len(old))
             self.position = start - 1
@@ -209,7 +209,7 @@ class Lane:
 
 
 def header_of(scenario: Scenario) -> TraceHeader:
-    """Return the header of a scenario's trace. The header has no real date and no path."""
+    """Return the header for the trace of a scenario."""
     return TraceHeader(
         VERSION, nodes=scenario.nodes, seed=scenario.seed, scenario=scenario.name, modified=tuple(scenario.off)
     )

@@ -1,7 +1,9 @@
-"""Check that a lesson can be solved, and only in the right way: play every solution and every wrong path.
+"""Check a lesson: play the solution and the wrong paths of each step.
 
-A lesson has a problem if a step is solved at its start or by doing nothing, if a solution fails, if a wrong path leads
-elsewhere than the lesson says, or if a command can't be carried out.
+The check reports these problems:
+- A step is solved at its start, or by doing nothing.
+- A solution fails, or one of its commands isn't possible.
+- A wrong path has another result than the lesson says.
 """
 
 from __future__ import annotations
@@ -36,7 +38,7 @@ def _problems(play: LessonPlay) -> Iterator[str]:
         play.problems.clear()
         if not play.passed:
             yield tr(
-                "{file}:{line}: {id}: the steps after it can't be reached",
+                "{file}:{line}: {id}: the later steps can't be reached",
                 file=play.lesson.file,
                 line=play.step.line,
                 id=play.step.id,
@@ -56,11 +58,11 @@ def _step_problems(play: LessonPlay) -> Iterator[str]:
             names=", ".join(lesson_names()),
         )
     if play.already_met:
-        yield tr("its goal is met before anything happens. Add a condition that is false when the step begins")
+        yield tr("the goal is met before anything happens. Add a condition that is false when the step begins")
     if step.allow:
         play.let_pass(_IDLE_US)
         if play.verdict is not None and play.verdict.right:
-            yield tr("doing nothing solves it")
+            yield tr("doing nothing solves the step")
     for number, path in enumerate(step.wrong, 1):
         led_to = _try(play, path.actions, wait=path.leads_to != NOT_YET)
         if led_to != path.leads_to:
@@ -75,17 +77,17 @@ def _step_problems(play: LessonPlay) -> Iterator[str]:
         show = LessonShow(play)
         show.solve()
         if len(show.missed) == len(step.show):
-            yield tr("its beats can't be shown: {missed}", missed=show.missed[0])
+            yield tr("the beats can't be shown: {missed}", missed=show.missed[0])
     if step.solution or step.goal:
         led_to = _try(play, step.solution)
         if led_to in (LATE, NOT_YET):
-            yield tr("its goal isn't reached in time")
+            yield tr("the goal isn't reached in time")
         elif led_to:
-            yield tr("its solution leads to {led_to!r}, not to the goal", led_to=led_to)
+            yield tr("the solution leads to {led_to!r}, not to the goal", led_to=led_to)
 
 
 def _try(play: LessonPlay, actions: tuple[Action, ...], *, wait: bool = True) -> str:
-    """Return the result of actions: GENERAL for the goal, NOT_YET for no verdict, or the name of a failure."""
+    """Play the actions from the step's start. Return GENERAL (solved), NOT_YET (no verdict) or a failure's name."""
     play.reset()
     play.follow(actions)
     if wait:

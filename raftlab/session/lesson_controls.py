@@ -32,8 +32,9 @@ def preview(name: str, at: str | None) -> LessonShow:
 class LessonControls:
     """Holds a lesson, its picture, and the answer that the learner is preparing.
 
-    `typed` has the digits of this answer, and `choice` the place of the marked option, or -1. `said` answers the last
-    action. `on_step` is called when a step begins, and `on_end` when the learner goes on from the last step.
+    `typed` has the digits that the learner has typed. `choice` is the index of the marked option, or -1. `said` is the
+    reply to the learner's last action. `on_step` is called when a step begins. `on_end` is called when the learner
+    leaves the last step.
     """
 
     def __init__(
@@ -57,7 +58,7 @@ class LessonControls:
 
     @property
     def allowed(self) -> frozenset[str]:
-        """Return the words of the commands that a cluster takes now."""
+        """Return the names of the commands that the learner can give to a cluster now, such as "crash"."""
         return self.play.allowed if self.play.verdict is None and not self.on_board else frozenset()
 
     @property
@@ -78,12 +79,12 @@ class LessonControls:
 
     @property
     def demos(self) -> tuple[str, ...]:
-        """Return the demonstrations on a real etcd. They show the answer, so the step must be solved first."""
+        """Return the names of the step's demonstrations on a real etcd. There are none until the step is solved."""
         return self.play.step.real_etcd if self.play.passed and not self.show.telling else ()
 
     @property
     def enter_words(self) -> str | None:
-        """Return the label of `enter`, or None if the learner must act first."""
+        """Return the label of the key `enter`, or None if the learner must act first."""
         play = self.play
         if self.show.telling:
             return tr("go on")
@@ -95,13 +96,13 @@ class LessonControls:
 
     @property
     def goal(self) -> str:
-        """Return the question, or the goal with its label."""
+        """Return the step's question, or its goal in the form "Goal: ..."."""
         text = self.play.goal_text
         return text if self.play.step.answer or not text else tr("Goal: {text}", text=text)
 
     @property
     def hints(self) -> list[str]:
-        """Return the hints that the learner has asked for, with their label."""
+        """Return the hints that the learner has asked for, each in the form "Hint: ..."."""
         return [tr("Hint: {hint}", hint=hint) for hint in self.play.hints_shown]
 
     @property
@@ -111,7 +112,11 @@ class LessonControls:
         return self.said or (still if self.show.learners_turn else "")
 
     def reply(self) -> tuple[bool, str, str, str] | None:
-        """After the last beat, return whether the try was right, a title, the reason, and where to learn more."""
+        """Return the verdict to show, or None if there is none yet.
+
+        The tuple has: whether the try was right, a title, the explanation, and a sentence that names the lesson to
+        repeat.
+        """
         step, verdict = self.play.step, self.play.verdict
         if verdict is None or not verdict.words or self.show.telling:
             return None
@@ -121,7 +126,7 @@ class LessonControls:
         return verdict.right, title, verdict.words, where
 
     def options(self) -> Iterator[tuple[str, bool, bool]]:
-        """Yield the words of each option, whether the learner has chosen it, and whether it is shown as right."""
+        """Yield for each option: its label, whether the learner has chosen it, and whether it is shown as right."""
         play, telling = self.play, self.show.telling
         over = play.verdict is not None and not telling
         is_given = play.chosen is not None and (over or telling)
@@ -130,14 +135,14 @@ class LessonControls:
             yield option.label, option.name == play.chosen if is_given else place == self.choice, right
 
     def board_keys(self) -> dict[str, Key]:
-        """Return the board's keys that work now. A question needs the digits, and a moving picture needs enter."""
+        """Return the board's keys that work now. Leave out the keys that a question or an animation needs."""
         taken = (*"0123456789", "enter") if self.asks else ("enter", "space") if self.show.telling else ()
         return {key.key: key for key in self.play.board_keys if key.key not in taken}
 
     # -- going through the lesson ---------------------------------------------------------------------------------
 
     def enter(self) -> None:
-        """Do the next thing: skip a beat, give the answer, play the step, try again, or go to the next step."""
+        """Handle `enter`: skip a beat, give the answer, play the step, try again, or go to the next step."""
         play, show = self.play, self.show
         self.said = ""
         if show.telling:
@@ -159,7 +164,7 @@ class LessonControls:
             self.said = play.step.wanted
 
     def next(self) -> None:
-        """Go on without waiting for the picture."""
+        """Skip the animation. Then go to the next step, if the learner can go on."""
         self.show.finish()
         if self.play.passed or self.play.index < self.play.reached:
             self.said = ""
@@ -171,7 +176,7 @@ class LessonControls:
             self.said = self.play.step.wanted
 
     def back(self) -> None:
-        """Go to the step before."""
+        """Go to the previous step."""
         if self.play.back():
             self._begin_step()
         else:
@@ -200,12 +205,11 @@ class LessonControls:
             self.said = tr("There are no more hints.") if self.play.hints_shown else tr("This step has no hints.")
 
     def solve(self) -> None:
-        """Show the solution."""
         with self._attempt():
             self.show.solve()
 
     def space(self) -> None:
-        """Stop the picture or let it go on. Between two actions, let time pass."""
+        """Handle `space`: pause or continue the animation. If the animation has ended, let the clusters run on."""
         if self.show.telling:
             self.show.paused = not self.show.paused
         elif self.play.verdict is None and self.play.kind == "watch":
@@ -230,7 +234,7 @@ class LessonControls:
     # -- answering and acting -------------------------------------------------------------------------------------
 
     def digit(self, digit: int) -> None:
-        """Type a digit, or mark the option with this number."""
+        """Handle a digit key: add the digit to the typed answer, or mark the option with this number."""
         if self.asks and self.play.asks_number:
             self.mark(-1)
             self.typed = self.play.step.type_key(self.typed, str(digit))
@@ -238,25 +242,25 @@ class LessonControls:
             self.mark(digit - 1)
 
     def mark_next(self, way: int) -> None:
-        """Mark the option below (1) or above (-1)."""
+        """Mark the option below (`way` 1) or above (`way` -1) the marked option."""
         start = self.choice if self.choice >= 0 or way > 0 else 0
         self.mark((start + way) % len(self.play.choices))
 
     def mark(self, place: int) -> None:
-        """Mark an option, or none (-1). After a wrong answer, a new try begins."""
+        """Mark the option with the index `place` (-1: no option). After a wrong answer, this begins a new try."""
         if self.play.verdict is not None:
             self.play.reset()
         self.choice, self.said = place, ""
 
     def answer(self, text: str) -> None:
-        """Give an answer."""
+        """Submit an answer. If the answer is not valid, put the reason into `said`."""
         self.mark(self.choice)
         with self._attempt():
             self.show.answer(text)
         self.typed = ""
 
     def _end_number(self) -> None:
-        """Give the typed answer if it is complete, or else go to its next number."""
+        """Submit the typed answer if it is complete. Otherwise let the learner type the next number."""
         step, typed = self.play.step, self.typed
         self.typed = step.type_key(typed, " ")
         if not step.missing(typed):

@@ -1,9 +1,9 @@
-"""Play one lesson with one learner. This module has the state for a screen, and the actions for its keys.
+"""Play one lesson for one learner. This module holds the lesson's state, and the actions that change it.
 
 `session` has the clusters, and stays the same object for the whole lesson. `LessonShow` makes their pictures.
 
-Simulated time passes only when the learner does something. `next` runs the clusters to the end of a step that the
-learner watches, or goes to the next step. `back` and `go` show an earlier step again. Every step keeps its clusters.
+Simulated time passes only when the learner does something. Every step keeps its own clusters, so `back` and `go` can
+show an earlier step again.
 """
 
 from __future__ import annotations
@@ -37,7 +37,7 @@ if TYPE_CHECKING:
 
 
 class Choice(Struct, frozen=True):
-    """A choice is one option of a question. `answer` takes its `name`, and the learner sees its `label`."""
+    """A choice is one option of a question. The learner sees `label`, and `LessonPlay.answer` gets `name`."""
 
     name: str
     label: str
@@ -68,22 +68,21 @@ class LessonPlay:
 
     @property
     def step(self) -> Step:
-        """Return the step that is shown."""
         return self._current.step
 
     @property
     def kind(self) -> str:
-        """Return the kind of the step, such as read or ask."""
+        """Return the kind of the step, such as "read" or "ask"."""
         return self.step.kind
 
     @property
     def index(self) -> int:
-        """Return the number of the step that is shown, from 0."""
+        """Return the number of the current step. The first step is 0."""
         return self._index
 
     @property
     def reached(self) -> int:
-        """Return the number of the furthest step that was reached, from 0."""
+        """Return the number of the furthest step that the learner has reached. The first step is 0."""
         return len(self._played) - 1
 
     @property
@@ -93,7 +92,7 @@ class LessonPlay:
 
     @property
     def text(self) -> str:
-        """Return the step's words, in Markdown."""
+        """Return the step's main text, in Markdown."""
         return self._words.text
 
     @property
@@ -112,15 +111,14 @@ class LessonPlay:
         return bool(self.step.answer) and not self.step.options
 
     def form(self, typed: str) -> list[str]:
-        """Return the Markdown lines for a typed answer. The lines show the last answer until the learner types
-        again."""
+        """Return the Markdown lines that show a typed answer. If nothing is typed, they show the last answer."""
         if self.chosen and (self.passed or not typed):
             return self.step.form(self.chosen, self._words.options, "")
         return self.step.form(typed, self._words.options, "`▏`")
 
     @property
     def label(self) -> str:
-        """Return the warning that a cluster of this step doesn't run Raft. The lesson's text says which rule is off."""
+        """Return a warning such as "modified Raft" if a cluster of this step has a rule switched off, or else ""."""
         passed = {played.step.id for played in self._played if played.passed}
         secret = {name for step in self.lesson.exam if step.id not in passed for name in step.show}
         labels = [
@@ -142,17 +140,17 @@ class LessonPlay:
 
     @property
     def showing(self) -> bool:
-        """Return whether the clusters still have something to show. `next` runs them to the verdict."""
+        """Return whether the clusters must still run to reach the verdict, while the learner only watches."""
         return self._current.showing and self.verdict is None
 
     @property
     def tries(self) -> int:
-        """Return how many wrong tries there were."""
+        """Return the number of wrong tries in this step."""
         return self._current.judge.tries
 
     @property
     def hints_shown(self) -> tuple[str, ...]:
-        """Return the hints that were asked for."""
+        """Return the hints that the learner has asked for."""
         return self._words.hints[: self._current.judge.hints_shown]
 
     @property
@@ -162,28 +160,27 @@ class LessonPlay:
 
     @property
     def hints_left(self) -> int:
-        """Return how many hints are left."""
         return len(self._words.hints) - self._current.judge.hints_shown
 
     @property
     def verdict(self) -> Verdict | None:
-        """Return whether the step is solved and why, or None if nothing is decided yet."""
+        """Return the verdict of the current try, or None if nothing is decided yet."""
         return self._current.judge.verdict
 
     @property
     def credit(self) -> int:
-        """Return the step's best credit in any try, from 0 to FULL_CREDIT. Return 0 during a try."""
+        """Return the learner's best score for this step, from 0 to FULL_CREDIT. Return 0 while there is no verdict."""
         record = self.progress.lesson(self.lesson.name).steps.get(self.step.id)
         return 0 if record is None or self.verdict is None else record.credit
 
     @property
     def allowed(self) -> frozenset[str]:
-        """Return the command words that the learner can use, such as "crash". Only act steps have some."""
+        """Return the names of the commands that the step allows, such as "crash". Only an `act` step allows any."""
         return frozenset(self.step.allow)
 
     @property
     def boards(self) -> Sequence[Board]:
-        """Return the states of the step's board in this try. A step without a board has none."""
+        """Return the states that the board has had in this try. The result is empty if the step has no board."""
         return self._current.boards
 
     @property
@@ -198,7 +195,7 @@ class LessonPlay:
 
     @property
     def passed(self) -> bool:
-        """Return whether the step is done, so that `next` goes on."""
+        """Return whether the step is done, so that the learner can go on."""
         return self._current.passed
 
     @property
@@ -208,7 +205,7 @@ class LessonPlay:
 
     @property
     def problems(self) -> list[str]:
-        """Return the lesson's mistakes found so far, such as an impossible command in a script."""
+        """Return the mistakes found so far in the lesson's file, such as an impossible command in a script."""
         return self._runner.problems
 
     # -- going through the lesson ----------------------------------------------------------------------------
@@ -241,7 +238,7 @@ class LessonPlay:
         return True
 
     def go(self, index: int) -> None:
-        """Return to a step, but not past the furthest one that was reached."""
+        """Go to the step with this number, but not past the furthest step that the learner has reached."""
         self._current.keep(self.session)
         self._index = max(0, min(index, self.reached))
         self._current.show(self.session)
@@ -276,14 +273,14 @@ class LessonPlay:
         return played.judge.verdict
 
     def do(self, command: AnyCommand) -> None:
-        """Carry out a command in the lane in focus.
+        """Give a command to the cluster in focus.
 
         Raises:
             CommandError: the step doesn't allow the command, this try has failed, or the command isn't possible.
         """
         played = self._current
         self._runner.do(played, command, self.session.focus, by_learner=True)
-        played.script, played.showing = Script(), False  # an action of the learner stops the solution
+        played.script, played.showing = Script(), False  # An action of the learner stops the solution.
         self._settle()
 
     def move(self, text: str) -> None:
@@ -296,14 +293,14 @@ class LessonPlay:
         self._settle()
 
     def hint(self) -> str | None:
-        """Return the next hint; None when there are no more. A hint is free when the step is done."""
+        """Return the next hint, or None if there are no more. After the step is done, a hint costs no points."""
         hint = self._current.judge.hint()
         if hint and self.step.taught_in:
             self.progress.note_hint(self.lesson.name, self.step.id)
         return hint
 
     def show_solution(self) -> None:
-        """Show the solution. The step then earns no credit, but it keeps any credit from before."""
+        """Show the solution. This try then earns no points, but the points from earlier tries stay."""
         played = self._current
         if self.revealing or (played.judge.done and not played.step.allow):
             return  # The step already shows its answer.
@@ -314,10 +311,10 @@ class LessonPlay:
         self._runner.give_due(played)
         self._settle()
 
-    # -- what the check and `next` do at once ----------------------------------------------------------------
+    # -- running without an animation ------------------------------------------------------------------------
 
     def follow(self, actions: Iterable[Action]) -> None:
-        """Do a learner's actions at once. Stop early if there is a verdict."""
+        """Run these actions as if the learner did them, without an animation. Stop early if there is a verdict."""
         self._current.script.add(actions)
         self._runner.finish_script(self._current)
         self._settle()
@@ -328,13 +325,13 @@ class LessonPlay:
         self._settle()
 
     def conclude(self) -> None:
-        """Run the clusters at once until there is a verdict."""
+        """Run the clusters until there is a verdict, without an animation."""
         self._runner.conclude(self._current)
         self._settle()
 
     @property
     def already_met(self) -> bool:
-        """Return whether the step's goal is met before any action. This is a mistake in the lesson."""
+        """Return whether the step's goal is met. Before any action, this shows a mistake in the lesson."""
         return self._current.judge.already_met
 
     # -- inside ----------------------------------------------------------------------------------------------
@@ -356,7 +353,7 @@ class LessonPlay:
         return self._living[name][0]
 
     def _enter(self, step: Step) -> None:
-        """Begin a step for the first time: pass it the clusters and set it up."""
+        """Begin a step for the first time. The step gets the clusters of the earlier steps, and runs its setup."""
         if self._played:
             self._current.keep(self.session)
             now_us = self.session.now_us
@@ -380,7 +377,7 @@ class LessonPlay:
             self.progress.move_to(self.lesson.name, step.id)
 
     def _resume(self, wanted: str | None) -> None:
-        """Go to the learner's last step. Solve the earlier steps without showing them."""
+        """Go to the step `wanted`, or else to where the learner stopped. Solve the earlier steps without a picture."""
         record = self.progress.lesson(self.lesson.name)
         ids = [step.id for step in self.lesson.steps]
         last = len(ids) - 1
@@ -396,7 +393,7 @@ class LessonPlay:
         self.go(at)
 
     def _solve(self) -> None:
-        """Solve the step as the lesson does, at once and without credit."""
+        """Solve the step with the lesson's own solution, without an animation and without points."""
         silent, self._silent = self._silent, True
         played = self._current
         if not played.judge.done:
@@ -417,7 +414,7 @@ class LessonPlay:
         return True
 
     def _settle(self) -> None:
-        """Save the progress."""
+        """Mark the step as passed if it is done, and save the learner's progress."""
         played = self._current
         played.passed = played.passed or played.judge.done
         if self._silent:

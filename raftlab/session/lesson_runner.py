@@ -1,7 +1,6 @@
-"""Let the clusters of a lesson's step run: pass time, carry out commands, and follow scripts.
+"""Run the clusters of a lesson's step: let time pass, give commands, and follow scripts.
 
-Time goes from one event to the next, and never past a verdict. So a watch step stops at
-the event that it waits for.
+Time goes from one event to the next, and stops at a verdict. So a `watch` step stops at the event that it waits for.
 """
 
 from __future__ import annotations
@@ -22,7 +21,7 @@ _LONGEST_US = 120_000_000  # `finish_script` and `conclude` each simulate at mos
 
 
 class LessonRunner:
-    """Acts on the session that shows a step.
+    """Runs the clusters of the step that `session` shows.
 
     `problems` lists the mistakes that the runner has found in the lesson, such as an impossible command in a script.
     """
@@ -33,7 +32,7 @@ class LessonRunner:
         self._file = file
 
     def live(self, played: PlayedStep, until_us: int, *, script_only: bool = False) -> None:
-        """Run the clusters until a time, a verdict, or the end of the script."""
+        """Run the clusters until `until_us` or a new verdict. With `script_only`, also stop when the script ends."""
         session = self._session
         was_decided = played.judge.verdict is not None
         self.give_due(played)
@@ -46,14 +45,14 @@ class LessonRunner:
             self.give_due(played)
 
     def finish_script(self, played: PlayedStep) -> None:
-        """Run the script to its end at once. Stop early if there is a verdict."""
+        """Run the script to its end without an animation. Stop early if there is a verdict."""
         end_us = self._session.now_us + _LONGEST_US
         self.give_due(played)
         while not played.script.finished and self._session.now_us < end_us and played.judge.verdict is None:
             self.live(played, end_us, script_only=True)
 
     def conclude(self, played: PlayedStep) -> None:
-        """Run the clusters at once until there is a verdict."""
+        """Run the clusters until there is a verdict, but for at most `_LONGEST_US`."""
         end_us = self._session.now_us + _LONGEST_US
         while (played.judge.open or played.judge.revealing) and self._session.now_us < end_us:
             self.live(played, end_us)
@@ -111,7 +110,7 @@ class LessonRunner:
             self.give_due(played)
 
     def do(self, played: PlayedStep, command: AnyCommand, number: int, *, by_learner: bool) -> None:
-        """Carry out a command in a lane.
+        """Give a command to the step's cluster with this `number`.
 
         Raises:
             CommandError: the step doesn't allow the command, this try has failed, or the command isn't possible.
@@ -129,7 +128,7 @@ class LessonRunner:
 
 
 def _may(played: PlayedStep, word: str) -> None:
-    """Refuse actions that aren't allowed now."""
+    """Raise CommandError if the step doesn't allow the command `word`, or if this try has already failed."""
     if word not in played.step.allow:
         words = ", ".join(played.step.allow) or tr("no commands")
         raise CommandError(tr("you can't use `{word}` here: this step allows {words}", word=word, words=words))

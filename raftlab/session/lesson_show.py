@@ -1,7 +1,7 @@
-"""Show what happens in a lesson, beat by beat, at the learner's speed.
+"""Animate what happens in a lesson. The animation has beats: important moments, each with a picture and a sentence.
 
-`LessonPlay` decides what is right. This controller lets the clusters run and turns what they do into beats. A learner
-acts at the moment of the current beat. During a task, the clusters never run ahead of the picture.
+`LessonPlay` decides what is right. `LessonShow` runs the clusters and makes beats from their events. A learner's
+command happens at the time of the current beat. So during a task, the clusters never run ahead of the picture.
 """
 
 from __future__ import annotations
@@ -27,11 +27,11 @@ if TYPE_CHECKING:
     from raftlab.session.lesson_play import LessonPlay
 
 LEAST_AHEAD_US: Final = 1_500_000
-"""The picture looks ahead for this time or for three election timeouts, whichever is longer."""
+"""To find the next beats, raftlab simulates this much time, or three election timeouts if that is longer."""
 AFTER_US: Final = 1_500_000
 """The clusters run this long after the last beat, because some goals must stay true for a while."""
 _REQUESTS: Final = frozenset({"propose", "read", "members", "transfer"})
-"""These commands can't prevent a failure. If the learner has no others, the picture needn't stop before a failure."""
+"""These commands can't prevent a failure. If a step allows only these, the animation doesn't stop before a failure."""
 
 
 class _Turn(NamedTuple):
@@ -43,8 +43,8 @@ class _Turn(NamedTuple):
 class LessonShow:
     """Controls the picture beside a lesson's text. It has one player for each cluster of the step, and the board.
 
-    `missed` says for each cluster why the step's own beats didn't fit its run.
-    `stands_still` means that the beats stop before a failure, so that the learner can act.
+    `missed` has an error message for each run that doesn't contain the beats that the step asks for. `stands_still`
+    means that the animation stops before a failure, so that the learner can act.
     """
 
     def __init__(self, play: LessonPlay) -> None:
@@ -65,7 +65,7 @@ class LessonShow:
 
     @property
     def telling(self) -> bool:
-        """Return whether beats are still to come. The verdict waits for them, so that it doesn't reveal the result."""
+        """Return whether the animation has not ended yet. The screen shows the verdict only after the animation."""
         return self._now is not None or self.board_tells
 
     @property
@@ -75,7 +75,7 @@ class LessonShow:
 
     @property
     def board_tells(self) -> bool:
-        """Return whether the board has beats to show. These beats come before the beats of a cluster."""
+        """Return whether the board's animation has not ended yet. It plays before the animation of the clusters."""
         return self.board is not None and self.board.telling
 
     @property
@@ -84,7 +84,7 @@ class LessonShow:
         return self.play.session.focus if self._now is None else self._now.cluster
 
     def tables(self, *, headings: bool = False) -> Rows:
-        """Return the step's tables for the cluster in front. They change when the movement of a beat is over."""
+        """Return the rows of the step's tables for the cluster `front`. They change when a beat's movement ends."""
         tables = self.play.step.tables
         if not tables:
             return ()
@@ -100,14 +100,14 @@ class LessonShow:
                 position = min(position, max(beats[seen].position, beats[seen + 1].position - 1))
             position = position if self._in_step else min(position, lane.position)
         wanted = (tables, timeline, position, headings)
-        if self._tables[0] != wanted:  # The screen calls this for every frame, so keep the rows.
+        if self._tables[0] != wanted:  # The screen asks for every frame, so cache the rows.
             self._tables = wanted, tuple(row for it in tables for row in it.rows(timeline, position, heading=headings))
         return self._tables[1]
 
     # -- what the learner does ------------------------------------------------------------------------------------
 
     def rest(self) -> None:
-        """Show the clusters of the step as they are now."""
+        """Stop the animation, and show the step's clusters as they are now."""
         self.paused = self.stands_still = self._in_step = False
         self._queue, self._now = [], None
         self.players = [self._still(lane) for lane in self.play.session.lanes]
@@ -137,7 +137,7 @@ class LessonShow:
         line = StoryLine(at_us=at_us, say=status(lane.state()))
         show = Show(timeline, lines=(line,), only_lines=True)
         if self.play.allowed and lane.state().leader() is not None and show.act(0).end.bars:
-            # The sentence is about the leader, so the bar counts whom it reaches, and not a candidate's votes.
+            # The sentence is about the leader. So the bar must count the nodes that the leader reaches, not votes.
             show = Show(timeline, only_lines=True, lines=(line,), beats=[replace(show.beats[0], kind="stays")])
         player = Player(lane, show)
         player.go(0)
@@ -176,7 +176,7 @@ class LessonShow:
         if self._in_step and self._now is not None:
             self._catch_up()
             self._from = [lane.position for lane in self.play.session.lanes]
-            # The action meets the result of this beat, so the picture must show that result.
+            # The learner's command will act on the state after this beat, so the picture must show that state.
             player = self.players[self.front]
             player.at_ms = max(player.at_ms, float(player.show.result_ms(self._now.beat)))
 
@@ -197,7 +197,7 @@ class LessonShow:
         self._follow()
 
     def wait(self) -> None:
-        """Run the clusters further, and show the beats."""
+        """Let time pass without an action, and animate what happens."""
         if self.stands_still and self._later:
             self._queue, self.stands_still, self.paused = self._later, False, False
             self._next()
@@ -210,7 +210,7 @@ class LessonShow:
     # -- the story ------------------------------------------------------------------------------------------------
 
     def _tell(self, seen: int) -> None:
-        """Show what happened since the picture stopped. The board was then in state number `seen`."""
+        """Animate the events that are not shown yet, and the board's states after state number `seen`."""
         self._tell_board(seen)
         lanes = self.play.session.lanes
         self._in_step = False
@@ -222,7 +222,7 @@ class LessonShow:
         )
 
     def _part(self, lane: Lane, first: int) -> Show:
-        """Return the story of a cluster since a position, with the beats that the lesson asks for."""
+        """Return the animation of a cluster's events after position `first`, with the beats that the step asks for."""
         start, stop = first + 1, lane.position + 1
         lines = [
             line if line.at_us is None else replace(line, at_us=line.at_us + self._since_us)
@@ -232,19 +232,19 @@ class LessonShow:
             return Show(lane.timeline, lines=lines, start=start, stop=stop)
         except ScenarioError as error:
             self.missed.append(str(error))
-            # The beats can describe the step's other cluster, or the learner has changed the run.
-            # So show the run without them.
+            # The step's beats are not in this run. Perhaps they are for the other cluster, or the learner has changed
+            # the run. So let `Show` choose the beats.
             return Show(lane.timeline, start=start, stop=stop)
 
     def _first_positions(self) -> list[int]:
-        """Return where the story of each cluster begins. A step that was begun again has a new timeline."""
+        """Return for each cluster the position after which its animation begins."""
         lanes = self.play.session.lanes
         return [min(first, lane.position) for lane, first in zip(lanes, self._from, strict=True)]
 
     def _follow(self) -> None:
         """Simulate ahead on copies of the clusters, and show the beats. The judge doesn't see these events yet."""
         if self.play.step.experiment:
-            self.watch()  # the learner can't act again, so the clusters need not wait for the picture
+            self.watch()  # The learner can't act again, so the clusters need not wait for the picture.
             return
         now_us = self.play.session.now_us
         self._in_step = True
@@ -278,7 +278,7 @@ class LessonShow:
         return None
 
     def _begin(self, shows: Sequence[Show | None], lost_us: int | None = None) -> None:
-        """Start to play the beats. Stop before the try fails at `lost_us`, so that the learner needn't be quick."""
+        """Start to play the beats. If the try would fail at `lost_us`, stop earlier, so the learner has time to act."""
         lanes = self.play.session.lanes
         self._queue, self._now = [], None
         for number, (lane, show) in enumerate(zip(lanes, shows, strict=True)):
@@ -296,7 +296,7 @@ class LessonShow:
         self._next()
 
     def _next(self) -> None:
-        """Begin the next beat, or end the story."""
+        """Begin the next beat, or end the animation."""
         if self._now is not None and self._in_step:
             self._catch_up()
         if self._in_step and self._now is not None and self.play.verdict is not None:
@@ -311,13 +311,13 @@ class LessonShow:
         player.begin()
 
     def _catch_up(self) -> None:
-        """Let the lesson's own clusters run until the beat that was shown."""
+        """Run the lesson's clusters up to the time of the current beat. The beats come from copies that ran ahead."""
         at_us, now_us = self._shown_us(), self.play.session.now_us
         if at_us > now_us:
             self.play.let_pass(at_us - now_us)
 
     def _end(self) -> None:
-        """End the story. The clusters stay where the learner last saw them."""
+        """End the animation. If the try has no verdict yet, the clusters can run a little longer (see `AFTER_US`)."""
         if self._in_step and self._now is not None and self.play.verdict is None and not self.stands_still:
             self.play.let_pass(AFTER_US)
         if self._in_step and self._now is not None and self.play.verdict is not None:
@@ -350,7 +350,7 @@ class LessonShow:
             self._next()
 
     def skip(self) -> None:
-        """Show the result of this beat at once, or go to the next one."""
+        """Skip to the end of the current beat's movement. If the movement is over, go to the next beat."""
         if self.board is not None and self.board.telling:
             self.board.skip()
         elif self._now is not None:

@@ -32,8 +32,7 @@ _ABOUT_A_KEY: Final = re.compile(
     r"|The key `e` makes|`r` restarts|`/` cuts|`x` repairs|`p` writes|[^.?]*: `g` opens"
     r"|`e` starts an election|`m` hands|`c` crashes|`l` can cut|`p` sends a)[^.]*\."
 )
-"""This matches a sentence that only explains keyboard keys. The verbs are needed: `c` can also be a key in the
-store."""
+"""This pattern matches a sentence about keyboard keys. It checks the verb, because `c` can also be a client's key."""
 _CHINESE_KEYS: Final = re.compile(
     rf"（(?:按 )?{_KEY}[^）]*）|按 (?:`↑`|\d).*| ?▸ ?|用 ← 和 → "
     r"|(?:^|(?<=[。？]))(?:按键：|在弹出的窗口里|按 `[el]` (?:可以|发起)|按 `m` 把领导权"
@@ -43,7 +42,7 @@ _CHINESE_KEYS: Final = re.compile(
 
 
 def solve_on_slides(play: LessonPlay) -> list[Slide]:
-    """Solve the step as the lesson does, and return its slides."""
+    """Solve the current step with the lesson's own solution, and return the step's slides."""
     show, step, words = LessonShow(play), play.step, play.words.steps[play.step.id]
     goal, text = plain(words.goal), paragraphs(words.text)
     slides = [_page(show, tr("The task: {goal}", goal=goal) if step.allow else play.words.title, text)]
@@ -65,14 +64,14 @@ def solve_on_slides(play: LessonPlay) -> list[Slide]:
         if player is not resting[number]:
             slides += [_beat(show, number, beat) for beat in range(len(player.show.beats))]
             if words.right and slides[-1].sheet.sentence.endswith(status(play.session.lanes[number].state())):
-                slides.pop()  # the last slide has the same picture, and says more
+                slides.pop()  # The final slide below has the same picture, and says more.
     if words.right:
         slides.append(_page(show, goal, (*answer, *paragraphs(words.right))))
     return slides
 
 
 def _beat(show: LessonShow, cluster: int, number: int) -> Slide:
-    """Return one beat of a cluster, with the step's tables."""
+    """Return the slide for one beat of a cluster, with the step's tables."""
     play, lane, story = show.play, show.play.session.lanes[cluster], show.players[cluster].show
     beat, moment = story.beats[number], (story.timeline, min(story.last_of(number), lane.position))
     rows = tuple(row for table in play.step.tables for row in table.rows(*moment, heading=True) if row)
@@ -81,7 +80,7 @@ def _beat(show: LessonShow, cluster: int, number: int) -> Slide:
 
 
 def _page(show: LessonShow, sentence: str, text: tuple[str, ...]) -> Slide:
-    """Return a text above the last picture of the step's clusters and board."""
+    """Return a slide with a text above the last picture of the step's clusters and board."""
     lasts = [_beat(show, number, len(it.show.beats) - 1) for number, it in enumerate(show.players)]
     board = show.board.show.sheets[-1] if show.board else None
     if board and not lasts:
@@ -100,13 +99,13 @@ def _page(show: LessonShow, sentence: str, text: tuple[str, ...]) -> Slide:
 
 
 def _repeats_nodes(table: Sheet, act: Act | None) -> bool:
-    """Return whether a table shows the same logs as the picture. A terminal needs such a table for long logs."""
+    """Return whether a table only repeats the logs that the picture shows."""
     rows = [[box.text.strip() for box in row] for row in table.rows]
     return act is not None and all([it.name, *(str(cell.term) for cell in it.log)] in rows for it in act.end.rows)
 
 
 def paragraphs(text: str) -> tuple[str, ...]:
-    """Return the paragraphs, list items and lines of code of a lesson's text, without the words about keys."""
+    """Split a lesson's text into paragraphs, list items and lines of code. Remove the words about keyboard keys."""
     text = re.sub(r"(?s)```\w*\n(.*?)```", lambda it: indent(it[1], "    ") + "\n", text)
     parts = re.split(r"\n\n+|\n(?= {4}|- |\d\. )", text)
     found = (it if it.startswith("    ") else plain(it) for it in parts)
@@ -114,7 +113,7 @@ def paragraphs(text: str) -> tuple[str, ...]:
 
 
 def plain(text: str) -> str:
-    """Return a text in one line, without emphasis and the keys of the terminal. Code keeps its backticks."""
+    """Return a text as one line, without emphasis and without words about keyboard keys. Code keeps its backticks."""
     parts = spans(" ".join(text.replace("**", "").split()))
     line = "".join(f"`{words}`" if style == "code" else words for style, words in parts)
     line = _BUTTON.sub(r"\1", _CHINESE_BUTTON.sub("", line))

@@ -38,7 +38,7 @@ class Choice(Struct, frozen=True):
 
 
 class Field(Struct):
-    """Asks for a text. `check` refuses a text with a RaftlabError."""
+    """Asks for a text. `check` raises a RaftlabError if the text is not valid. `then` gets a valid text."""
 
     label: str
     value: str
@@ -48,7 +48,7 @@ class Field(Struct):
 
 
 class Writing(Struct):
-    """Asks for a client's command, and for the node that gets the command. The node None means the leader."""
+    """Asks for a client's command, and for the node that gets it. If `node` is None, the leader gets the command."""
 
     value: str
     then: Callable[[Propose], None]
@@ -68,20 +68,20 @@ class Display(Protocol):
         """Show a question."""
 
     def give(self, command: AnyCommand) -> None:
-        """Carry out a command, or say why not."""
+        """Run a command, or show why it isn't possible."""
 
     def refused(self, words: str) -> None:
-        """Say why something can't be done."""
+        """Show a message that says why an action isn't possible."""
 
     def offers(self, word: str) -> bool:
         """Return whether the display offers a kind of command. `word` is the command's word in a scenario file."""
 
     def parameters(self) -> tuple[str, ...]:
-        """Return the parameters that the user can change. An empty result means those in `OFFERED`."""
+        """Return the parameters that the user can change. If the result is empty, the menu uses `OFFERED`."""
 
 
 def node_options(cluster: Cluster, possible: Callable[[str], bool]) -> list[Option]:
-    """Return an option for each node. A node that `possible` refuses is shown, but disabled."""
+    """Return an option for each node that is not removed. The option is disabled if `possible(name)` is false."""
     return [
         Option(name, f"{GLYPHS[look_of(cluster, node)]} {name}", word_for(cluster, node), possible(name))
         for name, node in present(cluster).items()
@@ -89,7 +89,7 @@ def node_options(cluster: Cluster, possible: Callable[[str], bool]) -> list[Opti
 
 
 def node_label(cluster: Cluster, name: str) -> str:
-    """Return a node with its sign and its word: "♛ n4 leader"."""
+    """Return a node's symbol, name and state, such as "♛ n4 leader"."""
     node = cluster.nodes[name]
     return f"{GLYPHS[look_of(cluster, node)]} {name} {word_for(cluster, node)}"
 
@@ -107,7 +107,7 @@ class Menus:
         self._choose_node(tr("Which node should crash?"), Crash, leader.name if leader else None)
 
     def restart(self) -> None:
-        """Restart the crashed node. If there are several, ask."""
+        """Restart the crashed node. If several nodes have crashed, ask which one should restart."""
         crashed = [node.name for node in self._cluster.nodes.values() if node.status is CRASHED]
         if len(crashed) == 1:
             self._display.give(Restart(crashed[0]))
@@ -139,7 +139,7 @@ class Menus:
             take("")
 
     def cut(self) -> None:
-        """Ask for the two sides of a cut."""
+        """Ask for the two sides of a partition."""
         self._display.ask(Cut(self._cluster))
 
     def heal(self) -> None:
@@ -160,7 +160,7 @@ class Menus:
             self._display.ask(Choice(tr("What do you want to do?"), options, then=then))
 
     def ask_for(self, name: str) -> None:
-        """Ask for all that this action needs, and give its command."""
+        """Ask the questions that the action `name` needs. Then give its command."""
         if not ACTIONS[name].question and (reason := why_not(self._cluster, name)):
             self._display.refused(tr("You can't do this now: {reason}.", reason=reason))
         elif name == "members":
@@ -190,7 +190,7 @@ class Menus:
             self._display.give(command)
 
     def _ask_node(self, name: str) -> None:
-        """Ask for a node, and say why some can't be chosen. A client can also choose the leader."""
+        """Ask for a node, and say why some nodes can't be chosen. A read or a watch also offers "the leader"."""
         cluster, place = self._cluster, 0
         if ACTIONS[name].word in ("read", "watch"):
             options = [*node_options(cluster, lambda node: True), Option("", "  " + tr("the leader"))]

@@ -1,12 +1,13 @@
 """Keep bookmarks and notes on the events of a trace in a small YAML file.
 
-    The file is TRACE.notes.yaml, beside the trace's first file. If that fails, it is in the user's data directory.
+The file is TRACE.notes.yaml, beside the trace's first file. If raftlab can't write there, it uses the user's data
+directory.
 
-No note is lost: a file is written whole or not at all, and keeps what another raftlab has written there. A file that
-can't be understood is renamed, never overwritten.
+No note gets lost. raftlab writes a file completely or not at all, and keeps the notes of other raftlab processes. It
+renames a damaged file, and never overwrites it.
 
-Positions count from 0. A note also remembers the time and the kind of its event. If the same trace is read differently
-(with other log files beside it, or by a better importer), the note finds its event again.
+Positions count from 0. They can change, for example when the user opens more log files. So a note also stores the time
+and the kind of its event, and raftlab uses them to find the event again.
 """
 
 from __future__ import annotations
@@ -57,7 +58,7 @@ class Notes:
     Args:
         trace: the trace's first file. With None, the notes are lost when the user leaves the debugger.
 
-    `problem` says why a file of notes couldn't be read. That file keeps its notes. `where` is the file for
+    `problem` says why a file of notes couldn't be read. raftlab never overwrites such a file. `where` is the file for
     new notes.
     """
 
@@ -92,11 +93,11 @@ class Notes:
         return iter([self._all[position] for position in sorted(self._all)])
 
     def at(self, position: int) -> Note | None:
-        """Return the note at a position."""
+        """Return the note at a position, or None."""
         return self._all.get(position)
 
     def nearest(self, position: int, way: int) -> Note | None:
-        """Return the next note after a position (way 1), or the last one before (-1)."""
+        """Return the nearest note after (`way` 1) or before (`way` -1) a position, or None."""
         found = [at for at in self._all if (at > position if way > 0 else at < position)]
         return self._all[min(found) if way > 0 else max(found)] if found else None
 
@@ -163,7 +164,7 @@ class Notes:
     def _save(self) -> str:
         """Write the changes to the file. Keep the notes that another raftlab process has written there."""
         if self.where is None:
-            return tr("kept until you leave: this run has no file of its own")
+            return tr("this run has no file, so notes stay only until you leave")
         try:
             told = self._write(self.where)
         except OSError as error:
@@ -171,9 +172,9 @@ class Notes:
         try:
             for file in self._files:
                 if file != self.where and os.path.isfile(file):
-                    self._write(file)  # a note that was deleted must not come back from the other file
+                    self._write(file)  # A deleted note must not come back from the other file.
         except OSError:
-            return told  # the next save tries again
+            return told  # The next save tries again.
         self._new.clear()
         self._gone.clear()
         return told
@@ -192,9 +193,9 @@ class Notes:
         return tr("raftlab can't write in {parent}. Your notes are in {where}", parent=beside.parent, where=self.where)
 
     def _write(self, file: Path) -> str:
-        """Change one file. Return a message for the user, or ""."""
+        """Merge the new and the deleted notes into one file. Return a message for the user, or ""."""
         if os.path.lexists(file) and not os.path.isfile(file):
-            # Somebody's trace can come with a symbolic link here. It could create a file anywhere, or lead to a device.
+            # A stranger's trace can come with a symbolic link here. Writing through it could create a file anywhere.
             raise OSError(errno.EINVAL, tr("this is not a normal file"))
         told = ""
 
@@ -228,14 +229,15 @@ class Notes:
 
 
 def what_of(event: Event) -> str:
-    """Return the kind and the node of an event. They help to find the event among others with the same time."""
+    """Return a text such as "BecameLeader n3". It helps to find the event among other events with the same time."""
     return f"{type(event).__name__} {event.node or ''}".strip()
 
 
 def _place_of(note: Note, timeline: Timeline) -> int:
-    """Return where the event of a note is in this timeline, or the last event before its time. -1: there is none."""
+    """Return the position of a note's event. If the event is gone, return the last event up to its time, or -1."""
     if timeline.header.unit == "us" and note.at_us > timeline.end_us:
-        # The note is from a longer run. With real clocks, a clock correction could explain the late time instead.
+        # The note is after the end of this simulation, so it belongs to another run. This test is only for
+        # simulations, because a clock correction can move the times of real logs.
         return -1
     place = timeline.index_at(note.at_us)
     if note.what:
@@ -254,14 +256,14 @@ def beside_of(trace: Path) -> Path:
 
 
 def apart_of(trace: Path) -> Path:
-    """Return the path for notes that can't be beside the trace. It has the trace's name and a path hash."""
+    """Return the path for notes in the user's data directory. The name has a hash of the trace's path."""
     from platformdirs import user_data_dir
 
     chosen = os.environ.get("RAFTLAB_STATE_DIR")
     directory = Path(chosen) if chosen else Path(user_data_dir("raftlab", appauthor=False))
     whole = trace.resolve()
     digest = hashlib.sha256(os.fsencode(whole)).hexdigest()[:10]
-    name = os.fsencode(whole.name)[:230].decode(errors="ignore")  # the name of a file has at most 255 bytes
+    name = os.fsencode(whole.name)[:230].decode(errors="ignore")  # A file's name can have at most 255 bytes.
     return directory / "notes" / f"{name}-{digest}{ENDING}"
 
 
@@ -283,7 +285,7 @@ def _read(file: Path) -> dict[int, Note]:
     found = [_note(reader) for reader in listed.items()] if listed is not None and not listed.is_null else []
     document.finish()
     notes: dict[int, Note] = {}
-    for note in found:  # a file that was merged by hand can have two notes for one event
+    for note in found:  # A file that was merged by hand can have two notes for one event.
         texts = dict.fromkeys(it for it in (notes.get(note.position, note).text, note.text) if it)
         notes[note.position] = replace(note, text=" / ".join(texts))
     return notes
@@ -298,7 +300,7 @@ def _note(reader: Reader) -> Note:
 
 
 def _written(notes: list[Note]) -> bytes:  # not for people
-    """Return the file's text. A note has its event's number, its time in microseconds, and its words."""
+    """Return the content of a notes file, as YAML."""
     import json
 
     lines = ["# Notes made in raftlab debug: the event's number, its time (microseconds), and what was written."]

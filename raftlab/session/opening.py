@@ -32,13 +32,13 @@ MOST_INPUT_BYTES: Final = 4 << 30
 
 
 class Opened(Struct):
-    """Holds a timeline and facts about its source. `broken` has the checker's findings from an import."""
+    """Holds a timeline and facts about its files. `broken` has the broken invariants that an import found."""
 
     timeline: Timeline
     files: list[FileReport]
     broken: list[Broken]
     input_copy: str = ""
-    """This temporary file had a copy of standard input. The origins of events name this file."""
+    """This is the path of the temporary copy of standard input. The file is deleted, but events still name it."""
 
     def broken_until(self, position: int) -> list[Broken]:
         """Return the invariants that broke up to a position, from the trace's own events or from the import."""
@@ -65,7 +65,7 @@ def open_traces(
 
     Args:
         whole: with False, return when the first events of a raftlab trace are loaded. The caller loads the rest.
-        skip: this part (0 to 1) at the beginning of each log file is left out.
+        skip: the fraction (0 to 1) to leave out at the beginning of each log file.
 
     Raises:
         TraceError: a file isn't there, or can't be understood.
@@ -86,7 +86,7 @@ def open_traces(
         if whole:
             timeline.load(progress)
         return Opened(timeline, [], [])
-    # Import late: a raftlab trace needs neither module, and must open quickly.
+    # These imports come late, because a raftlab trace needs neither module and must open quickly.
     from raftlab.core.invariants import Checker
     from raftlab.importers import read
 
@@ -117,7 +117,7 @@ def open_traces(
 
 @contextmanager
 def _standard_input() -> Iterator[str]:
-    """Yield the path of a temporary copy of standard input, because a file can be read twice."""
+    """Copy standard input to a temporary file, and yield its path. The importers must read their input twice."""
     import sys
     import tempfile
 
@@ -150,7 +150,7 @@ def _standard_input() -> Iterator[str]:
 
 
 def refuse_scenario(name: str) -> None:
-    """Raise a TraceError if the name is that of a shipped scenario, and no file has it."""
+    """Raise a TraceError if `name` is a built-in scenario, and not a file."""
     if name in scenario_names() and not Path(name).exists():
         raise TraceError(
             tr(
@@ -215,7 +215,7 @@ def open_scenario(name: str) -> Scenario:
 
 
 def _parts(progress: Callable[[float], bool | None]) -> Callable[[int, int], None]:
-    """Turn an importer's counts into a fraction."""
+    """Wrap `progress`, which takes a fraction, so that an importer can call it with `done` and `total`."""
 
     def show(done: int, total: int) -> None:
         progress(done / max(1, total))

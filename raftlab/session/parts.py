@@ -1,4 +1,4 @@
-"""Make the parts that `raftlab show` plays, from a scenario, a trace, a lesson or a lecture."""
+"""Make the scenes (`Part`) that `raftlab show` plays, from a scenario, a trace, a lesson or a lecture."""
 
 from __future__ import annotations
 
@@ -35,13 +35,13 @@ WITHOUT_END_US: Final = 10_000_000
 
 
 def recorded(scenario: Scenario) -> Lane:
-    """Return a scenario's whole run."""
+    """Simulate a scenario to its end, and return the recorded run."""
     lane = Lane.begin(scenario, scenario.end_us or WITHOUT_END_US)
     return Lane(lane.timeline, title=scenario.title)
 
 
 def scenario_part(name: str, first: str | None = None, last: str | None = None) -> Part:
-    """Return a scenario by its name or file. `first` and `last` can limit it to a range of events.
+    """Return a scene that plays a scenario. `name` can be a file. `first` and `last` limit the range of events.
 
     Raises:
         ScenarioError: there is no such scenario, or its file has mistakes.
@@ -59,12 +59,12 @@ def scenario_part(name: str, first: str | None = None, last: str | None = None) 
 
 
 def other_parts() -> list[Part]:
-    """Return all built-in scenarios, so that the user can search their titles."""
+    """Return a scene for each built-in scenario, so that the user can search their titles."""
     return [scenario_part(name) for name in scenario_names()]
 
 
 def trace_part(paths: list[str], kind: str | None = None, first: str | None = None, last: str | None = None) -> Part:
-    """Return a raftlab trace, or the log files of a real cluster, as a part.
+    """Return a scene that plays a raftlab trace, or the log files of a real cluster.
 
     Raises:
         TraceError: a file isn't there, or can't be understood.
@@ -90,7 +90,7 @@ def trace_part(paths: list[str], kind: str | None = None, first: str | None = No
 
 
 def _range(timeline: Timeline, first: str | None, last: str | None) -> tuple[int, int]:
-    """Return the range of events from one moment to another.
+    """Return the positions (start, stop) of the events from `first` to `last`. Each text is a number or a time.
 
     Raises:
         RaftlabError: a text is neither an event's number nor a time, or the range has no event.
@@ -103,7 +103,7 @@ def _range(timeline: Timeline, first: str | None, last: str | None) -> tuple[int
 
 
 def lesson_parts(name: str) -> list[Part]:
-    """Return the steps of a lesson. Tasks are solved as the lesson solves them.
+    """Return a scene for each step of a lesson. The scenes show the lesson's own solutions.
 
     Raises:
         LessonError: there is no such lesson, or its files have mistakes.
@@ -119,7 +119,7 @@ def lesson_parts(name: str) -> list[Part]:
     found = []
     while True:
         show = SlideShow(solve_on_slides(play))
-        # A Player needs a lane, even if the step has only a board. Any lane will do: each slide names its own run.
+        # A Player needs a `Lane`, even if the step has only a board. Any `Lane` works: each slide has its own run.
         lane = play.session.lanes[0] if play.session.lanes else Lane(Timeline())
         title = plain(play.goal_text) or play.words.title
         # Leave out a step that shows the learner's result, because a lecture has no learner.

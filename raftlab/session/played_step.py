@@ -24,12 +24,12 @@ if TYPE_CHECKING:
 class PlayedStep:
     """Holds one step and its clusters.
 
-    - `clusters`: the judge has seen the clusters up to these states.
-    - `boards`: the states of the step's board in this try, if it has a board.
-    - `passed`: the learner can go on from here.
-    - `begun`: the step is set up.
-    - `showing`: the clusters show something, and the learner watches.
-    - `kept`: the result is saved in the learner's progress.
+    - `clusters` has the state of each cluster after the last event that the judge has seen.
+    - `boards` has the states that the step's board has had in this try.
+    - `passed` means that the learner can go on from here.
+    - `begun` means that the step's setup has run.
+    - `showing` means that the clusters run to the verdict, while the learner only watches.
+    - `kept` means that the result is saved in the learner's progress.
     """
 
     def __init__(self, step: Step, words: StepWords, lanes: dict[str, Lane], now_us: int, board: Board | None) -> None:
@@ -51,17 +51,17 @@ class PlayedStep:
     # -- coming and going ------------------------------------------------------------------------------------
 
     def show(self, session: Session) -> None:
-        """Show this step in a paused session."""
+        """Put this step's clusters, focus and time into the session."""
         session.lanes = self.lanes
         session.focus, session.now_us = self.focus, self.now_us
         session.end_us = None
 
     def keep(self, session: Session) -> None:
-        """Remember the session's state."""
+        """Save the session's focus and time, so that `show` can restore them."""
         self.focus, self.now_us = session.focus, session.now_us
 
     def hand_over(self) -> dict[str, Lane]:
-        """Return the live lanes, at their ends, for the next steps. This step keeps a recording of its events."""
+        """Return the running clusters by name, for the next steps. This step keeps only a recording of their events."""
         living: dict[str, Lane] = {}
         for name, lane in zip(self.names, self.lanes, strict=True):
             twin = Lane(lane.timeline, live=lane.live, title=lane.title)
@@ -101,7 +101,7 @@ class PlayedStep:
             self.judge.see_board(self.boards[-1], now_us)
 
     def remember(self) -> None:
-        """Start to judge here. Earlier events count as seen."""
+        """Copy the current states into `clusters`. The judge will see only the events that come later."""
         self._seen = [lane.position for lane in self.lanes]
         self.clusters = {name: lane.state() for name, lane in zip(self.names, self.lanes, strict=True)}
 
@@ -127,17 +127,17 @@ class PlayedStep:
 
     @property
     def in_past(self) -> bool:
-        """Return whether the learner has gone back, and the clusters repeat what happened already."""
+        """Return whether a cluster is at an earlier position than the judge has already seen."""
         return any(lane.position < seen for lane, seen in zip(self.lanes, self._seen, strict=True))
 
     def rewound(self, number: int, position: int) -> None:
-        """Handle a fork: the lane has different events after `position`."""
+        """Handle a fork of the cluster with this `number`. The judge must see the new events after `position`."""
         if position < self._seen[number]:
             self._seen[number] = position
             self.clusters[self.names[number]] = self.lanes[number].timeline.state(position)
 
     def next_due_us(self) -> int | None:
-        """Return the time of the next event, verdict or end of a wait. Return None if there is none."""
+        """Return the next time at which an event, a verdict or the end of a wait is due, or None."""
         dues = [self.judge.due_us(), self.script.due_us()]
         for lane in self.lanes:
             if not lane.at_end:

@@ -1,7 +1,7 @@
-"""Play the beats of a run forwards and backwards. After a person's action, play the new beats.
+"""Play a run as a series of beats. A beat is an important moment, with a picture and a sentence.
 
-The terminal, the window and the browser show the player's scene. The player knows no display and no clock. The
-caller says how much time has passed.
+The user can go forwards and backwards, and can give commands. The terminal, the window and the browser only draw the
+player's scene. The player has no clock: the caller says how much time has passed.
 """
 
 from __future__ import annotations
@@ -46,9 +46,11 @@ class Player:
     """Plays the beats of one cluster.
 
     `beat` is the number of the current beat, and `at_ms` is the time within this beat. With `playing`, the beats follow
-    each other automatically. Otherwise the player stops at the result of each beat. With `is_live`, a prepared question
-    also follows a person's action, if as many nodes are down as in the question's own picture, and all other nodes
-    run and reach each other. People see such a question only once.
+    each other automatically. Otherwise the player stops at the result of each beat.
+
+    With `is_live`, a question from the lecture can also appear after the user's own action, but only once. For this,
+    the number of crashed nodes must be the same as in the question's picture. All other nodes must run and reach each
+    other.
     """
 
     def __init__(self, lane: Lane, show: Show, *, is_live: bool = False) -> None:
@@ -67,7 +69,7 @@ class Player:
 
     @classmethod
     def finding(cls, lane: Lane, find: Callable[[], Show]) -> Player:
-        """Return a player for a long run at once. The search for its beats continues in the background."""
+        """Return a player that shows a waiting message, while a background thread calls `find` to get the beats."""
         line = StoryLine(at_us=0, say=tr("One moment: raftlab reads all events."))
         player = cls(lane, Show(lane.timeline, stop=1, lines=(line,), only_lines=True))
         player.finish()
@@ -83,7 +85,7 @@ class Player:
         return player
 
     def whole_show(self) -> Show:
-        """Return the complete show. If the search for its beats still runs, wait for the result."""
+        """Return the `Show` with all beats. If a background thread is still finding the beats, wait for it."""
         if self._search is not None:
             self._search.join()
             self.tick(0)
@@ -111,13 +113,13 @@ class Player:
 
     @property
     def question_waits_for(self) -> int:
-        """Return how many nodes must be down for a prepared question, or 0 if more crashes bring no question."""
+        """Return how many nodes must be down before the lecture's next question appears, or 0 if none will appear."""
         shown = [(show, beat) for _, show, beat, _ in self._before] + [(self.show, -1)]
         most = max(_down(show, show.beats[beat]) for show, beat in shown)
         return min((down for _, down in self._open_questions() if down > most), default=0)
 
     def _open_questions(self) -> list[tuple[Beat, int]]:
-        """Return the prepared questions that can still come, each with its number of crashed nodes."""
+        """Return the lecture's questions that can still appear, each with the number of crashed nodes that it needs."""
         if not self._questions or not _others_work(self.show):
             return []
         seen = [it.question for _, show, beat, _ in self._before for it in show.beats[: beat + 1]]
@@ -125,7 +127,7 @@ class Player:
 
     @property
     def can_act(self) -> bool:
-        """Return whether a person can do something to this cluster. A real cluster's log only shows what happened."""
+        """Return whether the user can give a command at this beat. A run from log files can't change."""
         if "members" in self.show.hidden:  # This picture hides the members, so it can't show an action's result.
             return False
         return self.show.moment(self.beat) is not None and self.lane.can_fork
@@ -154,7 +156,7 @@ class Player:
         return moment
 
     def tick(self, elapsed_ms: float) -> None:
-        """Let time pass."""
+        """Move the animation forward by `elapsed_ms` of real time."""
         if self._search is not None:
             if isinstance(self._found, Exception):
                 raise self._found
@@ -179,7 +181,7 @@ class Player:
         """Play the next beat up to its result. If a beat is moving, show its result at once.
 
         Returns:
-            False at the end of the story.
+            False if there is no next beat.
         """
         if self._search is not None:
             return True
@@ -190,7 +192,7 @@ class Player:
             if self.show.moving_ms(0):
                 self._begin(0, by_key=True)
                 return True
-            self.finish()  # nothing moves in this beat, so its result is on the screen already
+            self.finish()  # Nothing moves in this beat, so its result is already on the screen.
         question = self.show.beats[self.beat].question
         if question is not None and self._presses <= len(question.options):
             self._presses += 1  # Each press highlights the next option. The last press reveals the answer.
@@ -215,13 +217,13 @@ class Player:
         return True
 
     def go(self, beat: int) -> None:
-        """Show the result of a beat."""
+        """Go to a beat, and show its result without an animation."""
         self.beat = max(0, min(beat, len(self.show.beats) - 1))
         self._presses = 0
         self.finish()
 
     def finish(self) -> None:
-        """Show the result of this beat."""
+        """Stop the animation, and show the result of the current beat."""
         self.playing = self._moves = False
         self.at_ms = float(self._result_ms())
 
@@ -243,7 +245,7 @@ class Player:
             self._begin(0, by_key=True)
 
     def begin(self) -> None:
-        """Play this beat from its beginning, with the timing of automatic play."""
+        """Play the current beat from its beginning, with the same timing as in `playing` mode."""
         self._begin(self.beat, by_key=False)
 
     def _begin(self, beat: int, *, by_key: bool) -> None:

@@ -1,8 +1,8 @@
-"""Handle a teacher's clicker and keys. The window and the browser only show the presenter's `view`.
+"""Handle a teacher's keys and presentation remote. The window and the browser only draw the presenter's `view`.
 
-PageDown plays the next beat and stops at its result, PageUp goes back. A digit chooses a node, and then one key
-crashes, pauses or cuts it off: the story goes on from there. Escape always goes back one level and never ends a
-lecture.
+PageDown plays the next beat and stops at its result. PageUp goes back. A digit chooses a node, and the next key
+crashes, pauses or cuts off this node. The simulation goes on from there. Escape never ends a lecture: it only cancels a
+choice, or opens or closes the list of scenes.
 """
 
 from __future__ import annotations
@@ -40,13 +40,14 @@ KEYS: Final[tuple[Key, ...]] = (
     ("b", tr("black")),
     ("esc", tr("scenes")),
 )
-"""The key `?` shows these keys."""
+"""The help (key `?`) lists these keys."""
 
 
 class Part(Struct):
     """A part is one scene of a lecture. Students should remember its `rule`. Only the teacher sees its `notes`.
 
-    With `is_live`, the prepared beats don't continue after the teacher has changed the cluster.
+    With `is_live`, the lecture doesn't return to the scene's own beats after the teacher has changed the cluster.
+    `without` is the same scene with a rule switched off.
     """
 
     name: str
@@ -66,7 +67,7 @@ class Part(Struct):
 
 
 class Presenter:
-    """Presents a lecture, or a few scenes to choose from. `act` gives a command of the teacher to a player."""
+    """Presents a lecture, or a few scenes to choose from. `act` passes the teacher's commands to a `Player`."""
 
     def __init__(
         self,
@@ -92,7 +93,7 @@ class Presenter:
 
     @property
     def part(self) -> Part:
-        """Return the scene that is played."""
+        """Return the current scene."""
         return self.parts[self.at]
 
     @property
@@ -102,7 +103,7 @@ class Presenter:
 
     @property
     def _rules(self) -> tuple[str, ...]:
-        """Return the rules of all scenes, for the students."""
+        """Return the rules that the students should remember. The last picture lists them."""
         return tuple(part.rule for part in self.parts if part.rule)
 
     @property
@@ -111,7 +112,7 @@ class Presenter:
         return not self._black and not self._listing and self.player.moving
 
     def tick(self, elapsed_ms: float) -> None:
-        """Let time pass."""
+        """Move the animation forward by `elapsed_ms` of real time."""
         if self.moving:
             self.player.tick(elapsed_ms)
 
@@ -122,7 +123,7 @@ class Presenter:
         self._message, self._helping = "", False
         self._leaving = self._leaving and key in NEXT
         if self._black:
-            self._black = False  # any key brings the picture back
+            self._black = False  # Any key brings the picture back.
         elif key in BLACK and not self._typed:
             self._black = True
         elif self._listing:
@@ -212,7 +213,7 @@ class Presenter:
     # -- the list of scenes ---------------------------------------------------------------------------------------
 
     def _listed(self) -> list[Part]:
-        """Return the parts to choose from: the lecture's parts, or all parts whose title or name has the typed text."""
+        """Return the scenes for the list: the lecture's own scenes, or all scenes that match the typed text."""
         if not self._typed:
             return self.parts
         others = [part for part in self.others if part not in self.parts]
@@ -245,7 +246,7 @@ class Presenter:
             self._chosen = 0
 
     def turn_page(self, pages: int) -> None:
-        """Show later or earlier scenes in the list."""
+        """Turn the list of scenes forward by `pages`, or back if `pages` is negative."""
         first = (self._chosen // PLACES + pages) * PLACES
         if 0 <= first < len(self._listed()):
             self._chosen = first
@@ -270,7 +271,7 @@ class Presenter:
         )
 
     def _node_for(self, key: str) -> str | None:
-        """Return the node that a digit chooses. 3 is n3 in any row. With other names, 3 is the third row."""
+        """Return the node that a digit chooses, or None. "3" chooses n3, or the third row if nodes have no numbers."""
         names = self._names()
         numbered = {name.lstrip(ascii_letters): name for name in names}
         if len(numbered) < len(names) or not set(numbered) <= set("123456789"):
@@ -365,7 +366,7 @@ class Presenter:
         return next((row.name for row in self.player.scene().after.rows if row.role == "leader"), None)
 
     def _partition(self, part: Sequence[str]) -> Partition:
-        """Return a partition that cuts some nodes off from the others. The existing sides stay apart."""
+        """Return the command that cuts off the nodes in `part`. Nodes that are already separated stay separated."""
         found = []
         for side in sides(self.player.state()):
             found += [tuple(it for it in side if it in part), tuple(it for it in side if it not in part)]
@@ -377,7 +378,7 @@ class Presenter:
         except CommandError as error:
             self._message = str(error)
 
-    # -- what the hall sees ---------------------------------------------------------------------------------------
+    # -- what the students see ------------------------------------------------------------------------------------
 
     def view(self) -> View:
         """Return what the screen shows now."""

@@ -31,7 +31,7 @@ _NEWS: Final = (
 
 
 def _show(timeline: Timeline, start: int) -> Show:
-    """Return the show from an event on. Add a reason to entries such as `n1 addr`, which no client has sent."""
+    """Return the beats from position `start` on. Add an explanation to etcd's own entries, such as `n1 addr`."""
     show = Show(timeline, start=start)
     nodes = {f"`{name} addr`": name for name in timeline.header.nodes}  # not for people
     for beat in show.beats:
@@ -41,7 +41,7 @@ def _show(timeline: Timeline, start: int) -> Show:
 
 
 class RealPlayer(Player):
-    """Plays the events from `_start` to `_stop`. A new show begins after an action, or after the last beat."""
+    """Plays the events from `_start` to `_stop`. After an action or the last beat, it goes on with newer events."""
 
     def __init__(self, live: LiveEtcd) -> None:
         super().__init__(Lane(live.timeline, title=tr("real etcd")), _show(live.timeline, 0))
@@ -62,15 +62,15 @@ class RealPlayer(Player):
 
     @property
     def shows_now(self) -> bool:
-        """Return whether the picture shows the last beat, which follows the cluster."""
+        """Return whether the picture is at the last beat, which shows the cluster's present state."""
         return self.beat == len(self.show.beats) - 1
 
     def scene(self) -> Scene:
-        """Return the current picture. The last sentence tells of the present, so its picture and clock don't wait."""
+        """Return the current picture. The last beat shows the present, so it has no animation and its clock runs on."""
         if not self.shows_now:
             return super().scene()
         scene = self.show.scene(self.beat, self.show.duration_ms(self.beat))
-        # Whole seconds are enough, and the screen isn't drawn again for each frame.
+        # The clock shows only whole seconds, so that the screen needn't be drawn again for each frame.
         return replace(scene, at_us=max(scene.at_us, int(self._clock_ms // 1000) * 1_000_000))
 
     def state(self) -> Cluster:
@@ -95,7 +95,7 @@ class RealPlayer(Player):
             self._look_ms = 0
         self._news_ms = self._news_ms + elapsed_ms if self._has_news() else 0
         if self._news_ms >= SETTLE_MS and (self._action or self.shows_now):
-            # Without PreVote, a node that is cut off starts elections for ever. These alone are not worth playing.
+            # Without PreVote, a node that is cut off starts elections for ever. Alone, these get no animation.
             is_story = self._has_news(but="BecameCandidate")
             self.skip_to_now()
             if is_story:
@@ -129,7 +129,7 @@ class RealPlayer(Player):
         self.show = _show(timeline, self._start)
 
     def _add_news(self) -> None:
-        """Add the new events to the show, unless the longer show would lose the current beat."""
+        """Make the beats again with the new events. Keep the old beats if the current beat would disappear."""
         if self._action or self.shows_now or not self._has_news():
             return
         before, beat = (self.show, self._start, self._stop), self.show.beats[self.beat]

@@ -1,7 +1,7 @@
-"""Read each event once, in short slices, for the time scale, the list's filter and the jumps.
+"""Read each event once, and collect the data for the debugger's time axis, filters and jumps.
 
-The scan is separate from the timeline. So a trace of a million events opens at once, and the scan runs while the user
-reads. Positions count from 0.
+The scan works in short pieces while the user reads. So even a trace of a million events opens at once. Positions count
+from 0.
 """
 
 from __future__ import annotations
@@ -22,7 +22,7 @@ if TYPE_CHECKING:
     from raftlab.trace.search import Matcher
 
 LEVELS: Final = 4
-"""The list has these filters: 0 shows all, 1 hides noise, 2 shows important events, and 3 only the key events."""
+"""The event list has this many filter levels. Level n shows the events with an importance of at least n."""
 
 _SLICE: Final = 512
 _JUMPS: Final[dict[str, Matcher]] = {
@@ -31,7 +31,7 @@ _JUMPS: Final[dict[str, Matcher]] = {
     "broken": KeyMatcher(("InvariantBroken",)),
     "commit": QueryMatcher(Query('kind == "CommitAdvanced" and rule != "follow_commit"')),  # not for people
 }
-"""These jumps use posting lists, so they work before the scan is complete."""
+"""These jumps use the trace's index (`trace.postings`), so they work before the scan is complete."""
 
 
 class Scan:
@@ -57,7 +57,7 @@ class Scan:
         return self.seen < len(self.timeline)
 
     def catch_up(self, budget_s: float = 0.004) -> bool:
-        """Scan more events for about the given time. Return whether there were any."""
+        """Scan more events for about `budget_s` seconds. Return False if all events were already scanned."""
         if not self.behind:
             return False
         until = perf_counter() + budget_s
@@ -75,17 +75,17 @@ class Scan:
         self.overview.extend(events)
 
     def listed(self, level: int) -> Sequence[int]:
-        """Return the positions found so far that pass a filter. Level 0 gives a range."""
+        """Return the positions of the scanned events with an importance of at least `level`. Level 0 has all events."""
         return range(len(self.timeline)) if level == 0 else self._levels[level]
 
     def row_of(self, level: int, position: int) -> int:
-        """Return the row of the filtered list at or before a position, or -1 if there is none."""
+        """Return the row of the last listed event at or before `position`, or -1 if there is none."""
         return position if level == 0 else bisect_right(self._levels[level], position) - 1
 
     def jump(self, kind: str, position: int, way: int) -> int | None:
-        """Return the nearest event of a kind after (way 1) or before (-1) a position.
+        """Return the position of the nearest event of a kind after (`way` 1) or before (-1) `position`, or None.
 
-        Kinds: "election", "commit", "conflict" (entries that don't fit), "broken" (an invariant), "fault", "important".
+        `kind` is "election", "commit", "conflict" (in a log), "broken" (an invariant), "fault" or "important".
         """
         matcher = _JUMPS.get(kind)
         if matcher is not None:

@@ -1,8 +1,8 @@
 """Find the positions in a timeline where a breakpoint matches or a watched value changes.
 
-A track checks each event once, block by block and in any order, and keeps the positions of its hits. The states of a
-block are computed once for all tracks. Continue, reverse-continue, the nearest hit
-before and after, the last change, and the marks of the list and the overview all read the same positions.
+Such a position is a hit. A `Looker` decides which events are hits, and its `Track` stores them. Each event is checked
+once, block by block, in any order of the blocks. The states of a block are computed once for all tracks. The debugger's
+jumps and marks all use the stored hits.
 
 Positions count from 0.
 """
@@ -30,8 +30,8 @@ if TYPE_CHECKING:
 class Looker(Protocol):
     """Decides which events are hits.
 
-    Without `needs_state`, a looker gets an empty cluster. With `state_alone`, it matches only where the state changes.
-    `required` has groups of posting keys, and a match needs one key of each group.
+    If `needs_state` is false, `sees` gets an empty cluster. If `state_alone` is true, the search can skip events that
+    don't change the state. `required` has groups of index keys (see `trace.postings`). A hit has one key of each group.
     """
 
     needs_state: bool
@@ -39,16 +39,17 @@ class Looker(Protocol):
     required: Sequence[Alternatives]
 
     def begin(self, cluster: Cluster, event: Event | None) -> None:
-        """Start in this state, after this event (None: at the beginning)."""
+        """Prepare to check a block of events. `cluster` and `event` are the last state and event before the block."""
 
     def sees(self, cluster: Cluster, event: Event, position: int) -> bool:
         """Return whether the next event is a hit. `cluster` is the state after this event."""
 
 
 class Track:
-    """Keeps a looker's hits so far. `blocks[number]` has their positions in one block, and `times` has their times.
+    """Stores the hits (matching events) that a `Looker` has found so far.
 
-    `count` counts the hits, and `looked_at` the events read.
+    `blocks[number]` has the positions of the hits in one block, and `times[number]` has their times. `count` is the
+    number of hits, and `looked_at` is the number of checked events.
     """
 
     def __init__(self, looker: Looker) -> None:
@@ -81,7 +82,7 @@ class Track:
         return at < len(found) and found[at] == position
 
     def in_block(self, number: int, position: int, way: int) -> int | None:
-        """Return the nearest hit in a block after (way 1) or before (-1) a position."""
+        """Return the nearest hit in a block after (`way` 1) or before (`way` -1) a position, or None."""
         found = self.blocks.get(number)
         if not found:
             return None
@@ -90,7 +91,7 @@ class Track:
 
 
 class Tracks:
-    """Holds all tracks of a timeline. `catch_up` checks the remaining events, beginning near a position."""
+    """Holds the `Track` of each breakpoint and watch. `catch_up` checks the events that are not checked yet."""
 
     def __init__(self, timeline: Timeline) -> None:
         self.timeline = timeline
@@ -102,7 +103,7 @@ class Tracks:
         self._distance = 0  # All blocks that are nearer to the centre than this distance are checked.
 
     def add(self, looker: Looker) -> Track:
-        """Add a track for a looker, and return the track."""
+        """Return a new `Track` that collects the events that `looker` matches."""
         track = Track(looker)
         self.tracks.append(track)
         self.version_of_tracks += 1
@@ -110,26 +111,25 @@ class Tracks:
         return track
 
     def remove(self, track: Track) -> None:
-        """Remove a track."""
         self.tracks.remove(track)
         self.version += 1
 
     @property
     def behind(self) -> bool:
-        """Return whether a track still has events to read."""
+        """Return whether any breakpoint or watch still has events to check."""
         return not all(self.whole(track) for track in self.tracks)
 
     def progress(self) -> float:
-        """Return the part of the work that is done, from 0 to 1."""
+        """Return the fraction of the work that is done, from 0 to 1."""
         whole = len(self.timeline) * len(self.tracks)
         return sum(track.looked_at for track in self.tracks) / whole if whole else 1.0
 
     def whole(self, track: Track) -> bool:
-        """Return whether a track has looked at every event that there is."""
+        """Return whether all events of the timeline are checked for this track."""
         return track.looked_at >= len(self.timeline)
 
     def catch_up(self, budget_s: float, near: int = 0) -> None:
-        """Read more events near a position, for about the given time.
+        """Check more events for about `budget_s` seconds. Begin with the blocks closest to the position `near`.
 
         Raises:
             QueryError: a predicate uses a name that doesn't exist.
@@ -149,7 +149,7 @@ class Tracks:
                 return
 
     def look(self, number: int, wanted: Sequence[Track]) -> None:
-        """Make sure these tracks have read a block."""
+        """Check the block with this `number` for each track in `wanted` that has not checked it yet."""
         length = self.length_of(number)
         new = [track for track in wanted if not track.knows(number, length)]
         if new:
@@ -161,7 +161,7 @@ class Tracks:
         return max(0, min(BLOCK, len(self.timeline) - number * BLOCK))
 
     def nearest(self, track: Track, position: int, way: int) -> int | None:
-        """Return the nearest known hit after (way 1) or before (-1) a position. Unread blocks don't count."""
+        """Return the nearest hit found so far after (`way` 1) or before (`way` -1) a position, or None."""
         number = max(position, 0) // BLOCK
         found = track.in_block(number, position, way)
         if found is not None:
@@ -172,7 +172,7 @@ class Tracks:
         return track.in_block(min(later) if way > 0 else max(later), position, way)
 
     def surely(self, track: Track, position: int, way: int) -> int | None:
-        """Return the nearest hit as `nearest` does, but None if some events on the way are unread."""
+        """Return the same as `nearest`, but None if an unchecked block could have a nearer hit."""
         found = self.nearest(track, position, way)
         if found is None:
             return None
@@ -185,11 +185,11 @@ class Tracks:
 
 
 Eye = tuple["Callable[[Cluster, Event, int], bool]", list[tuple[int, int]]]  # not for people
-"""An Eye has two parts: a looker's `sees` function, and a list that collects each hit's position and time."""
+"""This pair has the `sees` method of a `Looker`, and a list that collects the position and time of each hit."""
 
 
 def look_through(timeline: Timeline, number: int, length: int, tracks: Sequence[Track]) -> None:
-    """Show a block's events, and the states between them, to the lookers of some tracks."""
+    """Check the first `length` events of a block, and store the hits in each of the `tracks`."""
     start = number * BLOCK
     places: dict[int, list[int]] = {}  # Some tracks need only a few positions. The key is the track's index.
     for index, track in enumerate(tracks):
@@ -226,7 +226,7 @@ def _look_at_states(
     events: Sequence[Event],
     lookers: Sequence[tuple[Looker, list[tuple[int, int]], list[int] | None]],
 ) -> None:
-    """Compute the block's states once, only as far as needed, and pass them to the lookers."""
+    """Check a block for the lookers that need the cluster's state. Compute each needed state only once."""
     cluster = timeline.state(start - 1)
     before = timeline.event(start - 1) if start else None
     alone: list[Eye] = []
@@ -255,10 +255,10 @@ def _look_at_states(
 
 
 class Search:
-    """Looks for the nearest hit of some tracks after (way 1) or before (-1) a position, in short slices of time.
+    """Looks for the nearest hit of the `wanted` tracks after (`way` 1) or before (`way` -1) the position `start`.
 
-    `found` is the position of the hit, and `by` has its tracks. `over` means that the search has ended. If the trace is
-    still loading, the search waits.
+    Each call of `step` works for a short time. `found` is the position of the hit. `over` means that the search has
+    ended. If the trace is still loading, the search waits.
     """
 
     def __init__(self, tracks: Tracks, wanted: Sequence[Track], start: int, way: int, what: str = "") -> None:
@@ -299,13 +299,13 @@ class Search:
                 self.over = True
                 return
             if self._waits() and self._tracks.length_of(self._number) < BLOCK:
-                return  # the rest of this block is still to come
+                return  # The rest of this block is still loading.
             self._number += self.way
             if perf_counter() >= until:
                 return
 
     def _waits(self) -> bool:
-        """Return whether events still load in this direction."""
+        """Return whether the search goes forward and the trace is still loading."""
         timeline = self._tracks.timeline
         return self.way > 0 and not timeline.complete and timeline.failure is None
 
@@ -317,7 +317,7 @@ class Search:
 
 
 def times_of(tracks: Sequence[Track], most: int) -> list[int]:
-    """Return the times of the tracks' hits, for marks. If there are many, return about `most` of them."""
+    """Return the times of the tracks' hits. If there are more than `most` hits, return a sample of about that size."""
     whole = sum(track.count for track in tracks)
     stride = max(1, -(-whole // most))
     found: list[int] = []

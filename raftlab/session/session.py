@@ -1,7 +1,7 @@
-"""A session has one or more lanes that share the cursor's time.
+"""A session shows runs (`Lane`) side by side, all at the same simulated time.
 
-Two clusters side by side move together. The lane in focus moves event by event, and the others follow its time. Playing
-depends on time, not on frames: the display says how much time has passed.
+The run in focus moves event by event, and the other runs follow its time. The playing speed doesn't depend on the frame
+rate, because the display says how much real time has passed.
 """
 
 from __future__ import annotations
@@ -24,9 +24,10 @@ SPEEDS = (1 / 64, 1 / 32, 1 / 16, 1 / 8, 1 / 4, 1 / 2, 1.0, 2.0, 4.0, 8.0, 16.0)
 
 
 class Session:
-    """Holds the lanes on the screen.
+    """Holds the runs on the screen.
 
-    `now_us` is the cursor's time. Steps and commands go to the lane `focus`. Displays show `playing` and `speed`.
+    `now_us` is the simulated time that the user sees. Steps and commands go to `lanes[focus]`. While `playing` is true,
+    `advance` moves the time forward at `speed`.
     """
 
     def __init__(self, lanes: Sequence[Lane], *, speed: float = 1 / 4) -> None:
@@ -34,7 +35,7 @@ class Session:
         self.focus = 0
         self.playing = False
         self.speed = speed
-        self.now_us = 0  # a step of a lesson can have no cluster
+        self.now_us = 0  # Some steps of a lesson have no cluster.
         if lanes:
             self.now_us = max(lane.now_us for lane in lanes) if lanes[0].live else lanes[0].timeline.time_of(0)
         self.end_us: int | None = None
@@ -43,7 +44,7 @@ class Session:
 
     @property
     def lane(self) -> Lane:
-        """Return the lane in focus."""
+        """Return the run in focus."""
         return self.lanes[self.focus]
 
     @property
@@ -53,7 +54,7 @@ class Session:
 
     @property
     def position(self) -> int:
-        """Return the position of the last event of the lane in focus (-1: before the first)."""
+        """Return the current position of the run in focus, or -1 before the first event."""
         return self.lane.position
 
     def state(self) -> Cluster:
@@ -61,20 +62,20 @@ class Session:
         return self.lane.state()
 
     def event(self) -> Event | None:
-        """Return the last event of the lane in focus."""
+        """Return the current event of the run in focus, or None before the first event."""
         return self.lane.event()
 
     # -- moving ----------------------------------------------------------------------------------------------
 
     def advance(self, elapsed_us: int) -> None:
-        """Let real time pass. The cursor moves if the session is playing."""
+        """If the session is playing, move the simulated time forward by `elapsed_us` times `speed`."""
         if self.playing:
             self.move_to(self.now_us + int(elapsed_us * self.speed))
             if self._nothing_ahead():
                 self.playing = False
 
     def move_to(self, time_us: int) -> None:
-        """Move all lanes to a time. A live cluster runs until then."""
+        """Move all runs to a time, but not past `end_us`. A live cluster is simulated up to this time."""
         if self.end_us is not None:
             time_us = min(time_us, self.end_us)
         for lane in self.lanes:
@@ -82,19 +83,19 @@ class Session:
         self.now_us = time_us
 
     def step(self) -> bool:
-        """Go to the next event of the lane in focus. Return False if there is none."""
+        """Go to the next event of the run in focus. Return False if there is none."""
         moved = self.lane.forward()
         self._follow()
         return moved
 
     def step_back(self) -> bool:
-        """Go back one event. Return False if the lane is already before the first event."""
+        """Go back one event. Return False if the position is already before the first event."""
         moved = self.lane.back()
         self._follow()
         return moved
 
     def seek(self, position: int) -> None:
-        """Go to an event of the lane in focus (-1: the start)."""
+        """Go to an event of the run in focus. The position -1 is before the first event."""
         self.lane.position = max(-1, min(position, len(self.timeline) - 1))
         self._follow()
 
@@ -106,18 +107,16 @@ class Session:
         return found is not None
 
     def previous(self, query: Query | str) -> bool:
-        """Go to the previous matching event."""
+        """Go to the previous matching event. If there is none, stay and return False."""
         found = self.timeline.prev(query, self.position)
         if found is not None:
             self.seek(found)
         return found is not None
 
     def faster(self) -> None:
-        """Play faster."""
         self.speed = next((speed for speed in SPEEDS if speed > self.speed), SPEEDS[-1])
 
     def slower(self) -> None:
-        """Play slower."""
         self.speed = next((speed for speed in reversed(SPEEDS) if speed < self.speed), SPEEDS[0])
 
     # -- acting ----------------------------------------------------------------------------------------------
@@ -130,7 +129,7 @@ class Session:
         return self.lane.can_fork and can(state, resolve(state, command))
 
     def do(self, command: AnyCommand, lane: int | None = None) -> None:
-        """Carry out a command now, in the lane in focus (or another).
+        """Give a command now. `lane` is the number of the run that gets the command. The default is the run in focus.
 
         Raises:
             CommandError: the command isn't possible.
@@ -140,7 +139,7 @@ class Session:
         self.now_us = max(self.now_us, target.now_us)
 
     def _follow(self) -> None:
-        """Move the other lanes to the time of the one in focus."""
+        """Move the other runs to the time of the run in focus."""
         self.now_us = self.lane.now_us
         for number, lane in enumerate(self.lanes):
             if number != self.focus:

@@ -1,7 +1,7 @@
 """Step over the direct effects of an event, or into its cause.
 
 A simulated step is atomic: a message arrives or a timer fires, and all effects happen at that instant. An imported
-trace has no steps. There, a step is an event with its effects and state reports on the same node at the same time.
+trace doesn't mark its steps. There, a step is an event with its effects and state reports, on one node at one time.
 
 Positions count from 0; -1 is before the first event.
 """
@@ -20,7 +20,7 @@ _WITHIN = 4096
 
 
 def over(timeline: Timeline, position: int) -> int | None:
-    """Return where the next step begins, or None if the trace ends first."""
+    """Return the position where the next step begins, or None if the trace ends first."""
     if _is_ours(timeline):
         for at in range(position + 1, min(len(timeline), position + _WITHIN)):
             if timeline.event(at).starts_step:
@@ -43,7 +43,7 @@ def back_over(timeline: Timeline, position: int) -> int:
 
 
 def step_begin(timeline: Timeline, position: int) -> int:
-    """Return the first event of the step that a position belongs to."""
+    """Return the position of the first event in the step that contains `position`."""
     if _is_ours(timeline):
         return timeline.step_start(position)
     return min(_together(timeline, position))
@@ -58,7 +58,7 @@ def into(timeline: Timeline, position: int) -> int | None:
 
 
 def out(timeline: Timeline, position: int) -> int | None:
-    """Return the first nearby event that the event at `position` caused, or None."""
+    """Return the position of the first effect of the event at `position`, or None if there is no effect nearby."""
     if position < 0:
         return None
     nearby = timeline.events(position + 1, position + _WITHIN)
@@ -78,7 +78,7 @@ class Trail:
         self._places.append((start, end))
 
     def back(self, position: int) -> int | None:
-        """Return where the step into this position began, or None."""
+        """Undo the "step into" that led to `position`. Return its start, or None if there was no such step."""
         if self._places and self._places[-1][1] == position:
             return self._places.pop()[0]
         self._places.clear()
@@ -100,7 +100,7 @@ def _together(timeline: Timeline, position: int) -> set[int]:
 
 
 def _belongs(timeline: Timeline, position: int, group: set[int]) -> bool:
-    """Return whether an event is a direct effect of the group, or only reports its node's state."""
+    """Return whether an event continues the step in `group`, as a direct effect or as a report of the node's state."""
     event = timeline.event(position)
     if isinstance(event, NodeObserved):
         return _same_place(timeline, max(group), position)

@@ -22,7 +22,7 @@ def parse_time(text: str, timeline: Timeline) -> int:
     """Parse a typed time, and return it in the timeline's unit.
 
     Raises:
-        RaftlabError: the text isn't a time, or this timeline has no clock.
+        RaftlabError: the text isn't a time, or this timeline has no times.
     """
     unit = timeline.header.unit
     if unit == "step":
@@ -50,12 +50,12 @@ def parse_position(text: str, timeline: Timeline) -> int:
 
 
 def known_events(timeline: Timeline) -> str:
-    """Return the range of the events' numbers in words, for an error message."""
+    """Return a sentence such as "The events are 0 to 412", for an error message."""
     return tr("The events are 0 to {last}", last=len(timeline) - 1) if len(timeline) else tr("The trace has no events")
 
 
 def moment_us(text: str, timeline: Timeline) -> int:
-    """Return microseconds since 1970, for ISO 8601 with a zone, or for a time of day (UTC) in the timeline.
+    """Parse an ISO 8601 date with a zone, or a time of day in UTC. Return the microseconds since 1970.
 
     Raises:
         ValueError: the text has neither form.
@@ -79,7 +79,7 @@ def _of_day(found: re.Match[str]) -> int:
 
 
 def _on_its_day(text: str, of_day_us: int, timeline: Timeline) -> int:
-    """Choose the trace's day that has this time of day. Else use the first such time after the start."""
+    """Add a date to a time of day, and return the microseconds since 1970. Prefer a moment inside the trace."""
     first, last = (timeline.time_of(0), timeline.time_of(len(timeline) - 1)) if len(timeline) else (0, 0)
     days = range(first // _DAY_US, last // _DAY_US + 1)
     moments = [day * _DAY_US + of_day_us for day in days]

@@ -25,7 +25,7 @@ if TYPE_CHECKING:
 
 
 class Changing:
-    """Finds where an expression's value changes. This class is a `Looker`.
+    """Finds where an expression's value changes. It implements `search.Looker`.
 
     The value is unknown before the first event, so the first value counts as a change.
     """
@@ -64,11 +64,10 @@ class Watch:
 
     @property
     def words(self) -> str:
-        """Return the expression as text."""
         return self.expression.text
 
     def value(self, cluster: Cluster, event: Event | None) -> str:
-        """Return the expression's value in a state as text, or the error. Before the first event, it is unknown."""
+        """Return the expression's value as text, or an error message. Before the first event, the value is unknown."""
         try:
             return value_text(UNKNOWN if event is None else self.expression.value(cluster, event))
         except QueryError as error:
@@ -106,7 +105,7 @@ class Watches:
         return found
 
     def add(self, text: str) -> Watch:
-        """Add a watch, unless it exists already.
+        """Add a watch and return it. If a watch has the same expression, return that one.
 
         Raises:
             QueryError: the text is not a valid expression.
@@ -130,17 +129,16 @@ class Watches:
         watch.expression, watch.track = expression, self.tracks.add(Changing(expression))
 
     def remove(self, watch: Watch) -> None:
-        """Remove a watch."""
         self.all.remove(watch)
         self.tracks.remove(watch.track)
 
     def search(self, watches: Iterable[Watch], position: int, way: int) -> Search:
-        """Start a search for the next (way 1) or previous (-1) change of some watches."""
+        """Start a search for the next (`way` 1) or previous (`way` -1) change of some watches."""
         wanted = list(watches)
         what = tr("to the next change of {names}") if way > 0 else tr("to the last change of {names}")
         what = what.format(names=", ".join(it.words for it in wanted))
         return Search(self.tracks, [it.track for it in wanted], position, way, what)
 
     def last_change(self, watch: Watch, position: int) -> int | None:
-        """Return the last change up to a position, or None if `search` must find it first."""
+        """Return the position of the value's last change up to `position`, or None if no such change is known yet."""
         return self.tracks.surely(watch.track, position + 1, -1)

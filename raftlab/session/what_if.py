@@ -1,7 +1,7 @@
-"""Repeat a simulation with one command more or less, and compare the two runs.
+"""Repeat a simulation with one command added or removed, and compare the two runs.
 
-Each random value depends on its purpose, not on the order of draws. So only the effects of the change differ between
-the runs.
+A random value depends only on its purpose, such as one node's timeout, and not on earlier random values. So the two
+runs differ only in the effects of the change.
 """
 
 from __future__ import annotations
@@ -111,7 +111,7 @@ def _ours(lane: Lane) -> None:
 
 
 def compared(was: Course, would: Course) -> list[tuple[str, str, str]]:
-    """Return a table of how two runs went. The first row has the headings."""
+    """Return a table that compares the original run (`was`) with the changed run (`would`). Row 0 has the headings."""
     return [
         ("", tr("what happened"), tr("what would have happened")),
         (tr_as("count", "elections"), str(was.elections), str(would.elections)),

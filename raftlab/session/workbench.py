@@ -49,11 +49,11 @@ class Workbench:
         self.watches = Watches(self.tracks, nodes)
 
     def move_to(self, timeline: Timeline, nodes: Iterable[str]) -> None:
-        """Move the settings to another timeline."""
+        """Move the settings to another timeline, and clear the mark."""
         breakpoints, watches = self.breakpoints.all, self.watches.all
         self._lay_out(timeline, tuple(dict.fromkeys(nodes)))
         self.mark = None
-        # Drop a breakpoint or a watch that doesn't fit the new timeline, for example because a node is missing.
+        # Drop a breakpoint or a watch that isn't valid in the new timeline, for example because a node is missing.
         for old in breakpoints:
             with suppress(QueryError):
                 self.breakpoints.add(old.condition.text).enabled = old.enabled
@@ -62,17 +62,17 @@ class Workbench:
                 self.watches.add(watch.words)
 
     def know(self, nodes: Iterable[str]) -> None:
-        """Set the known nodes."""
+        """Set the node names that breakpoints and watches can use."""
         self.breakpoints.nodes = self.watches.nodes = tuple(dict.fromkeys(nodes))
 
     def signs(self, position: int) -> str:
-        """Return an event's signs for the list: "●" for a breakpoint's hit, "✎" for a note, "⚑" for the mark."""
+        """Return the symbols beside an event in the list: "⚑" for the mark, "✎" for a note, "●" for a breakpoint."""
         hit = "●" if self.breakpoints.at(position) else ""
         note = "✎" if self.notes.at(position) is not None else ""
         return f"{'⚑' if position == self.mark else ''}{note}{hit}"
 
     def break_times(self) -> list[int]:
-        """Return the times at which enabled breakpoints hit. If there are many, return only some."""
+        """Return the times of the events that match an enabled breakpoint. If there are many, return a sample."""
         enabled = self.breakpoints.enabled
         key = (self.tracks.version, *(it.number for it in enabled))
         if self._marks[0] != key:
@@ -80,6 +80,6 @@ class Workbench:
         return self._marks[1]
 
     def suggestions(self) -> dict[str, tuple[str, ...]]:
-        """Return the words that can follow each word. The key "" has the first words."""
+        """Return a map from a typed word to the words that can follow it in a condition. "" maps to the first words."""
         nodes = self.breakpoints.nodes
         return {"": (*WORDS, *nodes, *KINDS), "kind": KINDS, "node": nodes, "message": MESSAGES}

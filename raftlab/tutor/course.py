@@ -15,7 +15,7 @@ from raftlab.tutor.library import course_folder, lesson_names, open_lesson, own_
 from raftlab.tutor.progress import LessonRecord
 
 INDEX = f"course.{LANGUAGE}.json"
-"""The web site stores the result of `course` in this file. So a browser need not load all lessons."""
+"""The web site stores the result of `course()` in this file, so that a browser need not load all lessons."""
 
 
 class Entry(Struct, frozen=True):
@@ -89,7 +89,7 @@ def _our_course() -> tuple[Group, ...]:
 
 
 def lesson_after(name: str) -> Entry | None:
-    """Return the lesson that follows another one in the course, if there is one."""
+    """Return the lesson that comes after the lesson `name` in the course, or None."""
     pairs = enumerate(pairwise(it for names in _names_by_group().values() for it in names), 2)
     return next((_entry(number, after) for number, (before, after) in pairs if before == name), None)
 

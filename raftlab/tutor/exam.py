@@ -56,7 +56,7 @@ def score(asked: list[Question]) -> str:
 
 
 def by_lesson(asked: list[Question]) -> dict[str, list[Question]]:
-    """Return the questions under the titles of their lessons, in the order of the course."""
+    """Group the questions by the title of the lesson that teaches them, in the order of the course."""
     entries, found = _entries(), dict[str, list[Question]]()
     for question in asked:
         found.setdefault(question.step.taught_in, []).append(question)
@@ -64,7 +64,7 @@ def by_lesson(asked: list[Question]) -> dict[str, list[Question]]:
 
 
 def where_to_learn(name: str) -> str:
-    """Return the sentence that sends the learner to a lesson."""
+    """Return a sentence such as "You learn this in lesson 3: Log replication"."""
     if entry := _entries().get(name):
         return tr("You learn this in lesson {number}: {title}", number=entry.number, title=entry.title)
     return tr("You learn this in lesson {name}", name=name)
@@ -77,13 +77,13 @@ def _title(name: str, entries: dict[str, Entry]) -> str:
 
 
 def _entries() -> dict[str, Entry]:
-    with suppress(LessonError):  # an exam can go on without the titles
+    with suppress(LessonError):  # An exam can go on without the titles.
         return {entry.name: entry for group in course() for entry in group.lessons}
     return {}
 
 
 def result_sheet(lesson: Lesson, record: LessonRecord) -> Sheet:
-    """Return the result as a table, with a row for each lesson."""
+    """Return the exam's result as a table, with a row for each lesson."""
     asked = questions(lesson, record)
     rows = []
     for title, own in by_lesson(asked).items():

@@ -1,7 +1,6 @@
-"""Check whether the queries of a goal hold, and whether they have held long enough.
+"""Check whether the queries of a goal are true, and whether they have been true for long enough.
 
-The caller reports every event and the time. With several clusters, each query looks at its own cluster. The
-goal holds while all its queries do.
+The caller reports every event and the time. Each query checks one cluster. All queries must be true at the same time.
 """
 
 from __future__ import annotations
@@ -63,13 +62,13 @@ class WatchedGoal:
         return not self.met and self.deadline_us is not None and now_us >= self.deadline_us
 
     def due_us(self) -> int | None:
-        """Return when the goal is met or its deadline comes, if no event happens before."""
+        """Return the next time at which the result can change without an event, or None if there is no such time."""
         held_us = None if self._since_us is None else self._since_us + self.goal.holds_for_us
         return None if self.met else min((due for due in (held_us, self.deadline_us) if due is not None), default=None)
 
     def _weigh(self, now_us: int) -> None:
         if not (self._board_holds and all(self._holding.values())):
             self._since_us = None
-        elif self._since_us is None or self._since_us > now_us:  # the learner can go back and act in the past
+        elif self._since_us is None or self._since_us > now_us:  # The learner can go back and act in the past.
             self._since_us = now_us
         self.pass_time(now_us)

@@ -3,8 +3,9 @@
 A judge only watches. The caller reports every event, the time and the learner's answers. The judge never acts on a
 cluster. Its verdict stays until `begin` starts a new try.
 
-A step that is solved at once earns 3 points. Each wrong try and each hint costs one, but one point always remains. A
-wrong prediction earns 1 point. A step whose solution was shown earns none.
+A step that is solved at the first try earns 3 points of credit. Each wrong try and each hint costs 1 point, but the
+last point always remains. A wrong prediction earns 1 point. If the learner asks for the solution, the step earns no
+points.
 """
 
 from __future__ import annotations
@@ -44,7 +45,7 @@ class Judge:
 
     `tries` counts the wrong tries, and `hints_shown` the hints. `solution_shown` means that the learner asked for the
     solution before the step was done. `chosen` is the last answer. `verdict` is None until something is decided.
-    `open` means that an event, or time alone, can decide the verdict.
+    `open` means that the judge is checking the goal, so the next event or a deadline can bring a verdict.
     """
 
     def __init__(self, step: Step, words: StepWords) -> None:
@@ -64,10 +65,10 @@ class Judge:
         self.verdict = self.chosen = None
         self._fails = [(fail.name, WatchedGoal(fail.goal, clusters, now_us)) for fail in self.step.fails]
         self._watch_goal(clusters, now_us)
-        self.open = self._goal is not None and not self.step.answer  # `begin_reveal` opens a prediction later.
+        self.open = self._goal is not None and not self.step.answer  # For a prediction, `begin_reveal` sets this.
 
     def begin_reveal(self, clusters: Mapping[str, Cluster], now_us: int) -> None:
-        """Start to check the goal, because the script after a prediction has ended."""
+        """Start to check the goal of a prediction. Call this when the step's script has ended."""
         self._watch_goal(clusters, now_us)
         self.open = True
 
@@ -86,7 +87,7 @@ class Judge:
 
     @property
     def already_met(self) -> bool:
-        """Return whether the goal is met as the step begins. This is a mistake in the lesson."""
+        """Return whether the goal is met. At the start of a step, this shows a mistake in the lesson."""
         return self._goal is not None and self._goal.met
 
     # -- what happens ----------------------------------------------------------------------------------------
@@ -113,7 +114,7 @@ class Judge:
             self._judge(now_us)
 
     def due_us(self) -> int | None:
-        """Return when time alone can decide the verdict, or None if it can't."""
+        """Return the time at which the verdict comes if no event happens, or None if there is no such time."""
         return self._goal.due_us() if self.open and self._goal is not None else None
 
     def _expected(self) -> list[WatchedGoal]:
@@ -144,9 +145,9 @@ class Judge:
     # -- what the learner says -------------------------------------------------------------------------------
 
     def answer(self, text: str) -> None:
-        """Take the learner's answer: an option's name or its number from 1, or what the question asks for.
+        """Record the learner's answer. `text` is an option's name, an option's number (from 1), or the typed numbers.
 
-        Where the step has a goal, the answer is a prediction: the clusters show the result, then comes the verdict.
+        If the step has a goal, the answer is a prediction. Then the verdict comes after the clusters have run.
 
         Raises:
             CommandError: the step asks nothing, the question is already answered, or the text is not a valid answer.
@@ -158,7 +159,7 @@ class Judge:
             self._decide()
 
     def hint(self) -> str | None:
-        """Return the next hint; None when there are no more."""
+        """Return the next hint, or None if there are no more."""
         if self.hints_shown >= len(self.words.hints):
             return None
         self.hints_shown += 1
@@ -166,7 +167,7 @@ class Judge:
 
     @property
     def credit(self) -> int:
-        """Return the finished step's credit, from 0 to FULL_CREDIT. A step without a solution earns nothing."""
+        """Return the finished step's points, from 0 to FULL_CREDIT. A step with nothing to solve earns no points."""
         if not self.step.solution or self.solution_shown:
             return 0
         is_right = self.verdict is not None and self.verdict.right

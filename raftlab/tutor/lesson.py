@@ -1,8 +1,8 @@
 """A lesson has clusters, and steps that the learner goes through. This module has only the data, without the text.
 
-The text is in a file of its own (see `text_file`), so a translation is one file. A step never waits for a clock. It
-waits for a goal: queries on the state of its clusters. A goal can have to hold for a while, and to be reached within a
-simulated time. Times are in microseconds. Clusters have the names that lesson.yaml gives them.
+The text is in a separate file (see `text_file`), so a translation is one file. A step waits for a goal, never for real
+time. A goal has queries on the state of the clusters. It can require that they stay true for a while, and it can have a
+deadline. Times are in simulated microseconds.
 """
 
 from __future__ import annotations
@@ -21,7 +21,7 @@ if TYPE_CHECKING:
     from raftlab.tutor.steps import Step
 
 GENERAL = ""
-"""This is the name of the general text. It appears if a wrong answer or a failure has no text of its own."""
+"""This is the key of the default text for a wrong try. That text appears if the mistake has no text of its own."""
 
 LATE = "late"
 NOT_YET = "not-yet"
@@ -29,9 +29,9 @@ NOT_YET = "not-yet"
 
 
 class Goal(Struct, frozen=True):
-    """All `queries` must hold together for `holds_for_us`, within `within_us`. Each query names its cluster.
+    """A goal is met when all `queries` have been true together for `holds_for_us`. `within_us` is the time limit.
 
-    `on_board` must hold for the step's board at the same time.
+    Each query comes with the name of its cluster. `on_board` is one more query, for the step's board.
     """
 
     queries: tuple[tuple[str, Query], ...]
@@ -89,7 +89,7 @@ class WrongPath(Struct, frozen=True):
 
 
 class Lesson(Struct, frozen=True):
-    """A lesson has `steps` that show its `clusters` and `boards`, one or two at a time. `name` is used in commands."""
+    """Each of a lesson's `steps` shows one or two of its `clusters` and `boards`. `name` identifies the lesson."""
 
     name: str
     minutes: int
@@ -101,7 +101,7 @@ class Lesson(Struct, frozen=True):
 
     @property
     def exam(self) -> tuple[Step, ...]:
-        """Return the questions whose first try counts. Most lessons have none."""
+        """Return the steps that are exam questions. Most lessons have none."""
         return tuple(step for step in self.steps if step.taught_in)
 
     def step(self, identifier: str) -> Step | None:

@@ -101,7 +101,7 @@ def _cluster(name: str, reader: Reader) -> Scenario:
 
 
 def _grown(cluster: Scenario, commands: list[AnyCommand]) -> Scenario:
-    """Return the cluster with the nodes that these commands add."""
+    """Return a copy of the cluster that also has the nodes that these commands add."""
     new = [name for it in commands if isinstance(it, ChangeMembers) for name in (*it.voters, *it.learners)]
     return replace(cluster, nodes=tuple(dict.fromkeys((*cluster.nodes, *new))))
 
@@ -126,7 +126,7 @@ def _steps(reader: Reader, clusters: dict[str, Scenario], boards: dict[str, Boar
         kind = KINDS[kinds[0]]
         found = item.fields((kind.kind, *kind.required), (*kind.optional, *_COMMON))
         fields = StepFields(found, clusters, boards, show, focus)
-        show, focus = fields.show, fields.focus  # the next step shows the same, unless it says otherwise
+        show, focus = fields.show, fields.focus  # The next step uses these values if it has none of its own.
         identifier = found[kind.kind].text()
         _check_name(found[kind.kind], identifier, tr("a step's id must be lower-case words with hyphens, not {name!r}"))
         if any(step.id == identifier for step in steps):
@@ -146,7 +146,8 @@ def _steps(reader: Reader, clusters: dict[str, Scenario], boards: dict[str, Boar
 class StepFields:
     """Reads the values of one step. Each kind of step calls the methods that it needs.
 
-    `show` and `focus` name the clusters and the board of this step: its own, or those of the step before it.
+    `show` names the clusters and the board of this step, and `focus` names the one that gets the commands. If the step
+    doesn't set them, they come from the previous step.
     """
 
     def __init__(
@@ -179,7 +180,7 @@ class StepFields:
 
     @property
     def commands(self) -> tuple[str, ...]:
-        """Return the words that a task can allow: the moves of the board in focus, or else the commands of clusters."""
+        """Return the valid values for `allow`: the moves of the board in focus, or else the names of the commands."""
         return (self._boards[self.focus].moves if self.focus in self._boards else ()) or tuple(COMMANDS)
 
     def __contains__(self, name: str) -> bool:
@@ -189,15 +190,15 @@ class StepFields:
         return self._fields[name]
 
     def goal(self, name: str) -> Goal:
-        """Return the goal under a key, with the step's `within` and `holds-for`."""
+        """Read the goal from the YAML key `name`, together with the step's `within` and `holds-for`."""
         return self._goal(self._fields[name], self._fields)
 
     def actions(self, name: str) -> tuple[Action, ...]:
-        """Return the actions under a key, or none if the step doesn't have this key."""
+        """Return the actions from the YAML key `name`. The result is empty if the step doesn't have this key."""
         return self._scripts.get(name, ())
 
     def tables(self) -> tuple[Table, ...]:
-        """Return the tables below the cluster."""
+        """Read the tables that the step shows below the cluster."""
         found = self["tables"].fields((), (*TABLES, "timeout")) if "tables" in self else {}
         if found and not self.clusters:
             self["tables"].wrong(tr("tables need a cluster: name one in 'show'"))
@@ -205,7 +206,7 @@ class StepFields:
         return tuple(Table(kind, names.texts(), timeout_us) for kind, names in found.items())
 
     def names(self, name: str) -> tuple[str, ...]:
-        """Return the names under a key. Report a name that is not valid or appears twice."""
+        """Read a list of names from the YAML key `name`. Report a name that is not valid or appears twice."""
         reader = self._fields[name]
         names = reader.texts()
         for item in reader.items():
@@ -215,7 +216,7 @@ class StepFields:
         return names
 
     def fails(self, name: str) -> tuple[Fail, ...]:
-        """Return the failures under a key. Each failure has a name and a query."""
+        """Read the failures from the YAML key `name`. Each failure has a name and a query."""
         found = self._fields[name].pairs() if name in self._fields else {}
         for fail, value in found.items():
             if not NAME.fullmatch(fail) or fail in (LATE, NOT_YET):
@@ -225,7 +226,7 @@ class StepFields:
         return tuple(Fail(fail, self._condition(value, self.focus)) for fail, value in found.items())
 
     def wrong_paths(self, name: str, ends: tuple[str, ...]) -> tuple[WrongPath, ...]:
-        """Return the wrong paths under a key. Each path must lead to one of `ends`."""
+        """Read the wrong paths from the YAML key `name`. The `leads-to` of each path must be one of `ends`."""
         found = []
         for item in self._fields[name].items():
             fields = item.fields(("path", "leads-to"))

@@ -22,13 +22,13 @@ _FOLDER = re.compile(r"\d+-(.+)")
 
 
 def own_course() -> Path | None:
-    """Return the folder that `--lessons` or RAFTLAB_LESSONS names. None: the lessons are raftlab's own."""
+    """Return the folder that `--lessons` or RAFTLAB_LESSONS names, or None for the built-in course."""
     chosen = os.environ.get("RAFTLAB_LESSONS")
     return Path(chosen) if chosen else None
 
 
 def course_option() -> str:
-    """Return the `--lessons` option for this course with a space after it, or "" for the built-in course."""
+    """Return "--lessons FOLDER " for use in a command line, or "" for the built-in course."""
     return f"--lessons {shlex.quote(str(own_course()))} " if own_course() else ""
 
 
@@ -94,13 +94,13 @@ def new_lesson(name: str) -> Path:
 
 
 def last_change(lesson: Lesson) -> int | None:
-    """Return when somebody last saved a file of a lesson, in nanoseconds. None: the lesson comes with raftlab."""
+    """Return when a file of a lesson last changed, in nanoseconds since 1970. Return None for a built-in lesson."""
     if lesson.folder is None or data_path("lessons") in lesson.folder.parents:
         return None
     try:
         return max((file.stat().st_ctime_ns for file in lesson.folder.glob("[!.]*") if file.exists()), default=0)
     except OSError:
-        return 0  # an editor is replacing a file
+        return 0  # An editor is replacing a file.
 
 
 def lesson_names() -> list[str]:
@@ -109,7 +109,7 @@ def lesson_names() -> list[str]:
 
 
 def open_lesson(name: str, language: str = LANGUAGE) -> tuple[Lesson, Words]:
-    """Load a lesson by its name or from a folder, with its words. Use English if the translation is missing.
+    """Load a lesson by its name or folder. If it has no text in `language`, use English, or else another language.
 
     Raises:
         LessonError: there is no such lesson, or its files have mistakes.
@@ -132,7 +132,7 @@ def open_lesson(name: str, language: str = LANGUAGE) -> tuple[Lesson, Words]:
     path = folder / f"text.{language}.md"
     if not path.exists():
         path = folder / "text.en.md"
-    if not path.exists():  # a teacher needn't write English
+    if not path.exists():  # A teacher's lesson doesn't need an English text.
         path = min(folder.glob("text.*.md"), default=path)
     return lesson, read_words(_text(path), lesson, _shown(path))
 

@@ -1,7 +1,7 @@
 """Save a learner's progress in one small JSON file after every step.
 
-The file is in the platform's state directory, or in RAFTLAB_STATE_DIR. No crash leaves half a file. A damaged file is
-never overwritten: raftlab renames it, and says so in `notice`.
+The file is in the platform's state directory, or in RAFTLAB_STATE_DIR. A crash never leaves a half-written file.
+raftlab never overwrites a damaged file: it renames the file, and says so in `notice`.
 """
 
 from __future__ import annotations
@@ -26,7 +26,7 @@ _VERSION = 1
 
 
 class StepRecord(Struct):
-    """Records a step. With `shown`, the learner asked for the solution. `credit` is the best credit, 0 to 3."""
+    """Records a finished step. `shown` means that the learner asked for the solution. `credit` is 0 to 3 points."""
 
     tries: int = 0
     hints: int = 0
@@ -44,8 +44,8 @@ class FirstTry(Struct, frozen=True):
 class LessonRecord(Struct):
     """Records one lesson. `steps` has the finished steps by id, and `at` is the id of the learner's last step.
 
-    An exam also has `first_tries`, and `hinted`: the questions with a hint before the first try. `was_reset` means that
-    a reset has deleted first tries or hints.
+    An exam also has `first_tries`. `hinted` has the questions for which the learner took a hint before the first try.
+    `was_reset` means that a reset has deleted first tries or hints.
     """
 
     steps: dict[str, StepRecord] = {}
@@ -61,7 +61,7 @@ class LessonRecord(Struct):
         return sum(step.credit for step in self.steps.values())
 
     def add(self, other: LessonRecord) -> None:
-        """Keep the best of both records. But a wrong first try stays wrong."""
+        """Merge `other` into this record. Keep the better result of each step, but the worse first try in an exam."""
         for name, first in other.first_tries.items():
             self.first_tries[name] = min(self.first_tries.get(name, first), first, key=lambda it: it.right)
         self.hinted |= other.hinted
@@ -73,7 +73,7 @@ class LessonRecord(Struct):
             self.steps[name] = max(self.steps.get(name, step), step, key=lambda it: it.credit)
 
     def loses_by(self, other: LessonRecord) -> bool:
-        """Return whether a right first try no longer counts after `add(other)`."""
+        """Return whether `add(other)` would spoil a right first try, with a wrong answer or a hint from `other`."""
         wrong = {name for name, first in other.first_tries.items() if not first.right}
         return any(
             self.first_tries[name].right for name in (wrong | (other.hinted - self.hinted)) & self.first_tries.keys()
@@ -91,13 +91,13 @@ Change = Callable[[LessonRecord], object]
 
 
 class _Version(Struct):
-    """Every version of the file has this field."""
+    """Holds only the file's version number. Every version of the file has this field."""
 
     raftlab_progress: int
 
 
 class _Kept(_Version):
-    """This is the content of the file."""
+    """Holds the content of a progress file."""
 
     lessons: dict[str, LessonRecord] = {}
 
@@ -152,11 +152,11 @@ class Progress:
         self._change(lesson, change)
 
     def note_try(self, lesson: str, step: str, answer: FirstTry) -> None:
-        """Keep an answer in an exam, if it is the first one to its question."""
+        """Record the answer to an exam question, unless the learner has answered this question before."""
         self._change(lesson, lambda it: it.first_tries.setdefault(step, answer))
 
     def note_hint(self, lesson: str, step: str) -> None:
-        """Remember a hint in an exam, if it comes before the first try."""
+        """Record a hint for an exam question, unless the learner has answered this question before."""
         self._change(lesson, lambda it: it.hinted.update({step} - it.first_tries.keys()))
 
     def move_to(self, lesson: str, step: str) -> None:
@@ -168,7 +168,7 @@ class Progress:
         self._change(lesson, lambda it: setattr(it, "done", True))
 
     def export(self, path: Path) -> Path | None:
-        """Add all records to a file. If this lowers an exam's result there, return the path of a copy of the old file.
+        """Merge all records into a file. If this lowers an exam's result there, save a backup and return its path.
 
         Raises:
             LessonError: the file exists, but it is not a progress file.
@@ -183,7 +183,7 @@ class Progress:
         return copy
 
     def add(self, path: Path) -> Path | None:
-        """Add the records of an exported file. If this lowers an exam's result, return the path of a copy from before.
+        """Merge in the records of an exported file. If this lowers an exam's result, save a backup and return its path.
 
         Raises:
             LessonError: the file is not a progress file.
@@ -194,11 +194,11 @@ class Progress:
         return copy
 
     def keep_copy(self, before: str) -> Path | None:
-        """Write the records to a new file beside the progress file, if there is one. Return the new path."""
+        """Write a backup beside the progress file, and return its path. Return None if there is no progress file."""
         return None if self.path is None else _keep_copy(self.lessons, self.path, before)
 
     def reset(self, lessons: Iterable[str]) -> None:
-        """Forget what was done in these lessons."""
+        """Delete the learner's progress in these lessons."""
         self._change_all(dict.fromkeys(lessons, LessonRecord.clear))
 
     def save(self) -> None:
@@ -229,7 +229,7 @@ class Progress:
         self._change_all({lesson: change})
 
     def _change_all(self, changes: dict[str, Change]) -> None:
-        """Save only once, so that the file gets all changes or none."""
+        """Apply the changes, and then save once, so that the file gets all changes or none."""
         for lesson, change in changes.items():
             change(self.lesson(lesson))
             self._unsaved.append((lesson, change))
@@ -263,12 +263,12 @@ def write_records(lessons: dict[str, LessonRecord]) -> bytes:
 
 
 def loses_answers(lessons: dict[str, LessonRecord], others: dict[str, LessonRecord]) -> bool:
-    """Return whether a right first try in `lessons` no longer counts if `others` are added."""
+    """Return whether merging `others` into `lessons` would spoil a right first try in an exam."""
     return any(record.loses_by(others[name]) for name, record in lessons.items() if name in others)
 
 
 def _keep_copy(lessons: dict[str, LessonRecord], beside: Path, before: str) -> Path:
-    """Write a new file each time, because one file can't have two first tries for one question."""
+    """Write a backup with a new name, and return its path. Merging into an older backup could lose first tries."""
     paths = (beside.with_suffix(f".before-{before}-{number}.json") for number in count(1))
     copy = next(path for path in paths if not os.path.lexists(path))
     with whole_file(copy) as file:
@@ -281,7 +281,7 @@ def _exported(path: Path) -> dict[str, LessonRecord]:
 
 
 def read_records(text: str, file: str) -> dict[str, LessonRecord]:
-    """Return the records in the text of a progress file. Raises LessonError for any other text."""
+    """Return the records in the text of a progress file. Raise LessonError for any other text."""
     try:
         kept = msgspec.json.decode(text, type=_Kept)
     except JSON_ERRORS:

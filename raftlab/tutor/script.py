@@ -1,4 +1,4 @@
-"""A script returns its actions one by one when they are due. The caller runs them."""
+"""A script is a list of actions from lesson.yaml. It returns each action when it is due, and the caller runs it."""
 
 from __future__ import annotations
 

@@ -1,8 +1,8 @@
 """A lesson has these kinds of steps: read, watch, ask, predict, order, numbers and act.
 
-Each kind is one class. It says which keys it has in lesson.yaml, which sections it needs in the text, what counts as an
-answer, and when the learner can go on. The rest of raftlab looks at the data that all steps have. Only the screen asks
-for the kind, to choose its keys. To add a kind, write a class here and put it into KINDS.
+Each kind is one class. The class defines its keys in lesson.yaml, its sections in the text, and its valid answers. It
+also decides when the learner can go on. Most other code uses only the fields of `Step`. To add a kind, write a class
+here and put it into KINDS.
 """
 
 from __future__ import annotations
@@ -29,16 +29,18 @@ if TYPE_CHECKING:
 class Step(Struct, frozen=True, kw_only=True):
     """Holds the data that all kinds of steps have. Each kind fills in the fields that it needs.
 
-    `line` is the step's line in lesson.yaml. `show` names the clusters beside the text, and `focus` the one that gets
-    the commands. `board` names the step's board, if it has one. The board can have the focus, too.
-    `setup` happens before the learner sees the step.
+    `line` is the step's line in lesson.yaml. `show` names the clusters beside the text. `board` names the step's board,
+    if it has one. `focus` names the cluster or board that gets the commands. The actions in `setup` run before the
+    learner sees the step.
 
-    With an `answer`, the step asks a question. Without `options`, the learner types the answer. `script` is what
-    happens to the clusters, at the start of the step or after the answer. The clusters must reach the `goal`, and none
-    of `fails`.
-    `allow` lists the command words that the learner can use. `beats` are moments that the picture must show, in their
-    order. Their times count from the start of the step.
-    `parameters` are offered for the command `set`. An `experiment` runs to its verdict after one command.
+    With an `answer`, the step asks a question. Without `options`, the learner types the answer. The actions in `script`
+    run at the start of the step, or after the answer to a question. The clusters must reach the `goal`, and must not
+    reach any of the `fails`.
+
+    `allow` names the commands that the learner can use. `parameters` names what the command `set` can change. With
+    `experiment`, the learner gives only one command, and then the clusters run until there is a verdict.
+
+    `beats` are moments that the picture must show, in this order. Their times count from the start of the step.
 
     `tables` are shown below the cluster. `offer` has commands that the learner can send without typing them.
 
@@ -62,7 +64,7 @@ class Step(Struct, frozen=True, kw_only=True):
     parameters: tuple[str, ...] = ()
     experiment: bool = False
     real_etcd: tuple[str, ...] = ()  # These are names of optional demonstrations from `lab.demos`.
-    game: bool = False  # the step offers the game of the Break Raft room
+    game: bool = False  # If this is true, the step offers the game of the Break Raft room.
     beats: tuple[StoryLine, ...] = ()
     tables: tuple[Table, ...] = ()
     offer: tuple[str, ...] = ()
@@ -83,7 +85,7 @@ class Step(Struct, frozen=True, kw_only=True):
 
     @staticmethod
     def read(fields: StepFields) -> dict[str, Any]:
-        """Return this kind's own data from lesson.yaml."""
+        """Read the keys that only this kind of step has, and return them as arguments for the class."""
         return {}
 
     @property
@@ -92,7 +94,7 @@ class Step(Struct, frozen=True, kw_only=True):
         return ()
 
     def read_answer(self, text: str) -> str:
-        """Return what the learner typed in the form of `answer`.
+        """Return the learner's input in the same format as `answer`, so that the two can be compared.
 
         Raises:
             CommandError: the text is not a valid answer.
@@ -108,7 +110,7 @@ class Step(Struct, frozen=True, kw_only=True):
         return "" if typed else tr("Type a number first.")
 
     def form(self, typed: str, labels: Mapping[str, str], cursor: str) -> list[str]:
-        """Return the lines that show a typed answer, in Markdown. `labels` are the words of the options."""
+        """Return the lines that show a typed answer, in Markdown. `labels` has the text of each option."""
         return [tr("Your answer: {typed}{cursor}", typed=_bold(typed), cursor=cursor)]
 
     @property
@@ -117,7 +119,7 @@ class Step(Struct, frozen=True, kw_only=True):
         return ", ".join(self.answer.split())
 
     def lines_for_a_hall(self, labels: Mapping[str, str], *, solved: bool) -> list[str]:
-        """Return the parts of a typed question, with or without their answers."""
+        """Return the lines that show the question's parts on a slide. With `solved`, they also show the answer."""
         return []
 
     def mistake(self, answer: str) -> str:
@@ -148,7 +150,7 @@ class ReadStep(Step, frozen=True, kw_only=True):
 
 
 class WatchStep(Step, frozen=True, kw_only=True):
-    """The clusters run until they reach the goal."""
+    """In this step, the learner watches the clusters run until they reach the goal."""
 
     kind = "watch"
     required = ("until",)
@@ -168,7 +170,7 @@ class WatchStep(Step, frozen=True, kw_only=True):
 
 
 class AskStep(Step, frozen=True, kw_only=True):
-    """This step asks a question. The answer is one of the options, or a whole number. Longer answers have `parts`."""
+    """This step asks a question. The answer is an option or a whole number. Only subclasses use `parts`."""
 
     parts: tuple[str, ...] = ()
 
@@ -245,7 +247,7 @@ class PredictStep(AskStep, frozen=True, kw_only=True):
 
 
 class OrderStep(AskStep, frozen=True, kw_only=True):
-    """The learner puts sentences in order. `parts` has their names as shown. An answer has their numbers: "312"."""
+    """The learner puts sentences in order. `parts` names them in the order shown. An answer looks like "312"."""
 
     kind = "order"
     required = ("options", "answer")
@@ -297,7 +299,7 @@ class OrderStep(AskStep, frozen=True, kw_only=True):
     def mistake(self, answer: str) -> str:
         """Return the name of the first sentence that comes too early."""
         names = {str(number): name for number, name in enumerate(self.parts, 1)}
-        # The author can have changed the question since the answer was saved. So the parts can differ.
+        # The saved answer can be from an older version of the question, with other parts.
         return next((names.get(it, "") for it, right in zip(answer, self.answer, strict=False) if it != right), "")
 
 
@@ -347,7 +349,7 @@ class NumbersStep(AskStep, frozen=True, kw_only=True):
 
 
 def _question(fields: StepFields, answer: str, wrong: Mapping[str, str]) -> dict[str, Any]:
-    """Return the data that all questions have. `wrong` has an answer for the name of each mistake."""
+    """Return the fields that all questions have. `wrong` maps each mistake's name to an answer with this mistake."""
     return {
         "answer": answer,
         "hints": fields["hints"].integer(0, 9) if "hints" in fields else 0,

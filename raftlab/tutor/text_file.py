@@ -1,4 +1,4 @@
-"""Read a lesson's words from a file such as text.en.md, and check that its sections match lesson.yaml.
+"""Read a lesson's texts from a file such as text.en.md, and check that its sections match lesson.yaml.
 
     # Quorum math
     One sentence for the list of lessons.
@@ -7,13 +7,13 @@
     ### three
     Three nodes
 
-    ## how-many              (a step's id; its text, in Markdown)
-    ### question             (ask, predict; act and watch have `### goal` instead)
-    ### option goes-on       (one line a choice)
-    ### hint                 (as many as the step says, from gentle to plain)
+    ## how-many              (a step's id, with the step's Markdown text below it)
+    ### question             (the steps `act` and `watch` have `### goal` instead)
+    ### option goes-on       (one section for each option)
+    ### hint                 (as many hints as lesson.yaml says, with the smallest hint first)
     ### right
-    ### wrong                (any wrong answer; time ran out)
-    ### wrong goes-on        (this wrong option, number or failure)
+    ### wrong                (the default text for a wrong answer, or when the time runs out)
+    ### wrong goes-on        (the text for one wrong option, number or failure)
 
 The first three levels of headings mark sections. `####` and code blocks belong to the text.
 """
@@ -39,7 +39,7 @@ _CLUSTERS = "clusters"
 
 
 class StepWords(Struct):
-    """Holds the words of one step. `wrong` and `options` are by name. `goal` has the goal or the question."""
+    """Holds the texts of one step. `goal` is the goal or the question. `wrong` and `options` map names to texts."""
 
     text: str = ""
     goal: str = ""
@@ -50,7 +50,7 @@ class StepWords(Struct):
 
 
 class Words(Struct):
-    """Holds the words of a lesson in one language. `clusters` has the titles of its clusters and boards."""
+    """Holds the texts of a lesson in one language. `clusters` has the titles of its clusters and boards."""
 
     title: str = ""
     summary: str = ""
@@ -72,7 +72,7 @@ class _Section(Struct):
 
 
 def read_words(text: str, lesson: Lesson, file: str) -> Words:
-    """Return the words for a lesson.
+    """Parse the Markdown `text`, and return the lesson's texts.
 
     Raises:
         LessonError: a section is missing, empty, repeated or unknown. The message has file:line for each one.

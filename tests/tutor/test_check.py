@@ -51,20 +51,24 @@ def test_the_small_lesson_is_right() -> None:
 
 
 WRONG = [
-    ("until: leader is not None", "until: leader is not None\n    beats: [snap.take]", "its beats can't be shown"),
-    ("until: leader is not None", "until: leader is None", "leader: its goal is met before anything happens"),
+    ("until: leader is not None", "until: leader is not None\n    beats: [snap.take]", "the beats can't be shown"),
+    ("until: leader is not None", "until: leader is None", "leader: the goal is met before anything happens"),
     (
         "goal: max(n.last_index for n in up) > commit\n    holds-for: 1s",
         "goal: commit >= 1",
-        "stop-it: its goal is met before anything happens",
+        "stop-it: the goal is met before anything happens",
     ),
-    ("goal: max(n.last_index for n in up) > commit", "goal: leader is not None", "stop-it: doing nothing solves it"),
-    ("until: leader is not None", "until: commit >= 1", "leader: its goal isn't reached in time"),
-    ("fail: {no-leader: leader is None}", "fail: {no-leader: len(up) < 2}", "the steps after it can't be reached"),
-    ("shows: commit >= 1", "shows: commit >= 9", "crash-one: its goal isn't reached in time"),
-    ("shows: commit >= 1", "shows: leader is not None", "crash-one: its goal is met before anything happens"),
-    ('[{crash: follower-1}, {propose: "x=2"}]\n', '[{propose: "x=2"}]\n', "stop-it: its goal isn't reached in time"),
-    ('[{crash: follower-1}, {propose: "x=2"}]\n', "[{crash: leader}]\n", "its solution leads to 'no-leader'"),
+    (
+        "goal: max(n.last_index for n in up) > commit",
+        "goal: leader is not None",
+        "stop-it: doing nothing solves the step",
+    ),
+    ("until: leader is not None", "until: commit >= 1", "leader: the goal isn't reached in time"),
+    ("fail: {no-leader: leader is None}", "fail: {no-leader: len(up) < 2}", "the later steps can't be reached"),
+    ("shows: commit >= 1", "shows: commit >= 9", "crash-one: the goal isn't reached in time"),
+    ("shows: commit >= 1", "shows: leader is not None", "crash-one: the goal is met before anything happens"),
+    ('[{crash: follower-1}, {propose: "x=2"}]\n', '[{propose: "x=2"}]\n', "stop-it: the goal isn't reached in time"),
+    ('[{crash: follower-1}, {propose: "x=2"}]\n', "[{crash: leader}]\n", "the solution leads to 'no-leader'"),
     (
         '{path: [{propose: "x=2"}], leads-to: late}',
         '{path: [{crash: follower-1}, {propose: "x=2"}], leads-to: late}',
@@ -120,7 +124,7 @@ def test_a_folder_of_ones_own_is_checked(folder: Path) -> None:
     (folder / "lesson.yaml").write_text(STRUCTURE.replace("is not None", "is None", 1), "utf-8")
     code, output = run("--check", str(folder))
     assert code == 1
-    assert "its goal is met before anything happens" in output
+    assert "the goal is met before anything happens" in output
 
     (folder / "lesson.yaml").write_text("minutes: x", "utf-8")
     code, output = run("--check", "--format", "json", str(folder))

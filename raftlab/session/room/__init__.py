@@ -15,7 +15,11 @@ __all__ = ["Button", "Panel", "Room"]
 
 
 class Room:
-    """A display draws `panel()`, calls `take` with the chosen button, and calls `tick` while the room `is_moving`."""
+    """Holds the state of Break Raft.
+
+    A display draws `panel()`, and calls `take` with the button that the user chose. While `is_moving()` is true, the
+    display also calls `tick`.
+    """
 
     def __init__(self, name: str = "") -> None:
         self.game = Game(sample(suspects(), len(suspects())))
@@ -23,7 +27,7 @@ class Room:
         self.open(name)
 
     def open(self, name: str) -> None:
-        """Open "game", a famous mistake, a rule, or "" for the list. Raise RaftlabError for other names."""
+        """Open "game", a famous mistake or a rule by its name. "" opens the list. Other names raise RaftlabError."""
         if famous := content().famous.get(name):
             self.trial = Trial(famous.variant, famous.title, famous.about)
         elif rule := content().rules.get(name):
@@ -36,11 +40,11 @@ class Room:
         self.name = name
 
     def panel(self) -> Panel:
-        """Return the current panel."""
+        """Return what the screen shows now."""
         return self.trial.panel() if self.trial else self.game.panel() if self.name else _entrance()
 
     def take(self, button: Button) -> None:
-        """Do the action of a button."""
+        """Handle a press of a button."""
         if isinstance(button.then, str):
             self.open(button.then)
         else:
@@ -52,7 +56,7 @@ class Room:
         return player.moving if player else bool(self.trial and self.trial.is_searching)
 
     def tick(self, elapsed_ms: float) -> None:
-        """Move the picture, or search for a short moment."""
+        """Move the animation forward, or continue the search for a short time."""
         if player := self.panel().player:
             player.tick(elapsed_ms)
         elif self.trial and self.trial.is_searching:

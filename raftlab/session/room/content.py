@@ -14,7 +14,8 @@ from raftlab.language import tr
 class Switch(Struct, frozen=True):
     """A switch turns one rule off. Then the search finds a run that breaks the guarantee in `protects`.
 
-    `on_limits` changes the limits if too little can happen with the rule on. `on_note` tells the reader why.
+    The user can repeat the search with the rule on. `on_limits` changes the limits of this second search, so that
+    enough can happen in it. `on_note` explains this change to the user.
     """
 
     title: str
@@ -34,7 +35,11 @@ class Famous(Struct, frozen=True):
 
 
 class Experiment(Struct, frozen=True):
-    """With the variant in `finds`, the `moves` break a guarantee. `answer` explains a run in which nothing breaks."""
+    """Describes a prepared experiment of the game.
+
+    If the variant `finds` is the secret mistake, the `moves` break a guarantee. If nothing breaks, the player sees
+    `answer`.
+    """
 
     title: str
     question: str
@@ -45,7 +50,11 @@ class Experiment(Struct, frozen=True):
 
 
 class Content(Struct, frozen=True):
-    """`symptoms` says what you see when a guarantee breaks. `groups` and `rules` use the names of variants."""
+    """Holds the content of break-raft.yaml.
+
+    `symptoms` says for each guarantee what the user sees when it breaks. `rules` has a switch for each variant's name.
+    `groups` lists these names under headings.
+    """
 
     symptoms: dict[str, str]
     groups: dict[str, list[str]]
@@ -56,7 +65,7 @@ class Content(Struct, frozen=True):
 
 @cache
 def content() -> Content:
-    """Return all that the room offers."""
+    """Load break-raft.yaml, and translate its texts."""
     found = msgspec.yaml.decode(data_path("lessons", "break-raft.yaml").read_bytes())
     texts = ("title", "sentence", "why", "on_note", "about", "question", "hint", "answer")
     for item in (*found["rules"].values(), *found["famous"].values(), *found["experiments"]):

@@ -16,7 +16,7 @@ from raftlab.session.room.panel import Button, Panel, is_last, paragraphs, step_
 from raftlab.session.room.secret_run import NODES, SecretRun
 
 ALLOWED: Final = ("timer", "propose", "read", "partition", "heal", "crash", "restart")
-"""A player can give the commands with these words."""
+"""The player can give only these kinds of commands."""
 MOVES: Final[dict[str, tuple[str, Callable[[str, str], AnyCommand]]]] = {
     "elect": (tr("Start an election on {node}"), lambda node, _: SetTimer(node, 0)),
     "cut": (tr("Cut off only {node}"), lambda node, _: Partition(((node,), tuple(it for it in NODES if it != node)))),
@@ -27,16 +27,16 @@ MOVES: Final[dict[str, tuple[str, Callable[[str, str], AnyCommand]]]] = {
     "restart": (tr("Restart {node}"), lambda node, _: Restart(node)),
 }
 _OWN: Final = Experiment(tr("Your own experiment"), tr("You decide everything. Can you make something go wrong?"))
-_LEAVE: Final = Button(tr("Leave"), "", "L")  # Not `escape`: one press too many would end the game.
+_LEAVE: Final = Button(tr("Leave"), "", "L")  # With `escape`, one press too many would end the game.
 
 
 def suspects() -> list[str]:
-    """Return the variants that the game can choose."""
+    """Return the names of the variants that can be the game's secret mistake."""
     return [name for name in content().rules if any(it.finds == name for it in content().experiments)]
 
 
 def moves_of(experiment: Experiment) -> list[tuple[str, AnyCommand]]:
-    """Return the words and the command of each move."""
+    """Return the button's label and the command for each move of an experiment."""
     moves, writes = [], 0
     for word, node in map(str.split, experiment.moves):
         writes += word == "write"
@@ -46,7 +46,7 @@ def moves_of(experiment: Experiment) -> list[tuple[str, AnyCommand]]:
 
 
 class Game:
-    """Runs the game. `secrets` has the broken variant of each round. `panel()` returns the current panel."""
+    """Runs the game. `secrets` has the name of the secret variant for each round."""
 
     run: SecretRun
 
@@ -73,7 +73,7 @@ class Game:
         return self.run.player.lane.state()
 
     def hold(self) -> None:
-        """Show the moment at which the next command happens."""
+        """Go to the last beat, because the next command acts on the cluster at that moment."""
         self.run.player.go(len(self.run.player.show.beats))
 
     def give(self, command: AnyCommand) -> None:

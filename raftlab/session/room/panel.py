@@ -11,7 +11,10 @@ from raftlab.session.player import Player
 
 
 class Button(Struct, frozen=True):
-    """A button is one choice. `then` is a function, or a name for `Room.open`. `badge` is a short fact beside it."""
+    """A button calls the function `then`. If `then` is a name, the button opens that page (see `Room.open`).
+
+    `badge` is a short text beside the label.
+    """
 
     label: str
     then: Callable[[], object] | str
@@ -23,11 +26,11 @@ class Button(Struct, frozen=True):
 
 
 class Panel(Struct, frozen=True):
-    """A panel has words and `buttons`. Beside them are `options`, the `bars` of a search, or a `player`'s picture.
+    """A panel has texts and `buttons`. Beside them are `options`, the `bars` of a search, or a `player`'s picture.
 
-    `id` changes when a display must move its cursor. `text` and `news` are Markdown, and `news` matters more.
-    `switch` is a rule's sentence, and whether the rule is on. `heading` is above the options or the bars.
-    With `can_act`, the game takes commands.
+    When `id` changes, a display resets its cursor. `text` and `news` are Markdown. `news` has the latest result or
+    hint. `switch` has a rule's sentence, and says whether the rule is on. `heading` is above the options or the bars.
+    With `can_act`, the user can give commands to the cluster.
     """
 
     id: str
@@ -59,6 +62,6 @@ def is_last(player: Player) -> bool:
 
 
 def step_on(player: Player) -> None:
-    """Play the next beat, even if this one still moves."""
+    """Play the next beat, even if the animation of the current beat has not ended."""
     player.finish()
     player.next()

@@ -31,7 +31,9 @@ _CLUSTER: Final = Scenario("game", nodes=NODES, parameters=_TIMERS, link=LinkMod
 
 
 class SecretRun:
-    """Simulates some commands. `player` starts at the last command. `broken` is the first broken guarantee, or "".
+    """Simulates the commands on a cluster that has the mistake `variant`.
+
+    `player` starts at the last command. `broken` names the first broken guarantee, or is "".
 
     Raises:
         CommandError: the last command isn't possible.
@@ -85,7 +87,7 @@ def _beat(lane: Lane, sentence: str, reason: str = "") -> Beat:
 
 
 def _working_link(command: AnyCommand) -> str:
-    """Name the link that still works after a partition, because an earlier partition could have cut this link."""
+    """Return a sentence that names the only link that works after a partition, or else ""."""
     for group in command.groups if isinstance(command, Partition) else ():
         if len(group) == 2:
             return tr("Now only the link between {one} and {other} works.", one=group[0], other=group[1])

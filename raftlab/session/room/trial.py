@@ -1,4 +1,4 @@
-"""One rule is off: predict what breaks, search, watch the run, and read why the rule exists."""
+"""Switch one rule off. The user predicts what breaks, watches a bad run, and reads why the rule exists."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ from raftlab.session.room.content import content
 from raftlab.session.room.panel import Button, Panel, is_last, paragraphs, step_on
 
 SLICE_S: Final = 0.04
-"""After this many seconds of work, the search lets the display handle keys."""
+"""The search pauses after this many seconds, so that the display can handle keys."""
 MOST_STATES: Final = 1_000_000
 """The search stops at this many states, because a phone has little memory."""
 _LEAVE: Final = Button(tr("All rules"), "", "escape")
@@ -34,7 +34,7 @@ class Trial:
         self.is_searching = self._is_on = False
 
     def work(self) -> None:
-        """Search for a short moment."""
+        """Continue the search for about `SLICE_S` seconds."""
         search, until = self._search, monotonic() + SLICE_S
         assert search is not None
         while self.is_searching:
@@ -66,7 +66,7 @@ class Trial:
         self.is_searching = self._is_on = False
 
     def panel(self) -> Panel:
-        """Return the current panel."""
+        """Return what the screen shows now."""
         if self._player and not self._is_on:
             return self._story(self._player)
         if self._search:
@@ -138,7 +138,7 @@ class Trial:
             elif self._guess in VARIANTS[self._variant].breaks:
                 verdict = tr("**Your prediction can happen, too.** This run shows another problem.")
             else:  # `breaks` is not complete, so the prediction can still be right.
-                verdict = tr("Another run can perhaps show what you predicted. **This run shows something else.**")
+                verdict = tr("**This run shows something else.** Your prediction might still happen in another run.")
             text = sentences(verdict, symptoms.get(found, ""))
             news = tr("**Why the rule exists:** {why}", why=self._rule.why)
             main = Button(tr("Search with the rule on"), self._switch_on, "enter")
