@@ -1,7 +1,7 @@
-"""The command line: a table of commands, each in a module of its own that is loaded when it is asked for.
+"""This package is the command line. Each command has its own module, which is imported only when it is needed.
 
-`raftlab --help` reads only this table, so it answers at once: no command module, and none of the heavy libraries behind
-them. To add a command, write `raftlab/cli/<name>.py` with a click command called `command`, and add its line here.
+`raftlab --help` reads only the table `COMMANDS`, so it starts fast. To add a command, write `raftlab/cli/<name>.py`
+with a click command called `command`. Then add a line to `COMMANDS`.
 """
 
 from __future__ import annotations
@@ -41,11 +41,11 @@ COMMANDS: Final[dict[str, str]] = {
     "soak": tr("Run random clusters with random faults, and check every rule."),
     "bench": tr("Measure the speed of raftlab on this machine."),
 }
-"""What `--help` says about each command, in its order: screens, then traces, then checks."""
+"""`raftlab --help` prints these descriptions of the commands, in this order."""
 
 
 class LazyGroup(click.Group):
-    """A click group that knows its commands' names and words, and imports one when it is used."""
+    """A click group that imports the module of a command only when the command is used."""
 
     def list_commands(self, ctx: click.Context) -> list[str]:
         return list(COMMANDS)
@@ -53,19 +53,19 @@ class LazyGroup(click.Group):
     def get_command(self, ctx: click.Context, cmd_name: str) -> click.Command | None:
         if cmd_name not in COMMANDS:
             close = get_close_matches(cmd_name, COMMANDS, 1)
-            if ctx.resilient_parsing:  # the shell asks for completions
+            if ctx.resilient_parsing:  # The shell is only asking for tab completion.
                 return None
             if close:
                 ctx.fail(tr("there is no command {name!r}. Did you mean {close!r}?", name=cmd_name, close=close[0]))
             ctx.fail(tr("there is no command {name!r}. `raftlab --help` lists all commands", name=cmd_name))
-        module = f"{cmd_name}_" if cmd_name in ("import", "break") else cmd_name  # Python reserves these
+        module = f"{cmd_name}_" if cmd_name in ("import", "break") else cmd_name  # Python reserves both words.
         command = import_module(f"raftlab.cli.{module}").command
         assert isinstance(command, click.Command), f"raftlab.cli.{module}.command is no click command"
         translate_docstrings(command)
         return command
 
     def format_commands(self, ctx: click.Context, formatter: click.HelpFormatter) -> None:
-        """Write the list from the table: click would import every command for its help."""
+        """List the commands from `COMMANDS`. click's own method would import every command to get its help text."""
         with formatter.section(tr("Commands")):
             formatter.write_dl(list(COMMANDS.items()))
 
@@ -78,7 +78,7 @@ class LazyGroup(click.Group):
         return super().parse_args(ctx, language_first(args))
 
     def invoke(self, ctx: click.Context) -> Any:
-        """Run a command. A user's mistake becomes one message."""
+        """Run a command. If the user made a mistake, print one error message instead of a traceback."""
         with in_one_message():
             return super().invoke(ctx)
 

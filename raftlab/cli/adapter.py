@@ -1,4 +1,4 @@
-"""`raftlab adapter`: print the recorder for a programming language."""
+"""`raftlab adapter`: print the source code that records a user's own Raft for `raftlab check`."""
 
 from __future__ import annotations
 
@@ -37,11 +37,11 @@ def command(language: str, example: bool) -> None:
     )
     if language in ("go", "java") and (package := _package_line(language)):
         text = package + "\n\n" + text.removeprefix("package raft\n\n")  # not for people
-    sys.stdout.write(text)  # a file for a compiler, so its tabs must stay
+    sys.stdout.write(text)  # `say` would change the tabs, and source code needs them.
 
 
 def _package_line(ending: str) -> str | None:
-    """Return the line that names the package of the code in the current folder."""
+    """Return the `package` line of the Go or Java files in the current folder, or None if there is no such line."""
     for path in sorted(Path().glob(f"*.{ending}")):
         is_code = path.is_file() and not path.stem.endswith("_test")
         if is_code and (found := re.search(rb"(?m)^package [\w.]+;?", path.read_bytes())):

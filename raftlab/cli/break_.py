@@ -1,4 +1,4 @@
-"""`raftlab break`: the Break Raft room."""
+"""`raftlab break`: open the screen on which the user switches rules of Raft off."""
 
 from __future__ import annotations
 

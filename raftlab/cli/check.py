@@ -1,4 +1,4 @@
-"""`raftlab check`: find the first rule that somebody's own Raft breaks."""
+"""`raftlab check`: find the first broken rule in the user's own implementation of Raft."""
 
 from __future__ import annotations
 
@@ -32,7 +32,7 @@ _COUNT = Number(1, 10**6)
 
 
 class _WithTestCommand(click.Command):
-    """A command that gets the words after `--` as `test_command`. click alone would mix them with the files."""
+    """A click command that passes the words after `--` as `test_command`, so they don't count as files."""
 
     def parse_args(self, ctx: click.Context, args: list[str]) -> list[str]:
         end = args.index("--") if "--" in args else len(args)
@@ -142,7 +142,7 @@ def command(
             write_gradescope(gradescope, runs, strict)
         if html and runs:
             say(write_pages(html, students or {"report": runs}, jobs or cores()), err=True)
-    except (OSError, RaftlabError):  # A full disk or a wrong name must not cost the answer of a long check.
+    except (OSError, RaftlabError):  # Print the result of the check even if a report can't be written.
         if form != "json":
             _print(students or by_test(runs), pages)
         raise
@@ -172,7 +172,7 @@ def _check_report_names(gradescope: Path | None, html: Path | None, files: tuple
             and report.is_file()
             and (report.suffix == RECORDING or porcupine.recognises(Source(str(report)).head))
         ):
-            refuse_input(report, [report])  # `--gradescope *.jsonl` names a recording first
+            refuse_input(report, [report])  # With `--gradescope *.jsonl`, we would overwrite the first recording.
     if gradescope:
         refuse_other_than_results(gradescope)
         if html and os.path.realpath(html) == os.path.realpath(gradescope):
@@ -180,7 +180,7 @@ def _check_report_names(gradescope: Path | None, html: Path | None, files: tuple
 
 
 def _print(groups: dict[str, list[Run]], pages: list[str]) -> None:
-    """Print the table, and then the most helpful run."""
+    """Print one line for each test or student. Then explain the run that is most useful for debugging."""
     shown = min((it for runs in groups.values() for it in runs), key=Run.rank, default=Run(""))
     if groups:
         print_groups(groups)

@@ -1,4 +1,4 @@
-"""Print the clients' requests from a page of Porcupine, beside the states of the nodes."""
+"""Print the client requests from an HTML page of Porcupine (a linearizability checker), with the nodes' states."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ _MOST_ROWS: Final = 10
 
 
 def print_history(page: str, files: Sequence[str]) -> None:
-    """Print the last moments up to the first wrong answer, or up to the end of the test."""
+    """Print up to ten lines of the client history. They end at the first wrong answer, or at the end of the test."""
     recording = read_recording([Source(it) for it in files]) if files else None
     history = read_history(Source(page), trace_of(recording) if recording else None)
     end = next((at for at, it in enumerate(history.moments, 1) if it.is_wrong), len(history.moments))
@@ -35,7 +35,7 @@ def print_history(page: str, files: Sequence[str]) -> None:
     say("", *(f"  {line}" for line in table(rows)), "")
     say(
         *filter(None, [shown(history.note)]),
-        tr("To see all of it: {command}", command=shlex.join(["raftlab", "debug", *files, page])),
+        tr("To see all requests: {command}", command=shlex.join(["raftlab", "debug", *files, page])),
     )
 
 

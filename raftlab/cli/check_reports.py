@@ -1,4 +1,4 @@
-"""The results of many runs: as a table, for Gradescope, and as a page for each student."""
+"""Report the results of many test runs: as a table, as a file for Gradescope, or as web pages."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ from raftlab.own_raft.folders import on_all_cores
 from raftlab.own_raft.runs import Run, by_test
 
 _RESULTS_START: Final = r'\s*(\Z|\{\s*(\}|"(score|tests|\w*output\w*|\w*visibility|execution_time|leaderboard)"))'
-"""A teacher's script can write its own results first, in case the tests never end."""
+"""A results file begins like this. A teacher's script can write such a file first, in case the tests never end."""
 _EVENTS_BEFORE: Final = 60
 """A page shows this many events before the broken rule."""
 
@@ -66,7 +66,7 @@ def print_groups(groups: dict[str, list[Run]]) -> None:
 
 
 def _explanation(run: Run) -> list[tuple[str, str]]:
-    """Return the paragraphs about a run, each with its HTML tag."""
+    """Return the paragraphs that explain a run, as pairs of an HTML tag and a text."""
     parts = [("p", run.error)]
     if first := run.first:
         rule = first.rule
@@ -103,7 +103,10 @@ def _explanation(run: Run) -> list[tuple[str, str]]:
 
 
 def refuse_other_than_results(path: Path) -> None:
-    """Refuse to write Gradescope's results over another kind of file: `--gradescope *.log` names a log first."""
+    """Raise an error if `path` is an existing file that doesn't look like Gradescope's results.
+
+    Without this check, `--gradescope *.log` would overwrite the first log file.
+    """
     if str(path) not in STANDARD_OUTPUT:
         refuse_other_kind(path, _RESULTS_START)
 
@@ -122,7 +125,10 @@ def write_gradescope(path: Path, runs: list[Run], strict: bool, error: str = "")
 
 
 def write_pages(path: Path, students: dict[str, list[Run]], jobs: int) -> str:
-    """Write a page for each student into a folder, or one page NAME.html. Return a sentence that says so."""
+    """Write a page for each student into the folder `path`. If `path` ends in .html, write one page for all.
+
+    Return a sentence that tells the user where the pages are.
+    """
     if path.suffix.lower() == ".html":
         _write_page((path, path.stem, [it for runs in students.values() for it in runs]))
         return tr("raftlab wrote the page {file}.", file=path)

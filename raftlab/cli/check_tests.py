@@ -1,4 +1,4 @@
-"""`raftlab check -- COMMAND`: run the tests, and say how far they are."""
+"""`raftlab check -- COMMAND`: run the user's tests, and show the progress."""
 
 from __future__ import annotations
 
@@ -41,7 +41,10 @@ def run_command(
     folder: Path | None,
     grades: bool,
 ) -> tuple[list[Run], bool]:
-    """Return the finished runs, and whether Ctrl+C has stopped the others. `grades`: go on without recordings."""
+    """Run the tests. Return the finished runs, and whether the user has pressed Ctrl+C.
+
+    If every test has run and nothing was recorded, stop early. With `grades`, finish all runs even then.
+    """
     runs: list[Run] = []
     interrupted = False
     with _reserved(folder) if folder else nullcontext(), ExitStack() as cleanup:
@@ -88,7 +91,7 @@ def run_command(
 
 
 def print_failure(run: Run) -> None:
-    """Print what a failed test has said."""
+    """Print the last lines of a failed test's output, and advice if the test timed out."""
     if run.result == "timeout":
         say(
             tr("{test} didn't end in time. Look for a deadlock, or give it more time with --timeout.", test=run.test),
@@ -100,7 +103,7 @@ def print_failure(run: Run) -> None:
 
 @contextmanager
 def _reserved(folder: Path) -> Iterator[None]:
-    """Keep a file in an empty folder during the block, so that another check refuses this folder."""
+    """Reserve an empty folder during the block. A marker file keeps other `raftlab check` commands out."""
     folder.mkdir(parents=True, exist_ok=True)
     mark = folder / "raftlab-is-running"
     with locked(folder):
@@ -114,7 +117,7 @@ def _reserved(folder: Path) -> Iterator[None]:
 
 
 def _next_folder() -> Path:
-    """Return a new folder. A rare failure from an earlier check must not get lost."""
+    """Return the path of the next numbered folder in `raftlab-runs`, so that earlier recordings are kept."""
     numbers = [int(it.name) for it in Path("raftlab-runs").glob("*") if it.name.isdecimal()]
     return Path("raftlab-runs", str(max(numbers, default=0) + 1))
 

@@ -20,7 +20,7 @@ if TYPE_CHECKING:
 
 
 def print_answer(answer: Answer) -> None:
-    """Print the first broken rule with its proof and advice, and the notes."""
+    """Print the first broken rule with its proof and advice. Then print the answer's notes."""
     if first := answer.first:
         rule = first.rule
         _paragraph(shown(first.text), bold=True)
@@ -72,7 +72,7 @@ def offer_debugger(answer: Answer) -> None:
 
 
 def _print_votes(finding: Finding, size: int) -> None:
-    """Draw a majority bar for each of the two candidates. The second vote is red, and words say so, too."""
+    """Draw the votes of two candidates as bars. One node has voted twice, and its second vote is red."""
     voter, need, width = finding.steps[-1].node, size // 2 + 1, 8 if size <= 3 else 6
     empty = [styled(f"{it[0]}{it[1] * (width - 2)}{it[2]}", dim=True) for it in ("┌─┐", "│ │", "└─┘")]
     say_styled(" " * (need * (width + 1) - 2) + styled(tr("majority"), dim=True))

@@ -1,4 +1,4 @@
-"""`raftlab diagnose`: what went wrong, who did it, and the lines that prove it."""
+"""`raftlab diagnose`: say what went wrong in a cluster, and show the log lines that prove it."""
 
 from __future__ import annotations
 
@@ -49,7 +49,7 @@ def command(traces: tuple[str, ...], kind: str | None, form: str) -> None:
     except SeveralClustersError as error:
         try:
             clusters = {name: open_to_read(files, kind, form) for name, files in error.clusters.items()}
-        except TraceError:  # some files can't be read alone, or a second time
+        except TraceError:  # Some files can't be read without the others, or can't be read twice.
             raise error from None
         opened = next(iter(clusters.values()))
         found = diagnose_clusters({name: it.timeline for name, it in clusters.items()})

@@ -1,9 +1,8 @@
-"""How a command ends when something goes wrong: one message on standard error, and no traceback.
+"""End a failed command with one message on standard error, and without a traceback.
 
-A user's mistake (`RaftlabError`, a file that can't be opened) ends with exit code 2, as click's own usage errors do.
-Ctrl+C ends quietly with 130, SIGTERM with 143, and SIGHUP with 129. If the reader has seen enough
-(`raftlab events ... | head`), that is no error at all. Our own mistakes keep their traceback: hiding it would hide the
-mistake.
+After a user's mistake (`RaftlabError`, or a file that can't be opened), the exit code is 2. Ctrl+C gives 130, SIGTERM
+143 and SIGHUP 129, without a message. A closed pipe, as in `raftlab events ... | head`, is not an error. A bug in
+raftlab still prints its traceback.
 """
 
 from __future__ import annotations
@@ -31,14 +30,14 @@ _IN_ASCII = {"→": "->", "←": "<-", "…": "...", "·": "-", "●": "*", "◐
 @contextmanager
 def in_one_message() -> Iterator[None]:
     """Turn a user's mistake inside the block into one message and an exit code."""
-    if sys.stdout is None:  # the shell has closed it: `raftlab lessons >&-`
+    if sys.stdout is None:  # The shell has closed standard output, as in `raftlab lessons >&-`.
         sys.stdout = open(os.devnull, "w", encoding="utf-8")  # noqa: SIM115 (the interpreter closes it)
     sys.stdin = sys.stdin or open(os.devnull, encoding="utf-8")  # noqa: SIM115
     _accept_every_letter()
     try:
         with _terminated_as_interrupted():
             yield
-            sys.stdout.flush()  # a reader who left, or a full disk, is noticed here and not at the interpreter's exit
+            sys.stdout.flush()  # A closed pipe or a full disk must raise its error here, where we handle it.
     except BrokenPipeError:
         _forget_output()
         raise SystemExit(0) from None
@@ -52,7 +51,7 @@ def in_one_message() -> Iterator[None]:
     except RaftlabError as error:
         _say(str(error))
         raise SystemExit(MISTAKE) from None
-    except UnicodeEncodeError as error:  # only a name from the system can have bytes that are no letters
+    except UnicodeEncodeError as error:  # Only a file name or an argument can contain bytes that are not UTF-8.
         before, after = error.object[: error.start][-40:], error.object[error.start :][:40]
         near = re.split(r'[\s<>":]', before)[-1] + re.split(r'[\s<>":]', after)[0]
         _say(tr("a name is not in UTF-8: {near}. Rename the file, or type the name again", near=near))
@@ -67,7 +66,7 @@ def in_one_message() -> Iterator[None]:
 
 
 def _accept_every_letter() -> None:
-    """A terminal that doesn't speak UTF-8 gets plain letters for those that it lacks."""
+    """Make the output streams replace characters that they can't encode: "→" becomes "->", and most others "?"."""
 
     def plain(error: UnicodeError) -> tuple[str, int]:
         assert isinstance(error, UnicodeEncodeError)
@@ -83,7 +82,7 @@ def _accept_every_letter() -> None:
 
 @contextmanager
 def _terminated_as_interrupted() -> Iterator[None]:
-    """Let SIGTERM and SIGHUP end a command as Ctrl+C does: without half-written files, and with a working terminal."""
+    """Turn SIGTERM and SIGHUP into SystemExit, so that a command can clean up its files and the terminal."""
     if threading.current_thread() is not threading.main_thread():
         yield
         return
@@ -91,7 +90,7 @@ def _terminated_as_interrupted() -> Iterator[None]:
     def end(number: int, _: object) -> None:
         raise SystemExit(128 + number)
 
-    # nohup has switched SIGHUP off, and that must stay so.
+    # Keep ignoring a signal that is already ignored, such as SIGHUP under `nohup`.
     numbers = [it for it in (signal.SIGTERM, signal.SIGHUP) if signal.getsignal(it) is not signal.SIG_IGN]
     before = {number: signal.signal(number, end) for number in numbers}
     try:
@@ -102,7 +101,7 @@ def _terminated_as_interrupted() -> Iterator[None]:
 
 
 def _say(message: str) -> None:
-    from raftlab.cli.output import say  # not above: `raftlab --help` must answer at once
+    from raftlab.cli.output import say  # A late import keeps `raftlab --help` fast.
 
     say(*f"raftlab: {message}".split("\n"), err=True)  # not for people
 
@@ -112,6 +111,6 @@ def _forget_output() -> None:
     try:
         output = sys.stdout.fileno()
     except (OSError, ValueError):
-        return  # not a real file: a test looks at what is printed
+        return  # A test has replaced standard output with an object that is not a file.
     nowhere = os.open(os.devnull, os.O_WRONLY)
     os.dup2(nowhere, output)

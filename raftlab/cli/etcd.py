@@ -1,4 +1,4 @@
-"""`raftlab etcd`: commands for a real etcd."""
+"""`raftlab etcd`: define this group of commands, and its subcommand `config`."""
 
 from __future__ import annotations
 

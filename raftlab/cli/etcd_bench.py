@@ -1,4 +1,4 @@
-"""`raftlab etcd bench`: measure a real etcd, beside the simulation's prediction."""
+"""`raftlab etcd bench`: measure a real etcd, and compare the results with the simulation's prediction."""
 
 from __future__ import annotations
 
@@ -33,7 +33,7 @@ _OPTIONS = {
     "plot": {"seconds", "etcd", "name"},
     "article": set(),
 }
-"""The options that each kind of benchmark uses."""
+"""This table lists the options that each kind of benchmark accepts."""
 _EXAMPLES = examples(
     "raftlab etcd bench",
     "raftlab etcd bench --target-leader --conns 100 --clients 1000 put",
@@ -89,7 +89,7 @@ def command(what: str, form: str, **options: Any) -> None:
 
     _refuse_unused(what, options)
     if what == "article":
-        title = tr("The article's results: etcd 3.2.0 on 3 machines, each with 8 CPUs and an SSD.")
+        title = tr("These published results are for etcd 3.2.0 on 3 machines, each with 8 CPUs and an SSD.")
         _print_rows(title, with_predictions(ARTICLE, Hardware(3, ARTICLE_CPUS, shared=False)), form)
         return
     import_grpc()
@@ -159,7 +159,7 @@ def _new_cluster(options: dict[str, Any]) -> Iterator[tuple[LoadGenerator, Hardw
 
 @contextmanager
 def _given_cluster(loads: Sequence[Load], options: dict[str, Any]) -> Iterator[tuple[LoadGenerator, Hardware]]:
-    """Say what the benchmark will write, and ask. Delete its keys at the end, also after an error."""
+    """Ask the user before a benchmark runs on an existing cluster. Afterwards, always delete the benchmark's keys."""
     from raftlab.lab.attach import read_endpoints
     from raftlab.lab.bench.generator import LoadGenerator, new_prefix
     from raftlab.lab.bench.prediction import Hardware

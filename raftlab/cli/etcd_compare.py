@@ -1,4 +1,4 @@
-"""`raftlab etcd compare`: the same commands on the simulation and on a real etcd."""
+"""`raftlab etcd compare`: run the same commands in the simulation and on a real etcd."""
 
 from __future__ import annotations
 

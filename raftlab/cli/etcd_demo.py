@@ -1,4 +1,4 @@
-"""`raftlab etcd demo`: short demonstrations on a real etcd."""
+"""`raftlab etcd demo`: run short demonstrations on a real etcd."""
 
 from __future__ import annotations
 

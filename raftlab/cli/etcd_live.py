@@ -194,7 +194,7 @@ def _print_events(news: Callable[[], list[Event]], seconds: int | None, form: st
 
 
 def _writable(trace: str | None, prefix: str) -> str:
-    """Return where the trace goes. A wrong place must fail now, and not after an hour of watching."""
+    """Return the path for the trace. Check now that it is writable, so the user doesn't lose a long recording."""
     from raftlab.trace import Timeline
     from raftlab.trace.writer import TraceWriter
     from raftlab.tutor.progress import state_directory
@@ -206,13 +206,13 @@ def _writable(trace: str | None, prefix: str) -> str:
     elif trace in STANDARD_OUTPUT:
         raise click.UsageError(tr("This command can't write its trace to standard output. Give -o the name of a file"))
     with suppress(click.Abort), TraceWriter(trace, Timeline().header):
-        raise click.Abort  # After an error, the writer keeps the old file.
+        raise click.Abort  # The exception makes the writer discard its output, so an existing file stays.
     return trace
 
 
 @contextmanager
 def _recording(trace: str, final_timeline: Callable[[], Timeline]) -> Iterator[Callable[[], None]]:
-    """Write the trace when the block ends, also after Ctrl+C. The block gets a function that writes it earlier."""
+    """Write the trace when the block ends, even after Ctrl+C. Yield a function that saves the trace at once."""
     from raftlab.trace.writer import TraceWriter
 
     def write(path: str, timeline: Timeline) -> None:

@@ -23,7 +23,7 @@ from raftlab.view.describe import describe
 
 
 class _WithKinds(click.Command):
-    """Its help lists all kinds of events, by what they are about."""
+    """A click command whose help page also lists all kinds of events, grouped by topic."""
 
     def format_epilog(self, ctx: click.Context, formatter: click.HelpFormatter) -> None:
         groups: dict[str, list[str]] = {}
@@ -108,11 +108,7 @@ def _check_node(node: str, timeline: Timeline) -> None:
 
 
 def asked_range(timeline: Timeline, first: str | None, last: str | None) -> range:
-    """Return the events from `--from` to `--to`.
-
-    Raises:
-        RaftlabError: there are none.
-    """
+    """Return the numbers of the events from `--from` to `--to`. Raise RaftlabError if the range is empty."""
     start = 0 if first is None else _first_of(first, timeline)
     stop = len(timeline) if last is None else parse_position(last, timeline) + 1
     asked = range(max(0, start), min(stop, len(timeline)))
@@ -124,14 +120,14 @@ def asked_range(timeline: Timeline, first: str | None, last: str | None) -> rang
 def _matcher(
     timeline: Timeline, kinds: Sequence[str], nodes: Sequence[str], term: int | None, grep: str | None
 ) -> Matcher:
-    """The events that are wanted."""
+    """Return a matcher for the events that pass the filters `--kind`, `--node`, `--term` and `--grep`."""
     wanted = (tuple(kinds), tuple(f"node:{node}" for node in nodes), () if term is None else (f"term:{term}",))
     required = [keys for keys in wanted if keys]
     return KeyMatcher(*required) if grep is None else TextMatcher(grep, timeline.sentences(describe), *required)
 
 
 def _first_of(text: str, timeline: Timeline) -> int:
-    """`--from`: an event's number, or the first event at or after a time."""
+    """Return the event number for `--from`. If the text is a time, choose the first event at or after that time."""
     if text.removeprefix("-").isdecimal() and len(text) < 20:
         return int(text)
     position = parse_position(text, timeline)
@@ -142,14 +138,14 @@ def _first_of(text: str, timeline: Timeline) -> int:
 
 
 def line(timeline: Timeline, position: int) -> str:
-    """Return an event in a line: its number, time, node and sentence."""
+    """Return one line of text with an event's number, time, node and description."""
     event = timeline.event(position)
     when = shown_time(event.at_us, timeline.header.unit)
     return f"{position:>7}  {when:>12}  {event.node or '':<6}  {describe(event)}"
 
 
 def document(timeline: Timeline, position: int) -> dict[str, Any]:
-    """Return an event's JSON document."""
+    """Return an event as a dict for `--format json`."""
     event = timeline.event(position)
     found: dict[str, Any] = {"event": position}
     time = json_time(event.at_us, timeline.header.unit)
@@ -172,7 +168,7 @@ def document(timeline: Timeline, position: int) -> dict[str, Any]:
 
 
 def _kind(name: str) -> str:
-    """A kind as people may type it: BecameLeader, became-leader, became_leader."""
+    """Return the class name for a kind of event: "became-leader" and "became_leader" both give "BecameLeader"."""
     kinds = {kind.__name__.lower(): kind.__name__ for kind in Event.__subclasses__()}
     found = kinds.get(re.sub(r"[-_ ]", "", name).lower())
     if found is None:

@@ -103,7 +103,7 @@ def command(
         raise click.UsageError(tr("--output, --graph and --checkpoint need different files"))
     refuse_input(trace, ())
     for path in filter(None, (trace, graph)):
-        output_target(path)  # A wrong name must fail now, not after an hour.
+        output_target(path)  # Report a bad path now, and not after a long search.
     if graph:
         refuse_other_kind(Path(graph), r'<svg [^>]* font-family="sans-serif" font-size="14">\n<rect')  # not for people
     if trace:
@@ -117,7 +117,7 @@ def command(
                 for event in result.timeline:
                     writer.append(event)
             written = trace
-    finally:  # A full disk must not cost the answer of a long search.
+    finally:  # Print the result of the search even if the trace can't be written.
         with beside_trace(trace):
             (_print_document if form == "json" else _print_text)(result, written)
     if graph and isinstance(exploration, AllRuns):
@@ -157,7 +157,7 @@ def _print_document(result: Result, trace: str | None) -> None:
         }
     )
     if not result.found:
-        say(*result.sentences, err=True)  # The document has no place for what the answer doesn't prove.
+        say(*result.sentences, err=True)  # These sentences say what the search doesn't prove.
 
 
 def _print_text(result: Result, trace: str | None) -> None:

@@ -1,4 +1,4 @@
-"""Let a search work until it is done or must stop. A terminal shows the progress."""
+"""Run a search until it ends or must stop. In a terminal, show the progress."""
 
 from __future__ import annotations
 
@@ -22,11 +22,11 @@ if TYPE_CHECKING:
     from raftlab.jobs.shared import SharedSearch
 
 _BYTES_FOR_A_STATE: Final = 2000
-"""Room for the new states that follow one state. Near the memory limit, this makes the slices small."""
+"""One state's successors can need this much memory. Near the memory limit, fewer states are searched at once."""
 
 
 class Means(NamedTuple):
-    """What a search can use."""
+    """The resources that a search can use: time, memory, a checkpoint file and workers."""
 
     max_seconds: int | None
     max_bytes: int
@@ -36,7 +36,7 @@ class Means(NamedTuple):
 
 
 def memory_limit(context: click.Context, option: click.Parameter, text: str | None) -> int:
-    """Return the bytes of a size such as "1.5G". Without a size, return half of this machine's memory."""
+    """Convert a size such as "1.5G" to bytes. Without a size, return half of this machine's memory."""
     if text is None:
         return os.sysconf("SC_PHYS_PAGES") * os.sysconf("SC_PAGE_SIZE") // 2
     size = re.fullmatch(r"(\d{1,9}(?:\.\d+)?) ?([MG])I?B?", text.upper())
@@ -46,7 +46,10 @@ def memory_limit(context: click.Context, option: click.Parameter, text: str | No
 
 
 def work(exploration: Exploration, question: Question, means: Means) -> None:
-    """Search until the end, a limit of time or memory, or Ctrl+C. Use the checkpoint at the start and at a stop."""
+    """Run the search until it is complete, time or memory runs out, or the user presses Ctrl+C.
+
+    If the checkpoint file exists, continue from it. If the search stops early, save it in that file.
+    """
     from raftlab.explore import AllRuns
     from raftlab.explore.reference import ReferenceRuns
     from raftlab.jobs import checkpoint
@@ -67,7 +70,7 @@ def work(exploration: Exploration, question: Question, means: Means) -> None:
         if path and os.path.exists(path):
             checkpoint.load(search, question, path)
         elif path:
-            checkpoint.save(search, question, path)  # A wrong name must fail now, not after an hour.
+            checkpoint.save(search, question, path)  # Report a bad path now, and not after a long search.
         _advance(exploration, search, means)
         if path and not search.done:
             checkpoint.save(search, question, path)
@@ -86,7 +89,7 @@ def _advance(exploration: Exploration, search: SharedSearch | None, means: Means
     stops: list[int] = []
     handler = signal.signal(signal.SIGINT, lambda number, frame: stops.append(number))
     thresholds = gc.get_threshold()
-    gc.set_threshold(1_000_000)  # a search keeps nearly all that it makes
+    gc.set_threshold(1_000_000)  # A search leaves little garbage, so collect it rarely.
     count = 1000
     try:
         while not (exploration.done or stops or (means.max_seconds and time.monotonic() - begin > means.max_seconds)):
@@ -113,7 +116,7 @@ def _advance(exploration: Exploration, search: SharedSearch | None, means: Means
 
 
 def progress_line(progress: Progress, known: int, seconds: float) -> str:
-    """Return the progress with a guess of the time that is left. `seconds` ago, the search had `known` states."""
+    """Return a progress line that estimates the remaining time. The search began `seconds` ago with `known` states."""
     if progress.estimate is None or not known < progress.distinct < progress.estimate:
         return progress.words()
     left_s = seconds * (progress.estimate - progress.distinct) / (progress.distinct - known)

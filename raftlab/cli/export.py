@@ -1,4 +1,4 @@
-"""`raftlab export`: a range of a trace as a file for others, its form chosen by the file's ending."""
+"""`raftlab export`: write a trace, or a part of it, to a file. The file's ending chooses the format."""
 
 from __future__ import annotations
 
@@ -31,7 +31,7 @@ FORMS: Final = {
     ".svg": tr("a space-time diagram"),
     ".shiviz": tr("a log for ShiViz"),
     ".json": tr("states and events"),
-    ".html": tr("a page with the story, for any browser"),
+    ".html": tr("a web page that shows the run"),
 }
 _BEGINNINGS: Final = {
     ".mmd": r"sequenceDiagram\n    participant p0 as ",
@@ -40,7 +40,7 @@ _BEGINNINGS: Final = {
     ".json": r'\{"source":"[^"]*","unit":',
     ".html": EXPORTED_PAGE,
 }
-"""A file that raftlab has exported begins like this."""
+"""These patterns recognise raftlab's own exports. An export overwrites no other files."""
 
 
 @click.command(
@@ -97,10 +97,12 @@ def command(traces: tuple[str, ...], output: str, first: str | None, last: str |
 
 
 def _open(names: tuple[str, ...], kind: str | None) -> tuple[Opened, Scenario | None]:
-    """Return the run of a scenario, or a trace. A file comes before a scenario that ships with the same name.
+    """Open a trace, or run a scenario. The second result is the scenario, or None for a trace.
+
+    If a file has the same name as a built-in scenario, use the file.
 
     Raises:
-        RaftlabError: there is no such file, or it can't be understood.
+        RaftlabError: The file doesn't exist, or raftlab can't read it.
     """
     from raftlab.session.parts import recorded
 
@@ -113,7 +115,7 @@ def _open(names: tuple[str, ...], kind: str | None) -> tuple[Opened, Scenario | 
 
 
 def _pieces(ending: str, opened: Opened, asked: range, scenario: Scenario | None) -> Iterable[str]:
-    """Return the text of a file, in one piece or many."""
+    """Return the content of the exported file, as pieces of text to write in order."""
     timeline = opened.timeline
     if ending == ".mmd":
         return [mermaid(timeline, asked)]
@@ -129,7 +131,7 @@ def _pieces(ending: str, opened: Opened, asked: range, scenario: Scenario | None
 
 
 def _page(opened: Opened, asked: range, scenario: Scenario | None) -> str:
-    """Return the beats of a range as one page. A whole scenario has its own beats and title."""
+    """Return an HTML page that animates the chosen events. With `scenario`, use its title and captions."""
     from raftlab.exports.html import page
     from raftlab.scene.scene import Show
 

@@ -1,4 +1,4 @@
-"""Checks that need a whole run: the answers that clients got, and whether writes still succeed."""
+"""After a run, check that the clients got correct answers, and that the cluster still commits commands."""
 
 from __future__ import annotations
 
@@ -20,12 +20,12 @@ class FinalChecks:
     def __init__(self, scenario: Scenario) -> None:
         self._history = History()
         self._note = self._history.handlers.get
-        # Check liveness only if a variant breaks it: other scenarios can end during a fault.
+        # Check liveness only if a rule that protects it is off. Other scenarios can end during a fault.
         self._writes = LateWrites(scenario.end_us or 0) if costs_life(scenario.off) else None
         self._position = -1
 
     def observe(self, event: Event) -> None:
-        """Take the next event, from the first one on."""
+        """Record the next event. The caller must pass every event of the run, in order."""
         self._position += 1
         handler = self._note(type(event))
         if handler is not None:
@@ -34,7 +34,7 @@ class FinalChecks:
                 self._writes.observe(event)
 
     def broken(self) -> list[dict[str, Any]]:
-        """Return the broken properties for a summary. Broken liveness belongs to the last event."""
+        """Return the broken guarantees for the summary. A liveness failure gets the number of the last event."""
         found = [
             {"invariant": LINEARIZABILITY, "event": it.offender.complete, "text": it.words}
             for it in self._verdicts
@@ -45,7 +45,7 @@ class FinalChecks:
         return found
 
     def lines(self) -> list[str]:
-        """Return the other results as lines of text."""
+        """Return lines of text about the client histories, and about liveness if it holds."""
         said = [histories_line(self._verdicts, self._history.left_out(), len(self._history.serializable))]
         if self._writes is not None and self._writes.lives:
             said.append(f"{shown(LIVENESS)}: {self._writes.words()}")

@@ -1,4 +1,4 @@
-"""The help pages and click's own messages, in the reader's language."""
+"""Translate the help pages and click's own messages into the user's language."""
 
 from __future__ import annotations
 
@@ -11,12 +11,15 @@ from raftlab.language import LANGUAGE, tr, tr_count
 
 
 def examples(*lines: str) -> str:
-    """Return the end of a help page."""
+    """Return the "Examples:" section for the end of a help page."""
     return "\n  ".join(("\b\n" + tr_count("Example:", "Examples:", len(lines)), *lines))
 
 
 def paragraphs(docstring: str) -> list[str]:
-    """Return the messages in a command's docstring. Only a table, which begins with a backspace, keeps its lines."""
+    """Split a command's docstring into paragraphs to translate.
+
+    Each paragraph becomes one line. A paragraph that begins with a backspace is a table, and keeps its line breaks.
+    """
     return [it[2:] if it.startswith("\b") else it.replace("\n", " ") for it in cleandoc(docstring).split("\n\n")]
 
 
@@ -32,10 +35,10 @@ def translate_docstrings(command: click.Command) -> None:
 
 
 def translate_click() -> None:
-    """Give click our catalog, and let it measure in cells.
+    """Make click use our translations, and count a Chinese character as two columns.
 
-    This replaces names inside click, because click uses only the system's catalogs and counts characters.
-    tests/texts.py lists the messages that a user can get.
+    click has no setting for either, so this function replaces some of click's own functions. tests/texts.py lists the
+    messages of click that a user can see.
     """
     if LANGUAGE == "en":
         return
@@ -65,7 +68,7 @@ def _wrap_text(text: str, width: int, initial_indent: str = "", subsequent_inden
     def fill(paragraph: str) -> str:
         if paragraph.startswith("\b"):
             return indent(paragraph[2:], initial_indent)
-        if "\n" not in paragraph and cells(initial_indent + paragraph) <= width:  # wrapping Chinese is slow
+        if "\n" not in paragraph and cells(initial_indent + paragraph) <= width:  # Wrapping Chinese is slow.
             return initial_indent + paragraph
         lines = wrap(paragraph, max(10, width - cells(initial_indent)), break_on_hyphens=False)
         return initial_indent + f"\n{subsequent_indent}".join(lines)

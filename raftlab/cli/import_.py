@@ -1,4 +1,4 @@
-"""`raftlab import`: foreign logs into a trace."""
+"""`raftlab import`: turn the log files of a real cluster into a trace."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""`raftlab learn`: the tutorial."""
+"""`raftlab learn`: start a lesson, or list the lessons."""
 
 from __future__ import annotations
 
@@ -42,7 +42,7 @@ def command(lesson: str | None) -> None:
 
 
 def _list() -> None:
-    """Print the course in its groups, with the learner's progress, and how to begin."""
+    """Print the lessons by group, with the student's progress. Then print the command for the next lesson."""
     from raftlab.tutor.course import course
     from raftlab.tutor.library import course_option
     from raftlab.tutor.progress import Progress

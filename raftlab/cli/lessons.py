@@ -1,4 +1,4 @@
-"""`raftlab lessons`: list the lessons and the progress. `--check` tests their solutions and wrong paths."""
+"""`raftlab lessons`: list the lessons, create a new one, or test their solutions and wrong answers."""
 
 from __future__ import annotations
 
@@ -78,7 +78,7 @@ def _list(names: tuple[str, ...], form: str) -> None:
 
 
 def _check(names: tuple[str, ...], form: str) -> None:
-    """Exit with code 1 if a lesson has a problem."""
+    """Check the lessons, and print the results. Exit with code 1 if a lesson has a problem."""
     found = []
     for name in names:
         began = perf_counter()
@@ -107,6 +107,6 @@ def _problems(name: str) -> tuple[str, list[str]]:
             open_lesson(name, language)
     except LessonError as error:
         if error.file is None and name not in lesson_names():
-            raise  # there is no such lesson: the person's mistake, not the lesson's
+            raise  # The user named an unknown lesson. That is a usage error, not a problem in a lesson.
         return name, str(error).splitlines()
     return lesson.name, check_lesson(lesson, words)

@@ -1,4 +1,4 @@
-"""The options and arguments that several commands share."""
+"""Several commands share these options and arguments."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ from raftlab.language import LANGUAGE, LANGUAGES, WANTED, tr
 
 
 class Number(click.IntRange):
-    """A whole number, perhaps in a range. Its mistakes and its help are sentences, not formulas."""
+    """A click type for a whole number with optional limits. Its messages say "from 1 to 9", not "1<=x<=9"."""
 
     name = "number"
 
@@ -63,7 +63,7 @@ kind_option = click.option(
 
 
 def language_first(arguments: list[str]) -> list[str]:
-    """Return the arguments with `--lang` before the command's name. So every command takes this option."""
+    """Move `--lang` to the front of the arguments, so that users can also write it after the command's name."""
     first, others, left = [], [], iter(arguments)
     for argument in left:
         if argument.partition("=")[0] == "--lang":
@@ -74,14 +74,14 @@ def language_first(arguments: list[str]) -> list[str]:
 
 
 def _use_language(context: click.Context, option: click.Parameter, name: str | None) -> None:
-    """Check the value. `raftlab.language` has read it already, before the first text was needed."""
+    """Check the value of `--lang`. The module `raftlab.language` has already chosen the language at its import."""
     if name is not None and name.lower().replace("_", "-").partition("-")[0] not in LANGUAGES:
         context.fail(tr("--lang must be one of {names}, not {name!r}", names=", ".join(LANGUAGES), name=name))
     if name and LANGUAGE != WANTED:
         from raftlab.cli.output import say
 
         say(tr("note: this terminal can't print that language. Set the terminal to UTF-8."), err=True)
-    os.environ["RAFTLAB_LANG"] = LANGUAGE  # for child processes
+    os.environ["RAFTLAB_LANG"] = LANGUAGE  # Child processes must use the same language.
 
 
 language_option = click.option(
@@ -110,7 +110,7 @@ lessons_option = click.option(
 
 
 def named(context: click.Context, option: click.Parameter, files: tuple[str, ...]) -> tuple[str, ...]:
-    """Return the files that the user named. Without one, say what to name."""
+    """Return the files that the user named. Raise a usage error if there are none."""
     if not files:
         raise click.UsageError(tr("Name a trace or log files, such as n1.log n2.log n3.log"))
     return files
@@ -122,7 +122,7 @@ to_option = click.option("--to", "last", metavar="AT", help=tr("End at this even
 
 
 def trace_option(*, required: bool = False) -> Callable[[Any], Any]:
-    """Return the option for the trace that a command writes."""
+    """Return the option `-o`, which names the trace file that a command writes."""
     words = tr("Write the trace to this file. If the name ends in .gz, raftlab compresses the file.")
     return click.option("-o", "--output", "trace", required=required, metavar="TRACE", help=words)
 

@@ -33,72 +33,72 @@ _ROLES = {
 
 
 def say(*lines: str, err: bool = False) -> None:
-    """Print lines of text. Every text of the command line goes through here, so this is where it is cleaned."""
+    """Print lines of text. Control characters are made harmless first, because a text can come from a log file."""
     for line in lines or ("",):
         click.echo(screen_text(line), err=err)
 
 
 def styled(text: str, **style: Any) -> str:
-    """Return a clean text with a colour or another style of `click.style`."""
+    """Make control characters in a text harmless, and then add a colour or another style with `click.style`."""
     return click.style(screen_text(text), **style)
 
 
 def say_styled(line: str) -> None:
-    """Print a line whose parts come from `styled` or `screen_text`."""
+    """Print a line unchanged. All its parts must come from `styled` or `screen_text`, which make them safe."""
     click.echo(line)
 
 
 def say_progress(text: str = "") -> None:
-    """Replace the last line of the terminal. Without a text, remove it."""
+    """Overwrite the progress line on standard error. Without a text, erase that line."""
     click.echo(f"\r{screen_text(text)}\x1b[K", nl=False, err=True)
 
 
 def role_word(role: str) -> str:
-    """Return the word for a role, from its name in JSON."""
+    """Return the translated word for a role such as "pre_candidate"."""
     return _ROLES.get(role, role)
 
 
 def table(rows: Sequence[Sequence[str]]) -> list[str]:
-    """Return the lines of a table whose cells begin below each other."""
+    """Return the lines of a table with left-aligned columns."""
     widths = [max(map(cells, column)) for column in zip(*rows, strict=True)]
     return ["  ".join(map(padded, row, widths)).rstrip() for row in rows]
 
 
 def print_json(document: Any) -> None:
-    """Print a document on one line, exactly as it is: JSON is always UTF-8, whatever the terminal speaks."""
+    """Print a value as one line of JSON. The output is always UTF-8, whatever the terminal's encoding is."""
     click.echo(msgspec.json.encode(document))
 
 
 def beside_trace(trace: str | None) -> AbstractContextManager[object]:
-    """Print what is said in this block on standard error if the trace itself goes to standard output."""
+    """If the trace goes to standard output, redirect printed text to standard error during the `with` block."""
     return redirect_stdout(sys.stderr) if trace in STANDARD_OUTPUT else nullcontext()
 
 
 def json_time(time_us: int, unit: str) -> int | str | None:
-    """Return a time for JSON: simulated microseconds, ISO 8601 for a real clock, or None."""
+    """Return a time for JSON: microseconds for a simulation, ISO 8601 for a real clock, and otherwise None."""
     if unit == "us":
         return time_us
     return iso(time_us) if unit == "clock" else None
 
 
 def shown_time(time_us: int, unit: str) -> str:
-    """A time as people read it."""
+    """Return a time as text: a duration for a simulation, ISO 8601 for a real clock, or a step number."""
     if unit == "us":
         return format_us(time_us)
     return iso(time_us) if unit == "clock" else tr("step {step}", step=time_us)
 
 
 def iso(time_us: int) -> str:
-    """ISO 8601 in UTC, in milliseconds, or microseconds where the source has them."""
+    """Return a time as ISO 8601 in UTC. Show microseconds only if milliseconds are not exact."""
     moment = _EPOCH + timedelta(microseconds=time_us)
     return moment.isoformat(timespec="microseconds" if time_us % 1000 else "milliseconds").replace("+00:00", "Z")
 
 
 def open_to_read(traces: Sequence[str], kind: str | None, form: str) -> Opened:
-    """Open traces or foreign logs, and say what a person must know of them (see `warn_of_source`).
+    """Open traces or log files. Print the warnings of `warn_of_source`, and name each duplicate file.
 
     Raises:
-        RaftlabError: a file isn't there, or can't be understood.
+        RaftlabError: A file doesn't exist, or raftlab can't read it.
     """
     from raftlab.session import open_traces
 
@@ -114,8 +114,11 @@ def open_to_read(traces: Sequence[str], kind: str | None, form: str) -> Opened:
 
 
 def warn_of_source(timeline: Timeline, form: str) -> None:
-    """Warn on standard error if a trace is incomplete. Print the label "modified Raft" above the text, so that copies
-    keep it. With JSON, the label goes to standard error."""
+    """Warn if a trace is incomplete, or if it comes from a Raft with a rule switched off.
+
+    The second warning goes to standard output, so that it stays in a saved copy of the text. If `form` is "json", both
+    warnings go to standard error.
+    """
     from raftlab.view.modified import modified_label, variants_of
 
     if timeline.cut_short:
@@ -127,7 +130,10 @@ def warn_of_source(timeline: Timeline, form: str) -> None:
 
 @contextmanager
 def progress_bar(what: str) -> Iterator[Callable[[float], None]]:
-    """Show progress on standard error if the work takes long. The function takes the part that is done (0 to 1)."""
+    """Yield a function that shows a progress bar. Call it with the finished fraction of the work, from 0 to 1.
+
+    The bar appears only in a terminal, and only after 0.5 s.
+    """
     begin = time.monotonic()
     is_drawn = False
 

@@ -43,9 +43,10 @@ def export(file: Path) -> None:
 @click.argument("file", type=click.Path(path_type=Path))
 @lessons_option
 def import_(file: Path) -> None:
-    """Add the progress in FILE to yours. If FILE has a hint or a wrong first answer for an exam question, it
-    replaces your
-    right answer."""
+    """Add the progress in FILE to yours.
+
+    If FILE has a hint or a wrong first try for an exam question, that result replaces your right answer.
+    """
     progress = Progress.open()
     copy = progress.add(file)
     _checked(progress)
@@ -106,7 +107,7 @@ def _name_copy(copy: Path | None) -> None:
 
 
 def _checked(progress: Progress) -> Progress:
-    """Return the progress, or raise what is wrong with its file."""
+    """Return `progress` unchanged. Raise RaftlabError if there is a problem with its file."""
     if progress.notice:
         raise RaftlabError(progress.notice)
     return progress

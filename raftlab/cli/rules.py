@@ -1,4 +1,4 @@
-"""`raftlab rules`: the rulebook."""
+"""`raftlab rules`: list the rules of Raft."""
 
 from __future__ import annotations
 

@@ -115,7 +115,7 @@ def command(
         if form == "json":
             print_json(document)
             for doubt in checks.doubts():
-                say(doubt, err=True)  # The document has no place for what isn't known.
+                say(doubt, err=True)  # The JSON has no field for checks without a result.
         else:
             print_summary(document, checks.lines())
     if summary.broken:

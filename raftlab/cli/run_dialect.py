@@ -1,4 +1,4 @@
-"""`raftlab run --dialect etcd`: etcd-raft's interaction scripts on our engine."""
+"""`raftlab run --dialect etcd`: run the test scripts of etcd's Raft library on raftlab's engine."""
 
 from __future__ import annotations
 
@@ -19,11 +19,11 @@ from raftlab.trace.writer import TraceWriter
 
 
 def run_scripts(files: Sequence[str], trace: str | None, form: str) -> None:
-    """Carry out the scripts, print a verdict for each, and end with 1 if one doesn't agree.
+    """Run the scripts, and print a result for each. Exit with code 1 unless raftlab agrees with all of them.
 
     Raises:
-        TraceError: a file is no script.
-        OSError: a file can't be read, or the trace can't be written.
+        TraceError: A file is not a test script.
+        OSError: A file can't be read, or the trace can't be written.
     """
     if trace is not None and len(files) > 1:
         raise click.UsageError(
@@ -50,7 +50,7 @@ def _words(outcome: Outcome) -> str:
 
 
 def _write(outcome: Outcome, trace: str) -> None:
-    """Our own run as a trace: no clock, and each event says which line of the script led to it."""
+    """Write raftlab's run of a script as a trace. Each event names the line of the script that caused it."""
     header = TraceHeader(VERSION, nodes=outcome.nodes, unit="step", scenario=Path(outcome.file).stem)
     with TraceWriter(trace, header) as writer:
         for event, line in zip(outcome.events, outcome.lines, strict=True):

@@ -1,4 +1,4 @@
-"""`raftlab scenarios`: what ships."""
+"""`raftlab scenarios`: list the built-in scenarios."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""`raftlab show`: the cluster in a large window, or in a file."""
+"""`raftlab show`: show a cluster in a large window, or export it as a film or as pictures."""
 
 from __future__ import annotations
 
@@ -70,7 +70,7 @@ def command(
     if target is None and board is None:
         from raftlab.window.window import Window, check_display
 
-        check_display()  # before any work is done for a window that can't open
+        check_display()  # If no window can open, fail before the slow work starts.
         found = find_parts(what, kind, first, last, short=short)
 
         def tell(number: int) -> None:
@@ -111,10 +111,12 @@ def command(
 
 
 def find_parts(what: str | None, kind: str | None, first: str | None, last: str | None, *, short: bool) -> list[Part]:
-    """Return what a name stands for: a path, a scenario, a lesson or the lecture, looked up in that order.
+    """Return the scenes to show for `what`, which is a path, a scenario, a lesson or "lecture".
+
+    If `what` is None, return some well-known scenarios.
 
     Raises:
-        RaftlabError: it is none of them, or can't be read.
+        RaftlabError: The name is unknown, or the file can't be read.
     """
     from raftlab.session import parts
     from raftlab.session.opening import scenario_names

@@ -1,4 +1,4 @@
-"""`raftlab soak`: check all invariants in many runs with random faults, and shrink each failure."""
+"""`raftlab soak`: check many runs with random faults. For each failure, look for a smaller scenario that fails."""
 
 from __future__ import annotations
 
@@ -23,11 +23,11 @@ from raftlab.language import tr, tr_count
 _CHUNK = 20
 
 _BUDGET = 400
-"""The runs that shrinking one failure may take. Most take a hundred, and less than a second."""
+"""raftlab tries at most this many runs to make one failing scenario smaller. About 100 are usually enough."""
 
 
 class Task(Struct, frozen=True):
-    """The work for one process: `count` runs from the seed `first` on, with these rules off."""
+    """A task for one process: `count` runs whose seeds start at `first`. `off` names the rules to break."""
 
     first: int
     count: int
@@ -36,7 +36,7 @@ class Task(Struct, frozen=True):
 
 
 class Small(Struct, frozen=True):
-    """A failure's shrunk scenario: its size, the runs that it took, what still breaks, and its YAML."""
+    """A failing scenario that raftlab has made smaller, in `tried` runs. `scenario` is its YAML."""
 
     nodes: int
     commands: int
@@ -47,7 +47,7 @@ class Small(Struct, frozen=True):
 
 
 class SeedResult(Struct, frozen=True):
-    """One run. If it failed, `scenario` is its original YAML. `shrunk` is None without shrinking."""
+    """The result of one run. If the run failed, `scenario` is its YAML, and `shrunk` can be a smaller version."""
 
     seed: int
     events: int
@@ -94,7 +94,7 @@ def command(
             if run.problems:
                 failed.append(run)
                 if save is not None:
-                    # At once: an interrupted soak keeps what it has found.
+                    # Save now, so that the failure isn't lost if the user presses Ctrl+C.
                     saved[run.seed] = _save(Path(save), run)
             progress(done / runs)
     seconds = time.perf_counter() - begin
@@ -134,7 +134,7 @@ def _print(run: SeedResult, path: Path | None, shrink: bool) -> None:
         say(
             "  "
             + tr(
-                "shrunk to {nodes}, {commands}, {time} (tried {tried}): {problem}",
+                "shrunk to {nodes}, {commands}, {time} (runs tried: {tried}): {problem}",
                 nodes=nodes,
                 commands=commands,
                 time=format_us(small.simulated_us),
@@ -157,7 +157,7 @@ def _save(folder: Path, run: SeedResult) -> Path:
 
 
 def _commented(run: SeedResult) -> str:
-    """A scenario's file: what it shows, and its YAML."""
+    """Return the YAML of a failing scenario, with a first comment line that names the failure."""
     problem = run.shrunk.problem if run.shrunk is not None else run.problems[0]
     text = run.shrunk.scenario if run.shrunk is not None else run.scenario
     comment = tr("Found by raftlab soak, seed {seed}: {problem}", seed=run.seed, problem=problem)
@@ -170,7 +170,7 @@ def _commented(run: SeedResult) -> str:
 def runs_of(
     seed: int, runs: int, jobs: int, off: tuple[str, ...] = (), shrink: bool = False, dask: str | None = None
 ) -> Iterator[SeedResult]:
-    """The runs in the order of their seeds."""
+    """Play the runs, in several processes if `jobs` or `dask` is set. Yield the results in the order of their seeds."""
     starts = range(seed, seed + runs, _CHUNK)
     tasks = [Task(start, min(_CHUNK, seed + runs - start), off, shrink) for start in starts]
     if jobs == 1 and dask is None:
@@ -185,7 +185,7 @@ def runs_of(
 
 
 def play_seeds(task: Task) -> list[SeedResult]:
-    """Play a task's runs, and shrink each failure in the same process."""
+    """Play a task's runs, and return their results. With `task.shrink`, also make each failing scenario smaller."""
     import gc
 
     gc.set_threshold(100_000, 50, 1000)
@@ -205,7 +205,7 @@ def _play(seed: int, task: Task) -> SeedResult:
     try:
         outcome = play(what)
     except AssertionError as error:
-        # A soak also looks for rules that meet an impossible state. Report this like any other failure.
+        # A failed assertion means that a node has reached an impossible state. Report it like any other failure.
         run = SeedResult(seed, 0, 0, (f"{ASSERTION}: {error}",))
     else:
         run = SeedResult(seed, outcome.events, outcome.simulated_us, outcome.problems)
@@ -213,7 +213,7 @@ def _play(seed: int, task: Task) -> SeedResult:
         return run
     small = None
     shrunk = shrink_campaign(what, budget=_BUDGET) if task.shrink else None
-    if shrunk is not None:  # the shrinker asks for more before it calls a cluster dead
+    if shrunk is not None:  # The shrinker is stricter about liveness, so it can find no failure.
         it = shrunk.scenario
         text = write_scenario(it)
         small = Small(len(it.nodes), len(it.script), it.end_us or 0, shrunk.tried, shrunk.text, text)

@@ -1,4 +1,4 @@
-"""`raftlab state`: the cluster's state at an event or a time."""
+"""`raftlab state`: print the cluster's state after an event or at a time."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ from raftlab.session import Opened
 from raftlab.session.time_of_day import parse_time
 
 _MOST_OF_A_LINE = 200
-"""The longest line for a time. A file such as /dev/zero has no line ends."""
+"""Read at most this many characters of a line in `--times`. A file such as /dev/zero has no line ends."""
 _STATUS = {"up": tr_as("status", "up"), "crashed": tr("crashed"), "paused": tr("paused"), "removed": tr("removed")}
 _HEADINGS = (
     tr("node"),
@@ -50,7 +50,7 @@ _HEADINGS = (
 @click.option(
     "--times",
     "times_file",
-    type=click.File("r", errors="replace"),  # a line that is not UTF-8 is refused as "not a time"
+    type=click.File("r", errors="replace"),  # A line with invalid bytes then gets the normal error for a wrong time.
     metavar="FILE",
     help=tr("Print the state at each time in FILE. Each line has one time."),
 )
@@ -100,13 +100,13 @@ def _checked(position: int, length: int) -> int:
 
 
 def show(opened: Opened, position: int, log: int | None, form: str, more: dict[str, Any]) -> None:
-    """Print the state at a position."""
+    """Print the state after the event with the number `position`. `more` has extra fields for the JSON."""
     found = {**document(opened, position, log), **more}
     print_json(found) if form == "json" else _print_text(found, opened)
 
 
 def document(opened: Opened, position: int, log: int | None) -> dict[str, Any]:
-    """Return the JSON document of a state. `log` limits the entries of each log (None: all)."""
+    """Return the state after an event as a dict for JSON. With `log`, list only that many entries of each log."""
     timeline = opened.timeline
     cluster = timeline.state(position)
     knows = timeline.header.knows
@@ -116,7 +116,7 @@ def document(opened: Opened, position: int, log: int | None) -> dict[str, Any]:
         found["time"] = time
     found["knows"] = list(knows)
     found["nodes"] = {name: node_document(node, log, knows) for name, node in cluster.nodes.items()}
-    if cluster.links or timeline.header.source == "raftlab":  # a log doesn't tell of links
+    if cluster.links or timeline.header.source == "raftlab":  # Most log files say nothing about links.
         found["links_cut"] = [
             [source, target] for source, ways in cluster.links.items() for target, link in ways.items() if link.cut
         ]
@@ -130,7 +130,7 @@ def document(opened: Opened, position: int, log: int | None) -> dict[str, Any]:
 
 
 def node_document(node: Node, log: int | None, knows: tuple[str, ...]) -> dict[str, Any]:
-    """Return a node's document, without unknown fields and those lost in a crash."""
+    """Return a node's state as a dict for JSON. Leave out unknown fields, and fields that a crash has erased."""
     running = node.status not in (CRASHED, REMOVED)
     values: dict[str, Any] = {
         "id": UNKNOWN if node.id is None else node.id,
@@ -148,7 +148,7 @@ def node_document(node: Node, log: int | None, knows: tuple[str, ...]) -> dict[s
         entries = node.log.tail(len(node.log) if log is None else log)
         values["log"] = [[entry.index, entry.term, entry.kind, entry.text] for entry in entries]
     if node.log.last_index is not UNKNOWN:
-        # A snapshot may reach further than what is compacted: entries are kept for peers that are a little behind.
+        # The log can still have entries that the snapshot covers, because slow followers need them.
         values["snapshot_index"] = node.log.snapshot_index if node.snapshot is None else node.snapshot.index
     if running and node.role is LEADER and node.progress:
         values["progress"] = {
@@ -159,9 +159,10 @@ def node_document(node: Node, log: int | None, knows: tuple[str, ...]) -> dict[s
 
 
 def _config(cluster: Cluster) -> dict[str, Any] | None:
-    """Return the leader's configuration, or else that of the node with the highest term.
+    """Return the leader's membership configuration, or else that of the node with the highest term.
 
-    A node that has just joined knows no configuration yet, so the others are asked first.
+    Prefer nodes that know some voters: a node that has just joined knows none. Return None if no configuration is
+    known.
     """
     leader = cluster.leader()
     nodes = sorted(
@@ -200,14 +201,14 @@ def _print_text(found: dict[str, Any], opened: Opened) -> None:
 
 
 def _members(config: dict[str, Any]) -> str:
-    """The members in words: both halves of a joint configuration, and who is a learner."""
+    """Return a text that names the voters and learners. During joint consensus, it names the old voters, too."""
     from raftlab.view.describe import config_text
 
     return config_text(Config(tuple(config["voters"]), tuple(config["outgoing"]), tuple(config["learners"])))
 
 
 def _log_start(node: dict[str, Any]) -> str:
-    """Return what comes before the entries that are shown: a snapshot, or "…" for more entries."""
+    """Return the text before a node's entries: "…" if older entries are hidden, or else a note about its snapshot."""
     if len(node.get("log", [])) > 12:
         return "… "
     return (

@@ -1,4 +1,4 @@
-"""The summary of a run or an import: what `run` and `import` print."""
+"""Build and print the summary at the end of `raftlab run` and `raftlab import`."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ from raftlab.language import shown, tr, tr_as
 
 
 class Summary:
-    """Counts a run's events."""
+    """Counts the events, elections and commits of a run, and collects its leaders and broken guarantees."""
 
     def __init__(self) -> None:
         self.events = 0
@@ -24,7 +24,7 @@ class Summary:
         self.broken: list[dict[str, Any]] = []
 
     def observe(self, event: Event) -> None:
-        """Take one event."""
+        """Add the next event to the counts."""
         position = self.events
         self.events = position + 1
         self.last_us = event.at_us
@@ -46,7 +46,7 @@ class Summary:
             self.commits = max(self.commits, event.commit)
 
     def document(self, trace: str | None, **more: Any) -> dict[str, Any]:
-        """Return the JSON document."""
+        """Return the summary as a dict for JSON, with the extra fields in `more`."""
         return {
             "trace": trace,
             "events": self.events,
@@ -60,7 +60,7 @@ class Summary:
 
 
 def broken_line(broken: dict[str, Any]) -> str:
-    """Return one item of `broken_invariants` for people."""
+    """Return the line of text for one item of `broken_invariants`."""
     return tr(
         "BROKEN at event {event}: {invariant}: {text}",
         event=broken["event"],

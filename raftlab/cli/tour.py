@@ -1,7 +1,6 @@
-"""`raftlab` alone: the home screen, or the tour where no terminal is there to draw on.
+"""`raftlab` without a command: open the home screen. Without a terminal, print a short tour instead.
 
-The tour shows election, replication, partition and recovery as plain text, from a live run. Every sentence about the
-cluster describes a real event of this run.
+The tour runs a simulation, and prints its events in four chapters: election, replication, partition and recovery.
 """
 
 from __future__ import annotations
@@ -20,7 +19,7 @@ from raftlab.view.describe import describe, section
 
 
 class Chapter(Struct, frozen=True):
-    """A part of the run: its end, its introduction, and how many events of each kind to show."""
+    """A chapter of the tour. `words` introduces it, and `tell` says how many events of each kind to print."""
 
     title: str
     words: str
@@ -66,7 +65,7 @@ CHAPTERS = (
         tr(
             "The network works again. The old leader hears of the higher term and steps down. The new "
             "leader's entries\n"
-            "replace its uncommitted ones. No client got a wrong answer: the old leader never confirmed these."
+            "replace its uncommitted ones. Nobody had confirmed the lost commands, so no answer was wrong."
         ),
         10_000_000,
         {
@@ -94,7 +93,7 @@ def home() -> None:
 
 
 def tour() -> Iterator[str]:
-    """The tour's lines."""
+    """Yield the text of the tour, line by line."""
     lane = Lane.begin(open_scenario(SCENARIO))
     yield tr("raftlab: learn, teach and debug Raft. This is a short tour of a live cluster.")
     for chapter in CHAPTERS:
@@ -114,7 +113,7 @@ def tour() -> Iterator[str]:
 
 
 def _told(lane: Lane, chapter: Chapter) -> Iterator[str]:
-    """The chapter's events, in words."""
+    """Run the simulation to the end of a chapter, and yield a line for each event that the chapter shows."""
     first = lane.position + 1
     lane.move_to(chapter.until_us)
     left = dict(chapter.tell)
@@ -127,7 +126,7 @@ def _told(lane: Lane, chapter: Chapter) -> Iterator[str]:
 
 
 def _logs(lane: Lane) -> Iterator[str]:
-    """Return the logs of all nodes at the end."""
+    """Yield lines that show each node's log at the end of the run."""
     yield tr("At the end, all five logs are the same. An entry is shown as term:text. Entries before | are committed.")
     for node in lane.state().nodes.values():
         entries = [f"{entry.term}:{entry.text}" for entry in node.log]

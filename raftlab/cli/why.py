@@ -1,4 +1,4 @@
-"""`raftlab why`: the events that led to one, oldest first."""
+"""`raftlab why`: print the chain of events that caused an event, oldest first."""
 
 from __future__ import annotations
 

@@ -1,4 +1,7 @@
-"""What can happen to one node. Each action calls the engine's rules, and names the command that replays it."""
+"""Define the actions that a search can try at one node, such as a timeout or a restart.
+
+An action runs the engine's rules. It also knows the commands that repeat it in a simulation.
+"""
 
 from __future__ import annotations
 
@@ -22,17 +25,17 @@ if TYPE_CHECKING:
     from raftlab.explore.limits import Limits
 
 SESSION: Final = "alice"
-"""The client that can repeat its command."""
+"""This is the name of the only client that can repeat its command."""
 
 
 class Action(Struct, frozen=True, gc=False):
-    """Something that happens at a node. `limit` names the limit that counts it."""
+    """Something that happens at a node. If `limit` is set, it names the field of `Limits` that counts this action."""
 
     limit: ClassVar[str] = ""
     node: str
 
     def run(self, step: Step) -> None:
-        """Let the rules of step.node answer."""
+        """Do this action at `step.node`, with the engine's rules."""
         raise NotImplementedError
 
     def commands(self) -> tuple[commands.AnyCommand, ...]:
@@ -91,13 +94,13 @@ class Retry(Propose, frozen=True):
 
 
 class Read(Action, frozen=True):
-    """A client reads x."""
+    """A client reads the key `x`."""
 
     limit = "reads"
     number: int
 
     def run(self, step: Step) -> None:
-        # A leader must know which messages it sent before a read. So its clock moves here, and nowhere else.
+        # A leader uses its clock to see which messages it sent before a read. In a search, only a read moves the clock.
         step.node.clock_us += 1
         step.rules.accept_read(step, "x", "bob", self.number, "linearizable")
         step.finish()
@@ -107,7 +110,7 @@ class Read(Action, frozen=True):
 
 
 class Keep(Chance):
-    """Replaces chance in a crash: so many entries survive without an fsync."""
+    """Replaces the random choice in a crash: `entries` says how many unsaved log entries survive."""
 
     def __init__(self, entries: int) -> None:
         super().__init__(0)
@@ -118,7 +121,7 @@ class Keep(Chance):
 
 
 class Restart(Action, frozen=True):
-    """A node crashes and restarts. For the others, a longer crash is the same as lost messages."""
+    """A node crashes and restarts at once. To the other nodes, a longer crash only looks like lost messages."""
 
     limit = "restarts"
     lose: ClassVar[int] = 0
@@ -168,7 +171,10 @@ class Change(Action, frozen=True):
 
 
 def possible(step: Step, limits: Limits, used: Mapping[str, int]) -> list[Action]:
-    """Return what can happen at step.node within the limits, except for messages. `used` counts by limit."""
+    """Return the actions that the limits allow at `step.node`, except for the arrival of messages.
+
+    `used` says how often the run has used each limit so far, such as {"restarts": 1}.
+    """
     actions = _actions(step, limits, used) if step.node.status is UP else ()
     return [it for it in actions if not it.limit or used.get(it.limit, 0) < getattr(limits, it.limit)]
 

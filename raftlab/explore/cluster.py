@@ -1,10 +1,12 @@
-"""A cluster with the engine's rules, as a model for the search.
+"""Let the search explore a cluster that follows the engine's rules.
 
-A state is one integer with a field for each part: the facts of the past, the messages on their way, and each node. A
-field has the number of its value. So a step only adds differences to the integer, and tables remember them.
+A state of the cluster is one integer, made of bit fields. The first field is the "past": the facts that the guarantees
+need (see `guarantees`). The second field is the set of messages in the network. Then each node has a field. Each
+different value gets a number, and the field stores only that number. So a step just adds a difference to the integer,
+and we cache these differences.
 
-The messages are a set. A message stays there after it has arrived, so it can arrive again. A lost message is one that
-never arrives. If the set grows beyond its limit, the search tries each way to lose the extra messages.
+A message stays in the network after it has arrived, so it can arrive again. If the network has more messages than the
+limit allows, the search tries each way to lose the extra ones.
 """
 
 from __future__ import annotations
@@ -29,29 +31,36 @@ if TYPE_CHECKING:
     from raftlab.trace.query import Query
 
 BITS: Final = 26
-"""The size of a field. Python hashes an integer in pieces of 61 bits, and with this size the fields overlap least."""
+"""Each field of a state has this many bits. With 26 bits, few states get the same hash in Python."""
 FIELD: Final = (1 << BITS) - 1
 NETWORK: Final = FIELD << BITS
 _REPLIES: Final = (RequestVoteReply, AppendEntriesReply, InstallSnapshotReply)
 
 Differences = Table[int] | None
-"""What to add to a state, for each value of one field (None: nothing)."""
+"""A function from the value of one field to the difference to add to the state. None means no change."""
 Effect = tuple[int, Differences, Differences]
-"""What to add to a state for the nodes, for the past, and for the network."""
+"""An effect has three differences to add to a state: for the nodes, for the past, and for the network."""
 Answers = Table[Effect | None]
-"""The rest of an exchange after the receiver has changed, for each state of the sender (None: no effect)."""
+"""A function from the sender's state to the effect of the reply to its message. None means no effect."""
 Exchange = tuple[int, int, Table[tuple[int, Answers]]]
-"""A message with its answer: the shifts of the sender and the receiver, and a table for each state of the receiver.
-The table has what to add for the receiver, and the rest. One table for all pairs of nodes would be much larger."""
+"""An exchange is one message and its reply.
+
+The tuple has the bit positions of the sender's and the receiver's fields, and a function. The function gets the
+receiver's state. It returns the difference for the receiver, and the `Answers`. One table for all pairs of states would
+need much more memory.
+"""
 Move = tuple[Action, int, Differences, Differences, tuple[Exchange, ...]]
-"""An action, its effect, and the exchanges that can follow in the same round."""
+"""A move has an action, the three parts of its `Effect`, and the exchanges that can follow in the same step."""
 Moves = Table[list[Move]]
-"""The moves for each state of a node."""
+"""A function from the number of a node's state to the moves that the node can make."""
 Counts = tuple[tuple[str, int], ...]
 
 
 class ClusterModel(Model):
-    """All runs of a cluster within limits (see search.Model). With `reach`, a state that matches counts as broken."""
+    """The states and steps of a cluster within limits (see search.Model).
+
+    With `reach`, the search looks for a state that meets this condition. `broken` then reports that state.
+    """
 
     def __init__(
         self, off: tuple[str, ...], limits: Limits, guarantees: Collection[str] = GUARANTEES, reach: Query | None = None
@@ -68,9 +77,9 @@ class ClusterModel(Model):
         self._shifts = {name: BITS * place for place, name in enumerate(self.scenario.nodes, 2)}
         self.start = self.pasts[frozenset()] + (self.networks[frozenset()] << BITS)
         self.start += sum(it << shift for it, shift in zip(self.nodes.first, self._shifts.values(), strict=True))
-        # All voters are the same at the start, so n1 can begin. But a condition can name another node.
+        # All voters are equal at the start, so we only try runs in which n1 acts first, unless `reach` names a node.
         self.n1_begins = reach is None or not any(name in reach.text for name in self._shifts)
-        # Among the shortest runs, the first one wins. A story is clearer if a follower restarts, and n1 mostly leads.
+        # With restarts, try n1 last. n1 is usually the leader, and a run is easier to follow if a follower restarts.
         self._turns = sorted(self._shifts.values(), reverse=bool(limits.restarts and not limits.commands))
         self._only_won = limits.elections == "won"
         self._texts: Memo[Receive, str] = Memo(repr)
@@ -103,12 +112,12 @@ class ClusterModel(Model):
                 difference += remembering(state & FIELD)
             if sending is not None:
                 difference += sending(state & NETWORK)
-            begun = state + difference if difference else state  # the search doesn't look up the same object again
+            begun = state + difference if difference else state  # `expand` quickly skips the same object.
             if not exchanges:
                 reached.append(begun)
                 continue
             ends = [begun]
-            for sender, receiver, deliveries in exchanges:  # each message arrives, or it doesn't
+            for sender, receiver, deliveries in exchanges:  # Try both cases: the message arrives, or it is lost.
                 for end in ends.copy():
                     received, answers = deliveries(end >> receiver & FIELD)
                     effect = answers(end >> sender & FIELD)
@@ -127,25 +136,28 @@ class ClusterModel(Model):
         return self._with_losses(reached) if self.limits.messages else reached
 
     def broken(self, state: int) -> str | None:
-        """Return the guarantee that the run to this state has broken, or the condition that it has reached."""
+        """Return the name of the guarantee that is broken in this state, or None.
+
+        With `reach`, return the text of the condition if this state meets it.
+        """
         if self._reach is not None:
             return self._reach.text if self._reach.holds(self.cluster(state)) else None
         past = self.pasts.key[state & FIELD]
         return past if type(past) is str else None
 
     def cluster(self, state: int) -> Cluster:
-        """Return the nodes of a state. The cluster is valid until the next call of any method. Don't change it."""
+        """Return a state as a `Cluster`. Don't change the result. It is valid only until the next method call."""
         return self.nodes.cluster([state >> shift & FIELD for shift in self._shifts.values()])
 
     def after(self, state: int, action: Action) -> tuple[int, tuple[Receive, ...]]:
-        """Return the state after one action, and the messages that the node sends. They aren't in the network yet."""
+        """Return the state after one action, and the messages that the node sends. Don't add them to the network."""
         shift, past = self._shifts[action.node], state & FIELD
         number = state >> shift & FIELD
         reaction = self._react(number, action, self._counts(past))
         return state + (reaction.node - number << shift) + self._remember(reaction.facts, past), reaction.sent
 
     def actions(self, state: int, successor: int) -> list[Action]:
-        """Return the actions of a step, with all requests before their answers."""
+        """Return the actions that lead from `state` to `successor`. All requests come before the replies."""
         needed = set(self._messages(successor & NETWORK)).difference(self._messages(state & NETWORK))
         for first, _, _, _, exchanges in self._moves(state):
             begun, requests = self.after(state, first)
@@ -175,7 +187,7 @@ class ClusterModel(Model):
 
     def _with_one_changer(self, state: int, moves: list[Move]) -> list[Move]:
         if any(type(move[0]) is Change for move in moves):
-            newest = self.cluster(state).leaders()[0].name  # a simulation gives the command to this leader
+            newest = self.cluster(state).leaders()[0].name  # A replay can give the change only to this leader.
             return [move for move in moves if type(move[0]) is not Change or move[0].node == newest]
         return moves
 
@@ -186,7 +198,7 @@ class ClusterModel(Model):
         shift, nodes = self._shifts[name], self.nodes.nodes
         return [state for state in states if nodes[state >> shift & FIELD].role is LEADER]
 
-    # -- what the tables compute, once for each key ---------------------------------------------------------------
+    # -- methods that compute the values in the caches ------------------------------------------------------------
 
     def _own_moves(self, counts: Counts, number: int) -> list[Move]:
         step = self.nodes.enter(self.nodes.nodes[number])
@@ -237,11 +249,11 @@ class ClusterModel(Model):
         return [(self.networks[frozenset(kept)] << BITS) - network for kept in choices]
 
     def _messages(self, network: int) -> list[Receive]:
-        """Return the messages on their way, in an order that is the same in every process."""
+        """Return the messages in the network, in an order that is the same in every process."""
         return sorted(self.networks.key[network >> BITS], key=self._texts.__getitem__)
 
     def _counts(self, past: int) -> Counts:
-        """Return the uses of limits, with the highest number of each limit last."""
+        """Return sorted pairs such as ("restarts", 2). The last pair for a limit says how often the run has used it."""
         return tuple(sorted((it.limit, it.number) for it in self.pasts.key[past] if type(it) is Used))
 
 

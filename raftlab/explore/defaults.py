@@ -1,4 +1,7 @@
-"""The limits in which each broken variant breaks a guarantee. With one term less, this guarantee holds."""
+"""For each way to break a rule (a "variant"), give limits in which the search finds a broken guarantee.
+
+With one term less, the search finds no run that breaks this guarantee.
+"""
 
 from __future__ import annotations
 
@@ -42,16 +45,19 @@ AIMS: Final[dict[tuple[str, ...], str]] = {
     ("acknowledge-before-fsync",): "Leader Completeness",
     ("append-without-comparing",): "Log Matching",
 }
-"""The only guarantee to check in the variant's own limits. Its run shows best why the rule exists."""
+"""By default, the search checks only one guarantee for these variants: the one that best explains the rule."""
 
 
 def needs_clocks(variant: str) -> bool:
-    """Return whether only runs with real times show what this variant breaks. Then raftlab tries random runs."""
+    """Return whether a variant does harm only in runs with real timing.
+
+    For such variants, raftlab tries random runs.
+    """
     return variant not in LIMITS
 
 
 def default_limits(off: tuple[str, ...]) -> Limits:
-    """Return limits that are wide enough for each of these variants."""
+    """Return limits that are large enough to show the damage of each variant in `off`."""
     needed, plain = [LIMITS[variant] for variant in off if variant in LIMITS] or [TRUE_RULES], Limits()
     widest: dict[str, Any] = {}
     for name in Limits.__struct_fields__:

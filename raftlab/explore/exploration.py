@@ -1,4 +1,4 @@
-"""Start the right search for a question, and say exactly what its answer proves."""
+"""Choose between a full search and random runs, and explain to the user what the result proves."""
 
 from __future__ import annotations
 
@@ -26,7 +26,7 @@ if TYPE_CHECKING:
     from raftlab.trace import Timeline
 
 EXAMPLES: Final = {"two leaders at once": "len(leaders) >= 2"}  # not for people
-"""Conditions that have a name."""
+"""A user can give one of these names to `--reach`, instead of the condition itself."""
 
 
 def explore(
@@ -35,13 +35,13 @@ def explore(
     """Return a search that has not begun yet.
 
     Args:
-        off: the broken variants.
-        limits: None takes the limits that these variants need, or random runs if they need clocks.
-        guarantee: the only guarantee to check, such as "Log Matching" or "log-matching" (None: all).
-        reach: a condition (see trace.query). The search looks for it instead of a broken guarantee.
+        off: These are the names of the rules to break, such as "vote-twice".
+        limits: If this is None, raftlab chooses limits for `off`. If timing matters, it tries random runs instead.
+        guarantee: The search checks only this guarantee, such as "log-matching". With None, it normally checks all.
+        reach: The search looks for this condition (see trace.query) instead of a broken guarantee.
 
     Raises:
-        RaftlabError: the guarantee or the condition is wrong.
+        RaftlabError: The guarantee is unknown, the condition is invalid, or both are given.
     """
     if off and all(map(needs_clocks, off)) and limits is None and reach is None:
         for setting in (SETTINGS[variant] for variant in off):
@@ -53,7 +53,7 @@ def explore(
 
 
 class AllRuns(SearchedRuns):
-    """Searches all runs within limits (see result.Exploration, and `explore` for the arguments)."""
+    """Searches all runs within limits. The function `explore` explains the arguments."""
 
     def __init__(
         self, off: tuple[str, ...], limits: Limits, guarantee: str | None = None, reach: str | None = None
@@ -68,7 +68,7 @@ class AllRuns(SearchedRuns):
         self.search = Search(self.model, limits.depth)
 
     def result(self) -> Result:
-        """Return the answer so far. A found run is played in a simulation first."""
+        """Return the result so far. If the search has found a run, replay it in a simulation to get its trace."""
         path = self.search.path()
         name = self.model.broken(path[-1]) if path else None
         timeline, sentences = self._found(path, name) if name else (None, list(self.not_found()))
@@ -102,7 +102,7 @@ class AllRuns(SearchedRuns):
             return timeline, sentences
         texts = [it.text for it in broken if it.invariant == name]
         assert texts, f"the checker doesn't confirm that the run breaks {name}"
-        if name == "Linearizable Read":  # the checker names revisions, but the run shows none
+        if name == "Linearizable Read":  # The checker's text has revision numbers, which the user doesn't see.
             return timeline, [
                 tr("A run breaks {name}: a node answers a read from an old state.", name=shown(name)),
                 shortest,
@@ -110,7 +110,7 @@ class AllRuns(SearchedRuns):
         return timeline, [tr("A run breaks {name}: {text}.", name=shown(name), text=shown(texts[0])), shortest]
 
     def not_found(self) -> Iterator[str]:
-        """Say what it means that the search has found nothing."""
+        """Yield sentences for a search that has found nothing. They say what this proves, and what it doesn't prove."""
         if not self.done:
             yield tr("The answer is partial: the search stopped early, and has found nothing so far.")
             yield tr("The search has checked all runs up to step {count}.", count=len(self.search.levels) - 1)
@@ -142,7 +142,7 @@ class AllRuns(SearchedRuns):
                 )
 
     def _never_happened(self) -> Iterator[str]:
-        """Warn if the answer is clean because too little can happen."""
+        """Yield warnings if the limits were too small to test much, for example if no node became the leader."""
         nodes, limits = self.model.nodes.nodes, self.limits
         if not any(node.role is LEADER for node in nodes):
             yield tr("In these runs, no node becomes the leader.")

@@ -1,8 +1,8 @@
-"""The guarantees that a search checks, and the facts that it must remember for them.
+"""Define the guarantees that a search checks, and the facts that it must remember to check them.
 
-Most guarantees are about the past: two leaders of one term break Election Safety, even if the first one has crashed.
-So each state has a set of facts, and each new fact is compared with the older ones. `core.invariants.Checker` shares no
-code with this module, and checks each run that a search finds.
+Most guarantees depend on the past. For example, two leaders in one term break Election Safety, even if the first leader
+has crashed. So each state has a set of facts, and the search compares each new fact with the older ones. When the
+search finds a run, `core.invariants.Checker` checks it again with independent code.
 """
 
 from __future__ import annotations
@@ -29,25 +29,28 @@ GUARANTEES: Final = {
     "Linearizable Read": tr("A read never returns older data than a client already knew."),
     "At Most Once": tr("A request takes effect only once, even if the client repeats it."),
 }
-"""The five guarantees of the paper's Figure 3, and two for clients."""
+"""These are the five guarantees in Figure 3 of the Raft paper, and two guarantees for clients."""
 
 
 class Fact(Struct, frozen=True, gc=False):
-    """Something that has happened. A search remembers it only if it checks the fact's `guarantee` (None: always)."""
+    """Something that has happened in a run.
+
+    A search remembers a fact only if it checks the fact's `guarantee`, or if `guarantee` is None.
+    """
 
     guarantee: ClassVar[str | None] = None
 
     def after(self, past: frozenset[Fact]) -> Fact:
-        """Return the fact to remember, if this one happens after those."""
+        """Return the fact to remember, given the earlier facts in `past`. By default, that is this fact itself."""
         return self
 
     def contradicts(self, other: Fact) -> bool:
-        """Return whether both facts together break the guarantee. One of the two must say so."""
+        """Return whether this fact and `other` together break the guarantee. The caller tries both orders."""
         return False
 
 
 class Used(Fact, frozen=True):
-    """The run has used a limit, such as "restarts", for the `number`th time."""
+    """The run has done a limited action `number` times. For example, Used("restarts", 2) means two restarts."""
 
     limit: str
     number: int
@@ -74,7 +77,7 @@ class LeaderDeleted(Fact, frozen=True):
 
 
 class Stored(Fact, frozen=True):
-    """A node has stored an entry after an entry from `term_before`."""
+    """A node has stored `entry`. `term_before` is the term of the previous entry in its log."""
 
     guarantee = "Log Matching"
     entry: Entry
@@ -126,7 +129,7 @@ class Applied(Fact, frozen=True):
 
 
 class TookEffect(Fact, frozen=True):
-    """The request that a client can repeat has changed the store, as the entry at this index."""
+    """The entry at `index` has changed the key-value store. It comes from the client that can repeat its request."""
 
     guarantee = "At Most Once"
     index: int
@@ -136,14 +139,14 @@ class TookEffect(Fact, frozen=True):
 
 
 class Known(Fact, frozen=True):
-    """A client knows this revision of the store."""
+    """A client has seen this revision of the key-value store."""
 
     guarantee = "Linearizable Read"
     revision: int
 
 
 class ReadBegan(Fact, frozen=True):
-    """A read has begun when clients knew the revision `known`."""
+    """A read has begun. `known` is the highest revision that any client had seen by then."""
 
     guarantee = "Linearizable Read"
     number: int
@@ -168,11 +171,11 @@ WITH_FACTS: Final = frozenset({
     events.BecameLeader, events.LogTruncated, events.EntryAppended, events.EntriesAppended, events.CommitAdvanced,
     events.EntryApplied, events.EntriesApplied, events.ReadStarted, events.ReadAnswered,
 })  # fmt: skip
-"""The kinds of events that `facts_of` needs."""
+"""`facts_of` finds facts only in these kinds of events."""
 
 
 def facts_of(event: events.Event, node: Node) -> Iterator[Fact]:
-    """Return the facts of an event. `node` is the node just before the event."""
+    """Yield the facts that an event adds. `node` is the state of the node just before the event."""
     log = node.log
     if type(event) is events.BecameLeader:
         yield Won(event.term, node.name)
@@ -201,11 +204,11 @@ def facts_of(event: events.Event, node: Node) -> Iterator[Fact]:
 
 
 Past = frozenset[Fact] | str
-"""The facts of a run, or the name of the guarantee that the run has broken."""
+"""The past of a run is a set of facts. Once a guarantee is broken, the past is only the name of that guarantee."""
 
 
 def remember(past: Past, facts: tuple[Fact, ...]) -> Past:
-    """Return the past with new facts."""
+    """Return `past` with the new facts added. If a fact breaks a guarantee, return the guarantee's name instead."""
     if isinstance(past, str):
         return past
     for happened in facts:

@@ -1,4 +1,4 @@
-"""The limits of a search: what can happen in a run, and how often."""
+"""Define the limits of a search: what can happen in a run, and how often."""
 
 from __future__ import annotations
 
@@ -35,7 +35,7 @@ MEANINGS: Final = {
     "disk": tr("`fast` saves at once, `slow` needs a step for each fsync"),
     "depth": tr("steps in a run"),
 }
-"""What each limit means."""
+"""This table explains each field of `Limits`."""
 
 STEPS: Final = {
     "round": tr("In one step, a node acts, some nodes get its messages, and their answers return in a fixed order."),
@@ -51,7 +51,10 @@ _RANGES: Final = {"nodes": range(1, 8), "learners": range(3), "messages": range(
 
 
 class Limits(Struct, frozen=True, kw_only=True):
-    """The limits of a search (see MEANINGS). `depth` 0 means no limit, and `window` 0 means the paper's way to send."""
+    """The limits of a search. `MEANINGS` explains each field.
+
+    If `depth` is 0, a run can have any length. If `window` is 0, a leader sends entries as in the Raft paper.
+    """
 
     step: str = "round"
     nodes: int = 3
@@ -72,7 +75,7 @@ class Limits(Struct, frozen=True, kw_only=True):
     depth: int = 0
 
     def changed(self, settings: Iterable[str]) -> Limits:
-        """Return these limits with settings such as "terms=3". Raise RaftlabError if a setting is wrong."""
+        """Return a copy with settings such as "terms=3" applied. Raise RaftlabError if a setting is wrong."""
         values: dict[str, Any] = {}
         for setting in settings:
             name, _, value = setting.partition("=")
@@ -103,10 +106,11 @@ class Limits(Struct, frozen=True, kw_only=True):
                 )
             values[name] = value if name in _WORDS else int(value)
         if values.get("step", self.step) != self.step:
-            values = {"messages": self.messages + 1, "depth": 0, **values}  # a round has its own message on the way
+            # With `step=message`, the network needs room for one more message than with `step=round`.
+            values = {"messages": self.messages + 1, "depth": 0, **values}
         limits = replace(self, **values)
         if limits.step == "message" or limits.disk == "slow":
-            limits = replace(limits, elections="any")  # here an election needs several steps
+            limits = replace(limits, elections="any")  # Here, nobody can win an election in one step.
         if limits.step == "message" and not limits.messages:
             raise RaftlabError(
                 tr("with `step=message` and `messages=0`, no message can arrive. Use `messages=1` or more")
@@ -114,7 +118,7 @@ class Limits(Struct, frozen=True, kw_only=True):
         return limits
 
     def shown(self) -> dict[str, int | str]:
-        """Return the limits that allow something, by name."""
+        """Return the limits to show to the user, by name. Leave out limits that are 0 or make no difference."""
         unused = {"membership": not self.changes, "disk": self.disk == "fast", "elections": self.elections == "any"}
         return {name: value for name, value in asdict(self).items() if value and not unused.get(name)}
 
@@ -123,7 +127,7 @@ class Limits(Struct, frozen=True, kw_only=True):
         return " ".join(f"{name}={value}" for name, value in self.shown().items())
 
     def scenario(self, off: tuple[str, ...]) -> Scenario:
-        """Return the cluster at the start of each run."""
+        """Return the scenario that describes the cluster at the start of each run."""
         names = tuple(f"n{number + 1}" for number in range(self.nodes + self.learners))
         parameters = Parameters(
             membership=self.membership,

@@ -1,6 +1,7 @@
-"""One node without time: the engine's rules answer an action, and the answer is computed only once.
+"""Compute what an action does to one node, and cache the result.
 
-A million states of a cluster contain only some thousand states of single nodes. So the rules run rarely.
+A million states of a cluster contain only a few thousand different states of single nodes. So the engine's rules rarely
+need to run.
 """
 
 from __future__ import annotations
@@ -32,7 +33,7 @@ _INDICES: Final = attrgetter("match_index", "next_index")
 
 
 class Reaction(NamedTuple):
-    """What an action does: the number of the node's new state, the messages that it sends, and new facts."""
+    """The result of an action: the number of the node's new state, the messages that the node sends, and new facts."""
 
     node: int
     sent: tuple[Receive, ...] = ()
@@ -40,17 +41,18 @@ class Reaction(NamedTuple):
 
 
 class NodeStates:
-    """Gives numbers to the states of nodes, and is the world around their rules (engine.World).
+    """Gives each state of a node a number, and runs the engine's rules on it (as an `engine.World`).
 
-    `reactions[number, action]` is what an action does. `stuck` says that a broken variant has led to a state in which
-    an assertion of the engine fails. The node ignores such an action.
+    `reactions[number, action]` is the cached result of an action. With a broken rule, an action can make an assertion
+    in the engine fail. Then the node ignores the action, and `stuck` becomes True.
 
     Args:
-        guarantees: the guarantees whose facts count.
-        with_leader: two states differ if the node knows another leader. No rule needs this within a search.
-        with_flow: all that a leader knows about a follower counts, not only matchIndex and nextIndex. The rest decides
-            what the leader sends after an answer. So it doesn't matter if the round ends there and loses the message.
-        longest_log: a longer log counts as `stuck`. A variant that stores entries twice could go on for ever.
+        guarantees: Only the facts for these guarantees are recorded.
+        with_leader: If True, the leader that a node knows is part of its state. Only `--reach` needs this.
+        with_flow: If True, a leader's state includes its flow control for each follower, not only matchIndex and
+            nextIndex. Flow control decides what the leader sends after a reply. It doesn't matter if that message is
+            always lost.
+        longest_log: A longer log counts as a failed assertion. Otherwise, a broken rule could make a log grow for ever.
     """
 
     def __init__(
@@ -71,9 +73,10 @@ class NodeStates:
         self.first = [self.number(node) for node in self._cluster.nodes.values()]
 
     def number(self, node: Node) -> int:
-        """Return the number of a node's state. Times and counters don't count. The node must never change again."""
+        """Return the number of a node's state. Timers and counters are ignored. Never change `node` after this call."""
         if node.held:
-            node.held = tuple(dict.fromkeys(node.held))  # without this, heartbeats could fill the list for ever
+            # Remove duplicates, or heartbeat replies could pile up for ever.
+            node.held = tuple(dict.fromkeys(node.held))
         key = (
             _PLAIN_FIELDS(node),
             tuple(node.log),
@@ -93,19 +96,25 @@ class NodeStates:
         return number
 
     def enter(self, node: Node) -> Step:
-        """Return a step at this node."""
+        """Put `node` into the cluster, and return the `Step` with which rules can run at this node."""
         self._cluster.nodes[node.name] = node
         self._step.enter(node, 0, None)
         return self._step
 
     def cluster(self, numbers: list[int]) -> Cluster:
-        """Return a cluster of these nodes. It is valid until the next call of any method."""
+        """Return a cluster whose nodes have the states with these numbers.
+
+        It is valid only until the next method call.
+        """
         for number in numbers:
             self.enter(self.nodes[number])
         return self._cluster
 
     def react(self, number: int, action: Action) -> Reaction:
-        """Run the rules, and return what an action does. `reactions` also remembers the answer."""
+        """Run an action on a copy of the node state `number`, and return the result.
+
+        `reactions` is the cached version.
+        """
         node = self.nodes[number].copy()
         if node.status is not UP:
             return Reaction(number)
@@ -118,19 +127,20 @@ class NodeStates:
                 raise
             self.stuck = True
             return Reaction(number)
-        if len(self._sent) > 1:  # a story is clearer if a follower gives the deciding vote, and n1 mostly leads
+        # Deliver to n1 last. n1 is usually the leader, and a run is clearer if a follower's vote decides.
+        if len(self._sent) > 1:
             self._sent.sort(key=lambda it: it.node == "n1")
         return Reaction(self.number(node), tuple(self._sent), tuple(self._facts))
 
     def emit(self, event: Event) -> int:
-        """Let an event change the node, and note its facts."""
+        """Apply an event to the node, and record the event's facts."""
         if type(event) in WITH_FACTS:
             self._facts += [fact for fact in facts_of(event, self._step.node) if fact.guarantee in self._guarantees]
         event.evolve(self._cluster)
         return 0
 
     def send(self, step: Step, to: str, message: Message, rule: str) -> None:
-        """Note a message."""
+        """Record that the node sends a message."""
         self._sent.append(self._messages[Receive(to, step.node.name, message)])
 
     def set_timer(self, step: Step, timer: str, after_us: int, rule: str, drawn: bool) -> None:

@@ -1,7 +1,7 @@
-"""Rules that need clocks: try runs with random faults until one fails, and then leave out each fault that it can spare.
+"""Test rules that depend on timing: try runs with random faults until one fails, then remove needless faults.
 
-Faults alone can stop any cluster. So a run breaks Liveness only if the true rules work with the same faults. This must
-be so with several seeds: one unlucky election proves nothing.
+Faults alone can stop any cluster. So a run breaks Liveness only if correct Raft keeps working with the same faults. We
+test this with several seeds, because one unlucky election proves nothing.
 """
 
 from __future__ import annotations
@@ -33,11 +33,11 @@ MOST_RUNS: Final = 1000
 MOST_FAULTS: Final = 4
 SEEDS: Final = 3
 STATES_A_RUN: Final = 1000
-"""A run takes about as long as so many states."""
+"""One random run takes about as long as a search needs for this many states."""
 
 
 class Setting(Struct, frozen=True):
-    """A cluster in which a rule matters, the faults to choose from, and the property to watch."""
+    """The setup that tests one rule: a scenario, the faults to choose from, and the guarantee to check."""
 
     scenario: Scenario
     faults: tuple[AnyCommand, ...]
@@ -92,11 +92,11 @@ SETTINGS: Final = {
         "Linearizable Read",
     ),
 }
-"""The setting for each variant that needs clocks."""
+"""This table has the setup for each broken rule that depends on timing."""
 
 
 class RandomRuns:
-    """Tries random runs, and shrinks the first one that fails (see result.Exploration)."""
+    """Tries random runs, and removes needless faults from the first run that fails (see result.Exploration)."""
 
     def __init__(self, off: tuple[str, ...], setting: Setting) -> None:
         self.off, self.setting = off, setting
@@ -106,7 +106,7 @@ class RandomRuns:
         self._work = self._search()
 
     def advance(self, count: int) -> None:
-        """Work for about as long as `count` states need."""
+        """Try runs for about as much time as a search needs for `count` states."""
         self._credit += count
         while not self.done and self._runs * STATES_A_RUN < self._credit:
             self.done = next(self._work, True)
@@ -116,7 +116,7 @@ class RandomRuns:
         return Progress(runs=self._runs)
 
     def result(self) -> Result:
-        """Return the answer so far. It is never complete, because random runs prove nothing about other runs."""
+        """Return the result so far. `complete` is always False, because random runs prove nothing about other runs."""
         limits: dict[str, int | str] = {"nodes": len(self.setting.scenario.nodes), "faults": MOST_FAULTS}
         name, found = self.setting.property, self._found
         if found is None:
@@ -128,7 +128,7 @@ class RandomRuns:
         timeline = empty_timeline(found)
         text = self._broken(found, timeline.append)
         sentences = [tr("A run breaks {name}. {text}.", name=shown(name), text=shown(text))]
-        if name == "Linearizable Read":  # the checker names revisions, but the run shows none
+        if name == "Linearizable Read":  # The checker's text has revision numbers, which the user doesn't see.
             sentences = [tr("A run breaks {name}: a node answers a read from an old state.", name=shown(name))]
         if name == LIVENESS:
             sentences.append(tr("With all rules on, the cluster confirms at least 90% of these commands."))
@@ -136,7 +136,7 @@ class RandomRuns:
         return Result(True, False, name, timeline, self.progress(), limits, tuple(sentences))
 
     def _search(self) -> Iterator[bool]:
-        """Pause after each try, with False for "not done"."""
+        """Find a failing run, and then remove its needless faults. Yield False ("not done") after each try."""
         seed, first = 0, len(self.setting.scenario.script)
         while self._found is None and self._runs < MOST_RUNS:
             seed += 1
@@ -157,7 +157,7 @@ class RandomRuns:
         return replace(plain, seed=seed, off=self.off, script=(*plain.script, *faults))
 
     def _try(self, scenario: Scenario) -> bool:
-        """Return whether a scenario fails because of the broken rule. Keep it if it does."""
+        """Return whether a scenario fails because of the broken rule. If so, store the scenario in `_found`."""
         if self.setting.property == LIVENESS:
             copies = [replace(scenario, seed=scenario.seed + number) for number in range(SEEDS)]
             fails = all(self._fails(it) and not self._fails(replace(it, off=())) for it in copies)
@@ -172,7 +172,7 @@ class RandomRuns:
         return bool(self._broken(scenario, lambda event: None))
 
     def _broken(self, scenario: Scenario, sink: Callable[[Event], object]) -> str:
-        """Play a scenario until its end, or until the property breaks. Return how it breaks, or ""."""
+        """Play a scenario. Return a text that says how it breaks the guarantee, or "" if the guarantee holds."""
         end_us, name = scenario.end_us or 0, self.setting.property
         checker, writes = Checker(), LateWrites(end_us)
 

@@ -1,6 +1,7 @@
-"""The authors' specification as a model for the search. Its counts must be exactly those of TLC.
+"""Let the search explore raft.tla, the specification by Raft's authors.
 
-As in `cluster`, a state is one integer. It has a field for the messages on their way, and a field for each node.
+The search must count exactly as many states as the model checker TLC does. As in the module `cluster`, a state is one
+integer. It has a bit field for the messages in the network, and one for each node.
 """
 
 from __future__ import annotations
@@ -22,15 +23,18 @@ from raftlab.explore.tables import Memo, Numbers, Originals
 from raftlab.language import shown, tr
 
 LIMITS: Final = Limits(step="message", nodes=3, terms=2, commands=1, messages=1)
-"""The limits of the known counts. Here `commands` is the length of a log, and the nodes start in term 1."""
+"""We know TLC's counts for these limits. Here, `commands` limits the length of a log, and nodes start in term 1."""
 _USED: Final = ("nodes", "terms", "commands", "messages", "depth")
 
 Steps = tuple[int, tuple[tuple[int, bool], ...]]
-"""The number of a node's steps. For each step that changes the state: what it adds, and whether it needs a check."""
+"""The number of steps that a node can take, and a pair for each step that changes the state.
+
+A pair has the difference to add to the state, and whether the guarantees must be checked again.
+"""
 
 
 class ReferenceModel:
-    """All runs of the specification within limits (see search.Model)."""
+    """The states and steps of the specification within limits (see search.Model)."""
 
     _symmetric = False
 
@@ -52,7 +56,7 @@ class ReferenceModel:
         self._first_table = self._verdicts[()]
 
     def successors(self, state: int) -> list[int]:
-        """Return the state after each step that changes it. A step beyond the limits only counts, as in TLC."""
+        """Return the state after each possible step. Leave out steps that change nothing or exceed the limits."""
         return [
             self._lowest(state + difference)
             for shift, table in self._steps[state & FIELD]
@@ -60,7 +64,7 @@ class ReferenceModel:
         ]
 
     def expand(self, states: list[int], search: Search) -> None:
-        """Add the new states to the search. Check one only if its step has changed what the guarantees read."""
+        """Add the successors of `states` to the search. Check the guarantees only after steps that can affect them."""
         parents, following, tables, symmetric = search.parents, search.following, self._steps, self._symmetric
         for state in states:
             generated = 0
@@ -81,7 +85,7 @@ class ReferenceModel:
                 return
 
     def broken(self, state: int) -> str | None:
-        """Return a guarantee that the nodes break in this state."""
+        """Return the name of a guarantee that is broken in this state, or None."""
         table = self._first_table
         for shift in self._shifts:
             table = table[state >> shift & FIELD]
@@ -89,7 +93,7 @@ class ReferenceModel:
         return verdict
 
     def _lowest(self, state: int) -> int:
-        """Return the state that counts for this one."""
+        """Return the state unchanged. `SymmetricModel` returns one fixed state for each group of symmetric states."""
         return state
 
     def _field(self, node: Node) -> int:
@@ -110,9 +114,10 @@ class ReferenceModel:
         return tuple(sorted([it for it in self._networks.key[network] if it.to == name], key=repr))
 
     def _steps_of(self, key: tuple[int, tuple[Message, ...]]) -> list[tuple[int | None, bool, Memo[int, int | None]]]:
-        """Return for each step: what it adds for the node, whether it needs a check, and what it adds for each network.
+        """Return a tuple for each step that a node can take.
 
-        None means that the step is beyond the limits.
+        The tuple has the difference for the node's field, whether to check the guarantees, and a table. The table gives
+        the difference for each value of the network's field. A difference is None if the step exceeds the limits.
         """
         old, outcomes = self._nodes.key[key[0]], []
         for new, sent, removed in steps(old, key[1]):
@@ -130,21 +135,25 @@ class ReferenceModel:
         return self._networks[rest | {sent} if sent else rest] - network
 
     def _check(self, nodes: tuple[Node, ...]) -> Any:
-        """Return the verdict about all nodes. If some are missing, return a table that takes the next node's number."""
+        """Return the guarantee that these nodes break, or None.
+
+        If `nodes` is not the whole cluster yet, return a table instead. Its key is the number of the next node's state.
+        """
         if len(nodes) < self._limits.nodes:
             return Memo(lambda it: self._verdicts[*nodes, _checked_part(self._nodes.key[it])])
         return next(filter(None, (broken_between(*pair) for pair in combinations(nodes, 2))), None)
 
 
 def _checked_part(node: Node) -> Node:
-    """Return a node without its vote and its peers, which no guarantee reads."""
+    """Return a copy of a node without `voted_for` and `peers`. No guarantee depends on these fields."""
     return replace(node, peers=(), voted_for=None)
 
 
 class SymmetricModel(ReferenceModel):
-    """States that differ only in the names of the nodes count as one state.
+    """A model in which states count as one if they differ only in the names of the nodes.
 
-    Among such states, the one with the lowest rank counts. A rank comes from the content, so all processes agree.
+    The search keeps the state with the lowest hash. The hash depends only on the content, so all processes keep the
+    same state.
     """
 
     _symmetric = True
@@ -161,7 +170,10 @@ class SymmetricModel(ReferenceModel):
         return lowest & (1 << self._size) - 1
 
     def _rename(self, shift: int, number: int) -> list[int]:
-        """Return a field for each order of the names. The field's part of the rank is above the bits of the state."""
+        """Return the value of one field for each way to rename the nodes.
+
+        Each value also has a hash of the field's content, in the bits above the state. `_lowest` adds up these hashes.
+        """
         fields = []
         for names in self._orders:
             if shift:
@@ -189,7 +201,7 @@ class ReferenceRuns(SearchedRuns):
         self.search = Search((SymmetricModel if symmetry else ReferenceModel)(limits), limits.depth)
 
     def result(self) -> Result:
-        """Return the answer so far. It has no trace, because these are not the engine's rules."""
+        """Return the result so far. It has no trace, because the specification doesn't use raftlab's engine."""
         search = self.search
         name = None if search.found is None else search.model.broken(search.found)
         answer = tr("The answer is partial: the search stopped early, and has found nothing so far.")
@@ -200,7 +212,7 @@ class ReferenceRuns(SearchedRuns):
         limits = " ".join(f"{key}={value}" for key, value in self._limits.items() if value)
         depth = search.depth + 1
         counts = tr(
-            "Counted as in TLC: {generated:,} generated and {distinct:,} distinct, depth {depth}.",
+            "Counted like the model checker TLC: {generated:,} states generated, {distinct:,} distinct, depth {depth}.",
             generated=search.generated,
             distinct=search.distinct,
             depth=depth,

@@ -1,8 +1,8 @@
-"""Play a found run in a real simulation, with the independent checker.
+"""Take the run that a search has found, replay it in a normal simulation, and check it again.
 
-A search knows only the order of actions. Here each action gets a time. Then the simulation runs as always, but this
-plan replaces chance: it says when a timer runs out, when an fsync ends, and when a message arrives. A timer can be late
-in such a run, but it is never early.
+A search knows only the order of the actions. So a `Plan` gives each action a time. The simulation then takes the times
+of timers, fsyncs and messages from the plan, and not from random numbers. In such a run, a timer can run out late, but
+never early.
 """
 
 from __future__ import annotations
@@ -31,11 +31,11 @@ if TYPE_CHECKING:
 
 LATENCY_US: Final = 10_000
 PAUSE_US: Final = 20_000
-"""The time before a command. It is longer than a message needs, so a story shows one thing after the other."""
+"""A replay waits this long before each command. A message needs less time, so the user sees one thing at a time."""
 
 
 def empty_timeline(scenario: Scenario, found: str = "") -> Timeline:
-    """Return a timeline for a scenario's events. `found` is the guarantee that its story is about."""
+    """Return an empty timeline for a scenario. `found` names the guarantee that the run breaks."""
     return Timeline(
         TraceHeader(
             VERSION,
@@ -49,7 +49,10 @@ def empty_timeline(scenario: Scenario, found: str = "") -> Timeline:
 
 
 def replay(model: ClusterModel, actions: list[Action], guarantee: str = "") -> tuple[Timeline, list[Broken]]:
-    """Return the trace of a run until a guarantee breaks, and what the checker finds in it."""
+    """Replay the actions until `guarantee` breaks.
+
+    Return the trace, and the broken guarantees that the checker found.
+    """
     timeline, checker = empty_timeline(model.scenario, guarantee), Checker()
     plan = Plan(model, actions)
     simulation = Planned(plan, replace(model.scenario, end_us=plan.end_us), timeline, checker)
@@ -61,7 +64,7 @@ def replay(model: ClusterModel, actions: list[Action], guarantee: str = "") -> t
 
 
 class Plan:
-    """The actions with their times. `arrivals` says when a message arrives, by the time at which it is sent."""
+    """The actions of a run, each with its time. `arrivals[sent_us, message]` lists the times when a message arrives."""
 
     def __init__(self, model: ClusterModel, actions: list[Action]) -> None:
         parameters = model.scenario.parameters
@@ -84,12 +87,15 @@ class Plan:
         self.end_us = now_us
 
     def next_us(self, wanted: Action, now_us: int, after_us: int) -> int:
-        """Return when an action happens next. If it never does, return a time `after_us` after the end."""
+        """Return the time when `wanted` happens next.
+
+        If it never happens, return the plan's end time plus `after_us`.
+        """
         return next((at_us for at_us, it in self.actions if at_us > now_us and it == wanted), self.end_us + after_us)
 
 
 class Planned(Simulation):
-    """A simulation that follows a plan instead of chance."""
+    """A simulation that takes its times from a `Plan`, and not from random numbers."""
 
     def __init__(self, plan: Plan, scenario: Scenario, timeline: Timeline, checker: Checker) -> None:
         self._plan = plan
@@ -99,7 +105,7 @@ class Planned(Simulation):
         self._create(scenario.created())
 
     def take(self, action: Action, at_us: int) -> None:
-        """Run until an action has happened."""
+        """Make an action happen at the time `at_us`, and run the simulation until then."""
         if isinstance(action, Restart):
             self.chance = Keep(action.keep)
         if isinstance(action, Propose) and action.session:
@@ -109,7 +115,7 @@ class Planned(Simulation):
             for number, command in enumerate(given, 1):
                 self.give(command, at_us - PAUSE_US * (len(given) - number))
         self.run(at_us)
-        self.reschedule()  # the new messages, timers and fsyncs are only in the cluster so far
+        self.reschedule()  # Add the new messages, timers and fsyncs to the simulation's queue.
 
     def _ask(self, action: Propose, at_us: int) -> None:
         retries_us = [due_us for due_us, it in self._plan.actions if due_us > at_us and isinstance(it, Retry)]

@@ -1,4 +1,4 @@
-"""What a screen needs from a search of any kind: slices of work, the progress, and the result."""
+"""Define the interface that all kinds of searches share, and their progress and result."""
 
 from __future__ import annotations
 
@@ -14,10 +14,10 @@ if TYPE_CHECKING:
 
 
 class Progress(Struct, frozen=True):
-    """How far a search is.
+    """The progress of a search.
 
-    `distinct` counts different states, and `generated` also counts repeated ones. `estimate` guesses the last value of
-    `distinct` if nothing breaks (None: too early). A search with random runs counts only its `runs`.
+    `distinct` counts different states, and `generated` also counts repeated ones. `estimate` guesses how many different
+    states there are in total, or is None without a good guess. Random runs set only `runs`.
     """
 
     generated: int = 0
@@ -41,11 +41,11 @@ class Progress(Struct, frozen=True):
 
 
 class Result(Struct, frozen=True):
-    """The answer of a search.
+    """The result of a search.
 
-    If a run was `found`, `timeline` has it, and `property` is the broken guarantee or the reached condition.
-    `complete`: the answer is sure within the limits, so the run is a shortest one, or there is none. `sentences` say
-    all this to a person, the most important one first.
+    If `found` is True, `property` names the broken guarantee or the reached condition. `timeline` is the trace of that
+    run, if there is a trace. `complete` means that the search has finished: it has found a shortest run, or no such run
+    exists within the limits. `sentences` explain the result to the user, the most important one first.
     """
 
     found: bool
@@ -58,30 +58,30 @@ class Result(Struct, frozen=True):
 
 
 class Exploration(Protocol):
-    """A search for a run. To stop it, don't call `advance`. You can go on at any time."""
+    """A search that works only while you call `advance`. So you can pause it and continue at any time."""
 
     @property
     def done(self) -> bool:
-        """Whether more work would change nothing."""
+        """Return whether the search has finished."""
 
     def advance(self, count: int) -> None:
-        """Work for about as long as `count` states need. 1,000 states need some hundredths of a second."""
+        """Do about as much work as `count` states need. 1,000 states usually take less than 0.1 s."""
 
     def progress(self) -> Progress:
         """Return how far the search is."""
 
     def result(self) -> Result:
-        """Return the answer so far. Before the search is done, the answer is partial."""
+        """Return the result so far. Before the search is done, the result is partial."""
 
 
 class SearchedRuns:
-    """An exploration that a `Search` does. Each kind adds its own `result`."""
+    """The base class for an `Exploration` that uses a `Search`. Each subclass adds the method `result`."""
 
     search: Search
 
     @property
     def done(self) -> bool:
-        """Whether the search has found a broken state, or has seen all states."""
+        """Return whether the search has found a state that breaks a guarantee, or has seen all states."""
         return self.search.done
 
     def advance(self, count: int) -> None:

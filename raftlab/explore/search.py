@@ -1,4 +1,4 @@
-"""A breadth-first search in slices. It knows nothing about Raft."""
+"""This module has a breadth-first search that can pause and continue. It knows nothing about Raft."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ class Model(Protocol):
         """Return the name of a property that this state breaks, or None."""
 
     def expand(self, states: list[int], search: Search) -> None:
-        """Count all steps from these states, and add the new states to the search. Stop at a broken one.
+        """Add the new successors of `states` to the search, and count all steps. Stop if a new state breaks a property.
 
         A model can replace this with a faster loop that adds the same states in the same order.
         """
@@ -38,11 +38,12 @@ class Model(Protocol):
 
 
 class Search:
-    """Visits all states after one step, then all after two steps, and so on. So the first broken one is the nearest.
+    """A breadth-first search, which finds a shortest path to a state that breaks a property.
 
-    `parents` has each known state with the state before it. `levels` counts the states at each distance from the start,
-    up to the states in `frontier`. `following` are the new states, one step further. `found` is the broken state.
-    No run gets more than `most_steps` steps (0: no limit).
+    `parents` maps each known state to the state before it. `frontier` has the states at the current distance from the
+    start, and `following` has the new states one step further. `levels` counts the states at each distance, up to
+    `frontier`. `found` is the state that breaks a property, or None. A run has at most `most_steps` steps, and 0 means
+    no limit.
     """
 
     def __init__(self, model: Model, most_steps: int = 0) -> None:
@@ -58,22 +59,22 @@ class Search:
 
     @property
     def distinct(self) -> int:
-        """The number of different states so far."""
+        """Return the number of different states so far."""
         return len(self.parents)
 
     @property
     def depth(self) -> int:
-        """The number of steps to the furthest state so far. (TLC counts the start, too, so it says one more.)"""
+        """Return the number of steps to the furthest state so far. The model checker TLC reports one more."""
         return len(self.levels) - 1 + bool(self.following)
 
     @property
     def waiting(self) -> int:
-        """The number of known states whose steps the search hasn't tried yet."""
+        """Return the number of known states whose steps the search hasn't tried yet."""
         return len(self.frontier) - self.place + len(self.following)
 
     @property
     def done(self) -> bool:
-        """Whether the search has found a broken state, or has seen all states."""
+        """Return whether the search has found a state that breaks a property, or has seen all states."""
         return self.found is not None or not self.frontier
 
     def advance(self, count: int) -> None:
@@ -94,7 +95,7 @@ class Search:
         self.model.expand(states, self)
 
     def path(self, state: int | None = None) -> list[int]:
-        """Return the states from the start to a known state (None: to the broken one, if there is one)."""
+        """Return the states from the start to `state`, which is `found` by default. If both are None, return []."""
         states = []
         state = self.found if state is None else state
         while state is not None:
@@ -103,13 +104,16 @@ class Search:
         return states[::-1]
 
     def estimate(self) -> int | None:
-        """Guess the number of all states (None: too early). The guess is that the growth slows down as it just did."""
+        """Estimate the total number of states, or return None if it is too early for that.
+
+        The estimate assumes that the growth from level to level keeps slowing down as in the last levels.
+        """
         if len(self.levels) < 6:
             return None
         first, second, third, last = self.levels[-4:]
         growth = last / third
         slowing = (growth * first / second) ** 0.5
-        if growth > 3 or (slowing > 0.99 and growth >= 1):  # an earlier guess can be 400 times too high
+        if growth > 3 or (slowing > 0.99 and growth >= 1):  # At this stage, a guess can be 400 times too high.
             return None
         total, size, depth = float(sum(self.levels)), float(last), len(self.levels) - 1
         while size >= 1 and depth != self.most_steps:

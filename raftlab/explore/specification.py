@@ -1,7 +1,8 @@
-"""The steps of one node in raft.tla, the specification by Raft's authors. Comments name its actions.
+"""Implement the steps of one node in raft.tla, the specification by Raft's authors. Comments name its actions.
 
-This is not raftlab's Raft. The model checker TLC has counted the states of this one, so it can test our search.
-It has no history variables, no restarts and no repeated messages. All commands are equal, so an entry is only its term.
+This code is separate from raftlab's engine. The model checker TLC has counted the states of the specification, so we
+can test our search against these counts. We leave out history variables, restarts and repeated messages. All commands
+are equal, so a log stores only the term of each entry.
 """
 
 from __future__ import annotations
@@ -16,7 +17,7 @@ if TYPE_CHECKING:
 
 
 class Peer(Struct, frozen=True):
-    """What a node knows about one node, which can be itself."""
+    """What a node knows about one node of the cluster. A node also has a `Peer` for itself."""
 
     answered: bool = False
     granted: bool = False
@@ -40,19 +41,22 @@ class Node(Struct, frozen=True):
         return self.log[index - 1] if 0 < index <= len(self.log) else 0
 
     def noting(self, name: int, **changes: int) -> Node:
-        """Return this node with new knowledge about one node."""
+        """Return a copy of this node, with `changes` applied to `peers[name]`."""
         return replace(self, peers=(*self.peers[:name], replace(self.peers[name], **changes), *self.peers[name + 1 :]))
 
 
 class Message(Struct, frozen=True):
-    """What all messages have."""
+    """The base class of all messages."""
 
     sender: int
     to: int
     term: int
 
     def handle(self, node: Node) -> Iterator[Outcome]:
-        """Return what the receiver can do, if its term is at least the message's term."""
+        """Yield the possible results when `node` gets this message.
+
+        The node's term must be at least the message's term.
+        """
         raise NotImplementedError
 
 
@@ -126,7 +130,7 @@ class AppendEntriesReply(Message, frozen=True):
 
 
 def steps(node: Node, messages: tuple[Message, ...]) -> Iterator[Outcome]:
-    """Return all that can happen at a node, with these messages on their way to it."""
+    """Yield the result of each step that `node` can take. `messages` are on their way to this node."""
     if node.role == "leader":
         yield from _lead(node)
     else:  # Timeout

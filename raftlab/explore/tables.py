@@ -1,4 +1,4 @@
-"""Tables that make a search fast: they compute each answer once, keep each value once, and give numbers to values."""
+"""These small caches make a search fast, and save memory."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ Table = Callable[[int], Value]
 
 
 class Memo(dict[Key, Value]):
-    """The results of a function. `memo[key]` calls the function only the first time."""
+    """A cache for a function. `memo[key]` calls the function only the first time."""
 
     __slots__ = ("_function",)
 
@@ -24,12 +24,12 @@ class Memo(dict[Key, Value]):
 
 
 def cached(function: Table[Value]) -> Table[Value]:
-    """Return the function with a Memo. A call takes half the time of `memo[key]` or of `functools.cache`."""
+    """Return a cached version of a function. A call takes half the time of `memo[key]` or of `functools.cache`."""
     return Memo(function).__getitem__
 
 
 class Originals(dict[Key, Key]):
-    """`originals[value]` is the first equal value. Without copies, more tables fit into the processor's cache."""
+    """Keeps one copy of equal values to save memory. `originals[value]` returns the first equal value that it saw."""
 
     __slots__ = ()
 
@@ -39,7 +39,10 @@ class Originals(dict[Key, Key]):
 
 
 class Numbers(dict[Key, int]):
-    """`numbers[key]` is the number of a key, from 0 in the order of first use. `numbers.key[number]` is the key."""
+    """Gives each new key the next number, from 0.
+
+    `numbers[key]` is the number, and `numbers.key[number]` is the key.
+    """
 
     __slots__ = ("key",)
 

@@ -1,4 +1,4 @@
-"""Long work: on several processes or a Dask cluster, and with a file to continue from (see docs/large-searches.md)."""
+"""Run long work on several processes or on a Dask cluster, and save it for later (see docs/large-searches.md)."""
 
 import os
 

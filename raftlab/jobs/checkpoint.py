@@ -1,7 +1,7 @@
-"""Save a search that is not done, and continue it later. The file has only data, so it can't run code.
+"""Save an unfinished search, and continue it later. The file contains only data, so loading it can't run code.
 
-After its first line, the file has records: a length, a checksum, and MessagePack. The first record is the header.
-Each other one has some states, and then their parents.
+After the first line, the file has records. Each record has a length, a checksum and MessagePack data. The first record
+is the header. Each later record has some states, followed by their parents.
 """
 
 from __future__ import annotations
@@ -39,7 +39,7 @@ class _Header(Struct, frozen=True):
 
 
 def save(search: Search, question: Question, path: str) -> None:
-    """Write a search that is not done."""
+    """Write an unfinished search to the file `path`."""
     translator = Translator(search)
     pairs = ((state, parent) for state, parent in search.parents.items() if parent is not None)
     with whole_file(path) as file:
@@ -50,7 +50,11 @@ def save(search: Search, question: Question, path: str) -> None:
 
 
 def load(search: Search, question: Question, path: str) -> None:
-    """Bring a new search to the place where the saved one stopped. Raise TraceError if the file doesn't fit."""
+    """Load a saved search into `search`, which must be new.
+
+    Raises:
+        TraceError: The file is damaged, or it comes from another search or another version of raftlab.
+    """
     check_readable(path, TraceError)
     with open(path, "rb") as file:
         if file.read(len(_FIRST_LINE)) != _FIRST_LINE:

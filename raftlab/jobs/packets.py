@@ -1,8 +1,8 @@
-"""Carry states to another process or into a file, as plain numbers.
+"""Encode the states of a search for another process, or for a file.
 
-Each field of a state has the number of a value, and each process numbers the values in its own order. We never send a
-value. We send an example: "Step 3 from this state leads to that state." The receiver makes the same step in its own
-model, and so learns its own numbers for the new values.
+A state is an integer made of bit fields. Each field has a number that stands for a value, such as the state of a node.
+Each process gives different numbers to the same values. So for each new number, the sender adds an example: "Step 3
+from state A leads to state B." The receiver takes the same step in its own model, and learns its own numbers for B.
 """
 
 from __future__ import annotations
@@ -26,7 +26,10 @@ _LITTLE: repeat[Literal["little"]] = repeat("little")
 
 
 class Packet(Struct, frozen=True):
-    """States with the sender's numbers. An example is (state, step, next state). For `stuck`, see explore.nodes."""
+    """States in the sender's numbering, with the examples that explain new numbers.
+
+    An example is (state, index of the step, next state). `stuck` is a copy of `NodeStates.stuck`.
+    """
 
     examples: list[tuple[bytes, int, bytes]]
     states: bytes
@@ -34,7 +37,7 @@ class Packet(Struct, frozen=True):
 
 
 class _Table:
-    """Numbers by number, many at once. A missing one is -1."""
+    """A map from integers to integers that can look up a whole array at once. A missing key gives -1."""
 
     def __init__(self) -> None:
         self._values = np.full(1, -1, np.int64)
@@ -52,11 +55,11 @@ class _Table:
 
 
 class Translator:
-    """One end of a connection between two searches. The other end must unpack all packets, in the same order."""
+    """Packs and unpacks states for one other process. That process must unpack all packets in their order."""
 
     def __init__(self, search: Search) -> None:
         self._model, self._parents = search.model, search.parents
-        # Only with a single node, the last field of the start is 0. Then there are at most 3 fields.
+        # Count the fields in the start state. With only one node, the last field is 0, so assume at least 3 fields.
         self._shifts = range(0, max(self._model.start.bit_length(), 3 * BITS), BITS)
         self._size = (len(self._shifts) * BITS + 7) // 8
         self._explained = {shift: _Table() for shift in self._shifts}
@@ -66,7 +69,7 @@ class Translator:
             _note(tables, self._model.start, self._model.start)
 
     def pack(self, states: Sequence[int]) -> Packet:
-        """Return a packet with states that the search knows."""
+        """Return a packet with these states. The search must already know them."""
         data = b"".join([*map(int.to_bytes, states, repeat(self._size), _LITTLE), bytes(8)])
         for shift, explained in self._explained.items():
             numbers = self._words(data, shift) >> shift % 8 & FIELD
@@ -77,7 +80,10 @@ class Translator:
         return Packet(examples, data, isinstance(self._model, ClusterModel) and self._model.nodes.stuck)
 
     def unpack(self, packet: Packet) -> list[int]:
-        """Return the states with our own numbers. A damaged packet can raise ValueError or IndexError."""
+        """Return the packet's states in this process's numbering.
+
+        A damaged packet can raise ValueError or IndexError.
+        """
         if packet.stuck and isinstance(self._model, ClusterModel):
             self._model.nodes.stuck = True
         for before, step, after in packet.examples:
@@ -92,7 +98,10 @@ class Translator:
         return list(map(int.from_bytes, np.frombuffer(data[:-8], f"V{self._size}").tolist(), _LITTLE))
 
     def _words(self, data: bytes | bytearray, shift: int) -> NDArray[np.int64]:
-        """Return the 8 bytes around one field of each state, without a copy. `data` ends with 8 spare bytes."""
+        """Return a view with one 64-bit word for each state. The word contains the field at the bit position `shift`.
+
+        `data` must end with 8 spare bytes.
+        """
         count = (len(data) - 8) // self._size
         return np.ndarray(count, "<i8", data, shift // 8 if count else 0, (self._size,))
 
@@ -116,7 +125,7 @@ class Translator:
             raise ValueError("an example starts in an impossible state")  # not for people
         state = self._model.successors(parent)[step]
         _note(self._ours, after, state)
-        if self._is_new(state):  # The other end needs our numbers, too. Later we don't know the parent any more.
+        if self._is_new(state):  # Prepare the example for the other process now, while we still know the parent.
             self._add_example(parent, step, state)
 
 

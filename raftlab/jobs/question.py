@@ -1,4 +1,4 @@
-"""What a search looks for, as data. With it, another process can start the same search."""
+"""Describe a search as plain data, so that another process can start the same search."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ class Question(Struct, frozen=True):
     model: str = "engine"
 
     def exploration(self) -> Exploration:
-        """Return an exploration that has not begun yet."""
+        """Return a new `Exploration` for this question."""
         if self.model == "engine":
             return explore(self.off, self.limits, self.guarantee, self.reach)
         if self.off or self.guarantee or self.reach:
@@ -30,7 +30,7 @@ class Question(Struct, frozen=True):
         return ReferenceRuns(self.limits or LIMITS, symmetry=self.model == "tla-symmetry")
 
     def search(self) -> Search:
-        """Return a search that has not begun yet. The question must not need random runs."""
+        """Return a new breadth-first `Search` for this question. Don't call this if the question needs random runs."""
         exploration = self.exploration()
         assert isinstance(exploration, AllRuns | ReferenceRuns)
         return exploration.search

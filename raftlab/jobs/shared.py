@@ -1,8 +1,10 @@
-"""One search on several processes, with exactly the result of one process.
+"""Run one search on several processes, with exactly the same result as on one process.
 
-We take the first part of the waiting states, and each worker takes one of the next parts. A worker answers with the
-states that are new to it. We add the answers in order, so we find each state just where a single process finds it.
-This could be better, because one process must have all states: workers add speed, but no memory.
+The main process expands the first part of the waiting states, and each worker expands one of the next parts. A worker
+returns the states that it hasn't seen before. The main process adds these states in order, so it finds them in the same
+order as a single process.
+
+This could be better: the main process must store all states, so workers don't allow a larger search.
 """
 
 from __future__ import annotations
@@ -29,14 +31,17 @@ if TYPE_CHECKING:
     from raftlab.jobs.question import Question
 
 FEWEST_STATES = 1000
-"""With fewer states, a worker costs more time than it saves."""
+"""Workers help only with at least this many states. With fewer, they cost more time than they save."""
 _PIECES: Final = 6
-"""A worker gets its part in pieces. So we can add one answer while it works on the next."""
+"""A worker gets its states in this many pieces. So we can add one answer while the worker computes the next."""
 _MOST_REMEMBERED: Final = 2_000_000
 
 
 class Answer(Struct, frozen=True):
-    """New states, and the place of each one's parent in the task. With `found`, the last state is broken."""
+    """A worker's answer to a task. `packet` has the new states, and `parents` has each parent's index in the task.
+
+    If `found` is True, the last state breaks a guarantee.
+    """
 
     packet: Packet
     parents: list[int]
@@ -47,13 +52,13 @@ class Answer(Struct, frozen=True):
 
 
 class SharedSearch(Search):
-    """A search with workers. Call `close` at the end. `cpu_s` says what each worker has used."""
+    """A search that shares its work with workers. Call `close` at the end. `cpu_s` has each worker's CPU time."""
 
     def __init__(self, new: Search, question: Question, workers: list[Executor]) -> None:
         super().__init__(new.model, new.most_steps)
-        self._names = {worker: uuid4().hex for worker in workers}  # Dask workers can share a process
+        self._names = {worker: uuid4().hex for worker in workers}  # Dask workers can share a process.
         self._workers = {worker: Translator(self) for worker in workers}
-        self._own_part = 0.8  # a worker's part is 1
+        self._own_part = 0.8  # This process gets 0.8 times as many states as one worker.
         self.cpu_s = dict.fromkeys(workers, 0.0)
         self._memory_bytes = dict.fromkeys(workers, 0)
         for begun in [worker.submit(_begin, self._names[worker], question) for worker in workers]:
@@ -61,16 +66,16 @@ class SharedSearch(Search):
 
     @property
     def slice(self) -> int:
-        """The best count for `advance`. Workers need large parts, because these have few new states in common."""
+        """Return a good `count` for `advance`. Workers need a large count, or they often find the same states."""
         return min(len(self.frontier) - self.place, 500_000) if self._workers else 1000
 
     def needed_bytes(self) -> int:
-        """Return the memory of all processes on this machine, with room for the table of states to grow."""
+        """Return the bytes that this process and its local workers use, plus room for `parents` to grow."""
         here = [size for worker, size in self._memory_bytes.items() if isinstance(worker, ProcessPoolExecutor)]
         return memory_bytes() + sum(here) + 2 * sys.getsizeof(self.parents)
 
     def close(self) -> None:
-        """Let the workers forget this search."""
+        """Tell the workers to delete their data for this search."""
         for worker in self._workers:
             with suppress(BrokenExecutor):
                 worker.submit(_forget, self._names[worker]).result()
@@ -93,13 +98,13 @@ class SharedSearch(Search):
             if self.found is not None:
                 return
             self._add(worker, piece, task.result())
-        # If the workers needed longer than we did, we take more the next time.
+        # If the workers took longer than this process, give this process more states next time.
         ratio = (sum(self.cpu_s.values()) - before_s) / len(self._workers) / max(thread_time() - begin_s, 1e-6)
         self._own_part = min(max(self._own_part * ratio**0.6, 0.01), 4)
 
     def _add(self, worker: Executor, piece: list[int], answer: Answer) -> None:
         states, known = self._workers[worker].unpack(answer.packet), self.distinct
-        # This is a loop without Python code in it, because no worker can take this work from us.
+        # Only the main process can do this work. `deque` and `map` run the loop in C, which is faster.
         deque(map(self.parents.setdefault, states, map(piece.__getitem__, answer.parents)), maxlen=0)
         self.following += list(islice(reversed(self.parents), self.distinct - known))[::-1]
         if answer.found:
@@ -115,7 +120,7 @@ _searches: dict[str, tuple[Search, Translator]] = {}
 
 
 def _begin(name: str, question: Question) -> None:
-    gc.set_threshold(1_000_000)  # a search keeps nearly all that it makes
+    gc.set_threshold(1_000_000)  # A search leaves little garbage, so collect it rarely.
     search = question.search()
     _searches[name] = search, Translator(search)
 
@@ -125,7 +130,7 @@ def _forget(name: str) -> None:
 
 
 def _expand(name: str, packet: Packet) -> Answer:
-    if name not in _searches:  # Dask has restarted this worker
+    if name not in _searches:  # Dask has restarted this worker.
         raise BrokenExecutor
     begin_s = thread_time()
     search, translator = _searches[name]

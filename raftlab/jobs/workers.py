@@ -1,4 +1,4 @@
-"""Other processes that work for us, on this machine or on a Dask cluster. Each does its tasks in the given order."""
+"""Provide workers on this machine or on a Dask cluster. Each worker does its tasks in the order it gets them."""
 
 from __future__ import annotations
 
@@ -25,15 +25,15 @@ if TYPE_CHECKING:
 
 @contextmanager
 def workers(processes: int, dask: str | None = None) -> Iterator[list[Executor]]:
-    """Hand out new processes on this machine, and all workers of the Dask cluster at the address `dask`.
+    """Yield a list of workers: those of the Dask cluster at the address `dask`, and `processes` new local ones.
 
     Raises:
-        RaftlabError: the cluster can't work for us, or a worker has ended too early.
+        RaftlabError: raftlab can't use the Dask cluster, or a worker has ended too early.
     """
     with ExitStack() as stack:
         started = [] if dask is None else _connect(dask, stack)
         stack.callback(sys.setswitchinterval, sys.getswitchinterval())
-        sys.setswitchinterval(0.0002)  # threads carry the tasks and answers, and must not wait for our own work
+        sys.setswitchinterval(0.0002)  # Switch threads often: they pass on the workers' tasks and answers.
         try:
             started.extend(_start_process() for _ in range(processes))
             yield started
@@ -47,7 +47,7 @@ def workers(processes: int, dask: str | None = None) -> Iterator[list[Executor]]
 
 
 def memory_bytes() -> int:
-    """Return the memory that this process uses. On macOS, it is the highest value so far."""
+    """Return how many bytes of memory this process uses. On macOS, return the highest value so far."""
     import resource  # Windows has no such module, and `raftlab soak` works without it.
 
     try:
@@ -67,7 +67,8 @@ def _start_process() -> Executor:
     process = ProcessPoolExecutor(1, get_context("spawn"))
     before = signal.pthread_sigmask(signal.SIG_BLOCK, {signal.SIGINT})
     try:
-        process.submit(_end_with_parent)  # The process starts now and inherits the mask. So only we get Ctrl+C.
+        # This call starts the process while SIGINT is blocked, so the worker never gets Ctrl+C.
+        process.submit(_end_with_parent)
     finally:
         signal.pthread_sigmask(signal.SIG_SETMASK, before)
     return process
@@ -111,7 +112,7 @@ def _connect(address: str, stack: ExitStack) -> list[Executor]:
 
 
 class _DaskWorker(ThreadPoolExecutor):
-    """Dask can change the order of tasks. So a thread sends one task, and waits for the answer."""
+    """Sends tasks to one Dask worker. It waits for each answer, because Dask could otherwise reorder the tasks."""
 
     def __init__(self, client: Any, address: str) -> None:
         super().__init__(1)
@@ -128,7 +129,7 @@ class _DaskWorker(ThreadPoolExecutor):
                 try:
                     return future.result(timeout=2)
                 except TimeoutError:
-                    if self._address not in client.nthreads():  # Dask would wait for this worker for ever
+                    if self._address not in client.nthreads():  # The worker is gone, and Dask would wait for ever.
                         raise
         except Exception as error:
             if client.status != "running" or isinstance(error, OSError | CancelledError):

@@ -1,4 +1,4 @@
-"""Polls a cluster that raftlab didn't start. It asks only for /debug/vars and the list of nodes, so nothing changes."""
+"""Poll an etcd cluster that raftlab didn't start. This only reads /debug/vars and the list of nodes."""
 
 from __future__ import annotations
 
@@ -21,14 +21,14 @@ POLL_S: Final = 0.5
 
 
 def read_endpoints(text: str, cacert: str | None, cert: str | None, key: str | None) -> list[Endpoint]:
-    """Return the endpoints in the text of --endpoints, or raise EtcdError."""
+    """Parse the value of `--endpoints`, and return an `Endpoint` for each URL. Raise EtcdError for bad certificates."""
     tls, scheme = tls_context(cacert, cert, key), "https" if cacert or cert else "http"
     urls = [url.rstrip("/") if "://" in url else f"{scheme}://{url}" for url in text.replace(",", " ").split()]
     return [Endpoint(url, tls) for url in dict.fromkeys(urls)]
 
 
 def tls_context(cacert: str | None, cert: str | None, key: str | None) -> ssl.SSLContext:
-    """Return the settings for TLS, or raise EtcdError."""
+    """Return a TLS context for these certificate files, or raise EtcdError."""
     if key and not cert:
         raise EtcdError(tr("--key needs a certificate. Add `--cert FILE`."))
     try:
@@ -47,13 +47,16 @@ class _Status(msgspec.Struct):
 
 
 class Attached:
-    """Appends polls to `file` during a `with` block. `unseen` has a sentence for each node that raftlab can't see."""
+    """Polls each node during a `with` block, and appends each change of its status to `file`.
+
+    `unseen` has a warning for each node that doesn't answer at the start, or that is missing in the endpoints.
+    """
 
     def __init__(self, endpoints: Sequence[Endpoint]) -> None:
         self.unseen: list[str] = []
         self._endpoints = endpoints
-        self._ids: dict[str, str] = {}  # by URL
-        self._names: dict[str, str] = {}  # by id
+        self._ids: dict[str, str] = {}  # The key is a node's URL.
+        self._names: dict[str, str] = {}  # The key is a node's id.
         self._closed = Event()
         self._threads: list[Thread] = []
 
@@ -70,7 +73,7 @@ class Attached:
             for identifier, name in self._names.items()
             if identifier not in asked
         ]
-        self._processes = Processes()  # Its folder goes away even after `kill -9`.
+        self._processes = Processes()  # `Processes` deletes its temporary folder even after `kill -9`.
         self.file = self._processes.folder / "polls.jsonl"
         for endpoint, poll in zip(self._endpoints, polls, strict=True):
             self._write(endpoint, poll)
@@ -85,7 +88,7 @@ class Attached:
         self._processes.close()
 
     def _first_poll(self, endpoint: Endpoint) -> dict[str, Any]:
-        with suppress(EtcdError, KeyError, TypeError, ValueError):  # Without this list, nodes have only their ids.
+        with suppress(EtcdError, KeyError, TypeError, ValueError):  # If this fails, we show ids instead of names.
             for member in endpoint.call("/v3/cluster/member/list", {}, timeout_s=3)["members"]:
                 identifier = f"{int(member['ID']):x}"
                 self._names[identifier] = member.get("name", identifier)
@@ -112,6 +115,6 @@ class Attached:
         if identifier := self._ids.get(endpoint.url):
             line = {"t": time.time(), "id": identifier, "n": self._names.get(identifier, ""), **poll}
             if "error" in poll:
-                line["error"] = poll["error"].rpartition(": ")[2]  # The event already names the node.
+                line["error"] = poll["error"].rpartition(": ")[2]  # Drop the URL: the event names the node.
             with self.file.open("ab", buffering=0) as file:
                 file.write(json.dumps(line).encode() + b"\n")

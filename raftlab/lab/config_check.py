@@ -1,7 +1,7 @@
 """Find mistakes in etcd's configuration files: in one file, and between the files of a cluster.
 
-The checks describe the first start of etcd 3.4, with an empty data folder. They look up no host name, and open no
-certificate. So etcd can still refuse a file in which they find nothing.
+The checks assume that etcd 3.4 starts for the first time, with an empty data folder. They don't look up host names or
+open certificates. So etcd can still refuse a file that passes all checks.
 """
 
 from __future__ import annotations
@@ -23,7 +23,7 @@ if TYPE_CHECKING:
 
 Level = Literal["error", "warning", "note"]
 _Found = tuple[Level, str, str]
-"""The level, the setting whose line is meant, and the text. In the text, <data-dir> stands for a setting's name."""
+"""A check yields a level, a setting's name and a text. `_finding` replaces names such as <data-dir> in the text."""
 
 _SIDES: Final = (
     ("listen-client-urls", "advertise-client-urls", ""),
@@ -49,7 +49,7 @@ _SHARED: Final = {
 
 
 class Finding(Struct, frozen=True):
-    """With an "error", etcd doesn't start. A "warning" is probably a mistake, and a "note" is good to know."""
+    """An "error" in a file stops etcd. A "warning" is probably a mistake, and a "note" is only information."""
 
     level: Level
     file: str
@@ -95,7 +95,7 @@ def _lines(config: ConfigFile) -> Iterator[Finding]:
         elif advice := _other_yaml_type(line):
             yield Finding("error", *place, sentences(tr("etcd can't read `{name}`.", name=line.name), advice))
         elif config.is_yaml and setting.kind in ("time", "switch"):
-            continue  # in YAML, times are nanoseconds, and `yes` is true
+            continue  # YAML has other forms for these values: nanoseconds, or `yes` for true.
         elif line.value and not setting.takes(line.value):
             advice = tr("Give the comment its own line.") if " #" in line.value else setting.advice
             yield Finding("error", *place, sentences(tr("etcd can't read `{name}`.", name=line.name), advice))
@@ -106,7 +106,7 @@ def _lines(config: ConfigFile) -> Iterator[Finding]:
 
 
 def _other_yaml_type(line: Line) -> str:
-    """Return in words which type etcd wants instead. Empty: the type is fine."""
+    """Return advice if a YAML value has the wrong type for its setting. Otherwise, return ""."""
     kind = settings()[line.flag].kind
     yaml_type, wanted = _YAML_TYPES.get(kind, _YAML_TEXT)
     return "" if kind == "unchecked" or line.yaml_type in ("", "null", yaml_type) else wanted
@@ -180,7 +180,7 @@ def _bootstrap(config: ConfigFile) -> Iterator[_Found]:
     flag, name, nodes = "initial-cluster", config.value("name"), config.nodes()
     ways = [it for it in (flag, *DISCOVERY) if config.line(it)]
     if len(ways) > 1:
-        level: Level = "warning" if ways[1] == "discovery-endpoints" else "error"  # etcd 3.4 ignores this setting
+        level: Level = "warning" if ways[1] == "discovery-endpoints" else "error"  # etcd 3.4 ignores this setting.
         text = tr("<{one}> and <{other}> don't work together. Remove one of them.", one=ways[0], other=ways[1])
         yield level, ways[1], text
     if not nodes or config.value("proxy") != "off":
@@ -190,7 +190,7 @@ def _bootstrap(config: ConfigFile) -> Iterator[_Found]:
         text = tr("This node is called `{name}`, but <{flag}> has no node with this name.", name=name, flag=flag)
         yield "error", flag, text
     elif nodes[name] != own:
-        # Two spellings can mean the same computer.
+        # A host name and an IP address can mean the same computer, so such a difference is only a warning.
         unsure = any(_needs_dns(a) or a.covers(b) or _needs_dns(b) for a in own for b in nodes[name])
         text = tr(
             "<{flag}> and <initial-advertise-peer-urls> must have the same address for `{name}`.", flag=flag, name=name
@@ -237,7 +237,7 @@ def _between(config: ConfigFile, configs: Sequence[ConfigFile]) -> Iterator[_Fou
             text = tr("{file} has the same <{flag}>. Give each node its own.", file=first.file, flag=flag)
             yield "warning", flag, text
     for flag, effect in _SHARED.items():
-        # A node that joins later has a longer list, and gets the cluster's id from the others.
+        # A node that joins later can have other `initial-...` and `discovery` settings. Don't compare those.
         group = [it for it in configs if _is_new(it) or not flag.startswith(("initial", "discovery"))]
         values = [it.listed() if flag == "initial-cluster" else it.value(flag) for it in group]
         if config not in group or (flag == "initial-cluster-token" and config.line("discovery")):

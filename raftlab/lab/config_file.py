@@ -1,4 +1,4 @@
-"""Read a configuration file of etcd: lines such as `ETCD_NAME="n1"` as systemd reads them, or etcd's YAML form."""
+"""Read a configuration file of etcd. It is either YAML, or has lines such as `ETCD_NAME="n1"` for systemd."""
 
 from __future__ import annotations
 
@@ -32,22 +32,22 @@ class Address(NamedTuple):
 
     @property
     def is_local(self) -> bool:
-        """Whether only the same computer can use this address."""
+        """Return whether only programs on the same computer can use this address."""
         return self.host in ("localhost", "[::1]") or self.host.startswith("127.")
 
     @property
     def is_any(self) -> bool:
-        """Whether this means all addresses of a computer."""
+        """Return whether the host is a wildcard such as 0.0.0.0, which means all addresses of a computer."""
         return self.host in ("0.0.0.0", "[::]")
 
     def covers(self, other: Address) -> bool:
-        """Return whether a node that listens here gets what is sent to the other address."""
+        """Return whether a node that listens at this address also gets connections to `other`."""
         hosts = {it.host.replace("localhost", "127.0.0.1") for it in (self, other)}
         return (self.scheme, self.port) == (other.scheme, other.port) and (self.is_any or len(hosts) == 1)
 
 
 class Line(Struct, frozen=True):
-    """A line with a setting. `name` is as it is written. `flag` is empty if the name is unknown."""
+    """A line with a setting. For the `name` ETCD_DATA_DIR, `flag` is "data-dir". For an unknown name, `flag` is ""."""
 
     number: int
     name: str
@@ -65,7 +65,7 @@ class ConfigFile(Struct, frozen=True):
     is_yaml: bool = False
 
     def line(self, flag: str) -> Line | None:
-        """Return the line that counts for a setting: the last one. An empty value counts as no value."""
+        """Return the last line that sets `flag`. Return None if there is no such line, or if its value is empty."""
         last = next((it for it in reversed(self.lines) if it.flag == flag and not it.is_comment), None)
         return last if last and last.value else None
 
@@ -75,7 +75,7 @@ class ConfigFile(Struct, frozen=True):
         return line.value if line else settings()[flag].default
 
     def number(self, flag: str) -> int:
-        """Return a valid value as a number. As in Go, a 0 at its start means base 8."""
+        """Return a setting's value as a number. The value must be valid. As in Go, a leading 0 means base 8."""
         return int(re.sub(r"\b0(?=\d)", "0o", self.value(flag)), 0)
 
     def is_on(self, flag: str) -> bool:
@@ -83,31 +83,31 @@ class ConfigFile(Struct, frozen=True):
         return self.value(flag).lower() in (*TRUE, "yes", "on")
 
     def addresses(self, flag: str) -> set[Address]:
-        """Return the addresses in a setting."""
+        """Return the URLs in a setting's value."""
         return {Address(*parts) for parts in re.findall(URL, self.value(flag))}
 
     def nodes(self) -> dict[str, set[Address]]:
-        """Return the list of nodes at the first start. It is empty with discovery."""
+        """Return the addresses of each node in `initial-cluster`, by name. With discovery, the result is empty."""
         name, listed = self.value("name"), self.value("initial-cluster")
         if any(map(self.line, DISCOVERY)):
             return {}
         if name != "default" and listed == settings()["initial-cluster"].default:
-            return {name: self.addresses("initial-advertise-peer-urls")}  # etcd makes this list itself
+            return {name: self.addresses("initial-advertise-peer-urls")}  # In this case, etcd lists only this node.
         nodes: dict[str, set[Address]] = {}
         for node, *parts in re.findall(f"(?:^|,)([^=,]*)={URL}", listed):
             nodes.setdefault(node, set()).add(Address(*parts))
         return nodes
 
     def listed(self) -> set[Address]:
-        """Return all addresses in the list of nodes."""
+        """Return the addresses of all nodes in `initial-cluster`."""
         return {address for addresses in self.nodes().values() for address in addresses}
 
     def spelled(self, flag: str) -> str:
-        """Return a setting's name in the form of this file."""
+        """Return a setting's name as this file writes it: "data-dir" in YAML, and otherwise "ETCD_DATA_DIR"."""
         return flag if self.is_yaml else _variable(flag)
 
     def explain(self, line: Line) -> str:
-        """Return what a line means."""
+        """Return a text that explains a line to the user."""
         if line.flag:
             return tr(settings()[line.flag].meaning)
         if self.is_yaml and (tls := _TLS.fullmatch(line.name)):
@@ -166,7 +166,7 @@ def _variable_lines(text: str) -> Iterator[Line]:
 
 
 def _yaml_lines(text: str, file: str) -> Iterator[Line]:
-    if len(re.findall(r"[\[{]|[-?] ", text)) > 400:  # the YAML library crashes on very deep values
+    if len(re.findall(r"[\[{]|[-?] ", text)) > 400:  # The YAML library crashes on deeply nested values.
         raise Located(
             tr(
                 "this file has more than 400 brackets and dashes, so raftlab can't read it. Check that it is a "

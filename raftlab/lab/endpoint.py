@@ -1,4 +1,4 @@
-"""Asks one etcd node over HTTP. It follows no redirect and uses no web proxy, so it calls only the given address."""
+"""Send HTTP requests to one etcd node. They go only to the given address, without redirects or web proxies."""
 
 from __future__ import annotations
 
@@ -19,13 +19,13 @@ class EtcdError(CommandError):
 
 
 def encode(text: str) -> str:
-    """Return a key or a value as etcd's JSON wants it."""
+    """Return a key or a value in Base64, as etcd's JSON API needs it."""
     return base64.b64encode(text.encode()).decode()
 
 
 @dataclass(frozen=True)
 class Endpoint:
-    """The address where a node answers clients. All methods but `status` raise EtcdError."""
+    """The address where a node answers clients. If a request fails, all methods except `status` raise EtcdError."""
 
     url: str
     tls: ssl.SSLContext | None = None
@@ -67,7 +67,7 @@ class Endpoint:
         return answer
 
     def status(self, timeout_s: float = 2) -> dict[str, Any] | None:
-        """Return `raft.status` of /debug/vars: id, term, vote, commit, lead, raftState... None means no answer."""
+        """Return the node's Raft status (term, vote, commit and more), or None if the request fails."""
         try:
             return self.call("/debug/vars", timeout_s=timeout_s).get("raft.status")
         except EtcdError:

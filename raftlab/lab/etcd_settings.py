@@ -1,4 +1,4 @@
-"""What each setting of etcd means, and which values it takes. The data is in etcd_settings.yaml."""
+"""Describe what each setting of etcd means, and which values are valid. The data is in etcd_settings.yaml."""
 
 from __future__ import annotations
 
@@ -32,7 +32,7 @@ _KINDS: Final = {
 
 
 class Setting(Struct, frozen=True, forbid_unknown_fields=True):
-    """One setting as etcd 3.4 has it. `versions` says where other versions differ."""
+    """One setting of etcd 3.4. `versions` is a sentence about differences in other versions of etcd."""
 
     meaning: str
     kind: str = "text"
@@ -46,7 +46,7 @@ class Setting(Struct, frozen=True, forbid_unknown_fields=True):
 
     @property
     def advice(self) -> str:
-        """A sentence that says which values etcd can read."""
+        """Return a sentence that tells the user which values are valid."""
         choices = tr_as("list", " or ").join(f"`{it}`" for it in self.choices)
         return tr("Write {choices}.", choices=choices) if choices else _KINDS[self.kind][1]
 

@@ -1,4 +1,7 @@
-"""One file to which the proxy, the pollers and the clients all append. So a cause is always before its effect."""
+"""Record everything that happens in a live etcd cluster in one file, the journal.
+
+The proxy, the polling threads and the clients all append to this file. So a cause always comes before its effect.
+"""
 
 from __future__ import annotations
 
@@ -9,7 +12,7 @@ from pathlib import Path
 from typing import Any
 
 Record = tuple[int, str, tuple[Any, ...]]
-"""The time in microseconds, the kind (a method of `Recorder`), and its arguments."""
+"""A record has a time in microseconds, the name of a method of `Recorder`, and the arguments for that method."""
 
 
 def now_us() -> int:
@@ -18,7 +21,7 @@ def now_us() -> int:
 
 
 class Journal:
-    """The journal in a cluster's private folder. Many threads and processes can write, and one reads."""
+    """The journal file of a cluster. Many threads and processes can write to it, but only one reads."""
 
     def __init__(self, folder: Path) -> None:
         self._folder = str(folder)
@@ -26,12 +29,12 @@ class Journal:
         self._offset = 0
 
     def write(self, kind: str, *arguments: object) -> None:
-        """Append a record."""
+        """Append a record with the current time. `kind` names the method of `Recorder` that will get the arguments."""
         data = pickle.dumps((now_us(), kind, arguments))
         self._file.write(len(data).to_bytes(4) + data)
 
     def read(self, most: int) -> list[Record]:
-        """Return the next complete records."""
+        """Return up to `most` new records. A record that is only partly written waits for the next call."""
         records: list[Record] = []
         while len(records) < most and len(head := os.pread(self._file.fileno(), 4, self._offset)) == 4:
             data = os.pread(self._file.fileno(), int.from_bytes(head), self._offset + 4)
@@ -42,9 +45,11 @@ class Journal:
         return records
 
     def log_size(self, name: str) -> int:
-        """Return the size of a node's log file. In a record, it says which lines were written before."""
+        """Return the size of a node's log file in bytes.
+
+        Records store this size to show which lines came before them.
+        """
         return os.stat(f"{self._folder}/{name}.log").st_size
 
     def close(self) -> None:
-        """Close the file."""
         self._file.close()

@@ -1,4 +1,4 @@
-"""A real etcd cluster that takes the commands of a simulation, and fills a timeline.
+"""Control a real etcd cluster with the same commands as a simulation, and record its events in a timeline.
 
 with LiveEtcd(3) as live:
     live.do(Crash("leader"))
@@ -40,10 +40,10 @@ T = TypeVar("T")
 
 POLL_US: Final = 200_000
 PATIENCE_S: Final = 10
-"""For so long, raftlab repeats a membership change. etcd refuses each one until all nodes were connected for 5 s."""
+"""raftlab retries a membership change for this long. etcd refuses it until all nodes have been connected for 5 s."""
 _RECORDS_AT_ONCE: Final = 1_000
 _SIMULATED: Final = ("lose", "retry_us", "jitter_us", "loss_ppm", "duplicate_ppm", "reorder", "bandwidth")
-"""Fields of commands that only a simulation knows."""
+"""These fields of commands work only in a simulation."""
 _KNOWS: Final = (
     "roles",
     "terms",
@@ -59,9 +59,10 @@ _KNOWS: Final = (
 
 
 class LiveEtcd:
-    """A `core.live.Live` for a `with` block, which begins when there is a leader. Times are microseconds since 1970.
+    """A real etcd cluster with the interface `core.live.Live`. A `with` block starts it and waits for a leader.
 
-    `timeline` grows only inside the methods of this class. `refusals` collects the errors that etcd sends later.
+    Times are microseconds since 1970. `timeline` grows only while you call a method of this class. Commands run in the
+    background, and `refusals` collects their error messages.
     """
 
     def __init__(self, nodes: int = 3, *, etcd: Path | None = None, flags: Sequence[str] = ()) -> None:
@@ -87,7 +88,7 @@ class LiveEtcd:
             self._journal.write("created", *self.cluster.nodes)
             for name in self.cluster.nodes:
                 self._in_background(partial(self._keep_polling, name))
-            self.cluster.wait_for_leader()  # Now a WAL has the names of all nodes.
+            self.cluster.wait_for_leader()  # After this, the names of all nodes are in a write-ahead log.
             for node in self.cluster.nodes.values():
                 wait_for(partial(self._poll, node.name))
             self.wait_until(Cluster.leader)
@@ -108,7 +109,7 @@ class LiveEtcd:
     # --- the timeline ------------------------------------------------------------------------------------------------
 
     def read_some(self) -> bool:
-        """Add some new events to the timeline, without waiting. Return whether it has all that happened until now."""
+        """Add some new events to the timeline, without waiting. Return whether the timeline is now up to date."""
         records = self._journal.read(_RECORDS_AT_ONCE)
         if records:
             self.recorder.take(records)
@@ -119,13 +120,13 @@ class LiveEtcd:
         return len(records) < _RECORDS_AT_ONCE
 
     def run(self, until_us: int) -> None:
-        """Wait until a time, and add all events until then."""
+        """Sleep until the time `until_us`, and add all events up to that time to the timeline."""
         time.sleep(max(0, until_us - now_us()) / 1e6)
         while not self.read_some() and self.timeline.end_us < until_us:
             pass
 
     def next_due_us(self) -> int | None:
-        """Return when to look again, or None if no node runs."""
+        """Return the time at which the caller should ask for new events, or None if no node runs."""
         return now_us() + POLL_US if any(node.running for node in self.cluster.nodes.values()) else None
 
     def state(self) -> Cluster:
@@ -134,7 +135,10 @@ class LiveEtcd:
         return self.timeline.state(len(self.timeline) - 1)
 
     def wait_until(self, condition: Callable[[Cluster], T | None], timeout_s: float = 120) -> T:
-        """Return the first true result of `condition`, or raise EtcdError."""
+        """Wait until `condition(cluster)` gives a true value, and return that value.
+
+        After `timeout_s`, raise EtcdError.
+        """
         return wait_for(lambda: condition(self.state()), timeout_s)
 
     def _keep_polling(self, name: str) -> None:
@@ -144,7 +148,7 @@ class LiveEtcd:
             with self._processes:
                 process = self.cluster.nodes[name].process
                 if process and process is not ended and process.poll() is not None:
-                    ended = process  # Somebody else can kill a node, too.
+                    ended = process  # The process can also end without a command from raftlab.
                     self._record(e.NodeCrashed(0, name, None, None))
 
     def _poll(self, name: str) -> bool:
@@ -186,7 +190,10 @@ class LiveEtcd:
         return True
 
     def do(self, command: c.AnyCommand, at_us: int = 0) -> None:
-        """Carry out a command, now or at a later time, or raise CommandError. This doesn't wait for etcd's answer."""
+        """Start a command at the time `at_us`, or now.
+
+        Don't wait for etcd's answer. Raise CommandError if it is impossible.
+        """
         self.run(at_us)
         state = self.state()
         command = resolve(state, command)
@@ -221,7 +228,7 @@ class LiveEtcd:
 
     def _signal(self, command: c.Crash | c.Restart | c.Pause | c.Resume, state: Cluster) -> None:
         name = command.node
-        # A node must do nothing after the event that stops it, and nothing before the event that starts it.
+        # Record a stop after it happens, and a start before it happens. So no stopped node acts in the trace.
         with self._processes:
             match command:
                 case c.Crash():
@@ -259,7 +266,10 @@ class LiveEtcd:
         self.cluster.proxy.set_links(links)
 
     def _ask(self, command: c.Propose | c.Read, state: Cluster) -> None:
-        """Send a client's request. After an error, it has no answer: nobody knows if it takes effect."""
+        """Send a client's request in the background.
+
+        After an error, record no answer: the request can still take effect.
+        """
         name, client = command.node or _node_to_ask(state), command.client
         self._sequences[client] += 1
         sequence, endpoint = self._sequences[client], self.cluster.nodes[name].endpoint
@@ -274,7 +284,7 @@ class LiveEtcd:
                 )
             elif request := _request(text):
                 endpoint.call(*request)
-            self._poll(name)  # The commit should come before the answer.
+            self._poll(name)  # Poll first, so that the trace shows the commit before the answer.
             self._record(answer)
 
         self._record(_given(command), e.ClientAsked(0, name, None, None, client, sequence, text, reads=reads))
@@ -285,7 +295,7 @@ class LiveEtcd:
         self._in_background(partial(self.cluster.transfer, command.target), _leader(state))
 
     def _change_members(self, command: c.ChangeMembers, state: Cluster) -> None:
-        """Change one node after the other, as etcd wants it."""
+        """Promote, add and remove nodes one at a time, because etcd accepts only one change at once."""
         config, wanted = configuration(state), (*command.voters, *command.learners)
 
         def add(name: str) -> None:
@@ -323,7 +333,7 @@ def _leader(state: Cluster) -> str:
 
 
 def _node_to_ask(state: Cluster) -> str:
-    """Return the leader, or else the running node with the fewest cuts, which waits for a leader. Empty: none runs."""
+    """Return the leader's name. Without a leader, return the running node with the fewest cut links, or ""."""
     if leader := state.leader():
         return leader.name
     running = (name for name, node in state.nodes.items() if node.status is UP)
@@ -331,7 +341,7 @@ def _node_to_ask(state: Cluster) -> str:
 
 
 def _request(text: str) -> tuple[str, dict[str, str]] | None:
-    """Return the path and the body for a client's command, or None if raftlab can't send it to etcd."""
+    """Return the HTTP path and body for a command such as `x=1`, or None if raftlab can't send it to etcd."""
     match parse(text):
         case Put(key, value, None):
             return "/v3/kv/put", {"key": encode(key), "value": encode(value)}

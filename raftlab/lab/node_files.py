@@ -1,4 +1,4 @@
-"""Reads the log file and the WAL of a running node while they grow."""
+"""Read the log file and the write-ahead log (WAL) of a running etcd node while they grow."""
 
 from __future__ import annotations
 
@@ -33,7 +33,7 @@ class NodeFiles:
 
     @property
     def id(self) -> str:
-        """The node's id, or "" until it has a WAL."""
+        """Return the node's id, or "" until its WAL has been read."""
         return self._wal.node
 
     def new_entries(self) -> Iterator[tuple[Entry, int]]:
@@ -46,7 +46,7 @@ class NodeFiles:
             yield shortened(entry), self._terms.get(entry.index - 1, 0)
 
     def new_lines(self, size: int) -> list[Fact]:
-        """Return the facts of the new lines in the first `size` bytes of the log file."""
+        """Parse the unread lines of the log file up to the byte `size`, and return what they say about Raft."""
         if size <= self.offset or not self.id:
             return []
         with self._node.log_file.open("rb") as file:

@@ -1,7 +1,7 @@
-"""Processes, ports and a folder that go away with raftlab, even after `kill -9`.
+"""Manage child processes and a temporary folder. Both disappear when raftlab ends, even after `kill -9`.
 
-A killed program can't clean up, but the system closes its pipes. So two small shells each wait for the end of a pipe.
-The first one kills all processes. The second one deletes the folder when they have all ended.
+A killed program can't clean up, but the system closes its pipes. So two small shell scripts each wait until a pipe
+closes. The first script then kills all child processes. The second script deletes the folder after they have ended.
 """
 
 from __future__ import annotations
@@ -42,13 +42,14 @@ class Processes:
         self.folder.mkdir(mode=0o700)
 
     def free_port(self) -> int:
-        """Return a free port on loopback."""
+        """Return a free port on 127.0.0.1."""
         reserved = socket.socket()
         reserved.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
         reserved.bind((LOOPBACK, 0))
         port: int = reserved.getsockname()[1]
         if sys.platform == "linux":
-            self._reserved.append(reserved)  # A node can still listen here, and keeps its port while it is down.
+            # This socket reserves the port while the node is down. The node can still use it.
+            self._reserved.append(reserved)
         else:
             reserved.close()
         return port
@@ -56,7 +57,7 @@ class Processes:
     def start(
         self, command: Sequence[str | Path], env: dict[str, str] | None = None, **options: Any
     ) -> subprocess.Popen[bytes]:
-        """Start a process. It gets `env`, but not the user's own settings for etcd and for web proxies."""
+        """Start a process with the extra variables in `env`. It doesn't inherit the user's etcd and proxy variables."""
         assert self._cleaner.stdin
         inherited = {
             name: value

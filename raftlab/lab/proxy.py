@@ -1,7 +1,7 @@
-"""The proxy between the nodes. It writes each Raft message to the journal, and can drop or delay it.
+"""Run a proxy between the etcd nodes. It writes each Raft message to the journal, and can drop or delay it.
 
-The proxy is a process of its own, so a busy screen doesn't slow the cluster down. It asks the nodes in HTTP/1.0: then
-an answer has no chunks, and each connection has one request.
+The proxy is a separate process, so a busy screen doesn't slow the cluster down. It uses HTTP/1.0 with the nodes. That
+is simpler: answers are never chunked, and each connection has only one request.
 """
 
 from __future__ import annotations
@@ -27,7 +27,7 @@ from raftlab.lab.wire import Frames, append_frames, message_frames, read_exactly
 from raftlab.language import tr
 
 Link = tuple[str, str]
-"""The names of the sender and the receiver."""
+"""A link has the names of the sender and the receiver."""
 
 
 class Proxy:
@@ -42,11 +42,11 @@ class Proxy:
         self._process = processes.start(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, bufsize=0)
 
     def listen(self, name: str, port: int) -> int:
-        """Return a new port that leads to a node's peer port."""
+        """Open a new port on the proxy, and return it. The proxy forwards its connections to the node's `port`."""
         return int(self._ask("listen", name, port))
 
     def set_links(self, links: list[tuple[str, str, bool, int]]) -> None:
-        """Cut, delay or repair several directions at once. Each one is (source, target, cut, delay_us)."""
+        """Cut, delay or repair several one-way links at once. Each item is (source, target, cut, delay_us)."""
         self._ask("set_links", links)
 
     def _ask(self, *request: object) -> bytes:
@@ -64,11 +64,11 @@ def _in_background(work: Callable[..., None], *arguments: object) -> None:
 
 
 class Server:
-    """The proxy's process. It runs in the cluster's folder, with one thread for each connection."""
+    """The server inside the proxy's process. It runs in the cluster's folder, with one thread for each connection."""
 
     def __init__(self) -> None:
         self._journal = Journal(Path())
-        self._names: dict[str, str] = {}  # by URL
+        self._names: dict[str, str] = {}  # The key is a node's URL at the proxy.
         self._links: dict[Link, tuple[bool, int]] = {}
         self._numbers = itertools.count()
 
@@ -117,14 +117,14 @@ class Server:
             lines = list(itertools.takewhile(bytes.strip, answer))
             caller.sendall(b"".join(lines) + b"\r\n")
             if other and path.startswith("/raft/stream/") and lines and b" 200 " in lines[0]:
-                # The node that answers a stream is the sender of its messages.
+                # In a stream, the Raft messages go from the node that answers to the node that called.
                 self._stream((name, other), (append_frames if "/msgapp/" in path else message_frames)(answer), caller)
             else:
-                for piece in iter(answer.read1, b""):  # etcd can need 5 s to close the connection.
+                for piece in iter(answer.read1, b""):  # Forward each piece at once: etcd can take 5 s to close.
                     caller.sendall(piece)
 
     def _stream(self, link: Link, frames: Frames, receiver: socket.socket) -> None:
-        """Pass on the frames of a stream, in their order."""
+        """Forward the frames of a stream in order. Drop or delay them if their link is cut or slow."""
         delayed: Queue[tuple[float, int, bytes] | None] = Queue()
 
         def deliver_later() -> None:
@@ -167,7 +167,7 @@ class Server:
 
 
 def _read_request(request: BufferedIOBase) -> tuple[str, str, bytes, bytes]:
-    """Return the path, the peer URL of the caller, the head in HTTP/1.0, and the body."""
+    """Read an HTTP request. Return its path, the caller's peer URL, its header rewritten as HTTP/1.0, and its body."""
     method, path, _ = request.readline().decode().split()
     headers = http.client.parse_headers(request)
     pieces = [read_exactly(request, int(headers.get("Content-Length", 0)))]

@@ -1,7 +1,8 @@
-"""Turns the journal of a running cluster into events, with the handlers that also read the files of etcd.
+"""Turn the journal of a running etcd cluster into events. This reuses the code that imports etcd's files.
 
-Roles, terms and votes come from the log files. Entries come from the messages, or from a WAL if no message has them.
-Polls add the commit index. The journal has the true order, so no clock must be corrected.
+Roles, terms and votes come from the log files. Entries come from the messages, or from a write-ahead log (WAL) if no
+message has them. Polls add the commit index. The journal has the true order of events, so we don't need to correct
+clocks.
 """
 
 from __future__ import annotations
@@ -34,9 +35,9 @@ _REQUESTS: Final = {"MsgAppResp": AppendEntries, "MsgHeartbeatResp": Heartbeat, 
 
 
 class Recorder(Builder):
-    """The events so far. `problems` has unreadable messages.
+    """Builds a trace from the records of the journal. `problems` has a text for each unreadable message.
 
-    Each of the `polls` has the node, the number of events at the request and at the answer, and the answer.
+    `polls` has a tuple for each poll: the node, the trace's length before and after the poll, and the node's status.
     """
 
     observer: Observer
@@ -48,19 +49,21 @@ class Recorder(Builder):
         self.observer.is_wired = self.observer.is_polled = True
         self.problems: list[str] = []
         self.polls: list[tuple[str, int, int, RaftStatus]] = []
-        self._requests: dict[int, tuple[int, int]] = {}  # by thread: the number of events, and the log file's size
+        # For each thread that is polling, keep the trace's length and the log file's size at the start of its poll.
+        self._requests: dict[int, tuple[int, int]] = {}
         self._cluster = cluster
         self._files: dict[str, NodeFiles] = {}
-        self._entries: dict[tuple[int, int], tuple[Entry, int]] = {}  # by index and term: see `new_entries`
+        # The key is (index, term). The value is the entry, and the term of the entry before it.
+        self._entries: dict[tuple[int, int], tuple[Entry, int]] = {}
         self._early_lines: dict[str, list[Fact]] = defaultdict(list)
         self._flights: dict[int, tuple[Wire, int]] = {}
-        self._waiting: dict[str, list[int]] = defaultdict(list)  # messages for paused nodes
-        # The keys are the id of a node, the id of the other node, and the class of the message (None: any).
+        self._waiting: dict[str, list[int]] = defaultdict(list)  # These messages wait for paused nodes.
+        # A key has the ids of two nodes, and the class of a message. None stands for any class.
         self._arrivals: dict[tuple[str, str, type | None], int] = {}
         self._causes: dict[tuple[str, str, type], int | None] = {}
 
     def take(self, records: list[Record]) -> None:
-        """Add the events of these records."""
+        """Turn these records into events, and add them to the trace."""
         for name, node in self._cluster.nodes.items():
             if name not in self._files:
                 self._files[name] = NodeFiles(node, len(self._files), self.names)
@@ -73,20 +76,20 @@ class Recorder(Builder):
     # --- the kinds of records ----------------------------------------------------------------------------------------
 
     def created(self, at_us: int, *names: str) -> None:
-        """The cluster starts. The screens will show the nodes in this order."""
+        """Record the start of the cluster. The screens will show the nodes in the order of `names`."""
         self.trace.turn_to(at_us, None)
         for name in names:
             self.trace.emit(e.NodeObserved, name, id=self._files[name].id or UNKNOWN)
 
     def logged(self, at_us: int, name: str, size: int) -> None:
-        """A node's log file has this size."""
+        """Add the events for the new lines of a node's log file, up to the byte `size`."""
         files = self._files[name]
         if facts := files.new_lines(size):
             member = self.member(files.id)
             self.observer.logged.add(member.id)
             self.observer.peers.add(member.id)
-            self.last_us[member.id] = 1 << 62  # the file is still growing
-            if not member.up:  # The first lines of a process make sense only after its line `newRaft`.
+            self.last_us[member.id] = 1 << 62  # The file is still growing, so its last time is far in the future.
+            if not member.up:  # Keep a new process's lines until it logs `newRaft`, which gives its first state.
                 self._early_lines[name] += facts
                 has_started = any(fact.form == "new_raft" for fact in facts)
                 facts = boot_first(self._early_lines.pop(name)) if has_started else []
@@ -95,7 +98,7 @@ class Recorder(Builder):
         self.trace.turn_to(at_us, None)
 
     def sent(self, at_us: int, name: str, size: int, number: int, data: bytes, cut: bool, delay_us: int) -> None:
-        """The proxy has got a message from a node."""
+        """Record that a node has sent a message to the proxy."""
         self.logged(at_us, name, size)
         try:
             wire, entries = decode(data)
@@ -107,7 +110,7 @@ class Recorder(Builder):
         self.observer.replicas.exact.update({(entry.index, entry.term): entry for entry in entries})
         if wire.type == "MsgApp" and sender["role"] is LEADER and sender.term == wire.term:
             self._extend_log(sender, wire.index, wire.log_term)
-        # The log file has told of a request for votes. By now, the sender's log can be longer.
+        # Only these two types update the sender's state. A vote request can be older than the sender's current log.
         is_news = sender.up and wire.type in ("MsgApp", "MsgAppResp")
         cause = self.observer.show_sending(sender, to, wire) if is_news else None
         message = message_of(wire, self.names, entries)
@@ -123,7 +126,7 @@ class Recorder(Builder):
             self._flights[number] = wire, position
 
     def arrived(self, at_us: int, name: str, size: int, number: int, has_waited: bool = False) -> None:
-        """The proxy gives a message to a node."""
+        """Record that the proxy delivers a message to a node. For a paused node, the message waits."""
         self.logged(at_us, name, size)
         if number not in self._flights:
             return
@@ -145,16 +148,16 @@ class Recorder(Builder):
             self.observer.replicas.keep_offer(to, sender, wire)
             self.observer.replicas.offers[to.id, sender.id].sort(key=lambda offer: offer.index)
             if has_waited or state.role is not FOLLOWER or state.current_term != wire.term:
-                return  # Only its answer shows what the node does with these entries.
+                return  # Only the node's reply will show whether it stores these entries.
         self.observer.show_receipt(to, sender, wire, receipt)
 
     def asked(self, at_us: int, name: str, size: int, thread: int) -> None:
-        """A thread begins a poll."""
+        """Record that a thread begins to poll a node's status."""
         self.logged(at_us, name, size)
         self._requests[thread] = len(self.trace.events), size
 
     def polled(self, at_us: int, name: str, size: int, thread: int, answer: dict[str, Any]) -> None:
-        """A node has answered /debug/vars. If it has written a line since the question, the answer can be old."""
+        """Record a node's answer to a poll. If the node has logged a line during the poll, don't use the answer."""
         self.logged(at_us, name, size)
         member, status = self.member(self._files[name].id), msgspec.convert(answer, RaftStatus)
         start, size_before = self._requests.pop(thread)
@@ -163,16 +166,16 @@ class Recorder(Builder):
             return
         if own := (status.progress or {}).get(member.id):
             self._extend_log(member, own.match, status.term)
-        # A poll can be faster than the proxy. Then its commit index must wait for the entries.
+        # A poll can show a commit before the proxy has shown its entries. Then ignore this commit index.
         offers = self.observer.replicas.offers.get((member.id, status.lead), ())
         is_early = any(offer.term == status.term and offer.index < status.commit for offer in offers)
         if not is_early and status.commit <= self.observer.state(member).log.last_index:
-            # The progress comes first, because it is the reason for a commit.
+            # Record the followers' progress first, because it causes the commit.
             for part in (replace(status, commit=0, applied=0), status):
                 poll(self, member, Fact(0, 0, at_us, "", member.id, "poll", payload=Poll(0, raft=part)))
 
     def happened(self, at_us: int, *events: e.Event) -> None:
-        """raftlab has done or seen something. The first event is the cause of the others."""
+        """Add events that raftlab itself caused or saw, such as a crash. The first event is the cause of the others."""
         self.trace.turn_to(at_us, None)
         first = None
         for event in events:
@@ -190,7 +193,7 @@ class Recorder(Builder):
                     self.arrived(at_us, str(event.node), 0, number, has_waited=True)
 
     def unreadable(self, at_us: int, name: str, why: str) -> None:
-        """A node has sent bytes that raftlab doesn't understand."""
+        """Record that a node has sent bytes that raftlab can't decode."""
         self.problems.append(stored("raftlab can't read a message from {name}: {why}", name=name, why=why))
         self.trace.emit(e.SourceNoted, name, text=self.problems[-1])
 
@@ -213,18 +216,21 @@ class Recorder(Builder):
         return fact.form
 
     def _find_config_entry(self, leader: Member, position: int) -> None:
-        """Add the index to a leader's ConfigChanged. A leader accepts only one membership change at a time."""
+        """Set the index of the leader's ConfigChanged event at `position`.
+
+        A leader accepts only one membership change at a time. So the change is the last `config` entry in its log.
+        """
         for event in self.trace.events[position : position + 1]:
             index = max((it.index for it in self.observer.state(leader).log if it.kind == "config"), default=0)
             self.trace.events[position] = replace(event, index=index)
 
     def send(self, member: Member, to: str, message: AnyMessage, fact: Fact, cause: int | None) -> int:
-        """Keep the cause of a message that a line announces. The proxy will show the message itself."""
+        """Remember the cause of a message that a log line mentions. The method `sent` adds the event later."""
         self._causes[member.id, to, type(message)] = cause
         return len(self.trace.events) - 1
 
     def arrive(self, member: Member, sender: str, message: AnyMessage | None, fact: Fact) -> int:
-        """Return the arrival that a line is about. The proxy has shown it already."""
+        """Return the position of the MessageReceived event for a log line. Add an event only if the proxy saw none."""
         found = self._arrivals.get((member.id, sender, type(message))) or self._arrivals.get((member.id, sender, None))
         if found is None:
             return super().arrive(member, sender, message, fact)
@@ -236,7 +242,7 @@ class Recorder(Builder):
         super().show_end(member, term, index, vote)
 
     def _extend_log(self, member: Member, index: int, term: int) -> None:
-        """Give a node this entry and those before it, from the WALs."""
+        """Make a node's log contain the entry with this index and term. Copy the missing entries from the WALs."""
         log, missing = self.observer.state(member).log, []
         while index > log.snapshot_index and log.term_at(index) != term:
             if (index, term) not in self._entries:

@@ -1,4 +1,4 @@
-"""The bytes that etcd 3.4 and 3.5 send from node to node: frames of a stream, and the raftpb.Message in each."""
+"""Decode the bytes that etcd 3.4 and 3.5 send between nodes. A stream has frames, and a frame has a raftpb.Message."""
 
 from __future__ import annotations
 
@@ -25,14 +25,14 @@ _SHORT_TEXTS: Final = {
     r'PUT /0/members/\w+/attributes = {"name":"(.*?)".*': r"\1 addr",
     r"cluster version (\d+\.\d+).*": r"v\1",  # not for people
 }
-_KEEP_ALIVE: Final = b"\x08\x08\x10\x00\x18\x00"  # a MsgHeartbeat from nobody to nobody
+_KEEP_ALIVE: Final = b"\x08\x08\x10\x00\x18\x00"  # This is a MsgHeartbeat without a sender or a receiver.
 
 Frames = Iterator[tuple[bytes, bytes]]
-"""Each frame with its message. A frame that only keeps the connection alive has no message."""
+"""Each pair has a frame and the message inside it. In a keep-alive frame, the message is empty."""
 
 
 def read_exactly(stream: BufferedIOBase, count: int) -> bytes:
-    """Return so many bytes, or raise EOFError."""
+    """Read exactly `count` bytes, or raise EOFError."""
     data = stream.read(count)
     if len(data) < count:
         raise EOFError
@@ -48,14 +48,18 @@ def _varint(value: int) -> bytes:
 
 
 def message_frames(stream: BufferedIOBase) -> Frames:
-    """Read /raft/stream/message: each frame is a length and a message."""
+    """Yield the frames of etcd's stream /raft/stream/message. Each frame has a length and a message."""
     while True:
         data = read_exactly(stream, _number(stream))
         yield len(data).to_bytes(8) + data, b"" if data.startswith(_KEEP_ALIVE) else data
 
 
 def append_frames(stream: BufferedIOBase) -> Frames:
-    """Read /raft/stream/msgapp. A short frame needs the one before it, which a cut can drop. So we make it whole."""
+    """Yield the frames of etcd's stream /raft/stream/msgapp, each as a complete message.
+
+    etcd's short frames leave out the fields that follow from the previous frame. The proxy can drop that frame, so we
+    add these fields again.
+    """
     head, index = b"", 0
     while True:
         kind = read_exactly(stream, 1)
@@ -65,12 +69,13 @@ def append_frames(stream: BufferedIOBase) -> Frames:
         if kind == b"\1":
             entries = [read_exactly(stream, _number(stream)) for _ in range(_number(stream))]
             body = b"".join([b"\x3a" + _varint(len(entry)) + entry for entry in entries])
-            data = head + b"\x30" + _varint(index) + body + b"\x40" + _varint(_number(stream))  # fields 6, 7 and 8
+            # Add the protobuf fields 6 (index), 7 (entries) and 8 (commit).
+            data = head + b"\x30" + _varint(index) + body + b"\x40" + _varint(_number(stream))
             index += len(entries)
         elif kind == b"\2":
             data = read_exactly(stream, _number(stream))
             fields = message(data)
-            # The next short frames have this type, receiver, sender and term. Their log term (5) is the term (4).
+            # Later short frames reuse this type, receiver, sender and term. Their log term (field 5) is the term (4).
             head = b"".join(_varint(field << 3) + _varint(integer(fields, min(field, 4))) for field in range(1, 6))
             index = integer(fields, 6) + len(fields.get(7, ()))
         else:
@@ -79,7 +84,7 @@ def append_frames(stream: BufferedIOBase) -> Frames:
 
 
 def decode(data: bytes) -> tuple[Wire, tuple[Entry, ...]]:
-    """Return a message, and its entries with their texts. Raise ValueError if the bytes are no message."""
+    """Decode a raftpb.Message. Return the message and its entries. Raise ValueError if the bytes are invalid."""
     fields = message(data)
     kind = _TYPES.get(integer(fields, 1))
     if kind is None:
@@ -103,7 +108,7 @@ def decode(data: bytes) -> tuple[Wire, tuple[Entry, ...]]:
 
 
 def shortened(entry: Entry) -> Entry:
-    """Return an entry with a text that fits into the picture, such as `x=1`."""
+    """Return the entry with a short text for the screen: "put x = 1" becomes "x=1"."""
     for pattern, short in _SHORT_TEXTS.items():
         if found := re.fullmatch(pattern, entry.text):
             return replace(entry, text=found.expand(short))

@@ -24,7 +24,7 @@ MODULES = {
     "tui": "raftlab.cli.bench.terminal",
     "site": "raftlab.cli.bench.site",
 }
-"""Maps the first word of a figure's name to its module. There, `measure()` gives (name, value, unit, params)."""
+"""This table gives the module for each group of measurements. Each module has a function `measure()`."""
 
 
 @click.command(epilog=examples("raftlab bench engine timeline.seek_ms.p99"))

@@ -1,4 +1,4 @@
-"""How long `raftlab check` takes for a long recording, with the start of Python."""
+"""Measure how long `raftlab check` takes for a long recording, including the time to start Python."""
 
 from __future__ import annotations
 
@@ -23,12 +23,12 @@ ENTRIES_IN_A_TERM: Final = 50
 
 
 def measure() -> Iterator[Figure]:
-    """Yield the best time of four runs, on the clock and on the processor."""
+    """Run the check four times. Yield the shortest wall-clock time and the shortest CPU time."""
     times = []
     with tempfile.TemporaryDirectory() as folder:
         path = Path(folder, "long.jsonl")
         path.write_text("".join(islice(busy_cluster(), LINES)), "utf-8")
-        # An installed raftlab has compiled modules. Here, the first run compiles them.
+        # Let the first run cache compiled modules, as a normal installation of raftlab does.
         environment = os.environ | {"PYTHONDONTWRITEBYTECODE": "", "PYTHONPYCACHEPREFIX": folder}
         command = [sys.executable, "-m", "raftlab", "check", str(path)]
         for _ in range(4):
@@ -41,7 +41,7 @@ def measure() -> Iterator[Figure]:
 
 
 def busy_cluster() -> Iterator[str]:
-    """Yield the lines of a correct cluster, without an end. Each line changes something."""
+    """Yield an endless recording of a correct cluster. Each line records a change in one node."""
     nodes = [{"node": f"S{it}", "boot": 1, "commit": 0, "first": 1, "last": 0, "unsaved": False} for it in range(NODES)]
     clock, indices = count(1_800_000_000, 0.002), count(1)
 

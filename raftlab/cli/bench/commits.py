@@ -1,11 +1,11 @@
-"""How many entries a second are committed and applied, in batches of 64: ours, and PySyncObj's on the same machine.
+"""Measure how many entries raftlab commits and applies per second, in batches of 64, and compare it with PySyncObj.
 
-Both run all nodes in one process. In raftlab, every node stores, commits and applies each entry, and every change is an
-event. PySyncObj uses loopback, has no events, and applies entries to a counter. Up to 10,000 of its requests can wait.
-It is measured only if installed (the extra `bench`).
+Both libraries run all nodes in one process. In raftlab, every node stores, commits and applies each entry, and every
+change is an event. PySyncObj sends its messages over localhost and has no events. Up to 10,000 of its requests can wait
+at the same time. PySyncObj is measured only if it is installed (with the extra `bench`).
 """
 
-# not for people: inputs and parameters of measurements are the same in all languages.
+# not for people: the strings in this file are test data or names of measurements, so we do not translate them.
 from __future__ import annotations
 
 import time
@@ -25,7 +25,7 @@ _BATCHES = [
 
 
 def measure() -> list[Figure]:
-    """engine.commits_per_s.batch64 for 3, 5 and 7 nodes, engine.commits_per_s.pysyncobj for 3."""
+    """Return the commits per second of raftlab with 3, 5 and 7 nodes, and of PySyncObj with 3 nodes."""
     figures: list[Figure] = []
     for nodes in (3, 5, 7):
         rate = best_rate(lambda nodes=nodes: committed(nodes))  # type: ignore[misc]
@@ -39,7 +39,7 @@ def measure() -> list[Figure]:
 
 
 def committed(nodes: int) -> int:
-    """Count the proposed entries that the leader has committed and applied."""
+    """Let a simulated cluster commit all batches, and return the number of entries."""
     names = tuple(f"n{number}" for number in range(1, nodes + 1))
     parameters = Parameters(max_inflight=512, max_entries_per_message=BATCH, noop_on_election=True, back_off="by_term")
     scenario = Scenario("commits", nodes=names, parameters=parameters, link=LinkModel(latency_us=500, jitter_us=0))

@@ -1,10 +1,11 @@
-"""Measure the engine's speed and memory per event: 3, 5 and 7 nodes, one request every 100 simulated ms.
+"""Measure the engine's speed, and the memory that one event needs.
 
-The params count events by kind, so cheap heartbeats can't hide in a good result. The message count uses a request every
-400 ms, like the built-in healthy cluster. `commits` measures batches.
+The clusters have 3, 5 and 7 nodes, and a client sends a request every 100 simulated ms. For messages per second, the
+client sends a request every 400 ms. Heartbeats are cheap and can make a rate look too good. So the results also say how
+many events of each kind there were.
 """
 
-# not for people: inputs and parameters of measurements are the same in all languages.
+# not for people: the strings in this file are test data or names of measurements, so we do not translate them.
 from __future__ import annotations
 
 import gc
@@ -31,8 +32,7 @@ _SIZES = (5, 3, 7)
 
 
 def measure() -> list[Figure]:
-    """engine.events_per_s.{bare,emit,invariants,file}, engine.messages_per_s, engine.fold_per_s,
-    engine.bytes_per_event, and what raftlab.cli.bench.commits measures."""
+    """Return all results whose names begin with `engine.`, including the results of the module `commits`."""
     figures: list[Figure] = []
     for nodes in _SIZES:
         figures += _events(scenario(nodes, 100_000))
@@ -42,7 +42,7 @@ def measure() -> list[Figure]:
 
 
 def scenario(nodes: int, every_us: int) -> Scenario:
-    """A quiet cluster with one client."""
+    """Return a scenario without faults, in which one client sends a command every `every_us` microseconds."""
     names = tuple(f"n{number}" for number in range(1, nodes + 1))
     return Scenario("bench", nodes=names, workloads=(Workload(every_us, "x={n}"),), end_us=_SIMULATED_US)
 
@@ -72,7 +72,7 @@ def _messages(what: Scenario) -> Figure:
 
 
 def _params(what: Scenario) -> dict[str, Any]:
-    """What makes a figure repeatable: the cluster, and its events by kind."""
+    """Return the parameters that describe a measurement: the scenario's settings, and its number of events by kind."""
     kinds: Counter[str] = Counter()
     _run(what, lambda event: kinds.update((type(event).__name__,)), None)
     return {
@@ -91,7 +91,7 @@ def _run(what: Scenario, sink: Callable[[Event], object], checker: Checker | Non
 
 
 def _record(what: Scenario, checker: Checker | None) -> tuple[Timeline, Simulation]:
-    """Run a scenario into a live timeline with keyframes."""
+    """Run a scenario, and record its events in a timeline. Return the timeline and the simulation."""
     timeline = Timeline(header_of(what))
     simulation = Simulation.begin(what, timeline.append, checker=checker)
     timeline.follow(simulation.cluster)
@@ -116,11 +116,11 @@ def _fold(what: Scenario) -> Figure:
 
 
 def _bytes(what: Scenario) -> Figure:
-    """Return the bytes per event that Python allocates for a live timeline with keyframes."""
+    """Measure how many bytes per event Python allocates for a simulation and its timeline."""
     gc.collect()
     tracemalloc.start()
     try:
-        timeline, _simulation = _record(what, None)  # a live run needs both
+        timeline, _simulation = _record(what, None)  # Keep the simulation: its memory counts, too.
         gc.collect()
         held, _ = tracemalloc.get_traced_memory()
     finally:

@@ -1,6 +1,6 @@
-"""The speed of a whole search, with one process and with two. The start of a process doesn't count."""
+"""Measure the speed of a search with one process and with two. The time to start a process is not included."""
 
-# not for people: inputs and parameters of measurements are the same in all languages.
+# not for people: the strings in this file are test data or names of measurements, so we do not translate them.
 from __future__ import annotations
 
 import gc
@@ -20,7 +20,7 @@ _SEARCHES = (("tla", "generated", LIMITS), ("engine", "distinct", Limits(terms=3
 
 
 def measure() -> Iterator[Figure]:
-    """Return explore.tla.generated_per_s, explore.engine.distinct_per_s, and explore.{tla,engine}.speedup."""
+    """For each model, yield the states per second, and how much faster two processes are than one."""
     for model, counted, limits in _SEARCHES:
         question = Question(limits=limits, model=model)
         runs = [min((_run(question, jobs) for _ in range(_TRIES)), key=itemgetter("seconds")) for jobs in (1, 2)]
@@ -39,7 +39,7 @@ def measure() -> Iterator[Figure]:
 def _run(question: Question, jobs: int) -> dict[str, float]:
     gc.collect()
     thresholds = gc.get_threshold()
-    gc.set_threshold(1_000_000)  # as in `raftlab explore`
+    gc.set_threshold(1_000_000)  # `raftlab explore` uses the same setting.
     with workers(jobs - 1) as others:
         search = SharedSearch(question.search(), question, others)
         begin_s, begin_cpu_s = time.perf_counter(), time.process_time()

@@ -1,4 +1,4 @@
-"""What a measurement gives, and how it is taken."""
+"""This module has the type of a benchmark result, and helpers that several benchmarks use."""
 
 from __future__ import annotations
 
@@ -11,12 +11,12 @@ from typing import Any
 from raftlab.core.events import Event
 
 Figure = tuple[str, float, str, dict[str, Any]]
-"""Name, value, unit, and the parameters that make it repeatable."""
+"""A benchmark result has a name, a value, a unit, and the parameters that you need to repeat it."""
 
 
 @contextmanager
 def quiet_gc() -> Iterator[None]:
-    """Collect garbage rarely and skip existing objects, as our commands do for long work."""
+    """Inside the block, let the garbage collector run rarely and skip old objects."""
     before = gc.get_threshold()
     gc.collect()
     gc.freeze()
@@ -29,7 +29,7 @@ def quiet_gc() -> Iterator[None]:
 
 
 def best_rate(work: Callable[[], int], repeats: int = 3) -> float:
-    """Return the best rate per second of several tries, because other work can only slow us down."""
+    """Call `work` several times, and return its best rate per second. `work` returns how many items it has handled."""
     best = 0.0
     for _ in range(repeats):
         with quiet_gc():
@@ -40,4 +40,4 @@ def best_rate(work: Callable[[], int], repeats: int = 3) -> float:
 
 
 def nobody(event: Event) -> None:
-    """Take an event of a simulation, and keep nothing."""
+    """Ignore an event. Give this function to a simulation whose events you don't need."""

@@ -1,6 +1,6 @@
-"""Measure how fast the logs of real systems become events."""
+"""Measure how fast raftlab imports the log files of real systems."""
 
-# not for people: inputs and parameters of measurements are the same in all languages.
+# not for people: the strings in this file are test data or names of measurements, so we do not translate them.
 from __future__ import annotations
 
 import tempfile
@@ -13,7 +13,7 @@ from raftlab.cli.bench.figure import Figure, best_rate
 
 _LINES = 1_000_000
 _TERM_EVERY = 400
-"""Lines from one election to the next; 20 of them are raft's (5 %)."""
+"""The generated log file has one election in this many lines. 20 of these lines (5%) are about Raft."""
 
 _OTHERS = (
     '{"level":"debug","ts":"%s","caller":"v3rpc/interceptor.go:181","msg":"request stats","start time":"%s",'
@@ -24,7 +24,7 @@ _OTHERS = (
     '{"level":"info","ts":"%s","caller":"traceutil/trace.go:145","msg":"trace[1041245103] put","detail":'
     '"{key:k17; req_size:263; response_revision:20; }","duration":"101.7ms","start":"%s","steps":["trace[1] done"]}',
 )
-"""Lines that have nothing to do with raft, as a 3.4 server writes them; each takes the stamp twice."""
+"""These lines of etcd 3.4 are not about Raft. Both `%s` in a line stand for the timestamp."""
 
 _ELECTION = (
     "{me} is starting a new election at term {before}",
@@ -61,7 +61,7 @@ _CONSUL_OTHER = "[DEBUG] agent.http: Request finished: method=GET url=/v1/kv/x f
 
 
 def measure() -> list[Figure]:
-    """Return the lines per second, from the file to the events, for etcd's log and for a YAML format."""
+    """Return how many lines per second raftlab imports from an etcd log and from a Consul log."""
     return [
         _measure("import.zap_lines_per_s", write_log, _LINES),
         _measure("import.yaml_lines_per_s", _write_consul_log, _LINES // 2),
@@ -103,7 +103,7 @@ def _write_consul_log(path: Path, lines: int, every: int = 20) -> None:
 
 
 def write_log(path: Path, lines: int) -> None:
-    """Write a node's log with many elections: up to 3.6 million lines, one per ms. 5% are about Raft."""
+    """Write an etcd log file with many elections and one line per ms. `lines` must be at most 3.6 million."""
     with path.open("w", encoding="utf-8") as file:
         for number in range(lines):
             stamp = _stamp(number)

@@ -1,6 +1,6 @@
-"""Measure Python's own limits here: a loop over a heap, and creating records."""
+"""Measure how fast Python itself can use a heap and create events. The engine can't be faster than that."""
 
-# not for people: inputs and parameters of measurements are the same in all languages.
+# not for people: the strings in this file are test data or names of measurements, so we do not translate them.
 from __future__ import annotations
 
 from heapq import heappop, heappush
@@ -12,7 +12,6 @@ _COUNT = 300_000
 
 
 def measure() -> list[Figure]:
-    """limit.heapq_per_s, limit.record_per_s."""
     return [
         ("limit.heapq_per_s", best_rate(_heap), "1/s", {"pushes and pops": _COUNT, "heap": 64}),
         ("limit.record_per_s", best_rate(_records), "1/s", {"events made and kept": _COUNT}),

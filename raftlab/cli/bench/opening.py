@@ -1,10 +1,10 @@
-"""A process that opens a trace, measures the timeline, and prints the results.
+"""This script opens a trace, measures the speed of its timeline, and prints the results as JSON.
 
-Opening and loading use wall time, because a user waits for them. Repeated work uses CPU time, which other programs
-disturb less.
+Opening and loading are measured in wall-clock time, because a user waits for them. The other work is measured in CPU
+time, which depends less on other programs.
 """
 
-# not for people: inputs and parameters of measurements are the same in all languages.
+# not for people: the strings in this file are test data or names of measurements, so we do not translate them.
 from __future__ import annotations
 
 import asyncio
@@ -27,11 +27,11 @@ _NEVER = "a text that no sentence has"
 _SCREEN = (140, 45)
 _PRESSES = 60
 _SEARCHED = 1_000_000
-"""The most events to search. More events would give the same rate."""
+"""A measured search reads at most this many events. More events would give the same rate."""
 
 
 def measure(path: str, size: str) -> dict[str, float]:
-    """Figures of a trace of "one" or "ten" million events, by their names' last parts."""
+    """Measure the trace at `path`, and return the results by name. `size` is "one" or "ten" (million events)."""
     begin = time.perf_counter()
     timeline = Timeline.open(path)
     timeline.state(len(timeline) - 1)
@@ -57,21 +57,21 @@ def _places(timeline: Timeline, count: int) -> list[int]:
 
 
 def _ms(work: Callable[..., object], *arguments: object) -> float:
-    """The processor time that something takes."""
+    """Call `work`, and return the CPU time that it took, in milliseconds."""
     begin = time.process_time()
     work(*arguments)
     return (time.process_time() - begin) * 1000
 
 
 def _rss_mb() -> float:
-    """The most memory that this process has had in use."""
+    """Return the peak memory use of this process, in MB."""
     import resource
 
     return resource.getrusage(resource.RUSAGE_SELF).ru_maxrss / (1024 if sys.platform != "darwin" else 1 << 20)
 
 
 def _nexts(timeline: Timeline) -> dict[str, float]:
-    """Time the slowest jump to a next or previous event, also without a match."""
+    """For each search key, return the milliseconds of the slowest jump to the next or previous matching event."""
     places = [-1, len(timeline) - 1, *_places(timeline, _NEXTS)]
     return {
         f"next_ms.{name}": max(_ms(jump, key, place) for place in places for jump in (timeline.next, timeline.prev))
@@ -80,7 +80,7 @@ def _nexts(timeline: Timeline) -> dict[str, float]:
 
 
 def _step_ms(timeline: Timeline) -> float:
-    """Time one step forward and one step back, deep in the trace, as a debugger does them."""
+    """Return the median milliseconds for one step forward or back, at random places in the trace."""
     work = []
     for place in _places(timeline, _STEPS):
         timeline.state(place)
@@ -100,7 +100,7 @@ def _text_searches(timeline: Timeline) -> dict[str, float]:
 
 
 def _predicate_searches(timeline: Timeline) -> dict[str, float]:
-    """Measure searches for false predicates: about the state (both directions), and about the event."""
+    """Measure events per second in three searches for conditions that are never true."""
     about_state = QueryMatcher(Query("n2.term > 99"), rising=True)
     return {
         "predicate_search_events_per_s": _rate(timeline, about_state),
@@ -119,9 +119,10 @@ def _rate(timeline: Timeline, matcher: Matcher, way: int = 1) -> float:
 
 
 async def _pages(timeline: Timeline) -> dict[str, float]:
-    """Measure the median time of PageDown in the debugger: for all panes, and for the list alone.
+    """Measure the median time of PageDown in the debugger, for the whole screen and for the event list alone.
 
-    First, time one scan of the whole trace for the list's filters and the overview (`index_s`).
+    The result `index_s` is the time for the first scan of the trace. The list's filters and the overview need this
+    scan.
     """
     from raftlab.session import Lane, Session
     from raftlab.tui.app import RaftlabApp

@@ -1,6 +1,6 @@
-"""The window's figures: what a frame and a film cost, and how soon the first frame is there."""
+"""Measure the window of `raftlab show`: the time to draw a frame, to write a film, and to start."""
 
-# not for people: inputs and parameters of measurements are the same in all languages.
+# not for people: the strings in this file are test data or names of measurements, so we do not translate them.
 from __future__ import annotations
 
 import os
@@ -24,7 +24,7 @@ FILM_MS = 10_000
 
 
 def measure() -> Iterator[Figure]:
-    """Take each figure in a process of its own: pygame stays out of this one."""
+    """Run each measurement in a new process, so that this process never imports pygame."""
     size = f"{SIZE[0]}x{SIZE[1]}"
     params: dict[str, dict[str, Any]] = {
         "frame_cpu_ms": {"size": size, "nodes": NODES, "frames": "a whole story, 30 a second"},
@@ -41,7 +41,7 @@ def measure() -> Iterator[Figure]:
 
 
 def seven_nodes() -> Show:
-    """Return the story of seven nodes that elect a leader and store entries."""
+    """Return an animation of seven nodes that elect a leader and store entries."""
     from raftlab.scene.scene import Show
     from raftlab.session import open_scenario
     from raftlab.session.parts import recorded
@@ -50,7 +50,7 @@ def seven_nodes() -> Show:
 
 
 def frame_cpu_ms() -> float:
-    """Return the CPU time of a frame: its shapes and their painting, over a whole story."""
+    """Return the average CPU time to compute and paint one frame of the animation, in milliseconds."""
     from raftlab.scene.colours import DARK
     from raftlab.window.film import Film
 
@@ -70,7 +70,7 @@ def frame_cpu_ms() -> float:
 
 
 def film_s() -> float:
-    """Return how long it takes to write ten seconds of film."""
+    """Return how many seconds raftlab needs to write ten seconds of film."""
     from raftlab.scene.colours import DARK
     from raftlab.window.film import export
 
@@ -83,7 +83,7 @@ def film_s() -> float:
 
 
 def first_frame_s() -> float:
-    """Return the time from nothing imported to the first frame."""
+    """Return the seconds until the window shows its first frame, including the time for imports."""
     begin = time.perf_counter()
     import pygame
 

@@ -1,4 +1,4 @@
-"""How large the site is, how soon it starts, and how smoothly it runs. The web server is local and doesn't compress."""
+"""Measure the web site's size, start time and frame rate. The web server is local and doesn't compress files."""
 
 from __future__ import annotations
 
@@ -32,7 +32,7 @@ _BYTES: Final = (  # not for people
     """until => performance.getEntries().filter(it => performance.timeOrigin + it.startTime < until)
   .reduce((sum, it) => sum + (it.encodedBodySize ?? 0), 0)"""
 )
-# The page parses an answer when it shows it. Several answers in one frame of the browser count once.
+# The script below counts the frames in which the page calls JSON.parse. The page does that for each update.
 _FRAMES_PER_S: Final = (  # not for people
     """async () => {
   const frames = new Set(), parse = JSON.parse, begin = performance.now();
@@ -44,7 +44,7 @@ _FRAMES_PER_S: Final = (  # not for people
 
 
 def measure() -> Iterator[Figure]:
-    """Yield the figures of the home page."""
+    """Yield the measurements of the home page. Without Chromium or Playwright, print advice instead."""
     if CHROMIUM is None or find_spec("playwright") is None:
         say(tr("To measure the site, install Chromium, and run `pip install playwright`."), err=True)
         return
@@ -64,28 +64,28 @@ def measure() -> Iterator[Figure]:
 
 
 def bytes_until_live(page: Page) -> int:
-    """Return how much a page and its worker have loaded before Python's first answer."""
+    """Return how many bytes a page and its web worker have loaded before Python first answers."""
     until = page.evaluate(_MARK, "live") + page.evaluate("performance.timeOrigin")
     return int(page.evaluate(_BYTES, until) + page.workers[0].evaluate(_BYTES, until))
 
 
 def wait_until_kept(page: Page) -> None:
-    """Wait until the browser has stored Python's memory. This begins 0.3 s after the page is live."""
+    """Wait until the browser has saved Python's memory for later visits. Saving begins 0.3 s after Python starts."""
     page.evaluate(_MARK, "live")
     page.workers[0].evaluate(_MARK, "kept")
 
 
 def _visit(page: Page, address: str) -> float:
-    """Return the milliseconds until the page is live."""
+    """Open a page, and return the milliseconds until Python first answers there."""
     page.goto("about:blank")
-    page.wait_for_timeout(2000)  # the browser is still busy with its own start, or with the last visit
+    page.wait_for_timeout(2000)  # Let the browser finish its own start, or the last visit.
     page.goto(address)
     return float(page.evaluate(_MARK, "live"))
 
 
 @contextmanager
 def _browser() -> Iterator[Page]:
-    """Yield a page of a new browser. Its cache is on the disk, like a reader's."""
+    """Start a new browser, and yield its page. Like a normal browser, it keeps its cache on disk."""
     from playwright.sync_api import sync_playwright
 
     with sync_playwright() as it, it.chromium.launch_persistent_context("", executable_path=CHROMIUM) as browser:
@@ -94,7 +94,7 @@ def _browser() -> Iterator[Page]:
 
 @contextmanager
 def _one_core() -> Iterator[int | None]:
-    """Give new processes only one core, if the system can do that. Yield their number of cores."""
+    """Limit new processes to one core, if the system allows that. Yield how many cores they can use."""
     if not hasattr(os, "sched_setaffinity"):
         yield os.cpu_count()
         return

@@ -1,6 +1,6 @@
-"""How much faster two processes soak than one."""
+"""Measure how much faster `raftlab soak` is with two processes than with one."""
 
-# not for people: inputs and parameters of measurements are the same in all languages.
+# not for people: the strings in this file are test data or names of measurements, so we do not translate them.
 from __future__ import annotations
 
 import time
@@ -12,7 +12,7 @@ _RUNS = 600
 
 
 def measure() -> list[Figure]:
-    """soak.events_per_s with one process and with two, soak.speedup."""
+    """Return the events per second with one process and with two, and the ratio of these rates."""
     one, two = _rate(1), _rate(2)
     params = {"runs": _RUNS, "invariants": "all", "client histories": "checked"}
     return [

@@ -24,11 +24,14 @@ _FIRST_EVENT = b"A cluster of"
 _ESCAPES = re.compile(rb"\x1b\[[0-9;?]*[a-zA-Z]")
 _PATIENCE_S = 20
 _FIRST_SCREEN = 4_000
-"""After so many bytes, the first screen is there."""
+"""When the app has written this many bytes, we assume that its first screen is complete."""
 
 
 def measure() -> list[Figure]:
-    """tui.idle_cpu_percent, tui.play_cpu_percent: percent of one core, of the worse of the two screens that play."""
+    """Return the app's CPU use while it is idle and while it plays, in percent of one core.
+
+    Two screens are measured, and the higher value counts. On Windows, the list is empty.
+    """
     params: dict[str, Any] = {"scenario": _SCENARIO, "columns": _COLUMNS, "rows": _ROWS, "seconds": _SECONDS}
     if sys.platform == "win32":
         return []
@@ -68,7 +71,7 @@ def first_screen_s(path: str) -> float:
 
 @contextmanager
 def _terminal(screen: str) -> Iterator[tuple[subprocess.Popen[bytes], int]]:
-    """A pseudo-terminal, and a process that shows a screen in it."""
+    """Start a process that shows a screen in a pseudo-terminal. Yield the process and the terminal's descriptor."""
     import fcntl
     import pty
     import termios
@@ -95,7 +98,7 @@ def _terminal(screen: str) -> Iterator[tuple[subprocess.Popen[bytes], int]]:
 
 
 def _drain(terminal: int, seconds: float) -> None:
-    """Read what is drawn, as a terminal would, for so long."""
+    """Read and discard the app's output for `seconds`, so that the app never blocks."""
     end = time.monotonic() + seconds
     while (left := end - time.monotonic()) > 0:
         if select.select([terminal], [], [], left)[0]:
@@ -107,7 +110,7 @@ def _drain(terminal: int, seconds: float) -> None:
 
 
 def _cpu_s(pid: int) -> float:
-    """The processor time that a process has taken, in seconds."""
+    """Return the CPU time that a process has used, in seconds."""
     if os.path.exists(f"/proc/{pid}/stat"):
         with open(f"/proc/{pid}/stat") as file:
             fields = file.read().rsplit(")", 1)[1].split()
@@ -120,7 +123,7 @@ def _cpu_s(pid: int) -> float:
 
 
 def _show(screen: str) -> None:
-    """What the measured process does: show a screen (or "trace:" and its path) until it is stopped."""
+    """Show a screen until the process is stopped. `screen` is "watch", "debug" or "trace:PATH"."""
     if screen.startswith("trace:"):
         from raftlab.cli.debug import command
 

@@ -1,6 +1,6 @@
-"""Measure opening, seeking, jumping, searching and paging in traces of 1 and 10 million events."""
+"""Measure how fast raftlab opens and searches traces with 1 million and 10 million events."""
 
-# not for people: inputs and parameters of measurements are the same in all languages.
+# not for people: the strings in this file are test data or names of measurements, so we do not translate them.
 from __future__ import annotations
 
 import subprocess
@@ -24,12 +24,7 @@ _UNITS = {"s": "s", "mb": "MB", "ms": "ms", "events_per_s": "events/s"}
 
 
 def measure() -> list[Figure]:
-    """What a trace of a million events costs on disk, each size measured in a process of its own.
-
-    timeline.first_screen_s, .open_first_s, .open_whole_s, .open_rss_mb, .seek_ms.{median,p99},
-    .next_ms.{kind,node,term,message}, .{text,text_again,predicate,predicate_back,event}_search_events_per_s,
-    .page_down_ms and .page_down_list_ms.{plain,filtered}, .index_s; some of them in timeline.ten_million as well.
-    """
+    """Write a trace of 1 million events and one of 10 million. Measure each trace in a new process."""
     with tempfile.TemporaryDirectory() as folder:
         one, ten = Path(folder) / "million.trace", Path(folder) / "ten-million.trace"
         _write(one, _MILLION)
@@ -40,7 +35,7 @@ def measure() -> list[Figure]:
 
 
 def _write(path: Path, events: int) -> None:
-    """A healthy cluster of five; a client writes ten times a second."""
+    """Write the trace of a healthy cluster with five nodes, in which a client sends ten commands per second."""
     what = replace(scenario(5, 100_000), end_us=None)
     with TraceWriter(path, header_of(what)) as writer:
         Simulation.begin(what, writer.append).run_events(events)
@@ -55,7 +50,7 @@ def _measured(path: Path, size: str, name: str, events: int) -> list[Figure]:
 
 
 def _first_screen(path: Path) -> list[Figure]:
-    """The best of a few tries: other work on the machine only ever slows it down."""
+    """Measure how soon the debugger shows its first screen. The best try counts, because other programs add delay."""
     if sys.platform == "win32":
         return []
     from raftlab.cli.bench.terminal import first_screen_s
@@ -65,6 +60,6 @@ def _first_screen(path: Path) -> list[Figure]:
 
 
 def _unit(part: str) -> str:
-    """Read the unit at the end of a figure's name, or before its last dot."""
+    """Return the unit in the name of a measurement: "seek_ms.p99" gives "ms"."""
     word = part if "." not in part else part.rpartition(".")[0]
     return next(unit for end, unit in reversed(_UNITS.items()) if word.endswith(f"_{end}"))

@@ -1,1 +1,1 @@
-"""The benchmark of a real etcd: its rows, the clients, the simulation's prediction, and the plots."""
+"""Measure the speed of a real etcd, and compare it with the simulation's prediction."""

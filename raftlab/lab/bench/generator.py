@@ -1,4 +1,4 @@
-"""The load generator: many clients that send requests to etcd by gRPC."""
+"""Generate load for a benchmark: many clients send requests to etcd over gRPC."""
 
 from __future__ import annotations
 
@@ -26,15 +26,16 @@ _OPTIONS = (("grpc.use_local_subchannel_pool", 1), ("grpc.enable_http_proxy", 0)
 
 
 def new_prefix() -> str:
-    """Return a beginning for keys that no other program uses."""
+    """Return a random key prefix, so that the benchmark touches no keys of other programs."""
     return f"raftlab-bench-{secrets.token_hex(6)}/"
 
 
 @dataclass
 class LoadGenerator:
-    """Measures a cluster. Every key that it writes begins with `prefix`. Methods raise EtcdError.
+    """Sends requests to a cluster, and measures its speed. Every key that it writes begins with `prefix`.
 
-    `tls_files` are the CA's certificate, the client's key, and the client's certificate.
+    The methods raise EtcdError if etcd fails. `tls_files` has the paths of the CA's certificate, the client's key, and
+    the client's certificate.
     """
 
     endpoints: Sequence[Endpoint]
@@ -43,11 +44,11 @@ class LoadGenerator:
     _numbers: count[int] = field(default_factory=count)
 
     def measure(self, load: Load, seconds: float) -> Row:
-        """Send requests until `load.total` are sent or the time is over. The row has the real total."""
+        """Send `load.total` requests, or stop after `seconds`. The result says how many requests were really sent."""
         leaders = [it for it in self.endpoints if (it.status(10) or {}).get("raftState") == "StateLeader"]
         if load.target_leader and not leaders:
             raise EtcdError(tr("None of these endpoints is the leader. Name all nodes in --endpoints."))
-        # The leader comes first, so a single client always measures the same way through the cluster.
+        # Put the leader first, so that a single client always talks to the leader.
         targets = leaders[:1] if load.target_leader else sorted(self.endpoints, key=lambda it: it not in leaders)
         if load.kind != PUT and not load.key:
             targets[0].put(self._key_to_read(load), "v" * load.val_size, TIMEOUT_S)
@@ -61,7 +62,10 @@ class LoadGenerator:
         )
 
     def count_nodes(self) -> int:
-        """Return the size of the cluster. All endpoints must be in it: `delete_keys` cleans only one cluster."""
+        """Return the number of nodes in the cluster.
+
+        Raise EtcdError if the endpoints belong to different clusters, because `delete_keys` cleans only one cluster.
+        """
         lists = [it.call("/v3/cluster/member/list", {}) for it in self.endpoints]
         if len({it.get("header", {}).get("cluster_id") for it in lists}) != 1 or not lists[0].get("members"):
             raise EtcdError(tr("These endpoints are not the nodes of one etcd cluster. Check --endpoints."))
@@ -70,7 +74,7 @@ class LoadGenerator:
     def delete_keys(self) -> None:
         """Delete all keys that begin with the prefix."""
         assert self.prefix.endswith("/")
-        keys = {"key": encode(self.prefix), "range_end": encode(self.prefix[:-1] + "0")}  # "0" comes after "/"
+        keys = {"key": encode(self.prefix), "range_end": encode(self.prefix[:-1] + "0")}  # In ASCII, "0" follows "/".
         for endpoint in self.endpoints:
             try:
                 while endpoint.call("/v3/kv/deleterange", keys, TIMEOUT_S).get("deleted"):
@@ -137,7 +141,7 @@ class LoadGenerator:
 
 def import_grpc() -> Any:
     """Return the module `grpc`, or raise EtcdError."""
-    os.environ.setdefault("GRPC_VERBOSITY", "NONE")  # Its own messages would destroy the screen.
+    os.environ.setdefault("GRPC_VERBOSITY", "NONE")  # gRPC's log messages would mess up the screen.
     os.environ.setdefault("GRPC_ENABLE_FORK_SUPPORT", "0")
     try:
         import grpc
@@ -147,7 +151,7 @@ def import_grpc() -> Any:
 
 
 def _field(number: int, data: bytes) -> bytes:
-    """Return a protobuf field that contains bytes."""
+    """Encode `data` as the protobuf field with this number."""
     head, size = [number << 3 | 2], len(data)
     while size > 127:
         head.append(size & 127 | 128)

@@ -1,7 +1,8 @@
-"""The simulation predicts the rows with many clients. It knows only the rows with one client, and the number of CPUs.
+"""Use the simulation to predict etcd's speed with many clients, from measurements with one client.
 
-A serializable read needs only a CPU. A linearizable read also needs a round trip, and a put also needs an fsync. So
-three rows give three times. The engine needs no CPU time, so each request first waits here for a free CPU.
+A serializable read needs only CPU time. A linearizable read also needs a round trip, and a put also needs an fsync. So
+these three measurements give us the three times. The simulation has no CPUs, so this module lets each request wait for
+a free CPU first.
 """
 
 from __future__ import annotations
@@ -21,7 +22,7 @@ from raftlab.sim import Simulation
 
 
 class Hardware(Struct, frozen=True):
-    """The number of nodes, and the CPUs of each machine. With `shared`, all nodes run on one machine."""
+    """The number of nodes, and the number of CPUs per machine. With `shared`, all nodes run on one machine."""
 
     nodes: int
     cpus: int
@@ -29,7 +30,7 @@ class Hardware(Struct, frozen=True):
 
 
 class Times(Struct, frozen=True):
-    """How long a request needs a CPU, a message is on its way, and an fsync takes."""
+    """The CPU time of one request, the delay of one message, and the duration of one fsync."""
 
     cpu_us: int
     one_way_us: int
@@ -37,7 +38,7 @@ class Times(Struct, frozen=True):
 
 
 def fit(rows: Sequence[Row]) -> Times:
-    """Return the times that explain the rows with one client. Both kinds of reads must be among them."""
+    """Estimate the `Times` from the results with one client. `rows` must include both kinds of reads."""
     took_us = {row.load.kind: round(1e6 / row.measured.per_second) for row in rows if row.load.clients == 1}
     cpu_us = min(took_us.values())
     round_trip_us = took_us[LINEARIZABLE] - took_us[SERIALIZABLE]
@@ -45,7 +46,7 @@ def fit(rows: Sequence[Row]) -> Times:
 
 
 def with_predictions(rows: Sequence[Row], hardware: Hardware) -> list[Row]:
-    """Return the rows, each with its prediction."""
+    """Return copies of the rows in which `predicted` is set."""
     times = fit(rows)
     return [replace(row, predicted=predict(row.load, times, hardware)) for row in rows]
 
@@ -62,7 +63,7 @@ def predict(load: Load, times: Times, hardware: Hardware) -> Speed:
     simulation = Simulation.begin(scenario, hear)
     simulation.give(SetTimer("n1", 1), 0)
     targets = scenario.nodes[: 1 if load.target_leader else load.conns]
-    start_us = 20 * (times.one_way_us + times.fsync_us)  # By then, n1 leads.
+    start_us = 20 * (times.one_way_us + times.fsync_us)  # n1 is the leader by this time.
     free_us = {name: [start_us] * hardware.cpus for name in targets}
     ready: list[tuple[int, int, str]] = []
 
@@ -77,7 +78,7 @@ def predict(load: Load, times: Times, hardware: Hardware) -> Speed:
         wait_for_cpu(client, start_us)
     answered_us: list[int] = []
     counted = load.clients * max(1, 200 // load.clients)
-    while len(answered_us) < load.clients + counted:  # The first round doesn't count: all clients start together.
+    while len(answered_us) < load.clients + counted:  # Skip the first answers: all clients start at once.
         if ready and ready[0][0] <= (simulation.next_due_us() or 0):
             now_us, client, node = heappop(ready)
             name = str(client)

@@ -1,4 +1,4 @@
-"""One row of a benchmark, and the rows that the article measured."""
+"""Define the load and the result of a benchmark. `ARTICLE` has the published results of etcd 3.2."""
 
 from __future__ import annotations
 
@@ -10,10 +10,10 @@ PUT, LINEARIZABLE, SERIALIZABLE = "put", "linearizable", "serializable"
 
 
 class Load(Struct, frozen=True):
-    """What the clients do. Each client waits for its answer before it sends the next request.
+    """The requests that a benchmark sends. Each client waits for its answer before it sends the next request.
 
-    The names are the flags of etcd's `benchmark`. With `batch`, a request is a transaction of so many puts.
-    Reads ask for `key`. Without one, the benchmark first writes a key for them.
+    Most fields are named after the flags of etcd's tool `benchmark`. If `batch` is above 1, each request is a
+    transaction with that many puts. Reads ask for `key`. If `key` is empty, the benchmark first writes a key to read.
     """
 
     kind: str
@@ -29,14 +29,17 @@ class Load(Struct, frozen=True):
 
 
 class Speed(Struct, frozen=True):
-    """Requests in a second, and the mean time from a request to its answer."""
+    """The number of requests per second, and the mean time from a request to its answer."""
 
     per_second: float
     latency_ms: float
 
 
 class Row(Struct, frozen=True):
-    """A result. `rss_mb` is the memory of the largest node. `generator_cpu` is 1 if the clients used a whole CPU."""
+    """The result of one measurement.
+
+    `rss_mb` is the highest memory use among the nodes. `generator_cpu` is 1 if the clients used one whole CPU.
+    """
 
     load: Load
     measured: Speed
@@ -47,14 +50,14 @@ class Row(Struct, frozen=True):
 
     @property
     def waiting(self) -> float:
-        """The mean number of requests without an answer (Little's law)."""
+        """Return how many requests were waiting for an answer, on average (Little's law)."""
         return self.measured.per_second * self.measured.latency_ms / 1000
 
     @property
     def limited_by_generator(self) -> bool:
-        """Whether the clients were too slow to keep etcd busy."""
+        """Return whether the clients were too slow to keep etcd busy."""
         clients = self.load.clients
-        # A short run has few requests at its end. That says nothing about the clients.
+        # Near the end of a run, clients have nothing left to send. In a short run, this lowers the average too much.
         idle = self.waiting < 0.8 * clients and self.load.total >= 10 * clients
         return clients > 1 and (idle or (self.generator_cpu or 0) > 0.8)
 

@@ -1,4 +1,4 @@
-"""Whole benchmarks: a table with predictions, and the four plots."""
+"""Choose the loads for a benchmark, and measure the values for its four plots."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ PLOTS: Final = {
     "distance": (0, 5, 20, 50),
     "batch": (1, 4, 16, 64),
 }
-"""The values that each plot tries. A distance is the one-way delay in milliseconds."""
+"""Each plot measures etcd with these values. A distance is the delay of one message in milliseconds."""
 _PLOTTED: Final = Load(PUT, 1_000_000, conns=10, clients=10, target_leader=True)
 
 
@@ -30,21 +30,24 @@ def generator_for(cluster: EtcdCluster) -> LoadGenerator:
 
 
 def with_single_clients(load: Load) -> list[Load]:
-    """Return the loads that the prediction needs, and then this load. For reads, none of them is a put."""
+    """Return the one-client loads that the prediction needs, and then `load`. Add puts only if `load` writes, too."""
     kinds = [SERIALIZABLE, LINEARIZABLE, *([PUT] if load.kind == PUT else [])]
     single = replace(load, total=min(load.total, 1000), conns=1, clients=1)
     return [*(replace(single, kind=kind) for kind in kinds if (kind, 1) != (load.kind, load.clients)), load]
 
 
 def measure_plot(name: str, values: Sequence[int], seconds: float, etcd: Path | None) -> Iterator[tuple[int, Row]]:
-    """Yield each value with its row. Each one gets a new cluster, so the keys of one don't slow down the next."""
+    """Measure each value of a plot, and yield it with its result.
+
+    Use a new cluster each time, so no old keys remain.
+    """
     for value in values:
         with EtcdCluster(value if name == "nodes" else 3, etcd=etcd, proxy=name == "distance") as cluster:
             yield value, measure_point(cluster, name, value, seconds)
 
 
 def measure_point(cluster: EtcdCluster, name: str, value: int, seconds: float) -> Row:
-    """Return the row for one value of a plot."""
+    """Measure one point of the plot `name`, such as "clients" with the value 100."""
     generator = generator_for(cluster)
     if name == "distance":
         assert cluster.proxy

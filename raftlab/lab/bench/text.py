@@ -1,4 +1,4 @@
-"""The results of a benchmark as tables and plots of text."""
+"""Format the results of a benchmark as text tables and bar charts."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ _BAR: Final = 12
 
 
 def columns(table: Sequence[Sequence[str]]) -> list[str]:
-    """Return the lines of a table whose cells end below each other."""
+    """Return the lines of a table with right-aligned columns."""
     widths = [max(map(cells, column)) for column in zip(*table, strict=True)]
     return [
         "  ".join(" " * (width - cells(it)) + it for it, width in zip(row, widths, strict=True)).rstrip()
@@ -29,7 +29,7 @@ def columns(table: Sequence[Sequence[str]]) -> list[str]:
 
 
 def tables(rows: Sequence[Row]) -> Iterator[str]:
-    """Yield the tables for puts and reads, with the article's columns. Each prediction is below its row."""
+    """Yield the lines of a table for puts and a table for reads. Each prediction is below its measurement."""
     sizes = (tr_as("etcd", "key"), tr("value"), tr("conns"), tr("clients"))
     for writes, head in (
         (True, (tr_as("how many", "keys"), *sizes, tr("target"), tr("writes/s"), tr("latency"), "RSS", "")),
@@ -79,7 +79,7 @@ def _cells(row: Row) -> Iterator[list[str]]:
 
 
 def plot(name: str, points: Sequence[tuple[int, Row]]) -> list[str]:
-    """Return a title, and two bars for each value: puts in a second, and latency."""
+    """Return the lines of a bar chart. Each point has one bar for puts per second, and one for latency."""
     title, unit = _PLOTS[name]
     rates = [row.measured.per_second * row.load.batch for _, row in points]
     slowest_ms = max(row.measured.latency_ms for _, row in points)

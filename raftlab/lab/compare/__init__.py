@@ -1,1 +1,1 @@
-"""Gives the same commands to the simulation and to a real etcd, and compares what happens."""
+"""Give the same commands to the simulation and to a real etcd, and compare what happens."""

@@ -1,4 +1,4 @@
-"""Reads the cases, plays each one on both sides, and finds the differences."""
+"""Read the test cases, play them in the simulation and on a real etcd, and find the differences."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ SEEDS: Final = 20
 
 
 class Known(Struct, frozen=True, forbid_unknown_fields=True):
-    """Why the two sides give different answers for a key."""
+    """A known difference: the answers of the simulation and of etcd for one key, and the reason why they differ."""
 
     key: str
     simulation: str
@@ -27,7 +27,7 @@ class Known(Struct, frozen=True, forbid_unknown_fields=True):
 
 
 class Case(Struct, frozen=True, forbid_unknown_fields=True):
-    """One case of cases.yaml."""
+    """A test case from cases.yaml: the steps to play, and the known differences between etcd and the simulation."""
 
     title: str
     steps: list[str]
@@ -36,7 +36,10 @@ class Case(Struct, frozen=True, forbid_unknown_fields=True):
 
 
 class Comparison(Struct, frozen=True):
-    """Both outcomes. `explained` has the reasons for known differences, `different` the other fields that differ."""
+    """The outcomes of one case in the simulation and on etcd.
+
+    `explained` has the reasons for known differences. `different` names the fields that differ without a known reason.
+    """
 
     simulation: Outcome
     etcd: Outcome
@@ -50,14 +53,14 @@ def read_cases() -> dict[str, Case]:
 
 
 def play_on_etcd(case: Case, etcd: Path | None = None) -> Outcome:
-    """Play a case on a new cluster."""
+    """Play a case on a new etcd cluster."""
     flags = [f"--pre-vote={case.pre_vote}", f"--snapshot-count={SNAPSHOT_COUNT}", "--strict-reconfig-check=false"]
     with EtcdCluster(etcd=etcd, flags=flags, proxy="heal" in case.steps) as cluster:
         return RealSide(cluster).play(case.steps)
 
 
 def compare(case: Case, real: Outcome) -> Comparison:
-    """Compare etcd's outcome with the simulation's. If chance elects other leaders there, try the next seed."""
+    """Simulate a case, and compare the outcome with `real`. Try several seeds to get the same leaders as etcd."""
     for seed in range(1, SEEDS + 1):
         simulated = SimulatedSide(case.pre_vote, seed).play(case.steps)
         if same_leaders := list(simulated.leaders.values()) == list(real.leaders.values()):

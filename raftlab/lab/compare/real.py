@@ -1,4 +1,4 @@
-"""The real etcd's side of a comparison."""
+"""Play the cases of `raftlab etcd compare` on a real etcd."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ from raftlab.lab.endpoint import EtcdError
 
 
 class RealSide(Side):
-    """A running cluster. The leaders and snapshots come from its log files."""
+    """Plays a case on a running etcd cluster. It finds the leaders and snapshots in the log files."""
 
     def __init__(self, cluster: EtcdCluster) -> None:
         super().__init__()
@@ -32,7 +32,7 @@ class RealSide(Side):
         try:
             self._cluster.nodes[node].endpoint.put(key, "1", timeout_s)
         except EtcdError as error:
-            # These are the words of Python and etcd for a request that can still commit.
+            # Both Python and etcd say "timed out" for a request that can still commit.
             return "unknown" if "timed out" in str(error) else "refused"  # not for people
         return "ok"
 
@@ -51,7 +51,7 @@ class RealSide(Side):
         return max((int(it["match"]) for it in self._status(leader)["progress"].values()), default=-1)
 
     def has(self, node: str, key: str) -> bool:
-        # A node answers a linearizable read from its own keys, after it has applied all committed entries.
+        # This read is linearizable: the node first applies all committed entries, then answers from its own keys.
         return wait_for(lambda: [self._cluster.nodes[node].endpoint.get(key)]) != [None]
 
     def voters(self) -> list[str]:

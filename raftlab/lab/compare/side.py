@@ -1,4 +1,4 @@
-"""What both sides of a comparison do in the same way: the steps of a case, and its outcome."""
+"""Define the steps and the outcome of a case. The simulation and the real etcd share this code."""
 
 from __future__ import annotations
 
@@ -23,10 +23,10 @@ class State(NamedTuple):
 
 
 class Outcome(Struct, frozen=True):
-    """The end of a case. Nodes have their letters.
+    """The result of a case. Nodes are named by the letters A to D.
 
-    `leaders` is by term. `answers` says what each key's client knows: "ok", "refused" or "unknown".
-    `keys` has the keys on each running node, and `snapshots` the nodes that installed a snapshot.
+    `leaders` maps each term to its leader. `answers` maps each key to what its client knows: "ok", "refused" or
+    "unknown". `keys` lists the keys on each running node. `snapshots` lists the nodes that installed a snapshot.
     """
 
     leaders: dict[int, str]
@@ -37,9 +37,9 @@ class Outcome(Struct, frozen=True):
 
 
 class Side(ABC):
-    """A cluster that plays a case.
+    """A simulated or real cluster that plays a case. Each step of the case calls the method with the same name.
 
-    A subclass also has these steps: crash, restart, pause, resume, cut, heal, add, promote, remove, transfer, fill.
+    A subclass must add these methods: crash, restart, pause, resume, cut, heal, add, promote, remove, transfer, fill.
     """
 
     def __init__(self) -> None:
@@ -62,7 +62,10 @@ class Side(ABC):
         )
 
     def elect(self, first: str, *others: str) -> None:
-        """Wait until one of these nodes leads. The winner gets the letter of the first one."""
+        """Wait until one of these nodes leads.
+
+        The winner then gets the letter of `first`, so later steps can name it.
+        """
         winners: list[str] = []
 
         def is_elected() -> bool:
@@ -106,7 +109,7 @@ class Side(ABC):
 
     @abstractmethod
     def put(self, node: str, key: str, timeout_s: int) -> str:
-        """Write a key, and return what the client knows."""
+        """Write a key through `node`, and return "ok", "refused" or "unknown"."""
 
     @abstractmethod
     def running(self) -> list[str]: ...

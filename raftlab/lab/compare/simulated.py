@@ -1,4 +1,4 @@
-"""The simulation's side of a comparison, with the preset `etcd`."""
+"""Play the cases of `raftlab etcd compare` in the simulation, with the preset `etcd`."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ from raftlab.sim import Simulation
 
 
 class SimulatedSide(Side):
-    """Three simulated nodes with fast links."""
+    """Plays a case on three simulated nodes with fast links."""
 
     def __init__(self, pre_vote: bool, seed: int) -> None:
         super().__init__()
@@ -91,7 +91,7 @@ class SimulatedSide(Side):
         leader = self._cluster.leaders()[0]
         self._give(commands.ChangeMembers(tuple(it for it in self.voters() if it != node)))
         self.wait(lambda: node not in leader.config.voters)
-        self._give(commands.Remove(node))  # A removed etcd ends its own process.
+        self._give(commands.Remove(node))  # A real etcd process exits when its node is removed.
 
     def fill(self, node: str, count: str) -> None:
         for _ in range(int(count)):

@@ -1,7 +1,7 @@
-"""Short demonstrations on a real etcd, for `raftlab etcd demo` and the lessons.
+"""This package has short demonstrations on a real etcd, for `raftlab etcd demo` and the lessons.
 
-A demonstration is a function that gets a cluster. It acts, and yields Markdown that says what etcd did. It says only
-what it has seen: it waits for each result, or shows etcd's own answer.
+A demonstration is a generator function that gets a cluster. After each step, it yields Markdown that says what etcd
+did. To keep this text true, it first waits for the result or checks etcd's answer.
 """
 
 from __future__ import annotations
@@ -25,7 +25,7 @@ class Demo(NamedTuple):
     flags: tuple[str, ...] = ()
 
     def cluster(self, etcd: Path | None = None) -> EtcdCluster:
-        """Return the cluster, for a `with` block."""
+        """Return a new cluster for this demonstration. A `with` block starts the cluster."""
         return EtcdCluster(self.nodes, etcd=etcd, flags=self.flags, proxy=self.proxy)
 
 

@@ -1,4 +1,4 @@
-"""A small client with etcd's three tools: watch, lease and transaction."""
+"""The demonstrations use this small etcd client. It supports watches, leases and transactions."""
 
 from __future__ import annotations
 
@@ -30,7 +30,7 @@ def _version(found: dict[str, str]) -> Version:
 
 
 def expect(is_true: object) -> None:
-    """Stop a demonstration whose next sentence would be false."""
+    """Raise EtcdError if `is_true` is false. This stops a demonstration before it says something wrong."""
     if not is_true:
         raise EtcdError(tr("etcd gave an unexpected answer. This can happen on a very busy machine. Try again."))
 
@@ -55,11 +55,13 @@ class Client:
         return [_version(it).value for it in found.get("kvs", ())]
 
     def delete(self, key: str) -> None:
-        """Delete a key."""
         self._call("kv/deleterange", key=encode(key))
 
     def put_if(self, guard: str, revision: int, key: str, value: str, lease: str = "0") -> Version:
-        """Write a key if the key `guard` has this revision (0: it is missing). Return the key as it is afterwards."""
+        """Write `key` only if the key `guard` was last changed at `revision`. Return the version of `key` afterwards.
+
+        With `revision` 0, `guard` must not exist.
+        """
         read = {"request_range": {"key": encode(key)}}
         answer = self._call(
             "kv/txn",
@@ -71,13 +73,13 @@ class Client:
         return _version(found[0]) if found else Version("", 0)
 
     def take(self, key: str, owner: str, lease: str) -> int:
-        """Create a key if it is missing. Return its revision, or 0 if it has another owner."""
+        """Create `key` with the value `owner`, unless it exists. Return its revision, or 0 if it has another value."""
         found = self.put_if(key, 0, key, owner, lease)
         return found.revision if found.value == owner else 0
 
     @contextmanager
     def lease(self) -> Iterator[str]:
-        """Get a lease, and renew it during the `with` block. After the block it runs out, as after a crash."""
+        """Yield the id of a new lease, and renew the lease during the block. Then let it expire, as after a crash."""
         lease, stopped = self._call("lease/grant", TTL=LEASE_S)["ID"], threading.Event()
 
         def renew() -> None:
@@ -94,7 +96,7 @@ class Client:
 
 
 def watch(endpoint: Endpoint, key: str, first_revision: int) -> Iterator[Version]:
-    """Yield all versions of a key from a revision on. Raise EtcdError when the node stops answering."""
+    """Yield each version of a key, starting at `first_revision`. Raise EtcdError when the node stops answering."""
     request = {"create_request": {"key": encode(key), "start_revision": first_revision}}
     with closing(HTTPConnection(urlsplit(endpoint.url).netloc, timeout=60)) as it, suppress(OSError, HTTPException):
         it.request("POST", "/v3/watch", json.dumps(request))
@@ -104,7 +106,7 @@ def watch(endpoint: Endpoint, key: str, first_revision: int) -> Iterator[Version
 
 
 def crash_leader(cluster: EtcdCluster) -> str:
-    """Crash the leader, wait for the next one, and return the words for this."""
+    """Crash the leader, and wait for a new one. Return a text that tells the user what happened."""
     old = cluster.wait_for_leader().name
     cluster.kill(old)
     return tr(

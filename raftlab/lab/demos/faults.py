@@ -1,4 +1,4 @@
-"""A cluster loses its majority, and a node returns from a partition."""
+"""Demonstrate two faults: a cluster loses its majority, and a node returns after a partition."""
 
 from __future__ import annotations
 

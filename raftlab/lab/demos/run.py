@@ -1,4 +1,4 @@
-"""Plays a demonstration in the background, one step at a time, so that a screen never waits for etcd."""
+"""Play a demonstration in the background, one step at a time, so that a screen never waits for etcd."""
 
 from __future__ import annotations
 
@@ -12,7 +12,10 @@ from raftlab.lab.endpoint import EtcdError
 
 
 class DemoRun:
-    """`steps` are the texts so far. `nodes` has the status of each started node: None if it has crashed."""
+    """A demonstration that runs in its own thread.
+
+    `steps` has the texts of the finished steps. `nodes` has the status of each started node, or None if it has crashed.
+    """
 
     def __init__(self, demo: Demo) -> None:
         self.steps: list[str] = []
@@ -25,12 +28,12 @@ class DemoRun:
 
     @property
     def is_over(self) -> bool:
-        """Whether the demonstration has ended, and its cluster is gone."""
+        """Return whether the demonstration has ended, and its cluster has stopped."""
         return not self._thread.is_alive()
 
     @property
     def is_busy(self) -> bool:
-        """Whether a step is running."""
+        """Return whether a step is running."""
         return self._go_on.is_set() and not self.is_over
 
     def next(self) -> None:
@@ -38,7 +41,7 @@ class DemoRun:
         self._go_on.set()
 
     def stop(self) -> None:
-        """End the cluster after the running step."""
+        """Stop the demonstration and its cluster when the current step is finished."""
         self._stopped.set()
 
     def _play(self, demo: Demo) -> None:

@@ -1,4 +1,4 @@
-"""Three short plots of the benchmark."""
+"""Demonstrate how the number of clients, batches and distance change etcd's speed."""
 
 from __future__ import annotations
 

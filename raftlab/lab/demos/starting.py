@@ -1,4 +1,4 @@
-"""Three ways to start etcd: one node, a list of nodes, and discovery. Each node gets its settings from an etcd.conf."""
+"""Demonstrate three ways to start etcd from an etcd.conf: as one node, with a list of nodes, and with discovery."""
 
 from __future__ import annotations
 
@@ -107,7 +107,7 @@ def _write_conf(node: EtcdNode, **more: str) -> str:
 
 
 def _start(cluster: EtcdCluster, node: EtcdNode) -> None:
-    """Start a node as systemd does: each line of its etcd.conf becomes a variable."""
+    """Start a node as systemd does: each line of its etcd.conf becomes an environment variable."""
     lines = open_config(str(node.data_dir.with_suffix(".conf"))).lines
     cluster.start(node.name, {line.name: line.value for line in lines})
 

@@ -1,4 +1,4 @@
-"""The six uses of etcd. In each one, something crashes or pauses."""
+"""Demonstrate six ways in which programs use etcd. In each demonstration, a node or a program crashes or pauses."""
 
 from __future__ import annotations
 
