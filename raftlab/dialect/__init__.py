@@ -1,7 +1,8 @@
 """Run the test scripts of etcd's raft library on our engine, and compare the states.
 
-A script's text goes in, and a verdict and events come out. The engine follows the algorithm. This package adds what
-surrounds a node in etcd (the Ready cycle, storage threads, ticks), and the rules in which etcd's library differs.
+`run_script` takes a script's text, and returns a verdict and the events. This package adds the parts of etcd's library
+that our engine lacks: the Ready cycle (see `ready`), storage threads and ticks. It also replaces the rules in which
+etcd differs.
 """
 
 from raftlab.dialect.run import AGREES, DIFFERS, UNSUPPORTED, Outcome, run_script

@@ -11,7 +11,7 @@ from raftlab.language import sentences, tr, tr_count
 
 
 class Unsupported(Exception):
-    """A script has a command or an option that raftlab doesn't know. The text names it."""
+    """A script uses something that raftlab can't run, such as an unknown command. The message says what."""
 
 
 _ADD_OPTIONS: Final = frozenset(
@@ -27,8 +27,8 @@ def options_of(block: Block) -> Options:
     """Return the options that an add-nodes command gives its nodes.
 
     Raises:
-        Unsupported: raftlab doesn't know an option.
-        TraceError: a value isn't a number, or is neither true nor false.
+        Unsupported: raftlab doesn't know one of the options.
+        TraceError: An option needs a number or `true` or `false`, but has another value.
     """
     for argument in block.arguments:
         if argument.values is not None and argument.key not in _ADD_OPTIONS:
@@ -51,10 +51,10 @@ def options_of(block: Block) -> Options:
 
 
 def named_nodes(world: World, block: Block, *, exactly: int | None = None, most: int | None = None) -> tuple[str, ...]:
-    """Return the nodes that a command names without a key (the first `most` words).
+    """Return the nodes that a command names, such as 1 and 2 in `stabilize 1 2`. Read only the first `most` words.
 
     Raises:
-        TraceError: there is no such node, or the command names the wrong number of nodes.
+        TraceError: A node doesn't exist, or the command names the wrong number of nodes.
     """
     words = block.words if most is None else block.words[:most]
     exactly = exactly or most
@@ -71,7 +71,7 @@ def known_node(world: World, block: Block, name: str) -> str:
     """Return the name if there is such a node.
 
     Raises:
-        TraceError: no node has this name.
+        TraceError: No node has this name.
     """
     if name not in world.members:
         known = (
@@ -84,10 +84,10 @@ def known_node(world: World, block: Block, name: str) -> str:
 
 
 def names_of(block: Block, key: str) -> tuple[str, ...]:
-    """Return all names in the arguments of a key. Both (1,2) and (1 2) contain two names.
+    """Return the node names in an argument such as `voters=(1,2)` or `voters=(1 2)`.
 
     Raises:
-        TraceError: a name isn't a number.
+        TraceError: A name isn't a number.
     """
     names = tuple(name for value in block.values(key) for name in value.split())
     if not all(map(_is_number, names)):
@@ -96,10 +96,10 @@ def names_of(block: Block, key: str) -> tuple[str, ...]:
 
 
 def number_of(block: Block, key: str, default: int) -> int:
-    """Return the number in an argument.
+    """Return the number in the argument `key=NUMBER`, or `default` if the argument is missing.
 
     Raises:
-        TraceError: the value isn't a number.
+        TraceError: The value isn't a number.
     """
     value = block.value(key)
     if not value:
@@ -110,10 +110,10 @@ def number_of(block: Block, key: str, default: int) -> int:
 
 
 def number_at(block: Block, place: int, advice: str) -> int:
-    """Return the number at a place (from 0) among the words without a key. An error says `advice`.
+    """Return `block.words[place]` as a number.
 
     Raises:
-        TraceError: the word is missing or isn't a number.
+        TraceError: The word is missing or isn't a number. The error's message is `advice`.
     """
     word = block.words[place] if len(block.words) > place else ""
     if not _is_number(word):

@@ -1,7 +1,7 @@
-"""Membership changes in etcd's words, such as `v2 l3 r1`, and the configuration that they lead to.
+"""Read membership changes in etcd's notation, such as `v2 l3 r1`, and compute the new configuration.
 
-An entry of etcd says what changes. An entry of raftlab contains the new configuration. Several changes at once need a
-joint configuration (section 6). A voter becomes a learner only when the joint configuration ends, because until then it
+In etcd, an entry lists the changes. In raftlab, an entry contains the whole new configuration. Several changes at once
+need a joint configuration (§6). A voter becomes a learner only when the joint configuration ends, because until then it
 votes as an old voter.
 """
 
@@ -16,12 +16,14 @@ from raftlab.core.model import Config
 from raftlab.language import tr
 
 TRANSITIONS: Final = ("auto", "implicit", "explicit")
-"""With "auto", a joint configuration is used only if needed. With "implicit" and "explicit", one is always used.
-With "explicit", a command must end the joint configuration. Otherwise it ends by itself."""
+""""auto" uses a joint configuration only if the change needs one. "implicit" and "explicit" always use one.
+
+With "explicit", a command must end the joint configuration. Otherwise it ends by itself.
+"""
 
 
 class Change(Struct, frozen=True):
-    """One change: `what` is "v" (voter), "l" (learner), "r" (removed) or "u" (updated, which changes nothing here)."""
+    """A change of one node. `what` is "v" (make it a voter), "l" (a learner), "r" (remove it) or "u" (do nothing)."""
 
     what: str
     node: str
@@ -31,7 +33,7 @@ def read_changes(text: str) -> tuple[Change, ...]:
     """Return the changes in a text such as `v2 r1`.
 
     Raises:
-        ValueError: a word isn't a membership change.
+        ValueError: A word isn't a membership change.
     """
     found = []
     for word in text.split():
@@ -47,10 +49,10 @@ def read_changes(text: str) -> tuple[Change, ...]:
 
 
 def changed(config: Config, changes: tuple[Change, ...], transition: str) -> Config:
-    """Return the configuration after the changes. An empty list ends a joint configuration.
+    """Return the configuration after the changes. With no changes, end the joint configuration.
 
     Raises:
-        ValueError: this change removes the last voter, or several voters change without a joint configuration.
+        ValueError: The change is impossible. For example, it removes the last voter.
     """
     if not changes:
         if not config.outgoing:

@@ -1,4 +1,4 @@
-"""The commands of etcd-raft's test scripts, for our engine."""
+"""Run the commands of etcd-raft's test scripts on our engine."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ from raftlab.language import stored, tr
 
 _MOST_NODES: Final = 50
 _MOST_ROUNDS: Final = 1_000
-"""This limits the ticks of one command and the rounds of one `stabilize`, so that each script ends."""
+"""One command can have at most this many ticks or `stabilize` rounds, so that each script ends."""
 
 # -- new nodes ------------------------------------------------------------------------------------
 
@@ -38,7 +38,7 @@ def _add_nodes(world: World, block: Block) -> None:
         world.join(options, config, index)
 
 
-# -- what a node is told -------------------------------------------------------------------------------------------
+# -- commands for one node -----------------------------------------------------------------------------------------
 
 
 def _campaign(world: World, block: Block) -> None:
@@ -107,7 +107,7 @@ def _send_snapshot(world: World, block: Block) -> None:
 
 def _compact(world: World, block: Block) -> None:
     (name,) = named_nodes(world, block, most=1)
-    index, node = number_at(block, 1, tr("write the last index that goes here, as a number")), world.cluster.nodes[name]
+    index, node = number_at(block, 1, tr("write the index of the last entry to delete")), world.cluster.nodes[name]
     if node.log.snapshot_index < index <= node.last_applied:
         flow_control.refresh_snapshot(world.enter(name, None), index)
         world.members[name].storage.compact(index)
@@ -118,7 +118,10 @@ def _compact(world: World, block: Block) -> None:
 
 
 def _tick(world: World, block: Block) -> None:
-    """Let a node tick. `tick 1 3` gives 3 ticks. `tick-heartbeat` and `tick-election` give the ticks of one timeout."""
+    """Advance a node's clock. `tick 1 3` gives node 1 three ticks.
+
+    `tick-heartbeat` and `tick-election` give it the ticks of one heartbeat interval or one election timeout.
+    """
     options = {"tick-heartbeat": "heartbeat_ticks", "tick-election": "election_ticks"}
     if block.command in options:
         (name,) = named_nodes(world, block, exactly=1)
@@ -155,7 +158,7 @@ def _leader_ticks(world: World, name: str) -> None:
         if member.options.check_quorum:
             alive = [peer for peer, it in member.peers.items() if it.recently_active]
             if not world.rules.is_quorum(step, [name, *alive]):
-                world.rules.step_down(step, "check_quorum", stored("no quorum has answered for an election timeout"))
+                world.rules.step_down(step, "check_quorum", stored("no majority has answered for an election timeout"))
             for peer in member.peers.values():
                 peer.recently_active = False
         if node.role is LEADER and node.transfer_to is not None:
@@ -175,7 +178,7 @@ def _set_timeout(world: World, block: Block) -> None:
 
 
 def _with_each(work: Callable[[World, str], None]) -> Callable[[World, Block], None]:
-    """Return a command that does some work with each of the nodes that it names."""
+    """Return a command that calls `work` for each node that the command names."""
 
     def command(world: World, block: Block) -> None:
         for name in named_nodes(world, block):
@@ -207,7 +210,7 @@ def _stabilize(world: World, block: Block) -> None:
 
 
 def _settle(world: World, names: tuple[str, ...]) -> bool:
-    """Do one round of all waiting work, and return whether there was any."""
+    """Let the nodes handle their waiting Readys, messages and thread work once. Return whether there was any work."""
     busy = False
     for name in names:
         if next_ready(world, name):
@@ -228,7 +231,7 @@ def _settle(world: World, names: tuple[str, ...]) -> bool:
     return busy
 
 
-# -- what is shown -------------------------------------------------------------------------------------------------
+# -- commands that print a state -----------------------------------------------------------------------------------
 
 
 def _raft_state(world: World, block: Block) -> None:
@@ -281,7 +284,7 @@ def _log_level(world: World, block: Block) -> None:
 
 
 def _nothing(world: World, block: Block) -> None:
-    """Do nothing: this command is a mark for people."""
+    """Do nothing. Commands such as `subtest` only mark a place in the script."""
 
 
 COMMANDS: Final[dict[str, Callable[[World, Block], None]]] = {
@@ -310,4 +313,4 @@ COMMANDS: Final[dict[str, Callable[[World, Block], None]]] = {
     "tick-heartbeat": _tick,
     "transfer-leadership": _transfer_leadership,
 }
-"""All commands that etcd's scripts use."""
+"""This table has a function for each command that etcd's scripts use."""

@@ -1,9 +1,9 @@
 """The elections of etcd, where they differ from ours.
 
 A candidate counts its own vote when that vote is on disk. If a majority refuses, the candidate becomes a follower
-again. A node that knows the leader of its term votes for nobody. A PreVote changes no term, and asks about the term
-after the candidate's own. An old leader gets an answer only if PreVote or CheckQuorum is on, because otherwise an
-election tells it the higher term.
+again. A node that knows the leader of its term gives no new vote. A PreVote changes no term, and asks about the
+candidate's next term. An old leader gets an answer only if PreVote or CheckQuorum is on. Otherwise it learns the higher
+term from a vote request.
 """
 
 from __future__ import annotations
@@ -18,7 +18,7 @@ from raftlab.language import stored
 
 
 def is_promotable(step: Step) -> bool:
-    """Return whether a node can start an election: it has a vote, and no snapshot waits for its disk."""
+    """Return whether a node can start an election: it is a voter, and has no snapshot that it must still write."""
     name, config = step.node.name, step.node.config
     return name in (*config.voters, *config.outgoing) and member_of(step).restored is None
 
@@ -39,18 +39,18 @@ def begin_election(step: Step, *, transfer: bool = False) -> None:
 
 
 def take_over(step: Step, leader: str, message: m.TimeoutNow) -> None:
-    """Dissertation 3.10: only a follower obeys a TimeoutNow."""
+    """Start an election at the leader's request, but only if this node is a follower (dissertation 3.10)."""
     if step.node.role is FOLLOWER:
         begin_election(step, transfer=True)
 
 
 def randomize_timeout(step: Step) -> None:
-    """Start the election timer again. etcd draws a new timeout only for a new role."""
+    """Restart the election timer. etcd chooses a new timeout only when the term or the role changes."""
     member_of(step).election_elapsed = 0
 
 
 def ask_first(step: Step) -> None:
-    """Dissertation 9.6: send a PreVote to the other voters. The node counts its own yes when its Ready is done."""
+    """Send a PreVote to the other voters (dissertation 9.6). The node counts its own yes after its next Ready."""
     node = step.node
     step.because(step.emit(e.BecamePreCandidate(*step.stamp, "ask_first", node.current_term)))
     step.emit(e.VoteCounted(*step.stamp, "ask_first", node.name, True, node.current_term, True))
@@ -60,13 +60,13 @@ def ask_first(step: Step) -> None:
 
 
 def vote_once(step: Step, candidate: str) -> bool:
-    """5.2: return whether the node can vote for this candidate. In etcd, a known leader prevents a new vote."""
+    """Return whether the node can vote for this candidate (§5.2). In etcd, a known leader prevents a new vote."""
     node = step.node
     return node.voted_for == candidate or (node.voted_for is None and node.leader is None)
 
 
 def keep_to_leader(step: Step, candidate: str, request: m.RequestVote | m.PreVote) -> bool:
-    """Dissertation 4.2.3, only with CheckQuorum: return whether the node heard the leader recently, in ticks."""
+    """Return whether CheckQuorum is on and this node has recently heard from a leader (dissertation 4.2.3)."""
     node, member = step.node, member_of(step)
     if type(request) is m.RequestVote and request.transfer:
         return False
@@ -82,7 +82,7 @@ def keep_to_leader(step: Step, candidate: str, request: m.RequestVote | m.PreVot
 
 
 def grant_pre_vote(step: Step, candidate: str, request: m.PreVote) -> None:
-    """Dissertation 9.6: answer a PreVote. A refusal carries this node's term, and a yes carries the sender's term."""
+    """Answer a PreVote (dissertation 9.6). A no carries this node's term, and a yes carries the sender's."""
     node = step.node
     term, asked = node.current_term, request.term + 1
     if asked > term and step.rules.keep_to_leader(step, candidate, request):
@@ -102,12 +102,12 @@ def grant_pre_vote(step: Step, candidate: str, request: m.PreVote) -> None:
 
 
 def count_vote(step: Step, voter: str, reply: m.RequestVoteReply) -> None:
-    """5.2: count each voter's answer once."""
+    """Count each voter's answer once (§5.2)."""
     _count(step, CANDIDATE, "count_vote", voter, reply.granted)
 
 
 def count_pre_vote(step: Step, voter: str, reply: m.PreVoteReply) -> None:
-    """Dissertation 9.6: count each voter's answer to a PreVote once."""
+    """Count each voter's answer to a PreVote once (dissertation 9.6)."""
     _count(step, PRE_CANDIDATE, "count_pre_vote", voter, reply.granted)
 
 
@@ -121,7 +121,7 @@ def _count(step: Step, role: Role, rule: str, voter: str, granted: bool) -> None
 
 
 def count_votes(step: Step) -> None:
-    """5.2: decide whether the election is won or lost. The candidate's own vote counts when it is on disk."""
+    """Decide whether the election is won or lost (§5.2). The candidate's own vote counts when it is on disk."""
     node = step.node
     mine = member_of(step).own_vote
     cast = {name: yes for name, yes in node.votes.items() if name != node.name or mine}
@@ -131,7 +131,7 @@ def count_votes(step: Step) -> None:
         else:
             step.rules.become_leader(step)
     elif is_lost(node.config, cast):
-        step.rules.step_down(step, "count_vote", stored("a quorum has refused"))
+        step.rules.step_down(step, "count_vote", stored("too many voters have refused"))
 
 
 def is_lost(config: Config, cast: dict[str, bool]) -> bool:
@@ -141,7 +141,7 @@ def is_lost(config: Config, cast: dict[str, bool]) -> bool:
 
 
 def reject_stale_term(step: Step, sender: str, message: m.Message) -> None:
-    """5.1: ignore a message with an old term. But answer an old leader that would never hear of the higher term."""
+    """Ignore a message from an older term (§5.1). With PreVote or CheckQuorum, tell an old leader the new term."""
     options = member_of(step).options
     if (options.check_quorum or options.pre_vote) and isinstance(message, m.AppendEntries | m.Heartbeat):
         step.send(sender, m.AppendEntriesReply(step.node.current_term, True), "reject_stale_term")

@@ -1,7 +1,7 @@
 """Facts are short sentences about the nodes. They come from raftlab's run, or from etcd's printed output.
 
-Both sources use the same words, so a difference is easy to see. Only states are compared (roles, terms, votes, commit
-indices, logs, configurations, progress), not the words of messages and log lines.
+Both sources use the same sentences, so a difference is easy to see. Only states are compared: roles, terms, votes,
+commit indices, logs, configurations and progress. Messages and the wording of etcd's log lines are not compared.
 """
 
 from __future__ import annotations
@@ -27,7 +27,7 @@ _ROLES: Final = {
 class Fact(Struct, frozen=True):
     """One sentence about a state. The order of two facts matters only if they have the same `about`.
 
-    `line` (from 1) is where etcd printed it, and 0 for our own facts.
+    `line` is the line of the script that has etcd's output, counted from 1. It is 0 for a fact from raftlab's run.
     """
 
     about: str
@@ -36,7 +36,10 @@ class Fact(Struct, frozen=True):
 
 
 class Progress(Struct, frozen=True):
-    """A leader's view of one node. `inflight` counts unanswered messages. With `full`, the leader can't send more."""
+    """What a leader knows about one node.
+
+    `inflight` counts the unanswered messages. If `full` is true, the leader must wait before it sends more entries.
+    """
 
     line: int
     node: str
@@ -52,7 +55,7 @@ class Progress(Struct, frozen=True):
 
 
 class Facts:
-    """The facts of our own run, at the log level of the script."""
+    """The facts from raftlab's run. Facts that etcd wouldn't print at the script's log level are left out."""
 
     def __init__(self) -> None:
         self.level = "debug"
@@ -70,7 +73,7 @@ class Facts:
         return told
 
 
-# -- the words -------------------------------------------------------------------------------------------------------
+# -- the sentences ---------------------------------------------------------------------------------------------------
 
 
 def became(name: str, role: Role, term: int, line: int = 0) -> Fact:
@@ -100,7 +103,7 @@ def started(
 
 
 def soft(name: str, leader: str | None, role: Role, line: int = 0) -> Fact:
-    """Return the fact for the role and the leader in a Ready."""
+    """Return the fact that a Ready reports a new role or leader (etcd's SoftState)."""
     return Fact(
         name,
         tr("node {name} is {role} and follows {leader}", name=name, role=_role(role), leader=_nobody(leader)),
@@ -109,7 +112,7 @@ def soft(name: str, leader: str | None, role: Role, line: int = 0) -> Fact:
 
 
 def hard(name: str, term: int, vote: str | None, commit: int, line: int = 0) -> Fact:
-    """Return the fact for the term, the vote and the commit index in a Ready."""
+    """Return the fact that a Ready reports a new term, vote or commit index (etcd's HardState)."""
     return Fact(
         name,
         tr(
@@ -138,7 +141,7 @@ def restores(name: str, index: int, term: int, config: Config, line: int = 0) ->
     return Fact(
         name,
         tr(
-            "node {name} takes a snapshot up to {index}:{term} with {config}",
+            "node {name} installs a snapshot up to {index}:{term} with {config}",
             name=name,
             index=index,
             term=term,
@@ -153,7 +156,7 @@ def state(name: str, role: Role, voter: bool, term: int, leader: str | None, lin
     if voter:
         text = tr("node {name} is {role}, a voter, at term {term}, follows {leader}")
     else:
-        text = tr("node {name} is {role}, no voter, at term {term}, follows {leader}")
+        text = tr("node {name} is {role}, not a voter, at term {term}, follows {leader}")
     return Fact("raft-state", text.format(name=name, role=_role(role), term=term, leader=_nobody(leader)), line)
 
 

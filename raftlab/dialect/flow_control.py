@@ -1,8 +1,8 @@
 """The flow control of etcd, where it differs from ours: refusals, snapshots, and when the commit index is sent.
 
-A refusal names the last entry that can match, judged by the terms. After a confirmation that commits nothing, the
-leader can still have to send its commit index. A snapshot goes only to a node that answers, and no timer sends it
-again.
+When a follower refuses entries, it names the last entry that can still match the leader's log. A leader sends its
+commit index to a follower that lacks it, without waiting for a heartbeat. A snapshot goes only to a node that has
+answered recently, and no timer sends it again.
 """
 
 from __future__ import annotations
@@ -16,7 +16,7 @@ from raftlab.engine import Step, leadership, progress, replication, snapshots
 
 
 def become_leader(step: Step) -> None:
-    """5.2: become the leader. etcd counts the leader's own copy of its whole log, even if that is not yet on disk."""
+    """Become the leader (§5.2). etcd counts the leader's own copy of its whole log, even if that is not yet on disk."""
     node, member = step.node, member_of(step)
     storage, last = member.storage, node.log.last_index
     member.own_match = last
@@ -26,14 +26,14 @@ def become_leader(step: Step) -> None:
 
 
 def after_commit(step: Step) -> None:
-    """Send the commit index at once. A new configuration waits until it is applied."""
+    """Send the new commit index to all followers at once. Membership changes continue only when they are applied."""
     if step.node.role is LEADER:
         for peer in list(step.node.progress):
             step.rules.replicate(step, peer, "advance_commit")
 
 
 def apply_committed(step: Step) -> None:
-    """Do nothing yet: a Ready hands out the committed entries, and they are applied then."""
+    """Do nothing. In etcd, committed entries are applied later, when the script processes a Ready."""
 
 
 def wants_proof(step: Step) -> bool:
@@ -45,7 +45,7 @@ def wants_proof(step: Step) -> bool:
 
 
 def handle_append_entries(step: Step, leader: str, message: AppendEntries) -> None:
-    """5.3: store entries. Committed entries need no check, and a refusal names the last entry that can match."""
+    """Handle an AppendEntries (§5.3). If it starts before the commit index, only confirm the committed entries."""
     node, prev = step.node, message.prev_log_index
     if node.role is LEADER:
         return
@@ -64,14 +64,14 @@ def handle_append_entries(step: Step, leader: str, message: AppendEntries) -> No
 
 
 def last_fitting(log: Log, index: int, term: int) -> int:
-    """Return the last index up to `index` with a term of at most `term`. After it, the logs must differ."""
+    """Return the last index up to `index` whose term is at most `term`. Later entries can't match the other log."""
     while index > log.snapshot_index and (log.term_at(index) or 0) > term:
         index -= 1
     return index
 
 
 def handle_install_snapshot(step: Step, leader: str, message: InstallSnapshot) -> None:
-    """7: install a snapshot, unless the snapshot's configuration doesn't include this node."""
+    """Install a snapshot, unless the snapshot's configuration doesn't include this node (§7)."""
     node, config = step.node, message.config
     if config is not None and node.name not in (*config.voters, *config.outgoing, *config.learners):
         step.rules.hear_leader(step, leader)
@@ -81,7 +81,7 @@ def handle_install_snapshot(step: Step, leader: str, message: InstallSnapshot) -
 
 
 def install_snapshot(step: Step, message: InstallSnapshot, text: str) -> None:
-    """7: install a snapshot. If the log already has the snapshot's last entry, only the commit index changes."""
+    """Install a snapshot (§7). If the log already has the snapshot's last entry, only the commit index changes."""
     if step.node.log.term_at(message.last_index) == message.last_term:
         step.emit(CommitAdvanced(*step.stamp, "install_snapshot", message.last_index))
     else:
@@ -92,7 +92,7 @@ def install_snapshot(step: Step, message: InstallSnapshot, text: str) -> None:
 
 
 def record_progress(step: Step, peer: str, match: int) -> None:
-    """5.3: note the entries that a follower has confirmed. If nothing commits, send a commit index that it lacks."""
+    """Record what a follower has confirmed (§5.3). Send it the commit index if it doesn't have the newest one."""
     node, old = step.node, step.node.progress[peer]
     if match < old.match_index or (match == old.match_index and old.state != "probe"):
         return
@@ -105,7 +105,7 @@ def record_progress(step: Step, peer: str, match: int) -> None:
 
 
 def back_off_window(step: Step, peer: str, reply: AppendEntriesReply) -> None:
-    """5.3: after a refusal, retry from the last confirmed entry, or from the last one that can match."""
+    """Lower nextIndex after a refusal (§5.3). Continue after the last entry that is confirmed, or that can match."""
     node, old = step.node, step.node.progress[peer]
     if old.state == "replicate":
         if reply.rejected_index > old.match_index:
@@ -118,7 +118,7 @@ def back_off_window(step: Step, peer: str, reply: AppendEntriesReply) -> None:
 
 
 def replicate_snapshot(step: Step, peer: str, rule: str) -> None:
-    """7: send a snapshot of the applied state, if the node answered recently and no snapshot is on its way."""
+    """Send a snapshot of the applied state, if the node answered recently and no snapshot is on its way (§7)."""
     node = step.node
     if node.progress[peer].state == "snapshot" or not member_of(step).peer(peer).recently_active:
         return
@@ -127,7 +127,7 @@ def replicate_snapshot(step: Step, peer: str, rule: str) -> None:
 
 
 def refresh_snapshot(step: Step, compact_to: int | None = None) -> None:
-    """Take a snapshot of the applied state. Only a script's command compacts the log."""
+    """Take a snapshot of the applied state. Delete entries only if `compact_to` is given, up to that index."""
     node, index = step.node, step.node.last_applied
     kept = node.log.snapshot_index if compact_to is None else compact_to
     if compact_to is not None or node.snapshot is None or node.snapshot.index != index:
@@ -136,7 +136,7 @@ def refresh_snapshot(step: Step, compact_to: int | None = None) -> None:
 
 
 def handle_install_snapshot_reply(step: Step, peer: str, reply: InstallSnapshotReply) -> None:
-    """7: treat an installed snapshot like confirmed entries."""
+    """Handle a follower's answer to a snapshot in the same way as an answer to an AppendEntries (§7)."""
     if step.node.role is LEADER and peer in step.node.progress:
         step.rules.record_progress(step, peer, reply.match_index)
 

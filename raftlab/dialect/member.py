@@ -1,7 +1,8 @@
 """What etcd's raft library remembers of a node, besides the state of the algorithm.
 
-A Ready of etcd is a list of work: entries to store, messages to send, entries to apply. Until the next Ready, this work
-waits. Our engine stores, sends and applies at once, so this module remembers how far the work of each node is.
+etcd's library doesn't store, send or apply anything itself. It collects this work in a list, called a Ready, and the
+application does the work later. Our engine does all this at once. So this module records which work each node has
+finished.
 """
 
 from __future__ import annotations
@@ -33,10 +34,10 @@ KINDS: Final[dict[type, str]] = {
     messages.ReadIndex: "MsgReadIndex",
     messages.ReadIndexReply: "MsgReadIndexResp",
 }
-"""The names of our messages in etcd."""
+"""This table gives etcd's name for each of our message classes."""
 
 PROMISES: Final = frozenset({"MsgAppResp", "MsgVoteResp", "MsgPreVoteResp"})
-"""etcd sends these answers, also refusals, only when everything before them is on disk."""
+"""etcd sends these answers, even refusals, only after the node's earlier writes are on disk."""
 
 ANSWERS: Final = PROMISES | {"MsgHeartbeatResp", "MsgReadIndexResp"}
 """etcd accepts these answers only from nodes in the receiver's configuration."""
@@ -45,7 +46,7 @@ UNBOUNDED: Final = 2**31 - 1
 
 
 class Options(Struct, frozen=True):
-    """The options of a node. Times are in ticks. `committed_bytes` limits what is applied at once (0: no limit)."""
+    """The options of a node. `committed_bytes` limits the size of the entries that it applies at once (0: no limit)."""
 
     pre_vote: bool = False
     check_quorum: bool = False
@@ -60,21 +61,24 @@ class Options(Struct, frozen=True):
 
 
 class OwnAck(Struct, frozen=True):
-    """The leader's own entries up to `index` are on its disk. It added them in `term`."""
+    """A leader's message to itself: the entries up to `index`, which it appended in `term`, are on its disk."""
 
     term: int
     index: int
 
 
 class OwnVote(Struct, frozen=True):
-    """A candidate's vote for itself is on its disk. `pre`: it is a PreVote."""
+    """A candidate's message to itself: its own vote is on disk. `pre` is true for a PreVote."""
 
     term: int
     pre: bool
 
 
 class Stored(Struct, frozen=True):
-    """The disk has written the log up to (index, log_term), and a snapshot up to `snapshot` (0: none)."""
+    """A message from a node's disk: the log is written up to `index`, whose entry has the term `log_term`.
+
+    `snapshot` is the last index of a snapshot that was written too, or 0.
+    """
 
     term: int
     index: int
@@ -83,20 +87,20 @@ class Stored(Struct, frozen=True):
 
 
 class Applied(Struct, frozen=True):
-    """The committed entries up to `index` are applied. They had `size` bytes."""
+    """A message from a node's state machine: it has applied `size` more bytes of entries, up to `index`."""
 
     index: int
     size: int
 
 
 Own = OwnAck | OwnVote | Stored | Applied
-"""The messages that a node gets from its own disk and state machine."""
+"""A node gets these messages from its own disk and state machine."""
 
 
 class Envelope(Struct, frozen=True):
     """A message with its sender and receiver.
 
-    `position` is that of the event that sent it (-1: it is not sent yet, or stays inside a node).
+    `position` is the position of the MessageSent event. It is -1 if the message isn't sent yet, or stays inside a node.
     """
 
     sender: str
@@ -109,16 +113,16 @@ class Envelope(Struct, frozen=True):
 
     @property
     def node(self) -> str:
-        """The node that sends it now. A node that only forwards a message is not its sender."""
+        """Return the node that puts the message on the network. For a forwarded message, this is not `sender`."""
         return self.carried_by or self.sender
 
     def at(self, position: int) -> Envelope:
-        """Return the message after the event at `position` has sent it."""
+        """Return a copy with the position of the message's MessageSent event."""
         return replace(self, position=position)
 
     @property
     def kind(self) -> str:
-        """The name of the message in etcd, or "" if it stays inside a node."""
+        """Return etcd's name for the message, or "" if the message stays inside a node."""
         if isinstance(self.message, messages.OtherMessage):
             return self.message.name
         return KINDS.get(type(self.message), "")
@@ -132,7 +136,7 @@ class Peer(Struct):
 
 
 class AppendWork(Struct, frozen=True):
-    """Work for the disk: a new term, vote and commit index, and entries or a snapshot. Then `responses` are sent."""
+    """A job for the disk: write `hard` (term, vote, commit index), entries or a snapshot. Then send `responses`."""
 
     hard: tuple[int, str | None, int] | None
     entries: tuple[Entry, ...]
@@ -150,8 +154,8 @@ class ApplyWork(Struct, frozen=True):
 class Storage:
     """The disk of a node: the entries from first_index to last_index, and the last written term and vote.
 
-    The command `raft-log` prints these entries. The log in the node's memory can differ: it can have entries that are
-    not written yet, and the disk can still get entries that the node has dropped.
+    The command `raft-log` prints these entries. The log in the node's memory can differ. It can have entries that are
+    not written yet, or lack entries that the disk still has.
     """
 
     def __init__(self, index: int = 0) -> None:
@@ -162,11 +166,11 @@ class Storage:
 
     @property
     def last_index(self) -> int:
-        """The index of the last entry, or first_index - 1 without entries."""
+        """Return the index of the last entry, or `first_index - 1` if there are no entries."""
         return self.first_index + len(self.entries) - 1
 
     def append(self, entries: tuple[Entry, ...]) -> None:
-        """Write entries. They replace everything from the first of them on."""
+        """Write entries. Old entries from the first new index on are replaced."""
         new = [entry for entry in entries if entry.index >= self.first_index]
         if new:
             self.entries = [*self.entries[: new[0].index - self.first_index], *new]
@@ -182,14 +186,16 @@ class Storage:
 
 
 class Member(Struct):
-    """One node of a script. All indices are log indices.
+    """The state that etcd's library keeps for one node, in addition to our engine's Node.
 
-    `soft` is (leader, role) and `hard` is (term, vote, commit index) of its last Ready. `sends` leave with the next
-    Ready, and `promises` when what they confirm is on disk. The log is handed out for writing up to `handed`, and
-    written up to `stable`. `applying` and `applied` mean the same for applying. `restored` is a snapshot (index, term,
-    configuration) that is not written yet, and `restored_handed` says if it is handed out. The leader's own disk has
-    confirmed the entries up to `own_match`. `own_vote` says if the node's vote for itself is on disk. No configuration
-    after `pending_config_index` waits to be applied.
+    - `soft` is (leader, role), and `hard` is (term, vote, commit index), as Readys last reported them.
+    - `sends` are the messages for the next Ready. `promises` are messages that must also wait for the disk.
+    - Readys have asked to write the log up to the index `handed`. The disk has it up to `stable`.
+    - Readys have asked to apply the log up to the index `applying`. It is applied up to `applied`.
+    - `restored` is a received snapshot (index, term, configuration) that is not written yet.
+    - `restored_handed` says whether a Ready has asked to write that snapshot.
+    - A leader counts its own entries up to `own_match`. A candidate counts its own vote if `own_vote` is true.
+    - A leader allows the next membership change when it has applied `pending_config_index`.
     """
 
     name: str
@@ -220,8 +226,8 @@ class Member(Struct):
     def reset(self) -> None:
         """Start all counters again, because the term or the role is new.
 
-        etcd draws a random timeout here. A script either sets the timeout, or ticks long enough for the longest
-        possible one. So raftlab takes the longest timeout.
+        etcd chooses a random election timeout here. raftlab takes the longest one. That is enough, because a script
+        either sets the timeout, or ticks long enough for any timeout.
         """
         self.election_elapsed = self.heartbeat_elapsed = 0
         self.timeout_ticks = 2 * self.options.election_ticks - 1
@@ -232,13 +238,13 @@ class Member(Struct):
         return self.peers.setdefault(name, Peer())
 
     def drop_from(self, index: int) -> None:
-        """Note that the log has dropped its entries from an index on. New entries at these indices must be written."""
+        """Record that the entries from `index` on are deleted. New entries at these indices must be written again."""
         self.handed = min(self.handed, index - 1)
         self.stable = min(self.stable, index - 1)
 
 
 class ScriptRules(Rules):
-    """Rules that know the nodes of a script."""
+    """Rules that can also reach the Member of each node (see `member_of`)."""
 
     def __init__(self, members: dict[str, Member]) -> None:
         super().__init__()
@@ -246,7 +252,7 @@ class ScriptRules(Rules):
 
 
 def member_of(step: Step) -> Member:
-    """Return what etcd remembers of the node of a step."""
+    """Return the Member of `step.node`."""
     rules = step.rules
     assert isinstance(rules, ScriptRules)
     return rules.members[step.node.name]

@@ -1,6 +1,6 @@
 """The membership changes of etcd, where they differ from ours.
 
-A change counts when it is applied. A removed leader stays the leader unless an option says otherwise. A forbidden
+A change takes effect when it is applied. A removed leader stays the leader unless an option says otherwise. A forbidden
 change is not refused: the leader adds an empty entry instead.
 """
 
@@ -18,7 +18,7 @@ from raftlab.language import stored
 
 
 def use_config(step: Step, entry: Entry) -> None:
-    """6: use an applied configuration from now on. A leader sends entries to new nodes at once."""
+    """Use an applied configuration from now on (§6). A leader sends entries to new nodes at once."""
     node = step.node
     config = Config.parse(entry.text)
     step.because(step.emit(ConfigChanged(*step.stamp, "see_config", config, entry.index)))
@@ -27,7 +27,7 @@ def use_config(step: Step, entry: Entry) -> None:
     _follow_config(step, config)
     if node.name not in (*config.voters, *config.outgoing):
         if member_of(step).options.steps_down_on_removal:
-            step.rules.step_down(step, "leave_cluster", stored("it is no voter any more"))
+            step.rules.step_down(step, "leave_cluster", stored("it is no longer a voter"))
         return
     committed = node.commit_index
     step.rules.advance_commit(step)
@@ -39,7 +39,7 @@ def use_config(step: Step, entry: Entry) -> None:
 
 
 def _follow_config(step: Step, config: Config) -> None:
-    """Start sending to new nodes from the last entry on, and stop sending to removed ones."""
+    """Start sending to new nodes, beginning with the leader's last entry. Stop sending to removed nodes."""
     node = step.node
     members, following = config.members(), max(node.log.last_index, 1)
     for peer in [peer for peer in node.progress if peer not in members]:
@@ -51,16 +51,16 @@ def _follow_config(step: Step, config: Config) -> None:
 
 
 def propose(step: Step, text: str, client: str, sequence: int) -> None:
-    """5.3: add a command to the log. A leader drops the command if it was removed or is transferring its leadership."""
+    """Handle a client's command (§5.3). A leader ignores it during a transfer, or after its own removal."""
     if step.node.role is not LEADER or _takes_proposals(step):
         step.rules.accept_proposal(step, text, client, sequence)
 
 
 def propose_change(step: Step, text: str, transition: str) -> None:
-    """6: begin a membership change such as `v2 r1`. An empty text ends a joint configuration.
+    """Begin a membership change such as `v2 r1` (§6). An empty text ends a joint configuration.
 
     Raises:
-        ValueError: the change is impossible. etcd's own process would crash when it applies it.
+        ValueError: The change is impossible. etcd itself would crash when it applies such a change.
     """
     node, member = step.node, member_of(step)
     if node.role is not LEADER:
@@ -72,7 +72,7 @@ def propose_change(step: Step, text: str, transition: str) -> None:
         return
     changes = read_changes(text)
     joint = bool(node.config.outgoing)
-    # etcd forbids a change before the last one is applied, and during a joint configuration.
+    # etcd forbids a new change until the previous change is applied, and during a joint configuration.
     # It also forbids ending a joint configuration when there is none.
     forbidden = member.pending_config_index > member.applied or joint == bool(changes)
     if forbidden and member.options.validates_changes:
@@ -86,7 +86,7 @@ def propose_change(step: Step, text: str, transition: str) -> None:
 
 
 def take_forwarded(step: Step, sender: str, message: Proposal) -> None:
-    """Take commands that a follower has forwarded. A node that is not the leader forwards them again."""
+    """Handle forwarded commands. If this node is a follower too, it forwards them again."""
     for entry in message.entries:
         if entry.kind == "config":
             transition, _, text = entry.text.partition(" ")
@@ -96,7 +96,7 @@ def take_forwarded(step: Step, sender: str, message: Proposal) -> None:
 
 
 def leave_if_due(step: Step) -> None:
-    """6: end an applied joint configuration that has `auto_leave`."""
+    """End the joint configuration if it is applied and `auto_leave` is on (§6)."""
     node, member = step.node, member_of(step)
     if node.role is LEADER and node.config.auto_leave and member.applied >= member.pending_config_index:
         propose_change(step, "", "auto")
@@ -108,7 +108,7 @@ def _takes_proposals(step: Step) -> bool:
 
 
 def _newest_config(step: Step) -> Config:
-    """Return the configuration that counts when all entries are applied."""
+    """Return the configuration that the node will use after it has applied its whole log."""
     node = step.node
     waiting = node.log.between(node.last_applied + 1, node.log.last_index)
     pending = [entry for entry in waiting if entry.kind == "config"]

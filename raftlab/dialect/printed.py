@@ -1,7 +1,7 @@
 """Find the states in the text that etcd printed below a command.
 
-A node's name is its number in decimal, and 0 means nobody. Only lines that begin with a level have hexadecimal ids.
-Messages are not compared, so they are skipped.
+etcd names a node by its number, and 0 means no node. The number is hexadecimal in lines that begin with a log level,
+such as INFO, and decimal elsewhere. Messages are not compared, so they are skipped.
 """
 
 from __future__ import annotations
@@ -44,7 +44,10 @@ _ESCAPES: Final = {"a": "\a", "b": "\b", "f": "\f", "n": "\n", "r": "\r", "t": "
 
 
 def printed_facts(block: Block, handlers: Iterable[str]) -> Iterator[Fact]:
-    """Yield the facts in a command's output. `handlers` are the nodes whose Readys have no heading in that output."""
+    """Yield the facts in a command's output.
+
+    etcd prints some Readys without the node's name. `handlers` lists the nodes of these Readys, in order.
+    """
     without_heading = iter(handlers)
     node = title = ""
     for line, text in enumerate(map(str.strip, block.expected), block.expected_line):
@@ -68,7 +71,7 @@ def printed_facts(block: Block, handlers: Iterable[str]) -> Iterator[Fact]:
 
 
 def _parts(text: str) -> tuple[str, ...]:
-    """Return the name of a line's form, and its groups. A line without a state has no parts."""
+    """Return the name of the pattern in _FORMS that matches a line, and its groups. Return () if none matches."""
     for form, pattern in _FORMS.items():
         if found := re.fullmatch(pattern, text, re.ASCII):
             return form, *found.groups("")
@@ -132,7 +135,7 @@ def _unquoted(text: str) -> str:
     if "\\" not in inner:
         return inner
     raw = _ESCAPE.sub(_unescaped, inner)
-    # An escape such as \xff is one byte, and has become U+DCFF here. Several such bytes can form one character.
+    # A byte such as \xff is now the character U+DCFF. Turn these characters back into bytes, and decode them.
     return raw.encode("utf-8", "surrogateescape").decode("utf-8", "backslashreplace")
 
 

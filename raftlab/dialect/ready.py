@@ -1,7 +1,7 @@
-"""The Ready cycle of etcd: a node hands out entries to store, messages to send and entries to apply.
+"""The Ready cycle of etcd. A Ready lists a node's waiting work: entries to store or apply, and messages to send.
 
-Without storage threads, all this is done at once. With them, a Ready only adds work to the queues of two threads. The
-answers of these threads are messages like others, and can come late.
+Normally, the whole work of a Ready is done at once. With `async-storage-writes`, one thread stores the entries and
+another thread applies them. These threads answer with messages, which can come late.
 """
 
 from __future__ import annotations
@@ -17,7 +17,7 @@ from raftlab.dialect.world import World
 
 
 class Ready(Struct, frozen=True):
-    """The work that a node hands out. `soft` is (leader, role), and `hard` is (term, vote, commit index)."""
+    """A node's waiting work. `soft` (leader, role) and `hard` (term, vote, commit index) are None if unchanged."""
 
     soft: tuple[str | None, Role] | None
     hard: tuple[int, str | None, int] | None
@@ -33,7 +33,7 @@ class Ready(Struct, frozen=True):
 
 
 def next_ready(world: World, name: str) -> Ready:
-    """Return the work that a node would hand out now. Nothing changes."""
+    """Return a node's next Ready, without changing the node."""
     node, member = world.cluster.nodes[name], world.members[name]
     soft, hard = (node.leader, node.role), (node.current_term, node.voted_for, node.commit_index)
     return Ready(
@@ -48,7 +48,7 @@ def next_ready(world: World, name: str) -> Ready:
 
 
 def process_ready(world: World, name: str) -> None:
-    """Do the work of a node's next Ready, or give it to the threads."""
+    """Do the work of a node's next Ready. With `async-storage-writes`, leave storing and applying to the threads."""
     node, member = world.cluster.nodes[name], world.members[name]
     ready = next_ready(world, name)
     unstable = node.log.last_index > member.stable
@@ -99,7 +99,7 @@ def process_apply(world: World, name: str) -> None:
 
 
 def apply_entries(world: World, name: str, entries: tuple[Entry, ...]) -> None:
-    """5.3: apply committed entries. A configuration counts from then on."""
+    """Apply committed entries (§5.3). A configuration takes effect when its entry is applied."""
     node, rules = world.cluster.nodes[name], world.rules
     for entry in entries:
         if entry.index <= node.last_applied:
@@ -129,7 +129,7 @@ def _show(world: World, name: str, ready: Ready) -> None:
 
 
 def _accept(node: Node, member: Member, ready: Ready) -> None:
-    """Remember that this work is handed out."""
+    """Record that the work of this Ready has started, so that the next Ready doesn't repeat it."""
     member.soft = ready.soft or member.soft
     member.hard = ready.hard or member.hard
     member.sends, member.promises = [], []

@@ -1,4 +1,4 @@
-"""Our rules, replaced where etcd's raft library does something else."""
+"""The table of rules for etcd's scripts."""
 
 from __future__ import annotations
 
@@ -7,7 +7,7 @@ from raftlab.dialect.member import ScriptRules
 
 
 class EtcdRules(ScriptRules):
-    """The rules of the engine. The functions here replace those in which etcd's library differs."""
+    """The engine's rules, with replacements where etcd's library behaves differently."""
 
     randomize_timeout = staticmethod(elections.randomize_timeout)
     take_over = staticmethod(elections.take_over)

@@ -26,9 +26,9 @@ AGREES, DIFFERS, UNSUPPORTED = "agrees", "differs", "unsupported"
 class Outcome(Struct, frozen=True):
     """The result of a script.
 
-    `verdict` is "agrees", "differs" or "unsupported", and `text` says it in words. `line` (from 1) is the first
-    difference, or the command that raftlab doesn't know (None: the script agrees). `compared` counts the states that
-    agreed. `nodes` and `events` are our own run, and `lines` has the line of the script for each event.
+    `verdict` is "agrees", "differs" or "unsupported", and `text` explains it. `line` is the script's line with the
+    first difference or the unsupported command. It counts from 1, and is None if the script agrees. `compared` counts
+    the states that agreed. `nodes` and `events` come from raftlab's run. `lines` has the script's line for each event.
     """
 
     file: str
@@ -47,7 +47,7 @@ def run_script(text: str, file: str, *, only_agreeing: bool = False) -> Outcome:
     With `only_agreeing`, the events end before the first command whose output differs.
 
     Raises:
-        TraceError: the text isn't a valid script, or a command names a node that doesn't exist.
+        TraceError: The text isn't a valid script, or a command names a node that doesn't exist.
     """
     blocks = parse_script(text, file)
     if not blocks:
@@ -77,7 +77,7 @@ def run_script(text: str, file: str, *, only_agreeing: bool = False) -> Outcome:
 
 
 def _carry_out(world: World, block: Block) -> list[str]:
-    """Run a command and the commands in its body. Return the nodes whose Readys are printed without a heading."""
+    """Run a command and the commands in its body. Return the nodes whose Readys etcd prints without a node's name."""
     handlers = []
     commands = (block,) if block.command == "propose-conf-change" else (block, *block.subblocks)
     for command in commands:
@@ -102,9 +102,9 @@ def _carry_out(world: World, block: Block) -> list[str]:
 def compare(
     ours: Sequence[Fact], printed: Sequence[Fact], block: Block
 ) -> tuple[int, tuple[str, int | None, str] | None]:  # fmt: skip
-    """Return how many facts agree, and the first difference.
+    """Return how many facts agree, and the first difference as (verdict, line, text), or None.
 
-    Facts about different nodes can be in another order.
+    The order matters only among facts about the same node.
     """
     count = 0
     first: tuple[int, str] | None = None
@@ -128,7 +128,7 @@ def compare(
 
 
 def _parameters(blocks: Sequence[Block]) -> Parameters:
-    """Return etcd's parameters with the options of the first nodes. Each node's own options are in Member.options."""
+    """Return etcd's parameters, changed by the first `add-nodes` command. Member.options has each node's options."""
     parameters = replace(
         ETCD, heartbeat_interval_us=1, election_timeout_min_us=3, election_timeout_max_us=5, snapshot_count=0,
         catch_up_rounds=0, catch_up_entries=0, max_entries_per_message=2**31 - 1, max_request_bytes=2**31 - 1,

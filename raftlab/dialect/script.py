@@ -5,10 +5,10 @@ The format comes from Go's `datadriven` package. A command and its arguments are
 lines is between two pairs of `----`. Between blocks, a line that begins with `#` is a comment. A command that ends with
 a backslash continues in the next line.
 
-    add-nodes 3 voters=(1,2,3) index=2     a word, an argument with several values, one with one value
-    campaign 1                             a body: here more commands, run one after the other
+    add-nodes 3 voters=(1,2,3) index=2     a command with three arguments
+    campaign 1                             the body, which here is one more command
     ----
-    ok                                     what is printed
+    ok                                     the output
 
 Lines are counted from 1.
 """
@@ -31,14 +31,14 @@ SUBTEST: Final = "subtest"
 
 
 class Argument(Struct, frozen=True):
-    """One argument: a bare word (values None), `key=value`, or `key=(value, value)`; `key=()` has no values at all."""
+    """One argument: a word, `key=value` or `key=(value, value)`. `values` is None for a word, and () for `key=()`."""
 
     key: str
     values: tuple[str, ...] | None = None
 
 
 class Block(Struct, frozen=True):
-    """One command with everything that belongs to it.
+    """One command of a script, with its arguments, its body and its expected output.
 
     `line` is the line of the command, and `end_line` is the last line of the block. The body begins at `body_line`, and
     the output at `expected_line`, even if they are empty. `body` and `expected` are the lines of the file without their
@@ -59,7 +59,7 @@ class Block(Struct, frozen=True):
 
     @property
     def words(self) -> tuple[str, ...]:
-        """The bare words among the arguments, in order: `stabilize 1 2 log-level=none` has "1" and "2"."""
+        """Return the arguments that have no `=`. For `stabilize 1 2 log-level=none`, these are "1" and "2"."""
         return tuple(it.key for it in self.arguments if it.values is None)
 
     def values(self, key: str) -> tuple[str, ...]:
@@ -75,7 +75,7 @@ class Block(Struct, frozen=True):
         """Return whether `key=true` is given. As in Go, 1 and t also mean true.
 
         Raises:
-            TraceError: its value is neither true nor false.
+            TraceError: The value is neither true nor false.
         """
         value = self.value(key, "false").lower()
         if value not in _TRUE and value not in _FALSE:
@@ -84,10 +84,10 @@ class Block(Struct, frozen=True):
 
     @property
     def subblocks(self) -> tuple[Block, ...]:
-        """The commands in the body, one for each line. Empty lines and comments are left out.
+        """Return the commands in the body, one for each line. Leave out empty lines and comments.
 
         Raises:
-            TraceError: a line isn't a command.
+            TraceError: A line isn't a command.
         """
         found = []
         for number, text in enumerate(self.body, self.body_line):
@@ -109,7 +109,7 @@ def parse_script(text: str, file: str) -> tuple[Block, ...]:
     """Return all blocks of a script, in order. `file` is the script's name for error messages.
 
     Raises:
-        TraceError: a command can't be read, or has no `----` below it.
+        TraceError: A command is invalid, or has no `----` below it.
     """
     lines = text.split("\n")
     if lines and not lines[-1]:
@@ -121,7 +121,7 @@ def parse_command(text: str, file: str = "", line: int = 0) -> tuple[str, tuple[
     """Return a command's name and its arguments. `file` and `line` are only for error messages.
 
     Raises:
-        TraceError: the name is missing, or an argument is invalid. The error has the column.
+        TraceError: The name is missing, or an argument is invalid. The error gives the column.
     """
     scanner = _Scanner(text, file, line)
     command = scanner.until(" \t")
@@ -188,7 +188,7 @@ def _end_of_doubled(lines: list[str], begin: int) -> int:
 
 
 class _Scanner:
-    """A command's text, and the position up to which the text is read."""
+    """A cursor that moves through the text of a command."""
 
     __slots__ = ("at", "file", "line", "text")
 

@@ -1,8 +1,8 @@
 """The world around the nodes of a script: the network, the disks and the recorded events.
 
-A message that the engine sends waits here for the node's next Ready, and a confirmation waits for the disk. The network
-is one list of messages in the order of sending. The time of an event is its position, because etcd has only ticks, and
-each node counts its own.
+A message that the engine sends waits here for the node's next Ready. A vote or a confirmation also waits for the disk.
+The network is one list of messages, in the order in which they were sent. etcd has no common clock, so each event gets
+its position in the trace as its time.
 """
 
 from __future__ import annotations
@@ -25,7 +25,8 @@ TRANSFER = "MsgTransferLeader"
 class World:
     """All nodes of a script. The rules of the engine act through this class.
 
-    `events` is the trace of the run, and `lines` has the line of the script for each event. `line` is the current one.
+    `events` is the trace of the run, and `lines` has the script's line for each event. `line` is the line that runs
+    now.
     """
 
     def __init__(self, parameters: Parameters) -> None:
@@ -43,7 +44,7 @@ class World:
     # -- what the engine asks for --------------------------------------------------------------------------------
 
     def emit(self, event: e.Event) -> int:
-        """Let an event happen, and return its position."""
+        """Record an event, update the cluster with it, and return the event's position."""
         position = self.cluster.position
         event = replace(event, at_us=position)
         self.events.append(event)
@@ -62,15 +63,15 @@ class World:
             member.peer(to).sent_commit = message.leader_commit
 
     def set_timer(self, step: Step, timer: str, after_us: int, rule: str, drawn: bool) -> None:
-        """Do nothing: each node counts its own ticks."""
+        """Do nothing. etcd has no timers, because each node counts ticks."""
 
     def start_fsync(self, step: Step) -> None:
-        """Do nothing: a Ready says when something is written."""
+        """Do nothing. The disk writes only when the script processes a Ready."""
 
     # -- nodes and messages ----------------------------------------------------------------------------------------
 
     def join(self, options: Options, config: Config, index: int) -> None:
-        """Add a node with the next number. With an index, the node starts with a snapshot of term 1 up to there."""
+        """Add a node with the next number. If `index` isn't 0, the node starts with a snapshot up to that index."""
         name = str(len(self.members) + 1)
         member = self.members[name] = Member(name, options)
         self.emit(e.NodeJoined(0, name, None, None, name, config))
@@ -88,7 +89,7 @@ class World:
         self.facts.add(facts.started(name, config.voters, 0, index, node.log.last_index, node.log.last_term), True)
 
     def enter(self, name: str, cause: int | None) -> Step:
-        """Begin a step of a node."""
+        """Begin a step of the node `name`, and return the Step."""
         self.step.enter(self.cluster.nodes[name], self.cluster.position, cause)
         return self.step
 
@@ -112,11 +113,10 @@ class World:
         return found
 
     def drop(self, envelope: Envelope) -> None:
-        """Lose a message."""
+        """Record that the network has lost a message."""
         self.emit(e.MessageDropped(0, envelope.to, envelope.position, None, envelope.sender, "command"))
 
     def deliver(self, envelope: Envelope) -> None:
-        """Deliver a message to its node."""
         message, sender = envelope.message, envelope.sender
         if not isinstance(message, m.Message):
             self.tell(envelope)
@@ -139,7 +139,7 @@ class World:
             receive(step, sender, message)
 
     def transfer(self, name: str, target: str, cause: int | None) -> None:
-        """Dissertation 3.10: begin a leadership transfer. A follower forwards the request in the target's name."""
+        """Begin a leadership transfer (dissertation 3.10). A follower forwards the request to its leader."""
         node = self.cluster.nodes[name]
         step = self.enter(name, cause)
         if node.role is LEADER:
@@ -150,7 +150,7 @@ class World:
             wish = Envelope(target, node.leader, m.OtherMessage(0, TRANSFER), None, cause, carried_by=name)
             self.members[name].sends.append(wish)
 
-    # -- what a node's own disk and state machine tell it -----------------------------------------------------------
+    # -- messages from a node's own disk and state machine ----------------------------------------------------------
 
     def tell(self, envelope: Envelope) -> None:
         """Tell a node that its disk or its state machine has finished some work."""
@@ -189,7 +189,7 @@ class World:
     # -- what follows from events --------------------------------------------------------------------------------------
 
     def _remember(self, member: Member, event: e.Event) -> None:
-        """Update what etcd remembers after an event, and add a fact if etcd prints it."""
+        """Update the node's Member after an event. Add a fact if etcd prints a line for this event."""
         node = self.cluster.nodes[member.name]
         match event:
             case e.TermAdvanced():
@@ -220,7 +220,7 @@ class World:
             case e.ProgressChanged():
                 peer = member.peer(event.peer)
                 if event.state == "snapshot":
-                    peer.sent_commit = event.pending_snapshot  # a snapshot also carries the commit index
+                    peer.sent_commit = event.pending_snapshot  # A snapshot also carries the commit index.
             case e.PeerForgotten():
                 member.peers.pop(event.peer, None)
         if isinstance(event, e.BecameCandidate | e.BecamePreCandidate):

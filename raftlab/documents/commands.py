@@ -1,7 +1,8 @@
 """The commands in scenarios and lessons: `crash: n1`, `partition: [[n1, n2], [n3, n4, n5]]`, `heal:`.
 
-One table defines how each command is written. Reading and writing both use it. A command's first word can be left out:
-`crash: n1` means `crash: {node: n1}`. Without a `node`, the command goes to the leader that clients find.
+The table COMMANDS defines how each command is written. Reading and writing both use it. Many commands have a short form
+without their first key: `crash: n1` means `crash: {node: n1}`. If a client's command names no `node`, it goes to the
+leader.
 """
 
 from __future__ import annotations
@@ -20,7 +21,7 @@ from raftlab.documents.yaml_reader import Reader
 from raftlab.language import tr
 
 CONSISTENCY: Final = kinds.choice("linearizable", "serializable")
-"""The consistency of a read says whether its answer can be old."""
+"""A linearizable read returns the newest value. A serializable read can return an old value."""
 
 _TIMERS: Final = kinds.choice("election", "heartbeat", "quorum", "transfer", "batch", "lease")
 
@@ -28,9 +29,9 @@ _TIMERS: Final = kinds.choice("election", "heartbeat", "quorum", "transfer", "ba
 class Wording(Struct, frozen=True):
     """How a command is written.
 
-    `words` are the keys of the command's mapping. With `alone`, the value of the first key can be written without the
-    mapping. A command with only one key is always written in that way. `check` looks at a command that was read, and
-    notes mistakes at their places.
+    `words` has the keys of the command's mapping. If `alone` is true, the command has a short form, such as `crash: n1`
+    for `crash: {node: n1}`. A command with one key has only the short form. `check` looks for more mistakes after the
+    command is read.
     """
 
     command: type[Any]
@@ -141,24 +142,24 @@ COMMANDS: Final[dict[str, Wording | None]] = {
     "drop": Wording(c.DropMessage, {"flight": _one(kinds.count(), "flight")}),
     "duplicate": Wording(c.DuplicateMessage, {"flight": _one(kinds.count(), "flight")}),
 }
-"""The word for each command, and how the command is written.
+"""This table maps each command's name to its syntax. `set` has its own code, in `_set`.
 
-`drop` and `duplicate` name a message by the position of the event that sent it, so they fit only one seed.
+`drop` and `duplicate` name a message by the position of the event that sent it. That position changes with the seed.
 """
 
 WORDS: Final[dict[type[Any], str]] = {
     wording.command: word for word, wording in COMMANDS.items() if wording is not None
 } | {c.SetParameters: "set"}
-"""The word for each class of command."""
+"""This table maps each command's class to its name in YAML."""
 
 
 def word_of(command: c.AnyCommand) -> str:
-    """Return the word for a command."""
+    """Return a command's name in YAML, such as "crash"."""
     return WORDS[type(command)]
 
 
 def read_commands(fields: dict[str, Reader], at: Reader) -> list[c.AnyCommand]:
-    """Return the commands for the one command word among the fields. After a mistake, the list can be empty."""
+    """Return a list with the one command that `fields` describes. After a mistake, the list can be empty."""
     words = [name for name in fields if name in COMMANDS]
     if len(words) != 1:
         found = (
@@ -174,6 +175,6 @@ def read_commands(fields: dict[str, Reader], at: Reader) -> list[c.AnyCommand]:
 
 def _set(reader: Reader) -> list[c.AnyCommand]:
     values = read_words(reader.fields((), PARAMETERS), PARAMETERS)
-    if "config_on" in values:  # A node could miss a configuration that it has stored, but hasn't applied.
+    if "config_on" in values:  # After such a change, a node could skip a stored configuration.
         reader.wrong(tr("`config-on` can't change during a run. Set it in `parameters`"))
     return [c.SetParameters(values)] if values else []

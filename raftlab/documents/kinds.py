@@ -1,7 +1,7 @@
 """The kinds of values in documents, such as a time, a percentage, a bandwidth or a list of names.
 
-Each kind can read its value and write it back. The tables of words (settings, commands) give the kind of each value.
-Inside raftlab, the values are integers: microseconds, parts per million, bytes per second.
+Each kind can read its value from YAML and write it back. The tables in `settings` and `commands` give the kind for each
+key. Inside raftlab, the quantities are integers: microseconds, parts per million, bytes per second.
 """
 
 from __future__ import annotations
@@ -60,7 +60,7 @@ def write_part(ppm: int) -> str:
 
 
 def write_bandwidth(rate: int) -> str:
-    """Return bytes per second in the largest unit that fits: 10MB/s, 1500B/s. 0 (no limit) stays 0."""
+    """Return bytes per second in the largest unit that gives a whole number, such as 10MB/s. No limit is "0"."""
     for unit, size in (("GB/s", 10**9), ("MB/s", 10**6), ("kB/s", 1_000)):
         if rate and rate % size == 0:
             return f"{rate // size}{unit}"
@@ -68,7 +68,7 @@ def write_bandwidth(rate: int) -> str:
 
 
 def write_clock_rate(ppm: int) -> str:
-    """Return the rate of a clock: 1.01 is 1% too fast."""
+    """Return a clock's speed as a factor. For example, 1_010_000 becomes "1.01", which is 1% too fast."""
     part = f"{ppm % 1_000_000:06d}".rstrip("0")
     return f"{ppm // 1_000_000}.{part}" if part else f"{ppm // 1_000_000}"
 
@@ -185,9 +185,9 @@ def _write_boolean(value: bool) -> str:
 
 TIME: Final = Kind(Reader.duration, write_duration)
 SOME_TIME: Final = Kind(lambda reader: reader.duration(1), write_duration)
-"""A time that is longer than 0."""
+"""This kind is a time that is longer than 0."""
 TIMES: Final = Kind(_read_range, lambda times: f"{write_duration(times[0])}-{write_duration(times[1])}")
-"""This kind is a range such as 150ms-300ms. A single time is the lower end, and is doubled: 1s means 1s-2s."""
+"""This kind is a range such as 150ms-300ms. A single time means the range up to twice that time: 1s means 1s-2s."""
 PART: Final = Kind(_read_part, write_part)
 BOOLEAN: Final = Kind(Reader.boolean, _write_boolean)
 BANDWIDTH: Final = Kind(_read_bandwidth, write_bandwidth)
@@ -199,12 +199,12 @@ GROUPS: Final = Kind(_read_groups, lambda groups: f"[{', '.join(write_list(group
 
 
 def count(low: int = 0, high: int | None = None) -> Kind:
-    """Return the kind of whole numbers from `low` to `high`, both included."""
+    """Return a Kind for whole numbers from `low` to `high`, both included."""
     return Kind(lambda reader: reader.integer(low, high), str)
 
 
 def choice(*values: str) -> Kind:
-    """Return the kind that allows only these words. They have hyphens in documents and underscores in raftlab."""
+    """Return a Kind that allows only these values. In a document, `by_term` is written as `by-term`."""
     words = {value.replace("_", "-"): value for value in values}
 
     def write(value: str) -> str:

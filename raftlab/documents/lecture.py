@@ -1,4 +1,4 @@
-"""Lectures in YAML: a list of scenes, and one line for each press of the clicker.
+"""Read a lecture from YAML. A lecture has scenes, and each scene has beats: one for each press of the clicker.
 
 title: The last seat
 scenes:
@@ -7,7 +7,7 @@ scenes:
     minutes: 4.5
     beats: [elect.start, elect.votes, {see: elect.win, why: "Each election starts a new term."}]
     rule: A leader needs votes from more than half of all nodes.
-    notes: Count aloud with the hall.
+    notes: Count aloud with the audience.
     only: long                     # the short version leaves this scene out
     cuts: [{below: n1, from: 2, to: 3}]   # draws a partition in beats 2 to 3, because log files don't record one
 """
@@ -28,7 +28,10 @@ _OPTIONAL: Final = ("scenario", "trace", "minutes", "rule", "notes", "only", "li
 
 
 class LectureScene(Struct, frozen=True):
-    """A scene shows a `scenario` or a `trace`. The lecturer can turn off the rule `without` to show its effect."""
+    """One scene of a lecture. It shows a `scenario` or a `trace`.
+
+    `without` names a rule that the lecturer can turn off, to show why Raft needs it.
+    """
 
     title: str
     beats: tuple[StoryLine, ...]
@@ -45,18 +48,16 @@ class LectureScene(Struct, frozen=True):
 
 
 class Lecture(Struct, frozen=True):
-    """A lecture."""
-
     title: str
     scenes: tuple[LectureScene, ...]
     about: str = ""
 
 
 def read_lecture(text: str, file: str) -> Lecture:
-    """Return the lecture of a file.
+    """Return the lecture that a file's text describes.
 
     Raises:
-        ScenarioError: the file has mistakes. The text gives file:line:column for each one.
+        ScenarioError: The file has mistakes. The message gives the line and column of each.
     """
     document = Document(text, file, ScenarioError)
     fields = document.reader().fields(("title", "scenes"), ("about",))
@@ -87,7 +88,7 @@ def _scene(item: Reader) -> LectureScene:
 
 
 def _cut(item: Reader) -> tuple[str, range]:
-    """Return the node above the line of a partition, and the beats that show the line. The first beat is 0."""
+    """Read one item of `cuts`. Return the node below which the partition is drawn, and its beats, counted from 0."""
     fields = item.fields(("below", "from", "to"))
     item.stop_if_wrong()
     return fields["below"].text(), range(fields["from"].integer(1) - 1, fields["to"].integer(1))

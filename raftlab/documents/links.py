@@ -1,14 +1,14 @@
-"""Read the links that differ from the others: first between regions, then one by one.
+"""Read the settings of single network links: first those between regions, then the exceptions in `links`.
 
     regions: {eu: [n1, n2], us: [n3, n4], asia: [n5]}
-    wan:                              # between regions; inside a region, `link` holds
+    wan:                              # between regions; inside a region, `link` applies
       eu-us: {latency: 40ms, jitter: 5ms}
       eu-asia: {latency: 110ms}
       us-asia: {latency: 80ms}
     links:                            # exceptions; without `both`, only one direction
       - {from: n1, to: n5, both: true, loss: 2%}
 
-A setting that a link doesn't give is the same as for the other links.
+If a link doesn't give a setting, it gets the value from `wan` or from the scenario's `link`.
 """
 
 from __future__ import annotations
@@ -24,7 +24,7 @@ Links = dict[str, dict[str, LinkModel]]
 
 
 def read_links(fields: dict[str, Reader], nodes: tuple[str, ...], base: LinkModel) -> Links:
-    """Return the models that `regions`, `wan` and `links` describe, by source and target."""
+    """Return the links that `regions`, `wan` and `links` describe, as `{source: {target: model}}`."""
     links: Links = {}
     if "regions" in fields:
         _read_wan(fields, nodes, base, links)
@@ -58,7 +58,7 @@ def _read_exception(item: Reader, nodes: tuple[str, ...], base: LinkModel, links
 
 
 def known_node(reader: Reader, nodes: tuple[str, ...]) -> str | None:
-    """Return the name of a node. If no node has this name, note a mistake and return None."""
+    """Return the node name that `reader` contains. If there is no such node, record a mistake and return None."""
     name = reader.text()
     if name in nodes:
         return name

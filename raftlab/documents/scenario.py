@@ -1,4 +1,4 @@
-"""Read scenarios in YAML. docs/scenarios.md lists all words.
+"""Read scenarios from YAML. docs/scenarios.md lists all keys.
 
     title: A leader crashes
     topic: first steps
@@ -15,8 +15,8 @@
     histories:                     # terms and logs at the start; a number is the term of an entry
       n1: {term: 6, log: [1, 1, 1, 4, 4, 5, 5, 6, 6, 6]}
 
-`leader`, `follower-1`, `follower-2` ... and `crashed-1` ... (in the order of the cluster) mean the node that has this
-role when the command is given.
+A command can name a node as `leader`, `follower-1`, `follower-2`, `crashed-1` and so on. Such a name means the node
+that has this role when the command runs. The numbers follow the order of `nodes`.
 """
 
 from __future__ import annotations
@@ -57,15 +57,14 @@ WORKLOAD: Final[dict[str, settings.Setting]] = {
     "retry": settings.Setting(SOME_TIME, ("retry_us",)),
     "node": settings.Setting(NODE, ("node",)),
 }
-"""The words for core.clients.Workload."""
+"""This table maps the keys of a `workload` to the fields of core.clients.Workload."""
 
 
 def read_scenario(text: str, name: str, file: str) -> Scenario:
     """Return the scenario that a file's text describes.
 
     Raises:
-        ScenarioError: the file has mistakes. For each one, the text says file:line:column, what is wrong and what to
-        do.
+        ScenarioError: The file has mistakes. The message gives the line and column of each, and says what to do.
     """
     document = Document(text, file, ScenarioError)
     reader = document.reader()
@@ -75,7 +74,7 @@ def read_scenario(text: str, name: str, file: str) -> Scenario:
 
 
 def read_fields(reader: Reader, name: str) -> Scenario:
-    """Return the scenario that a part of a document describes (a lesson contains one)."""
+    """Return the scenario that `reader` describes. The scenario can be part of a larger document, such as a lesson."""
     fields = reader.fields((), KEYS)
     nodes = _nodes(fields["nodes"]) if "nodes" in fields else Scenario().nodes
     learners = _learners(fields["learners"], nodes) if "learners" in fields else ()
@@ -111,13 +110,13 @@ def read_fields(reader: Reader, name: str) -> Scenario:
     )
 
 
-# -- Who is there -------------------------------------------------------------------------------------------------
+# -- Nodes and their settings -------------------------------------------------------------------------------------
 
 
 def _nodes(reader: Reader) -> tuple[str, ...]:
     if not reader.is_list:
         count = reader.integer(1, MOST_NODES)
-        reader.stop_if_wrong()  # without the nodes, every name in the file would look like a mistake
+        reader.stop_if_wrong()  # Without the nodes, every name in the file would look like a mistake.
         return tuple(f"n{number}" for number in range(1, count + 1))
     names = reader.texts()
     for item in reader.items():
@@ -144,7 +143,7 @@ def _learners(reader: Reader, nodes: tuple[str, ...]) -> tuple[str, ...]:
 
 
 def _by_node(reader: Reader, nodes: tuple[str, ...]) -> dict[str, Reader]:
-    """Return the values of a mapping by node. Unknown nodes are noted as mistakes."""
+    """Return the values of a mapping whose keys are node names. Record a mistake for each unknown node."""
     pairs = reader.pairs()
     return {name: value for name, value in pairs.items() if known_node(value.key or value, nodes)}
 
@@ -169,13 +168,13 @@ def _off(reader: Reader) -> tuple[str, ...]:
     return names
 
 
-# -- What happens -------------------------------------------------------------------------------------------------
+# -- Clients and commands -----------------------------------------------------------------------------------------
 
 
 def _workload(reader: Reader, number: int, nodes: tuple[str, ...]) -> Workload:
     fields = reader.fields(("every",), [word for word in WORKLOAD if word != "every"])
     if "node" in fields:
-        # Without a node, the client asks the leader. `leader` would be looked up only once, so it is not allowed.
+        # `node: leader` is not allowed. A client without a `node` already asks the current leader each time.
         known_node(fields["node"], nodes)
     if "every" in fields and (every := fields["every"].text()).isdecimal() and len(every) < 4 and int(every):
         fields["every"].wrong(
@@ -215,7 +214,7 @@ def _script(reader: Reader, nodes: tuple[str, ...], parameters: Parameters) -> t
 
 
 def check_names(at: Reader, scheduled: Scheduled, nodes: tuple[str, ...]) -> None:
-    """Note a mistake for each unknown node in a command. A membership change can name new nodes, and creates them."""
+    """Record a mistake for each unknown node in a command. Only a membership change can name new nodes."""
     for name in sorted(names_in(Scenario(nodes=nodes, script=(scheduled,)))):
         if name not in nodes and not is_alias(name):
             at.wrong(
@@ -227,7 +226,7 @@ def check_names(at: Reader, scheduled: Scheduled, nodes: tuple[str, ...]) -> Non
             )
 
 
-# -- What was before ----------------------------------------------------------------------------------------------
+# -- Terms and logs at the start ----------------------------------------------------------------------------------
 
 
 def _histories(reader: Reader, nodes: tuple[str, ...]) -> dict[str, History]:

@@ -1,8 +1,7 @@
-"""The words for settings in documents and in `--set`: parameters, links and disks.
+"""Read the settings in documents and in `--set`: parameters, links and disks.
 
-Each table connects a word with the field that it sets. Reading and writing use the tables, and a test compares them
-with docs/scenarios.md. Words are etcd's where etcd has one (heartbeat-interval, snapshot-count), or come from its raft
-library (check-quorum, max-inflight-msgs).
+Each table maps a YAML key to the field that it sets. Reading and writing use the tables, and a test compares them with
+docs/scenarios.md. Where possible, the keys come from etcd (`heartbeat-interval`) or its raft library (`check-quorum`).
 """
 
 from __future__ import annotations
@@ -27,13 +26,13 @@ Model = TypeVar("Model", LinkModel, DiskModel)
 
 
 class Setting(Struct, frozen=True):
-    """The field of core.settings that a word sets (or both ends of a range), and the kind of its value."""
+    """The meaning of one YAML key: the kind of its value, and the field that it sets. A range sets two fields."""
 
     kind: kinds.Kind
     fields: tuple[str, ...]
 
     def write(self, values: Sequence[Any]) -> str:
-        """Return the value as YAML, from the values of the fields."""
+        """Return the setting as YAML. `values` has one value for each of its fields."""
         return self.kind.write(values[0] if len(self.fields) == 1 else tuple(values))
 
 
@@ -65,10 +64,10 @@ PARAMETERS: Final[dict[str, Setting]] = {
     "disk-fsync": Setting(kinds.TIME, ("disk_fsync_us",)),
     "disk-fsync-jitter": Setting(kinds.TIME, ("disk_fsync_jitter_us",)),
 }
-"""The words for core.settings.Parameters."""
+"""This table maps YAML keys to the fields of core.settings.Parameters."""
 
 PRESET: Final = "preset"
-"""This word chooses a preset (core.settings.PRESETS). The other parameters then change the preset's values."""
+"""This key chooses a preset (core.settings.PRESETS). The other parameters then change the preset's values."""
 
 LINK: Final[dict[str, Setting]] = {
     "latency": Setting(kinds.TIME, ("latency_us",)),
@@ -79,21 +78,21 @@ LINK: Final[dict[str, Setting]] = {
     "distribution": Setting(kinds.choice("uniform", "exponential", "normal", "pareto"), ("distribution",)),
     "bandwidth": Setting(kinds.BANDWIDTH, ("bandwidth",)),
 }
-"""The words for core.settings.LinkModel."""
+"""This table maps YAML keys to the fields of core.settings.LinkModel."""
 
 DISK: Final[dict[str, Setting]] = {
     "write": Setting(kinds.TIME, ("write_us",)),
     "fsync": Setting(kinds.TIME, ("fsync_us",)),
     "jitter": Setting(kinds.TIME, ("jitter_us",)),
 }
-"""The words for core.settings.DiskModel."""
+"""This table maps YAML keys to the fields of core.settings.DiskModel."""
 
 _DISK_PARAMETERS: Final = {"write": "disk-write", "fsync": "disk-fsync", "jitter": "disk-fsync-jitter"}
 """`disk:` is a short way to set these three parameters."""
 
 
 def read_words(fields: Mapping[str, Reader], words: Mapping[str, Setting]) -> dict[str, Any]:
-    """Return the values of the fields that these words set. Words that are not in the table are ignored."""
+    """Read each key that the table `words` knows, and ignore the others. Return the values by their field names."""
     changed: dict[str, Any] = {}
     for name, value in fields.items():
         if name in words:
@@ -104,7 +103,7 @@ def read_words(fields: Mapping[str, Reader], words: Mapping[str, Setting]) -> di
 
 
 def read_parameters(reader: Reader | None, base: Parameters, disk: Reader | None = None) -> Parameters:
-    """Return the base, changed by what `parameters:` and `disk:` set."""
+    """Return `base` with the changes from the keys `parameters` and `disk`."""
     fields = {} if reader is None else reader.fields((), (PRESET, *PARAMETERS))
     for name, value in ({} if disk is None else disk.fields((), DISK)).items():
         word = _DISK_PARAMETERS[name]
@@ -122,7 +121,7 @@ def read_parameters(reader: Reader | None, base: Parameters, disk: Reader | None
 
 
 def conflicts(it: Parameters) -> list[tuple[tuple[str, ...], str]]:
-    """Return the conflicts between parameters. Each conflict has the words of these parameters, and a message."""
+    """Return the conflicts between parameters. Each conflict has the parameters' YAML keys and an error message."""
     found: list[tuple[tuple[str, ...], str]] = []
     write = kinds.TIME.write
     shortest_us, beat_us, drift = it.election_timeout_min_us, it.heartbeat_interval_us, it.clock_drift_ppm
@@ -147,7 +146,7 @@ def conflicts(it: Parameters) -> list[tuple[tuple[str, ...], str]]:
 
 
 def read_model(reader: Reader, words: Mapping[str, Setting], base: Model) -> Model:
-    """Return the base (of a link or a disk), changed by a mapping of its settings."""
+    """Return the link or disk model `base`, changed by the settings in `reader`."""
     return replace(base, **read_words(reader.fields((), words), words))
 
 
@@ -167,7 +166,7 @@ def apply_settings(scenario: Scenario, settings: Sequence[str]) -> Scenario:
     A preset is applied first, so that the other settings can change its values. Conflicts are checked at the end.
 
     Raises:
-        ScenarioError: a key is unknown, it can't have this value, or values don't fit together.
+        ScenarioError: A key is unknown, a value is invalid, or two values conflict.
     """
     presets = [setting for setting in settings if setting.partition("=")[0].strip() == PRESET]
     for setting in (*presets, *(setting for setting in settings if setting not in presets)):
@@ -185,7 +184,7 @@ def _apply(scenario: Scenario, setting: str) -> Scenario:
     try:
         return _changed(scenario, Document(f"{key}: {value}", "--set", ScenarioError))
     except ScenarioError as error:
-        raise ScenarioError(error.message, file=f"--set {setting}") from None  # a line and a column would not help
+        raise ScenarioError(error.message, file=f"--set {setting}") from None  # A line number would not help.
 
 
 def _changed(scenario: Scenario, document: Document) -> Scenario:

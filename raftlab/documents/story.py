@@ -1,11 +1,11 @@
-"""Read and write the beats of a scenario or a lecture.
+"""Read and write beats: the moments of a run that a scenario or a lecture explains.
 
 beats:
-  - fault                                    # the next beat of this kind, with raftlab's own words
+  - fault                                    # show the next fault, with raftlab's own caption
   - {see: elect.win, why: "Each election starts a new term."}
   - {at: 1400ms, say: "n4 and n5 get the entry later.", check: 'n4.log_has("x=1")'}
-  - {at: 2s, message: [n1, n3], say: "A late message reaches n3."}    # the next message from n1 that reaches n3
-  - {skip: elect.votes}                      # without these beats; with `at`, without the next one
+  - {at: 2s, message: [n1, n3], say: "A late message reaches n3."}    # show when n1's next message reaches n3
+  - {skip: elect.votes}                      # leave out these beats; with `at`, only the next one
   - ask: "Entry 2 is on 3 of 5 nodes. Is it committed?"
     see: entry.old
     options: ["Yes. 3 of 5 is a majority.", "No. s5 can still replace it."]
@@ -26,7 +26,7 @@ _KEYS: Final = ("see", "at", "message", "say", "why", "ask", "options", "right",
 
 
 def read_story(reader: Reader) -> tuple[StoryLine, ...]:
-    """Return the story lines in a `beats` list."""
+    """Return one StoryLine for each item of a `beats` list."""
     return tuple(_line(item) for item in reader.items())
 
 

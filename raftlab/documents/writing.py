@@ -1,7 +1,7 @@
 """Write a scenario as YAML, in the form in which people write it. `read_scenario` reads it back.
 
-The tables that reading uses also define how words and values are written. This module knows the order of a document and
-what can be left out. If a scenario contains something that has no word, that is our mistake, and an assertion names it.
+Reading and writing use the same tables of keys. This module decides the order of the keys, and which keys it leaves
+out. If a scenario contains something that YAML has no key for, an assertion fails, because that is a bug in raftlab.
 """
 
 # not for people: the strings are YAML
@@ -30,10 +30,10 @@ from raftlab.documents.story import write_line
 
 
 def write_scenario(scenario: Scenario) -> str:
-    """Return the YAML of a scenario. Reading it gives an equal scenario.
+    """Return the YAML of a scenario. `read_scenario` turns this YAML back into an equal scenario.
 
     Raises:
-        AssertionError: documents have no word for a part of it (such as an entry that names its client).
+        AssertionError: A file can't express a part of the scenario, such as an entry that names its client.
     """
     text = "".join(f"{line}\n" for line in _lines(scenario))
     try:
@@ -105,7 +105,7 @@ def _surroundings(scenario: Scenario) -> Iterator[str]:
 
 
 def _changed(words: Mapping[str, Setting], value: Struct, base: Struct) -> dict[str, str]:
-    """Return the settings that differ from a base, in the words of a table."""
+    """Return the YAML keys and values for the settings in which `value` differs from `base`."""
     found: dict[str, str] = {}
     for word, setting in words.items():
         values = [getattr(value, field) for field in setting.fields]
@@ -122,7 +122,7 @@ def _write(setting: Setting, values: Sequence[Any]) -> str:
 
 
 def _parameters(value: Parameters) -> dict[str, str]:
-    """Return the settings that differ from the defaults. If a preset is closer, name it and compare with it instead."""
+    """Return the settings that differ from the defaults. If a preset is more similar, name it and start from there."""
     bases = {"": Parameters(), **PRESETS}
     nearest = min(bases, key=lambda name: sum(map(ne, astuple(value), astuple(bases[name]))))
     changed = _changed(PARAMETERS, value, bases[nearest])
@@ -130,7 +130,7 @@ def _parameters(value: Parameters) -> dict[str, str]:
 
 
 def _links(links: Links, base: LinkModel) -> Iterator[str]:
-    """Yield the links that differ. If both directions are equal, they share one line."""
+    """Yield one line for each link that has its own settings. Two directions with equal settings share a line."""
     done: set[tuple[str, str]] = set()
     for source, ways in links.items():
         for target, model in ways.items():
@@ -179,7 +179,7 @@ def _script(script: Sequence[Scheduled]) -> Iterator[str]:
 
 
 def _command(command: AnyCommand) -> str:
-    """Return the value of a command's word."""
+    """Return the YAML that follows a command's name, such as `n1` in `crash: n1`."""
     wording = COMMANDS[word_of(command)]
     if isinstance(command, SetParameters):
         return _set(command)
@@ -197,7 +197,7 @@ def _command(command: AnyCommand) -> str:
 
 
 def _set(command: SetParameters) -> str:
-    """Return the value of `set`. A range needs both of its ends."""
+    """Return the YAML that follows `set:`. For a range, the command must have both the minimum and the maximum."""
     values = command.values
     words = {word: it for word, it in PARAMETERS.items() if all(field in values for field in it.fields)}
     if sum(len(it.fields) for it in words.values()) != len(values):

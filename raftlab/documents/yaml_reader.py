@@ -1,7 +1,7 @@
 """Read YAML in which every value knows its file, line and column. All mistakes are reported, not only the first.
 
-YAML has two traps. It reads `on:` as true, and it silently takes the last of two equal keys. The parser's nodes show
-both cases, so this module reports them as mistakes.
+YAML has two traps. It reads the key `on` as true, and it silently takes the last of two equal keys. This module reports
+both cases as mistakes.
 """
 
 from __future__ import annotations
@@ -22,7 +22,7 @@ _MOST_REPEATED = 100_000
 
 
 def _repeats_too_much(root: yaml.Node) -> bool:
-    """Return whether aliases repeat too many values. With aliases of aliases, a small file can have billions."""
+    """Return whether YAML aliases (`*name`) repeat too many values. Nested aliases can produce billions of values."""
     seen: set[yaml.Node] = set()
     waiting, repeated = [root], 0
     while waiting and repeated <= _MOST_REPEATED:
@@ -38,9 +38,9 @@ class Document:
     """One YAML file, and the mistakes that were found in it so far.
 
     Args:
-        text: the whole file.
-        file: its name, for messages.
-        error: the error that `finish` raises.
+        text: This is the content of the whole file.
+        file: Error messages show this name.
+        error: Mistakes in the file raise this kind of error.
     """
 
     def __init__(self, text: str, file: str, error: type[Located]) -> None:
@@ -68,7 +68,7 @@ class Document:
             )
 
     def reader(self) -> Reader:
-        """Return the whole document as a value."""
+        """Return a Reader for the whole document."""
         assert self.root is not None
         return Reader(self, self.root, "")
 
@@ -85,7 +85,7 @@ class Document:
 class Reader:
     """One value of a document.
 
-    Each method expects one kind of value. For another kind, the method notes a mistake and returns a harmless value.
+    Each method expects one kind of value. For another kind, the method records a mistake and returns a harmless value.
     """
 
     def __init__(self, document: Document, node: yaml.Node, path: str, key: Reader | None = None) -> None:
@@ -96,45 +96,46 @@ class Reader:
 
     @property
     def line(self) -> int:
-        """The line of the value, from 1."""
+        """Return the line of the value, counted from 1."""
         return int(self._node.start_mark.line) + 1
 
     @property
     def column(self) -> int:
-        """The column of the value, from 1."""
+        """Return the column of the value, counted from 1."""
         return int(self._node.start_mark.column) + 1
 
     def wrong(self, message: str) -> None:
-        """Note a mistake at this place."""
+        """Record a mistake at this value's line and column. `Document.finish` reports it later."""
         self._document.problems.append((self.line, self.column, message))
 
     def stop_if_wrong(self) -> None:
-        """Raise an error with all mistakes so far, if one of the mistakes is at this value."""
+        """If this value has a mistake, stop reading: raise the error with all mistakes found so far."""
         if any(problem[:2] == (self.line, self.column) for problem in self._document.problems):
             self._document.finish()
 
     @property
     def is_list(self) -> bool:
-        """Whether the value is a list."""
         return isinstance(self._node, yaml.SequenceNode)
 
     @property
     def is_mapping(self) -> bool:
-        """Whether the value is a mapping."""
         return isinstance(self._node, yaml.MappingNode)
 
     @property
     def yaml_type(self) -> str:
-        """YAML's name for the type of the value, such as "int", "bool", "str" or "seq"."""
+        """Return YAML's name for the type of the value, such as "int", "bool", "str" or "seq"."""
         return str(self._node.tag).rpartition(":")[2]
 
     @property
     def is_null(self) -> bool:
-        """Whether the value is empty."""
+        """Return whether the value is empty or `null`."""
         return isinstance(self._node, yaml.ScalarNode) and self._node.tag == "tag:yaml.org,2002:null"
 
     def pairs(self, words: Collection[str] = ()) -> dict[str, Reader]:
-        """Return a mapping with any keys. `words` are allowed even if YAML reads them as true or false."""
+        """Return a Reader for each key of this mapping.
+
+        YAML reads keys such as `on` and `off` as true or false. Such a key is a mistake, unless it is in `words`.
+        """
         if not isinstance(self._node, yaml.MappingNode):
             self.wrong(
                 tr("{name} must have keys and values (key: value), not {kind}", name=self._name(), kind=self._kind())
@@ -166,7 +167,7 @@ class Reader:
         return found
 
     def fields(self, required: Collection[str], optional: Collection[str] = ()) -> dict[str, Reader]:
-        """Return a mapping that can have these keys and no others."""
+        """Return a Reader for each key of this mapping. Record a mistake for each unknown or missing key."""
         known = [*required, *optional]
         found = self.pairs(known)
         for name in list(found):
@@ -185,7 +186,7 @@ class Reader:
         return found
 
     def extended(self, key: str, others: Mapping[str, Reader]) -> Reader:
-        """Return this mapping. If its `key` names one of the `others`, add the missing keys from that other mapping."""
+        """Return this mapping, with the keys that it inherits. Its value for `key` names the parent among `others`."""
         own = self.pairs(("off",)) if self.is_mapping else {}
         if key not in own:
             return self
@@ -239,7 +240,7 @@ class Reader:
         return value
 
     def number(self) -> float:
-        """Return a number."""
+        """Return the value as a number, which can have a fraction."""
         try:
             return float(self._scalar())
         except ValueError:
@@ -254,7 +255,7 @@ class Reader:
         return bool(value)
 
     def duration(self, low: int = 0) -> int:
-        """Return a time in microseconds, at least `low`. It is written as 250ms, 1.5s, 40us or a bare integer."""
+        """Return a time such as 250ms or 1.5s in microseconds. A time below `low` is a mistake."""
         try:
             time_us = parse_duration(self._scalar())
         except ValueError:

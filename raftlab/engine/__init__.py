@@ -1,7 +1,7 @@
 """The algorithm: what a node does when a message comes, a timer runs out, or a client asks.
 
-Rules read `step.node` and change the node only by `step.emit(event)`. This package has no network, clock or seed of its
-own. The rules get these from the caller (see step.World).
+Each rule is a function. It reads `step.node`, and changes the node only with `step.emit(event)`. This package has no
+network, clock or seed of its own: the caller provides them (see step.World).
 """
 
 from raftlab.engine.rules import Rules

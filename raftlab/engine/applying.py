@@ -1,8 +1,8 @@
-"""Apply committed entries to the state machine, and answer the waiting clients (5.3; dissertation 6.3).
+"""Apply committed entries to the state machine, and answer the waiting clients (§5.3; dissertation 6.3).
 
 The state machine (core.machine) is deterministic: the result of an entry depends only on the entries before it. So all
-nodes get the same state. Only the leader's clock decides when a lease runs out. Then the leader appends an entry that
-ends the lease (etcd).
+nodes get the same state. As in etcd, a key can belong to a lease, which deletes the key after some time. Only the
+leader measures that time, and then appends an entry that ends the lease.
 """
 
 from __future__ import annotations
@@ -27,7 +27,7 @@ if TYPE_CHECKING:
 
 
 def apply_committed(step: Step) -> None:
-    """5.3: apply committed entries in order. A leader then answers its clients."""
+    """Apply committed entries in order (§5.3). A leader then answers its clients."""
     node, parameters = step.node, step.cluster.parameters
     first = node.last_applied + 1
     entries = node.log.between(first, node.commit_index)
@@ -51,20 +51,22 @@ def apply_committed(step: Step) -> None:
     if node.leases:
         for result in results:
             if result.lease is not None and result.lease.lease in node.leases:
-                # The lease has ended. Forget its deadline, or a new lease with the same name would get it.
+                # This lease has ended. Forget its deadline, so that a new lease with the same name starts fresh.
                 step.emit(LeaseRenewed(*step.stamp, "expire_leases", result.lease.lease, None))
     if parameters.snapshot_count or parameters.config_on == "apply" or node.reads or node.role is LEADER:
         follow_up(step, entries)
 
 
 def execute(step: Step, entries: tuple[Entry, ...]) -> tuple[Result, ...]:
-    """Dissertation 6.3: return the results that applying these entries will have. A repeated request of a session is
-    not applied twice."""
+    """Return the result of each entry, without changing the state machine.
+
+    If a client with a session has sent a request twice, the second entry has no effect (dissertation 6.3).
+    """
     return step.node.machine.plan(entries)
 
 
 def follow_up(step: Step, entries: tuple[Entry, ...]) -> None:
-    """After entries are applied, update the configuration (etcd) and leases, answer reads, and take a due snapshot."""
+    """Do the work that waited for applied entries: membership changes (etcd), leases, reads and snapshots."""
     node, parameters = step.node, step.cluster.parameters
     if parameters.config_on == "apply":
         for entry in entries:
@@ -81,7 +83,7 @@ def follow_up(step: Step, entries: tuple[Entry, ...]) -> None:
 
 
 def notify_watches(step: Step, results: tuple[Result, ...]) -> None:
-    """etcd's watch: tell each watching client about the changes of its keys, in order."""
+    """Tell each client that watches a key about the changes of that key, in order (as in etcd)."""
     for result in results:
         for change in result.changes:
             for name, watch in step.node.watches.items():
@@ -94,7 +96,7 @@ def notify_watches(step: Step, results: tuple[Result, ...]) -> None:
 
 
 def running_leases(node: Node) -> dict[str, Lease]:
-    """Return the leases of a node's state machine, except those that an entry in its log will revoke."""
+    """Return a node's leases by name. Leave out a lease if its revoke entry is in the log but not yet applied."""
     leases = node.machine.leases()
     if not leases:
         return leases
@@ -103,7 +105,10 @@ def running_leases(node: Node) -> dict[str, Lease]:
 
 
 def look_after_leases(step: Step) -> None:
-    """etcd's lease: only the leader measures a lease's time. A new leader starts this time again."""
+    """Give new leases a deadline, forget ended leases, and set the timer for the earliest deadline.
+
+    As in etcd, only the leader knows the deadlines. So after an election, each lease gets its full time again.
+    """
     node = step.node
     alive = running_leases(node)
     clock_us = step.clock_us
@@ -120,7 +125,7 @@ def look_after_leases(step: Step) -> None:
 
 
 def renew_lease(step: Step, lease: str) -> None:
-    """etcd's keep-alive: the leader restarts the time of a lease. A keep-alive needs no entry in the log."""
+    """Give a lease its full time again (etcd's keep-alive). Only the leader does this, and it appends no entry."""
     node = step.node
     alive = running_leases(node)
     if node.role is LEADER and lease in alive:
@@ -129,7 +134,7 @@ def renew_lease(step: Step, lease: str) -> None:
 
 
 def expire_leases(step: Step) -> None:
-    """etcd's lease: append a revoke entry for each expired lease. That entry deletes the lease's keys on every node."""
+    """Append a revoke entry for each expired lease. That entry deletes the lease's keys on every node."""
     node = step.node
     clock_us = step.clock_us
     if node.transfer_to is not None:

@@ -1,4 +1,4 @@
-"""Find the configuration in a log (section 6)."""
+"""Find the configuration in a log (§6)."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ if TYPE_CHECKING:
 
 
 def config_at(node: Node, index: int) -> tuple[Config, int]:
-    """Return the newest configuration up to an index, and the index of its entry (0: that entry is not in the log)."""
+    """Return the newest configuration up to `index`, and its entry's index (0 if the log has no such entry)."""
     for entry in reversed(node.log.between(node.log.snapshot_index + 1, index)):
         if entry.kind == "config":
             return Config.parse(entry.text), entry.index

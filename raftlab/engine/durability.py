@@ -1,8 +1,8 @@
 """Write to the disk before a message is sent (Figure 2: "updated on stable storage before responding").
 
 A node must remember its vote and its confirmed entries after a crash. So it sends votes and confirmations only after
-the fsync. All writes during one fsync share the next fsync (group commit). A leader can *send* entries at once. But the
-leader counts its own copy only when that copy is on disk (dissertation 10.2.1).
+the fsync. Writes that happen during an fsync wait for the next one, and share it (group commit). A leader can *send*
+entries at once. But the leader counts its own copy only when that copy is on disk (dissertation 10.2.1).
 """
 
 from __future__ import annotations
@@ -27,7 +27,7 @@ def is_durable(node: Node) -> bool:
 
 
 def wait_for_disk(step: Step, to: str, message: Message, rule: str) -> None:
-    """Figure 2: send a message when all writes of the node are on disk: at once, or after an fsync."""
+    """Send a message now if all writes of the node are on disk (Figure 2). Otherwise send it after the fsync."""
     node = step.node
     if is_durable(node):
         step.send(to, message, rule)
@@ -40,25 +40,25 @@ def wait_for_disk(step: Step, to: str, message: Message, rule: str) -> None:
 
 
 def persist(step: Step) -> None:
-    """Figure 2: start an fsync if the node has writes that are not on disk, and no fsync is running."""
+    """Start an fsync if the node has writes that are not on disk, and no fsync is running (Figure 2)."""
     node = step.node
     if node.disk is not None and node.disk.pending is None and not is_durable(node):
         step.fsync(step)
 
 
 def refuse_torn_disk(node: Node) -> bool:
-    """Return whether a node must not start because its disk has lost durable data.
+    """Return whether a node must not start, because its disk has lost data that an fsync had saved.
 
-    The node has perhaps voted or confirmed entries, and no longer knows that.
+    Such a node may have forgotten entries that it has confirmed to a leader.
     """
     return node.torn
 
 
 def recover(step: Step) -> None:
-    """5.1, 5.2: after a restart, start the election timer and wait for a leader.
+    """After a restart, start the election timer and wait for a leader (§5.1, §5.2).
 
-    The node applies again all entries that it knows to be committed. In the paper there are none, because the commit
-    index isn't on disk.
+    The node also applies the entries that it knows to be committed. In the paper, a restarted node knows of no such
+    entries, because the commit index isn't on disk.
     """
     step.rules.randomize_timeout(step)
     if step.node.commit_index > step.node.last_applied:
@@ -66,7 +66,7 @@ def recover(step: Step) -> None:
 
 
 def fsync_done(step: Step) -> None:
-    """Send the messages that waited for this fsync. Now a leader can count its own entries, a candidate its vote."""
+    """Send the messages that waited for this fsync. Then a leader tries to commit, and a candidate counts its votes."""
     node, rules = step.node, step.rules
     if node.held:
         ready = [held for held in node.held if not held.next]

@@ -1,4 +1,4 @@
-"""Leader election (5.1, 5.2, 5.4.1).
+"""Leader election (§5.1, §5.2, §5.4.1).
 
 Terms are the clock of Raft: a node that sees a higher term moves to that term. A node that hears no leader for a random
 time asks for votes in a new term. A voter votes once in a term, and only for a candidate whose log is not behind its
@@ -45,17 +45,17 @@ if TYPE_CHECKING:
 
 
 def randomize_timeout(step: Step) -> None:
-    """5.2: restart the election timer with a new random duration."""
+    """Restart the election timer with a new random duration (§5.2)."""
     node, parameters = step.node, step.cluster.parameters
     shortest = parameters.election_timeout_min_us
-    # This formula is a faster copy of Chance.between, because it runs at every heartbeat.
+    # This line does the same as Chance.between, but faster. Speed matters, because it runs at every heartbeat.
     word = step.chance.word("election timeout", node.name, node.timeouts_drawn)  # not for people
     after_us = shortest + (word * (parameters.election_timeout_max_us - shortest + 1) >> 64)
     step.timer(step, "election", after_us, "randomize_timeout", True)
 
 
 def adopt_term(step: Step, term: int, sender: str) -> None:
-    """5.1: move to a higher term. In the new term, the node is a follower and has not voted yet."""
+    """Move to a higher term (§5.1). In the new term, the node is a follower and has not voted yet."""
     step.because(step.emit(TermAdvanced(*step.stamp, "adopt_term", term)))
     if step.node.reads:
         step.rules.abandon_reads(step, "adopt_term")
@@ -64,7 +64,7 @@ def adopt_term(step: Step, term: int, sender: str) -> None:
 
 
 def reject_stale_term(step: Step, sender: str, message: Message) -> None:
-    """5.1: refuse a request from an older term, and answer with this node's term. Ignore answers from older terms."""
+    """Refuse a request from an older term, and answer with this node's term (§5.1). Ignore old replies."""
     term = step.node.current_term
     kind = type(message)
     if isinstance(message, RequestVote | PreVote):
@@ -83,7 +83,7 @@ def reject_stale_term(step: Step, sender: str, message: Message) -> None:
 
 
 def time_out(step: Step) -> None:
-    """5.2: start an election because the election timer ran out. With PreVote, ask first (dissertation 9.6)."""
+    """Start an election because the election timer ran out (§5.2). If PreVote is on, start with a PreVote."""
     if not step.rules.can_start_election(step):
         return
     if step.cluster.parameters.pre_vote:
@@ -93,13 +93,14 @@ def time_out(step: Step) -> None:
 
 
 def can_start_election(step: Step) -> bool:
-    """Dissertation 4.2.1, 4.2.2: return whether a node can start an election. A voter can, and a learner can't.
+    """Return whether this node can start an election (dissertation 4.2.1, 4.2.2).
 
-    A removed voter can, too, until its removal is committed: if its log is the longest, no other node can win. The
-    removed voter's own vote doesn't count.
+    A voter can, and a learner can't. A removed voter can too, until its removal is committed. Its log may be the only
+    one that is new enough to win. Its own vote doesn't count.
 
-    With `config_on: apply`, a node that hasn't applied the removal can still need the removed node's vote. If the
-    removed node has just refused that vote because of its longer log, it can start an election. In etcd it never can.
+    With `config_on: apply`, there is one more case. A candidate that hasn't applied the removal can still need the
+    removed node's vote. If the removed node has just refused because its own log is newer, it can start an election
+    too. etcd doesn't allow this.
     """
     node = step.node
     config, name = node.config, node.name
@@ -123,12 +124,12 @@ def is_voter(config: Config, name: str) -> bool:
 
 
 def start_election(step: Step) -> None:
-    """5.2: start an election in a new term."""
+    """Start an election in a new term (§5.2)."""
     _begin_election(step, "start_election", transfer=False)
 
 
 def start_election_at_once(step: Step) -> None:
-    """Dissertation 3.10: start an election at the leader's request. Voters answer even if they hear the leader."""
+    """Start an election for a leadership transfer (dissertation 3.10). Voters answer even if they hear a leader."""
     _begin_election(step, "take_over", transfer=True)
 
 
@@ -144,13 +145,13 @@ def _begin_election(step: Step, rule: str, *, transfer: bool) -> None:
     step.rules.randomize_timeout(step)
     request = RequestVote(node.current_term, node.log.last_index, node.log.last_term, transfer)
     for peer in voting_peers(step):
-        # The candidate's own vote must be on disk before the candidate asks for other votes (5.2, Figure 2).
+        # The candidate's own vote must be on disk before the candidate asks for other votes (§5.2, Figure 2).
         step.promise(peer, request, rule)
     step.rules.count_votes(step)
 
 
 def raise_term(step: Step, rule: str) -> None:
-    """5.2: raise the term by one. This node has no vote and no entry in the new term yet."""
+    """Raise the term by one, for a new election (§5.2)."""
     step.because(step.emit(TermAdvanced(*step.stamp, rule, step.node.current_term + 1)))
 
 
@@ -161,12 +162,12 @@ def voting_peers(step: Step) -> list[str]:
 
 
 def vote_once(step: Step, candidate: str) -> bool:
-    """5.2: return whether this node has not voted in this term, or has voted for this candidate."""
+    """Return whether this node has not voted in this term, or has voted for this candidate (§5.2)."""
     return step.node.voted_for is None or step.node.voted_for == candidate
 
 
 def compare_logs(step: Step, request: RequestVote | PreVote) -> bool:
-    """5.4.1: return whether the candidate's log is at least as up to date: compare the last terms, then the lengths."""
+    """Return whether the candidate's log is at least as up to date as this node's log (§5.4.1)."""
     log = step.node.log
     if request.last_log_term != log.last_term:
         return bool(request.last_log_term > log.last_term)
@@ -174,7 +175,7 @@ def compare_logs(step: Step, request: RequestVote | PreVote) -> bool:
 
 
 def refuse_older_log(step: Step, candidate: str, *, pre: bool) -> None:
-    """5.4.1: refuse a candidate whose log is behind. A removed node then needs its election timer again."""
+    """Refuse a candidate whose log is behind (§5.4.1). A removed node also restarts its stopped election timer."""
     node = step.node
     step.emit(VoteRefused(*step.stamp, "compare_logs", candidate, "log", node.current_term, pre))
     if node.role is not LEADER and "election" not in node.timers and step.rules.can_start_election(step):
@@ -182,7 +183,7 @@ def refuse_older_log(step: Step, candidate: str, *, pre: bool) -> None:
 
 
 def grant_vote(step: Step, candidate: str, request: RequestVote) -> None:
-    """5.2, 5.4.1: answer a vote request from the current term."""
+    """Answer a vote request from the current term (§5.2, §5.4.1)."""
     term = step.node.current_term
     if not step.rules.vote_once(step, candidate):
         step.emit(VoteRefused(*step.stamp, "vote_once", candidate, "voted", term))
@@ -194,14 +195,14 @@ def grant_vote(step: Step, candidate: str, request: RequestVote) -> None:
         return  # This node leads or heard from a leader recently, so it ignores the request.
     else:
         step.because(step.emit(VoteGranted(*step.stamp, "grant_vote", candidate, term)))
-        # 5.2: after a vote the node waits for a whole timeout before it starts an election itself.
+        # After it votes, a node waits for a whole timeout before it starts its own election (§5.2).
         step.rules.randomize_timeout(step)
         granted = True
     step.promise(candidate, RequestVoteReply(term, granted), "grant_vote")
 
 
 def count_vote(step: Step, voter: str, reply: RequestVoteReply) -> None:
-    """5.2: as a candidate, count each voter's answer once. The answer is always from the current term."""
+    """Count a voter's answer, but only once (§5.2). `receive` has already checked the answer's term."""
     node = step.node
     if node.role is not CANDIDATE or voter in node.votes:
         return
@@ -211,16 +212,16 @@ def count_vote(step: Step, voter: str, reply: RequestVoteReply) -> None:
 
 
 def count_votes(step: Step) -> None:
-    """5.2: become the leader with the votes of a majority. The candidate's own vote counts only when it is on disk."""
+    """Become the leader if a majority has voted for this node, and its own vote is on disk (§5.2)."""
     node = step.node
     if node.disk is not None and (node.disk.term, node.disk.vote) != (node.current_term, node.voted_for):
-        return  # The node's vote is not on disk yet. Only a node that needs no other vote counts this early.
+        return  # Wait for the fsync. This happens only if the node needs no vote except its own.
     if step.rules.is_quorum(step, [name for name, yes in node.votes.items() if yes]):
         step.rules.become_leader(step)
 
 
 def is_quorum(step: Step, names: Collection[str]) -> bool:
-    """5.2: return whether the named nodes are more than half of all voters, with crashed voters counted."""
+    """Return whether the named nodes are a majority of all voters, including the crashed ones (§5.2)."""
     config = step.node.config
     voters = config.voters
     if config.outgoing:
@@ -229,20 +230,20 @@ def is_quorum(step: Step, names: Collection[str]) -> bool:
 
 
 def is_joint_quorum(step: Step, names: Collection[str]) -> bool:
-    """6: return whether the named nodes are a majority of the old voters and also of the new voters."""
+    """Return whether the named nodes are a majority of the old voters and also of the new voters (§6)."""
     config = step.node.config
     halves = (config.voters, config.outgoing)
     return all(2 * len([voter for voter in half if voter in names]) > len(half) for half in halves)
 
 
 def fall_back(step: Step, leader: str) -> None:
-    """5.2: a candidate hears the leader of its own term, so it has lost and becomes a follower."""
+    """Become a follower, because another node has won the election of this term (§5.2)."""
     reason = stored("{leader} leads term {term}", leader=leader, term=step.node.current_term)
     step.emit(BecameFollower(*step.stamp, "fall_back", step.node.current_term, leader, reason))
 
 
 def hear_leader(step: Step, leader: str) -> None:
-    """5.2: follow the leader of the current term, and restart the election timer."""
+    """Follow the leader of the current term, and restart the election timer (§5.2)."""
     node, rules = step.node, step.rules
     if node.role is not FOLLOWER:
         rules.fall_back(step, leader)
@@ -252,7 +253,7 @@ def hear_leader(step: Step, leader: str) -> None:
 
 
 def step_down(step: Step, rule: str, reason: str) -> None:
-    """5.1, 6: become a follower. A leader stops its timers and gives up its requests."""
+    """Become a follower (§5.1, §6). A leader also stops its timers, and answers its waiting clients with "unknown"."""
     node = step.node
     was_leader = node.role is LEADER
     if node.reads:

@@ -1,9 +1,11 @@
 """How a leader starts, how it finds out that it was replaced, and how it transfers its leadership.
 
-The paper's leader leads until it hears of a higher term (5.1). The dissertation adds three rules. A node asks before it
-starts an election (PreVote, 9.6), so a node that was cut off disturbs nobody when it returns. A leader that can't reach
-a majority steps down (6.2), and nodes that hear a leader ignore candidates (4.2.3). And a leader can transfer its
-leadership to another node (3.10).
+In the paper, a leader leads until it hears of a higher term (§5.1). The dissertation adds these rules:
+
+- A node asks the voters before it starts an election (PreVote, 9.6). So a cut-off node doesn't raise its term.
+- A leader that can't reach a majority steps down (CheckQuorum, 6.2).
+- A node that has recently heard from a leader ignores candidates (4.2.3).
+- A leader can transfer its leadership to another node (3.10).
 """
 
 from __future__ import annotations
@@ -33,7 +35,7 @@ if TYPE_CHECKING:
 
 
 def become_leader(step: Step) -> None:
-    """5.2: become the leader. Set each nextIndex to the last index plus one, and send the first messages at once."""
+    """Become the leader (§5.2). Set each nextIndex to the last index plus one, and send the first messages at once."""
     node, parameters = step.node, step.cluster.parameters
     step.because(step.emit(BecameLeader(*step.stamp, "become_leader", node.current_term)))
     if "election" in node.timers:
@@ -44,7 +46,7 @@ def become_leader(step: Step) -> None:
             step.emit(ProgressChanged(*step.stamp, "become_leader", peer, 0, last + 1, last, "probe"))
     watch_quorum(step)
     # To finish a membership change, the leader must commit an entry of its own term.
-    # The next command of a client can come too late, so append an empty entry.
+    # A client's next command can take a long time to come, so append an empty entry now.
     unfinished = node.config.outgoing and node.config.auto_leave
     if parameters.noop_on_election or unfinished or not step.rules.one_change_pending(step):
         step.rules.append_noop(step)
@@ -54,7 +56,7 @@ def become_leader(step: Step) -> None:
 
 
 def append_noop(step: Step) -> None:
-    """8, dissertation 6.4: append an empty entry of the current term. All earlier entries commit together with it."""
+    """Append an empty entry of the current term (§8). When it commits, all earlier entries commit too."""
     log = step.node.log
     step.emit(EntryAppended(*step.stamp, "append_noop", Entry(log.last_index + 1, step.node.current_term, "noop")))
 
@@ -63,7 +65,7 @@ def append_noop(step: Step) -> None:
 
 
 def ask_first(step: Step) -> None:
-    """Dissertation 9.6: ask whether a majority would vote for this node, before the node raises its term."""
+    """Ask whether a majority would vote for this node, before the node raises its term (dissertation 9.6)."""
     node = step.node
     step.because(step.emit(BecamePreCandidate(*step.stamp, "ask_first", node.current_term)))
     if is_voter(node.config, node.name):
@@ -77,7 +79,7 @@ def ask_first(step: Step) -> None:
 
 
 def grant_pre_vote(step: Step, candidate: str, request: PreVote) -> None:
-    """Dissertation 9.6: answer a PreVote. Say no if the candidate's log is behind or `keep_to_leader` is true."""
+    """Answer a PreVote (dissertation 9.6). Say no if `keep_to_leader` is true, or the candidate's log is behind."""
     term = step.node.current_term
     if step.rules.keep_to_leader(step, candidate, request):
         granted = False
@@ -91,7 +93,7 @@ def grant_pre_vote(step: Step, candidate: str, request: PreVote) -> None:
 
 
 def count_pre_vote(step: Step, voter: str, reply: PreVoteReply) -> None:
-    """Dissertation 9.6: start a real election after a majority has said yes."""
+    """Count an answer to a PreVote (dissertation 9.6). When a majority has said yes, start the real election."""
     node = step.node
     if node.role is not PRE_CANDIDATE or voter in node.votes:
         return
@@ -104,12 +106,14 @@ def count_pre_vote(step: Step, voter: str, reply: PreVoteReply) -> None:
 
 
 def keep_to_leader(step: Step, candidate: str, request: RequestVote | PreVote) -> bool:
-    """Dissertation 4.2.3: return whether this node refuses all candidates. A leader does, and so does a node that
-    has heard a leader recently."""
+    """Return whether this node refuses the candidate because there is still a leader (dissertation 4.2.3).
+
+    The node refuses if it leads or has recently heard from a leader. Parameters such as `check_quorum` turn this on.
+    """
     node, parameters = step.node, step.cluster.parameters
     pre = type(request) is PreVote
     if type(request) is RequestVote and request.transfer:
-        return False  # Dissertation 3.10: the leader itself has asked for this election.
+        return False  # The leader itself has asked for this election (dissertation 3.10).
     heeds = parameters.pre_vote_heeds_leader if pre else parameters.vote_heeds_leader
     if not (heeds or parameters.check_quorum or parameters.read_mode == "lease"):
         return False
@@ -121,11 +125,11 @@ def keep_to_leader(step: Step, candidate: str, request: RequestVote | PreVote) -
 
 
 def promised_us(cluster: Cluster, node: Node, now_us: int) -> int:
-    """Return how much longer a node must refuse all candidates, on its own clock (0 or less: the time is over).
+    """Return how much longer a node must refuse all candidates, on its own clock. At 0 or less, it can vote.
 
-    The node must refuse even if it has seen a higher term since the leader's last message, and knows no leader now. A
-    read lease (dissertation 6.4.1) depends on this waiting time. So with read leases, a node also waits after a
-    restart: it has forgotten when it last heard the leader.
+    The node waits for `election_timeout_min_us` after the leader's last message, even if it has seen a higher term
+    since then. A read lease (dissertation 6.4.1) depends on this wait. So with read leases, a node also waits after a
+    restart: it has forgotten when it last heard from the leader.
     """
     moments = [node.heard_us, node.started_us if cluster.parameters.read_mode == "lease" else None]
     latest_us = max((moment for moment in moments if moment is not None), default=None)
@@ -135,7 +139,7 @@ def promised_us(cluster: Cluster, node: Node, now_us: int) -> int:
 
 
 def confirm_lead(step: Step, peer: str, clock_us: int) -> None:
-    """Dissertation 6.4: note that `peer` answered a message that left at `clock_us` on the leader's clock."""
+    """Record that `peer` has answered a message that the leader sent at `clock_us` (dissertation 6.4)."""
     if clock_us > step.node.acked.get(peer, 0) or _silent_since_check(step.node, peer):
         step.emit(LeadConfirmed(step.now_us, step.node.name, step.cause, "confirm_lead", peer, clock_us))
         if step.node.reads:
@@ -143,13 +147,13 @@ def confirm_lead(step: Step, peer: str, clock_us: int) -> None:
 
 
 def _silent_since_check(node: Node, peer: str) -> bool:
-    """Return whether CheckQuorum still waits for `peer`. Then even an answer to an old message counts."""
+    """Return whether CheckQuorum is on and `peer` hasn't answered since the last check."""
     timer = node.timers.get("quorum")
     return timer is not None and node.active_us.get(peer, 0) <= timer.since_us
 
 
 def led_at_us(step: Step) -> int:
-    """Return the latest time at which a majority followed this leader, on the leader's clock (-1: none is known)."""
+    """Return the latest time on the leader's clock at which a majority followed it, or -1 if no such time is known."""
     node = step.node
     acked = node.acked
     if step.rules.is_quorum(step, [node.name]):
@@ -161,7 +165,7 @@ def led_at_us(step: Step) -> int:
 
 
 def watch_quorum(step: Step) -> None:
-    """Dissertation 6.2: start or stop the timer by which a leader checks that a majority answers."""
+    """Start the leader's CheckQuorum timer, or stop it if CheckQuorum is off (dissertation 6.2)."""
     parameters = step.cluster.parameters
     if parameters.check_quorum:
         step.timer(step, "quorum", parameters.election_timeout_min_us, "check_quorum", False)
@@ -170,7 +174,7 @@ def watch_quorum(step: Step) -> None:
 
 
 def check_quorum(step: Step) -> None:
-    """Dissertation 6.2: step down if no majority has answered for a whole election timeout."""
+    """Step down if no majority has answered for a whole election timeout (dissertation 6.2)."""
     node, timeout_us = step.node, step.cluster.parameters.election_timeout_min_us
     since_us = step.clock_us - timeout_us
     active = [peer for peer, at_us in node.active_us.items() if node.clock(at_us) >= since_us]
@@ -184,7 +188,11 @@ def check_quorum(step: Step) -> None:
 
 
 def transfer_leadership(step: Step, target: str) -> None:
-    """Dissertation 3.10: accept no more requests, send the target all entries, then tell it to start an election."""
+    """Start to transfer the leadership to `target` (dissertation 3.10).
+
+    The leader stops accepting commands, sends `target` the missing entries, and then tells it to start an election. A
+    transfer to the leader itself cancels the current transfer.
+    """
     node = step.node
     if target == node.name and node.transfer_to is not None:
         step.rules.resume_leading(step)
@@ -200,19 +208,19 @@ def transfer_leadership(step: Step, target: str) -> None:
 
 
 def let_take_over(step: Step, target: str) -> None:
-    """Dissertation 3.10: tell the target to start an election, because it has all entries of the leader."""
+    """Tell `target`, which now has all entries, to start an election (dissertation 3.10)."""
     step.send(target, TimeoutNow(step.node.current_term), "let_take_over")
 
 
 def give_up_transfer(step: Step) -> None:
-    """Dissertation 3.10: accept requests again, because the transfer has taken too long or is useless now."""
+    """Cancel the leadership transfer, so that the leader accepts commands again (dissertation 3.10)."""
     step.emit(TransferStarted(*step.stamp, "give_up_transfer", None))
     if "transfer" in step.node.timers:
         step.emit(TimerCancelled(*step.stamp, "give_up_transfer", "transfer"))
 
 
 def resume_leading(step: Step) -> None:
-    """Dissertation 3.10: give up the transfer, and append the entries that had to wait for its end."""
+    """Cancel the leadership transfer, and append the entries that had to wait during it (dissertation 3.10)."""
     node, rules = step.node, step.rules
     rules.give_up_transfer(step)
     if node.reads and node.log.last_term != node.current_term:
@@ -223,7 +231,7 @@ def resume_leading(step: Step) -> None:
 
 
 def take_over(step: Step, leader: str, message: TimeoutNow) -> None:
-    """Dissertation 3.10: start an election at the leader's request, without waiting and without a PreVote."""
+    """Start an election at the leader's request, without waiting and without a PreVote (dissertation 3.10)."""
     node = step.node
     if node.name in node.config.voters and node.role is not LEADER:
         step.rules.start_election_at_once(step)

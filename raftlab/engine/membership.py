@@ -1,8 +1,9 @@
-"""Which nodes belong to the cluster, and how that changes (section 6; dissertation 4).
+"""Which nodes belong to the cluster, and how that changes (§6; dissertation 4).
 
-A configuration is an entry in the log, and counts from the moment it is stored (etcd: from the moment it is applied).
-During a change, the old and the new voters must not form two separate majorities. There are two safe ways. Change one
-voter at a time (dissertation 4.1). Or use a joint configuration, in which both majorities must agree (section 6).
+A configuration lists the voters and learners, and is an entry in the log. A node uses it as soon as it stores the
+entry. (etcd waits until the entry is applied.) During a change, the old and the new voters must not form two separate
+majorities. There are two safe ways. Change one voter at a time (dissertation 4.1). Or use a joint configuration, in
+which both majorities must agree (§6).
 """
 
 from __future__ import annotations
@@ -28,19 +29,19 @@ if TYPE_CHECKING:
     from raftlab.engine.step import Step
 
 SILENT_TIMEOUTS = 10
-"""A leader ends a catch-up if the new node is silent for this many times `election_timeout_min_us`."""
+"""A leader gives up a membership change if a new node is silent for this many election timeouts."""
 
 # -- What a node does with a configuration in its log -------------------------------------------------------------
 
 
 def see_config(step: Step, entry: Entry) -> None:
-    """6: use the newest configuration in the log, committed or not (etcd waits until it is applied)."""
+    """Use a configuration as soon as it is stored (§6). With `config_on: apply` (etcd), do nothing yet."""
     if step.cluster.parameters.config_on == "append":
         step.rules.use_config(step, entry)
 
 
 def use_config(step: Step, entry: Entry) -> None:
-    """6: use this configuration from now on. A leader sends entries to the nodes in it."""
+    """Use the entry's configuration from now on (§6). A leader also updates the nodes to which it sends entries."""
     node = step.node
     config = Config.parse(entry.text)
     step.because(step.emit(ConfigChanged(*step.stamp, "see_config", config, entry.index)))
@@ -49,14 +50,14 @@ def use_config(step: Step, entry: Entry) -> None:
 
 
 def restore_config(step: Step) -> None:
-    """6: go back to the previous configuration, because the entry with the newest configuration was deleted."""
+    """Go back to the previous configuration, because the entry with the newest configuration was deleted (§6)."""
     if step.cluster.parameters.config_on == "append":
         config, index = config_at(step.node, step.node.log.last_index)
         step.emit(ConfigChanged(*step.stamp, "see_config", config, index))
 
 
 def follow_config(step: Step) -> None:
-    """6: as the leader, start sending to new nodes, and stop sending to removed nodes."""
+    """As the leader, start sending to new nodes, and stop sending to removed nodes (§6)."""
     node = step.node
     members = node.config.members()
     last = node.log.last_index
@@ -75,13 +76,14 @@ def follow_config(step: Step) -> None:
 
 
 def change_members(step: Step, command: ChangeMembers) -> None:
-    """6, dissertation 4: start a membership change, if no rule forbids it. New voters catch up first."""
+    """Start a membership change, or refuse it (§6). With `catch_up_rounds`, new voters first get the log."""
     node, parameters = step.node, step.cluster.parameters
     wanted = Config(command.voters, (), tuple(name for name in command.learners if name not in command.voters))
     reason = step.rules.forbid_change(step, wanted)
     mode = command.mode or parameters.membership
     if not reason and mode == "single":
-        # Only a single change needs the next two rules. A joint change needs a majority of the old voters anyway.
+        # The next two rules are only for changes of a single voter.
+        # A joint change doesn't need them, because it always asks a majority of the old voters.
         changed = set(wanted.voters) ^ set(node.config.voters)
         if changed and not step.rules.commit_before_change(step):
             reason = "own term"  # not for people
@@ -98,7 +100,7 @@ def change_members(step: Step, command: ChangeMembers) -> None:
     behind = tuple(name for name in wanted.voters if name not in node.config.voters)
     if behind and parameters.catch_up_rounds:
         if strangers:
-            # Dissertation 4.2.1: the new nodes get entries, but have no vote yet.
+            # The new nodes start as learners: they get entries, but have no vote yet (dissertation 4.2.1).
             append_config(step, Config(node.config.voters, (), (*node.config.learners, *strangers)))
         started = CatchUpStarted(*step.stamp, "catch_up", target, behind, node.log.last_index)
         step.because(step.emit(started))
@@ -109,14 +111,14 @@ def change_members(step: Step, command: ChangeMembers) -> None:
 
 
 def _joint(old: Config, new: Config, *, auto: bool) -> Config:
-    """6: return the joint configuration. A voter can become a learner only when this configuration ends (etcd)."""
+    """Return the joint configuration (§6). A voter that will become a learner is listed in `learners_next`."""
     waiting = tuple(name for name in new.learners if name in old.voters)
     learners = tuple(name for name in new.learners if name not in old.voters)
     return Config(new.voters, old.voters, learners, waiting, auto)
 
 
 def forbid_change(step: Step, wanted: Config) -> str:
-    """6, dissertation 4.1: return why a change can't start now, or "" if it can."""
+    """Return why a change can't start now, or "" if it can (§6, dissertation 4.1)."""
     node, rules = step.node, step.rules
     if node.role is not LEADER:
         return "leader"
@@ -133,7 +135,10 @@ def forbid_change(step: Step, wanted: Config) -> str:
 
 
 def one_change_pending(step: Step) -> bool:
-    """Dissertation 4.1: return whether all membership changes in the log are committed (etcd: applied)."""
+    """Return True if all membership changes in the log are committed (dissertation 4.1).
+
+    With `config_on: apply` (etcd), the changes must also be applied.
+    """
     node = step.node
     done = node.commit_index if step.cluster.parameters.config_on == "append" else node.last_applied
     pending = node.log.between(max(done, node.log.snapshot_index) + 1, node.log.last_index)
@@ -143,20 +148,20 @@ def one_change_pending(step: Step) -> bool:
 def commit_before_change(step: Step) -> bool:
     """Return whether the leader has committed an entry of its own term. A change of one voter must wait for that.
 
-    Without this rule, two leaders that don't know each other's change can have majorities without a common node. That
-    was a bug in the dissertation (raft-dev, July 2015).
+    Without this rule, two leaders could each make a change that the other doesn't know. Their majorities could then
+    have no node in common. That was a bug in the dissertation (raft-dev mailing list, July 2015).
     """
     node = step.node
     return node.log.term_at(node.commit_index) == node.current_term
 
 
 def one_at_a_time(step: Step, changed: set[str]) -> bool:
-    """Dissertation 4.1: return whether at most one voter changes. Then old and new majorities have a common node."""
+    """Return whether at most one voter changes (dissertation 4.1). Then old and new majorities overlap."""
     return len(changed) <= 1
 
 
 def append_config(step: Step, config: Config) -> None:
-    """6: append an entry with a configuration to the leader's log."""
+    """Append an entry with a configuration to the leader's log (§6)."""
     node = step.node
     entry = Entry(node.log.last_index + 1, node.current_term, "config", config.text())
     step.because(step.emit(EntryAppended(*step.stamp, "change_members", entry)))
@@ -164,7 +169,11 @@ def append_config(step: Step, config: Config) -> None:
 
 
 def count_round(step: Step, peer: str) -> None:
-    """Dissertation 4.2.1: end a new node's catch-up round. The node is ready after a round within one timeout."""
+    """Check whether a new node has finished its round of catching up (dissertation 4.2.1).
+
+    A round ends when the node has all entries that existed at the round's start. If that took less than an election
+    timeout, the node is ready to vote. Otherwise the next round starts, or the leader gives up after `catch_up_rounds`.
+    """
     node, parameters = step.node, step.cluster.parameters
     catch_up = node.catch_up
     if catch_up is None or peer not in catch_up.rounds:
@@ -180,11 +189,11 @@ def count_round(step: Step, peer: str) -> None:
         step.emit(CatchUpEnded(*step.stamp, "catch_up", "slow", peer))
     else:
         step.emit(CatchUpRound(*step.stamp, "catch_up", peer, number + 1, node.log.last_index))
-        step.rules.count_round(step, peer)  # The node can have all entries already. Then the new round ends at once.
+        step.rules.count_round(step, peer)  # If the node has all entries already, the new round ends at once.
 
 
 def give_up_catch_up(step: Step) -> None:
-    """Dissertation 4.2.1: give up the membership change if a new node doesn't answer, or its round never ends."""
+    """Give up the membership change if a new node is silent or too slow to catch up (dissertation 4.2.1)."""
     node = step.node
     assert node.catch_up is not None
     longest_us = SILENT_TIMEOUTS * step.cluster.parameters.election_timeout_min_us
@@ -192,7 +201,7 @@ def give_up_catch_up(step: Step) -> None:
         if number and step.clock_us - node.clock(max(since_us, node.active_us.get(peer, 0))) >= longest_us:
             step.emit(CatchUpEnded(*step.stamp, "catch_up", "silent", peer))
             return
-        # After each new snapshot, the leader sends from the beginning again. So a slow node might never catch up.
+        # Each time the leader takes a new snapshot, it starts sending again. So a slow node might never catch up.
         restarted = number and peer in node.progress and node.progress[peer].pending_snapshot > up_to
         if restarted and step.clock_us - node.clock(since_us) >= step.cluster.parameters.catch_up_rounds * longest_us:
             step.emit(CatchUpEnded(*step.stamp, "catch_up", "slow", peer))
@@ -200,7 +209,7 @@ def give_up_catch_up(step: Step) -> None:
 
 
 def promote_if_ready(step: Step) -> None:
-    """Dissertation 4.2.1: give the new nodes their votes if all are up to date and no other change is pending."""
+    """Give the new nodes their votes if all are up to date and no other change is pending (dissertation 4.2.1)."""
     node = step.node
     catch_up = node.catch_up
     if catch_up is None or node.transfer_to is not None or any(number for number, _, _ in catch_up.rounds.values()):
@@ -212,7 +221,7 @@ def promote_if_ready(step: Step) -> None:
 
 
 def after_commit(step: Step) -> None:
-    """6: after a commit, end a joint configuration, or step down if the leader itself was removed."""
+    """Continue a membership change after a commit (§6). A leader that is no longer a voter steps down."""
     node, parameters = step.node, step.cluster.parameters
     if node.role is not LEADER:
         return
@@ -226,27 +235,27 @@ def after_commit(step: Step) -> None:
         elif not config.outgoing and node.name not in config.voters:
             if parameters.max_inflight or parameters.config_on == "apply":
                 send_commit_index(step)  # The other nodes need the commit index to apply the removal.
-            step.rules.step_down(step, "leave_cluster", stored("it is no voter any more"))
+            step.rules.step_down(step, "leave_cluster", stored("it is no longer a voter"))
             return
     if parameters.max_inflight:
         send_commit_index(step)
 
 
 def send_commit_index(step: Step) -> None:
-    """etcd: tell the followers the new commit index at once."""
+    """Send the new commit index to all followers at once, as etcd does."""
     for peer in list(step.node.progress):
         step.rules.replicate(step, peer, "advance_commit")
 
 
 def leave_joint(step: Step) -> None:
-    """6: append the new configuration, because the joint configuration is committed."""
+    """End the joint configuration: append a configuration with only the new voters and the learners (§6)."""
     config = step.node.config
     append_config(step, Config(config.voters, (), (*config.learners, *config.learners_next)))
     step.rules.send_out(step)
 
 
 def leave_on_request(step: Step) -> None:
-    """6: end a joint configuration because a person asks for it (etcd's explicit transition)."""
+    """End a joint configuration on a person's command, or refuse if that isn't possible now (§6)."""
     node = step.node
     ready = node.role is LEADER and node.config.outgoing and step.rules.one_change_pending(step)
     if node.transfer_to is not None:

@@ -1,8 +1,10 @@
-"""What a leader does with the answers of the others: matchIndex, nextIndex, and the commit index (5.3, 5.4.2).
+"""How a leader updates matchIndex, nextIndex and the commit index from its followers' answers (§5.3, §5.4.2).
 
-The leader sends one message at a time to a follower ("probe") until the follower accepts one. Then it sends entries as
-fast as the window allows ("replicate"), until the follower refuses again. A follower that needs deleted entries gets a
-snapshot first ("snapshot").
+The leader keeps one of three states for each follower:
+
+- "probe": The leader sends one message at a time, until the follower accepts one.
+- "replicate": The logs match. With pipelining, up to `max_inflight` messages can wait for an answer.
+- "snapshot": The follower needs entries that the leader has deleted, so it gets a snapshot first.
 """
 
 from __future__ import annotations
@@ -18,7 +20,7 @@ if TYPE_CHECKING:
 
 
 def handle_append_entries_reply(step: Step, peer: str, reply: AppendEntriesReply) -> None:
-    """5.3: as the leader, handle an answer to an AppendEntries of the current term."""
+    """As the leader, handle an answer to an AppendEntries of the current term (§5.3)."""
     node = step.node
     if node.role is not LEADER or peer not in node.progress:
         return
@@ -27,7 +29,7 @@ def handle_append_entries_reply(step: Step, peer: str, reply: AppendEntriesReply
     if reply.success:
         progress = node.progress[peer]
         if reply.match_index > progress.match_index or progress.state != "replicate":
-            # Record only news. A late answer, or the answer to an empty heartbeat, usually has none.
+            # Skip answers that say nothing new, such as late answers and most answers to heartbeats.
             step.rules.record_progress(step, peer, reply.match_index)
         elif node.catch_up is not None:
             step.rules.count_round(step, peer)  # A new node that has all entries must still answer before it is ready.
@@ -39,7 +41,7 @@ def handle_append_entries_reply(step: Step, peer: str, reply: AppendEntriesReply
 
 
 def record_progress(step: Step, peer: str, match: int) -> None:
-    """5.3: raise the follower's matchIndex, commit the entries that a majority has, and send the missing entries."""
+    """Raise the follower's matchIndex, commit the entries that a majority has, and send the missing entries (§5.3)."""
     node = step.node
     old = node.progress[peer]
     if old.state == "snapshot" and match < node.log.snapshot_index:
@@ -74,7 +76,7 @@ def record_progress(step: Step, peer: str, match: int) -> None:
 
 
 def handle_heartbeat_reply(step: Step, peer: str, reply: HeartbeatReply) -> None:
-    """etcd: handle the answer to a heartbeat. Send missing entries again, because the last message can be lost."""
+    """Handle the answer to an etcd heartbeat. Send missing entries again, in case the last message was lost."""
     node = step.node
     if node.role is not LEADER or peer not in node.progress:
         return
@@ -90,13 +92,13 @@ def handle_heartbeat_reply(step: Step, peer: str, reply: HeartbeatReply) -> None
 
 
 def back_off(step: Step, peer: str, reply: AppendEntriesReply) -> None:
-    """5.3: lower nextIndex, because the follower's log doesn't match. The parameter `back_off` says by how much."""
+    """Lower nextIndex, because the follower's log doesn't match (§5.3). The parameter `back_off` says by how much."""
     old = step.node.progress[peer]
     retry_from(step, peer, min(_hinted(step, peer, reply), old.next_index - 1))
 
 
 def back_off_window(step: Step, peer: str, reply: AppendEntriesReply) -> None:
-    """Dissertation 10.2.2, etcd: after a refusal, go back to the last entry that the follower has confirmed."""
+    """Lower nextIndex after a refusal when pipelining is on (dissertation 10.2.2). Ignore outdated refusals."""
     old = step.node.progress[peer]
     if old.state == "replicate":
         if reply.rejected_index > old.match_index:
@@ -106,10 +108,10 @@ def back_off_window(step: Step, peer: str, reply: AppendEntriesReply) -> None:
 
 
 def _hinted(step: Step, peer: str, reply: AppendEntriesReply) -> int:
-    """5.3: return the next index to try: one entry earlier, or with "by_term" before a whole term (an optimization).
+    """Return the nextIndex to try after a refusal (§5.3). Normally the leader goes back by one entry.
 
-    If the leader has entries of the conflicting term, it tries the index after the last of these entries. Otherwise it
-    tries the follower's first index of that term.
+    With `back_off: by_term`, it skips the whole conflicting term. If the leader has entries of that term, it tries the
+    index after the last of them. Otherwise it tries the follower's first index of that term.
     """
     if step.cluster.parameters.back_off != "by_term":
         return step.node.progress[peer].next_index - 1
@@ -123,7 +125,7 @@ def _hinted(step: Step, peer: str, reply: AppendEntriesReply) -> int:
 
 
 def retry_from(step: Step, peer: str, next_index: int) -> None:
-    """Send one message at a time from an index on, but never from before the last confirmed entry."""
+    """Send entries again from `next_index`, one message at a time. Never send confirmed entries again."""
     old = step.node.progress[peer]
     next_index = max(next_index, old.match_index + 1)
     step.because(believe(step, "back_off", peer, old.match_index, next_index, next_index - 1, "probe"))
@@ -141,7 +143,7 @@ def believe(
     inflight: tuple[int, ...] = (),
     pending_snapshot: int = 0,
 ) -> int:
-    """Note what the leader knows about a follower. Return the position of the event."""
+    """Record what the leader knows about a follower in a ProgressChanged event. Return the event's position."""
     now_us, name, cause = step.now_us, step.node.name, step.cause
     return step.emit(
         ProgressChanged(
@@ -151,7 +153,7 @@ def believe(
 
 
 def advance_commit(step: Step) -> None:
-    """5.3: commit up to the highest index that a majority has on disk, if that entry is from our own term (5.4.2)."""
+    """Commit up to the highest entry that a majority has on disk, if it is from this term (§5.3, §5.4.2)."""
     node, rules = step.node, step.rules
     commit_index, progress = node.commit_index, node.progress
     durable = node.log.last_index if node.disk is None else node.disk.index
@@ -174,5 +176,8 @@ def advance_commit(step: Step) -> None:
 
 
 def commit_own_term(step: Step, index: int) -> bool:
-    """5.4.2: return whether an entry is from the current term. A majority can still lose an older entry (Figure 8)."""
+    """Return whether an entry is from the current term (§5.4.2).
+
+    An entry from an older term can still be overwritten, even if a majority has it (Figure 8).
+    """
     return step.node.log.term_at(index) == step.node.current_term

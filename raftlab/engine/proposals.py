@@ -1,8 +1,8 @@
-"""How a leader handles the requests of clients (5.3, 8; dissertation 6).
+"""How a leader handles the requests of clients (§5.3, §8; dissertation 6).
 
-The leader stores a client's command first, and answers after it has applied the entry. If a client sends a request
-twice, the state machine applies it once: it remembers the last answer of each session (dissertation 6.3). etcd has no
-sessions, so there a repeated request can apply twice.
+The leader stores a client's command first, and answers after it has applied the entry. A client with a session can
+safely send a request twice, because the state machine remembers the session's last answer (dissertation 6.3). etcd has
+no sessions, so it can apply a repeated request twice.
 """
 
 from __future__ import annotations
@@ -23,13 +23,13 @@ if TYPE_CHECKING:
 
 
 def accept_proposal(step: Step, text: str, client: str, sequence: int, session: bool = False) -> None:
-    """5.3: append a client's command and send it out. A node that doesn't lead names the leader that it knows."""
+    """Append a client's command and replicate it (§5.3). A follower refuses or forwards the command."""
     node, parameters = step.node, step.cluster.parameters
     if node.role is not LEADER:
         _pass_on(step, text, client, sequence, session)
         return
     if node.transfer_to is not None:
-        outcome = "transferring"  # Dissertation 3.10: the client must ask the next leader.
+        outcome = "transferring"  # The client must ask the next leader (dissertation 3.10).
     elif len(text.encode(errors="replace")) > parameters.max_request_bytes:
         outcome = "too large"  # not for people
     else:
@@ -44,7 +44,7 @@ def accept_proposal(step: Step, text: str, client: str, sequence: int, session: 
 
 
 def accept_batch(step: Step, texts: list[str]) -> None:
-    """5.3, dissertation 10.2: append several commands at once. No client waits for them."""
+    """Append several commands for which no client waits, and replicate them (dissertation 10.2)."""
     node = step.node
     if node.role is not LEADER or node.transfer_to is not None:
         return
@@ -55,14 +55,14 @@ def accept_batch(step: Step, texts: list[str]) -> None:
 
 
 def take_forwarded(step: Step, sender: str, message: Proposal) -> None:
-    """etcd: accept a request that a follower has forwarded."""
+    """Accept the commands that a follower has forwarded to this leader, as etcd does."""
     if step.node.role is LEADER and step.node.transfer_to is None:
         for entry in message.entries:
             step.rules.accept_proposal(step, entry.text, entry.client or "", entry.sequence, message.session)
 
 
 def _pass_on(step: Step, text: str, client: str, sequence: int, session: bool) -> None:
-    """8: tell the client which node leads. With `forward_proposals` (etcd), forward the request to the leader."""
+    """Tell the client which node leads (§8). With `forward_proposals` (etcd), forward the request to the leader."""
     node = step.node
     if step.cluster.parameters.forward_proposals and node.leader is not None:
         entry = Entry(0, 0, "normal", text, client, sequence)
@@ -72,7 +72,7 @@ def _pass_on(step: Step, text: str, client: str, sequence: int, session: bool) -
 
 
 def send_out(step: Step) -> None:
-    """5.3: send new entries to all other nodes, or wait a moment for more entries (batching)."""
+    """Send new entries to all other nodes (§5.3). With `batch_delay_us`, first wait for more entries."""
     node, parameters = step.node, step.cluster.parameters
     if parameters.batch_delay_us:
         if "batch" not in node.timers:
@@ -85,12 +85,12 @@ def send_out(step: Step) -> None:
 
 
 def send_batch(step: Step) -> None:
-    """5.3: send the entries that were appended during the batch delay."""
+    """Send the entries that were appended during the batch delay (§5.3)."""
     for peer in list(step.node.progress):
         step.rules.replicate(step, peer, "replicate")
 
 
 def give_up_requests(step: Step, rule: str) -> None:
-    """Tell the clients of a replaced leader that nobody knows whether their entries will commit."""
+    """Tell the waiting clients that the result is unknown: their entries may or may not commit later."""
     for index, (client, sequence) in sorted(step.node.waiting.items()):
         step.emit(ClientAnswered(*step.stamp, rule, client, sequence, "unknown", index))

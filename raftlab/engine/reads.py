@@ -1,10 +1,14 @@
-"""Reads (dissertation 6.4).
+"""How a node answers a client's read (dissertation 6.4).
 
-A leader can be replaced without knowing it, so its state machine can be old. There are three ways to make a read
-linearizable. With "log", the read becomes an entry. With "read_index", the leader sends a round of messages, and the
-answers prove that it still led when the read came. With "lease", the leader trusts that its followers elect nobody for
-a while, and that all clocks run at about the same rate. A follower asks the leader which index it must apply before it
-answers. For a serializable read (etcd's word), a node answers at once from its own state, which can be old.
+A leader can be replaced without knowing it, so its state machine can be out of date. A linearizable read must never
+return old data. The parameter `read_mode` chooses one of three ways to ensure that:
+
+- "log": The read becomes an entry.
+- "read_index": The leader sends heartbeats. The answers prove that it still led when the read arrived.
+- "lease": The leader trusts that its followers elect nobody for a while. All clocks must run at about the same speed.
+
+In the last two modes, a follower asks the leader which index it must apply before it answers. A serializable read
+(etcd's word) needs none of this: the node answers at once from its own state, which can be old.
 """
 
 from __future__ import annotations
@@ -30,7 +34,7 @@ if TYPE_CHECKING:
 
 
 def accept_read(step: Step, key: str, client: str, sequence: int, consistency: str) -> None:
-    """Dissertation 6.4: handle a client's request to read a key at this node."""
+    """Handle a client's request to read a key at this node (dissertation 6.4)."""
     node, rules = step.node, step.rules
     context = f"{client}/{sequence}@{node.name}"
     if consistency == "serializable":
@@ -46,13 +50,13 @@ def accept_read(step: Step, key: str, client: str, sequence: int, consistency: s
 
 
 def ask_leader(step: Step, leader: str, context: str, key: str, client: str, sequence: int) -> None:
-    """Dissertation 6.4: as a follower, ask the leader which index must be applied before the read is answered."""
+    """Ask the leader which index this follower must apply before it answers the read (dissertation 6.4)."""
     step.emit(ReadStarted(*step.stamp, "follower_read", context, key, client, sequence))
     step.send(leader, ReadIndex(step.node.current_term, context), "follower_read")
 
 
 def ask_again(step: Step, leader: str) -> None:
-    """Dissertation 6.4: ask the leader again about each read that has had no answer for an election timeout."""
+    """Ask the leader again about each read that has had no answer for an election timeout (dissertation 6.4)."""
     node, timeout_us = step.node, step.cluster.parameters.election_timeout_min_us
     for context, read in list(node.reads.items()):
         if read.since_us != -1 and step.clock_us - node.clock(read.asked_us) >= timeout_us:
@@ -60,20 +64,20 @@ def ask_again(step: Step, leader: str) -> None:
 
 
 def start_read(step: Step, context: str, key: str, client: str, sequence: int, origin: str | None) -> None:
-    """Dissertation 6.4: note the leader's commit index, and start to prove that it still leads."""
+    """Record the leader's commit index for a read, and check that the leader still leads (dissertation 6.4)."""
     node, rules = step.node, step.rules
     if context in node.reads:
         return  # The follower's message has arrived twice.
     index = node.commit_index if rules.read_after_own_commit(step) else UNKNOWN
     since_us = step.clock_us
     if node.clock(step.now_us - 2) == since_us and not (rules.lease_holds(step) or rules.is_quorum(step, [node.name])):
-        # A very slow clock showed this time already before the read arrived.
-        # So only a later time proves that the node led after the read arrived.
+        # A very slow clock can show the same time before and after the read arrives.
+        # So only an answer to a later message proves that the node still led.
         since_us += 1
     started = ReadStarted(*step.stamp, "read_index", context, key, client, sequence, index, since_us, origin)
     step.because(step.emit(started))
     if index is UNKNOWN and node.log.last_term != node.current_term and node.transfer_to is None:
-        # 6.4: a leader knows the newest commit index only after it commits an entry of its own term.
+        # A leader knows the newest commit index only after it commits an entry of its own term (dissertation 6.4).
         rules.append_noop(step)
         rules.send_out(step)
     if rules.lease_holds(step) or rules.is_quorum(step, [node.name]):
@@ -83,15 +87,16 @@ def start_read(step: Step, context: str, key: str, client: str, sequence: int, o
 
 
 def read_after_own_commit(step: Step) -> bool:
-    """Dissertation 6.4: return whether the leader has committed an entry of its term. Until then, reads must wait."""
+    """Return whether the leader has committed an entry of its term (dissertation 6.4). Reads wait for that."""
     node = step.node
     return node.log.term_at(node.commit_index) == node.current_term
 
 
 def lease_holds(step: Step) -> bool:
-    """Dissertation 6.4.1: return whether the lease holds: a majority has promised to wait, even on the fastest clock.
+    """Return whether the leader can answer a read without asking its followers (dissertation 6.4.1).
 
-    A leader that has started a transfer can't rely on its lease any more.
+    A read lease starts when the leader sends a message that a majority answers. It lasts for `lease_us`, because these
+    nodes vote for nobody during that time. A leadership transfer ends the lease.
     """
     node, parameters = step.node, step.cluster.parameters
     if parameters.read_mode != "lease" or node.lease_broken:
@@ -102,14 +107,14 @@ def lease_holds(step: Step) -> bool:
 
 
 def lease_us(step: Step) -> int:
-    """Dissertation 6.4.1: return how long a lease lasts: the shortest election timeout, minus the clock drift."""
+    """Return how long a read lease lasts: the shortest election timeout, minus clock drift (dissertation 6.4.1)."""
     parameters = step.cluster.parameters
     drift = parameters.clock_drift_ppm
     return parameters.election_timeout_min_us * (1_000_000 - drift) // (1_000_000 + drift)
 
 
 def confirm_reads(step: Step) -> None:
-    """Dissertation 6.4: confirm all reads that came before the latest time at which this node certainly led."""
+    """Confirm each waiting read, if this node can prove that it led when the read arrived (dissertation 6.4)."""
     node, rules = step.node, step.rules
     if not any(read.since_us >= 0 for read in node.reads.values()) or not rules.read_after_own_commit(step):
         return
@@ -126,13 +131,13 @@ def confirm_reads(step: Step) -> None:
 
 
 def handle_read_index(step: Step, follower: str, message: ReadIndex) -> None:
-    """Dissertation 6.4: as the leader, start a read for a follower that asks for the read index."""
+    """Handle a follower's request for the index that it must apply before a read (dissertation 6.4)."""
     if step.node.role is LEADER:
         start_read(step, message.context, "", "", 0, follower)
 
 
 def handle_read_index_reply(step: Step, leader: str, message: ReadIndexReply) -> None:
-    """Dissertation 6.4: note the read index from the leader, and answer the read if that index is applied."""
+    """Record the leader's index for a read (dissertation 6.4). Answer the read once that index is applied."""
     if message.context in step.node.reads and message.read_index is not UNKNOWN:
         step.because(
             step.emit(ReadConfirmed(*step.stamp, "follower_read", message.context, message.read_index))
@@ -141,7 +146,7 @@ def handle_read_index_reply(step: Step, leader: str, message: ReadIndexReply) ->
 
 
 def answer_reads(step: Step) -> None:
-    """Dissertation 6.4: answer each confirmed read whose index is applied."""
+    """Answer each confirmed read whose index is applied (dissertation 6.4)."""
     node = step.node
     for context, read in list(node.reads.items()):
         if read.since_us == -1 and node.last_applied >= read.index:
@@ -160,7 +165,7 @@ def _answer(
 
 
 def abandon_reads(step: Step, rule: str) -> None:
-    """Dissertation 6.4: give up unconfirmed reads after a change of term or role. The clients can ask again."""
+    """Refuse all unconfirmed reads, because this node's term or role has changed (dissertation 6.4)."""
     node = step.node
     for context, read in list(node.reads.items()):
         if read.since_us != -1:

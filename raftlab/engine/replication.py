@@ -1,8 +1,8 @@
-"""Log replication (5.3): what a leader sends, and what a follower does with it.
+"""Log replication (§5.3): what a leader sends, and what a follower does with it.
 
 Only the leader appends the commands of clients. Each AppendEntries names the entry before the new ones, and a follower
-that doesn't have it refuses. So if two logs have the same term at an index, all entries up to there are equal. What the
-leader does with the answers is in `progress`.
+that doesn't have that entry refuses. So if two logs have the same term at an index, all entries up to there are equal.
+The module `progress` handles the followers' answers.
 """
 
 from __future__ import annotations
@@ -25,7 +25,7 @@ if TYPE_CHECKING:
 
 
 def replicate(step: Step, peer: str, rule: str) -> None:
-    """5.3: send the entries from the follower's nextIndex on, with the index and term of the one before them."""
+    """Send a follower the entries from its nextIndex on (§5.3). If they are deleted, send the snapshot."""
     node, parameters = step.node, step.cluster.parameters
     log, progress = node.log, node.progress[peer]
     before = progress.next_index - 1
@@ -46,10 +46,10 @@ def replicate(step: Step, peer: str, rule: str) -> None:
 
 
 def replicate_in_window(step: Step, peer: str, rule: str) -> None:
-    """Dissertation 10.2.2, etcd: send more entries without waiting for answers, until the window is full.
+    """Send entries until `max_inflight` messages wait for an answer (pipelining; dissertation 10.2.2).
 
-    nextIndex moves when entries are sent. A follower in the state "probe" gets one message, and then nothing until it
-    answers. Only a heartbeat (or its answer) makes the leader try again.
+    nextIndex moves as soon as entries are sent. But a follower in the state "probe" gets only one message. If that
+    message is lost, the leader tries again after the next heartbeat.
     """
     node, parameters = step.node, step.cluster.parameters
     log, progress = node.log, node.progress[peer]
@@ -78,12 +78,12 @@ def replicate_in_window(step: Step, peer: str, rule: str) -> None:
 
 
 def send_entries(step: Step, peer: str, rule: str, before: int, entries: tuple[Entry, ...]) -> None:
-    """5.3: send an AppendEntries."""
+    """Send `peer` an AppendEntries with the entries that follow the index `before` (§5.3)."""
     step.send_to(step, peer, entries_message(step, before, entries), rule)
 
 
 def entries_message(step: Step, before: int, entries: tuple[Entry, ...]) -> AppendEntries:
-    """5.3: return an AppendEntries with the entries, the previous entry's index and term, and the commit index."""
+    """Return an AppendEntries with the entries that follow the index `before` (§5.3)."""
     node = step.node
     log = node.log
     prev_log_term = log.last_term if before == log.last_index else log.term_at(before)
@@ -93,13 +93,13 @@ def entries_message(step: Step, before: int, entries: tuple[Entry, ...]) -> Appe
 
 
 def wants_proof(step: Step) -> bool:
-    """Dissertation 6.4: return whether messages must carry the leader's time: for reads, CheckQuorum or a catch-up."""
+    """Return whether the leader must put its clock's time into messages. Reads, CheckQuorum and catch-ups need it."""
     node, parameters = step.node, step.cluster.parameters
     return parameters.check_quorum or bool(node.reads) or parameters.read_mode == "lease" or node.catch_up is not None
 
 
 def begin_lead(step: Step) -> None:
-    """5.2: a new leader sends its first messages at once."""
+    """Send a new leader's first messages, and start its heartbeat timer (§5.2)."""
     if step.cluster.parameters.separate_heartbeats:
         set_heartbeat_timer(step)
         for peer in list(step.node.progress):
@@ -109,12 +109,12 @@ def begin_lead(step: Step) -> None:
 
 
 def set_heartbeat_timer(step: Step) -> None:
-    """5.2: start the timer for the next heartbeat."""
+    """Start the timer for the next heartbeat (§5.2)."""
     step.timer(step, "heartbeat", step.cluster.parameters.heartbeat_interval_us, "send_heartbeat", False)
 
 
 def send_heartbeat(step: Step) -> None:
-    """5.2: send a heartbeat to every node. Missing entries go with it (5.3: the leader never gives up)."""
+    """Send a heartbeat to every other node (§5.2). Missing entries go with it, unless `separate_heartbeats` is on."""
     set_heartbeat_timer(step)
     node = step.node
     if node.catch_up is not None:
@@ -138,7 +138,7 @@ def send_heartbeat(step: Step) -> None:
 
 
 def handle_heartbeat(step: Step, leader: str, message: Heartbeat) -> None:
-    """etcd: handle a heartbeat. Its commit index is never higher than the last entry that this node has confirmed."""
+    """Handle an etcd heartbeat: follow the leader, take its commit index, and answer."""
     node, rules = step.node, step.rules
     if node.role is LEADER:
         return
@@ -153,10 +153,10 @@ def handle_heartbeat(step: Step, leader: str, message: Heartbeat) -> None:
 
 
 def handle_append_entries(step: Step, leader: str, message: AppendEntries) -> None:
-    """5.3: handle an AppendEntries from the leader of the current term."""
+    """Handle an AppendEntries from the leader of the current term (§5.3)."""
     node, rules = step.node, step.rules
     if node.role is LEADER:
-        return  # This term has two leaders. So a rule is broken, and the checker has already reported that.
+        return  # Two leaders in one term are only possible with a broken rule. The checker reports that.
     if node.role is FOLLOWER and node.leader == leader:
         # This shortcut skips `hear_leader`, because most messages come from the known leader.
         rules.randomize_timeout(step)
@@ -177,7 +177,7 @@ def handle_append_entries(step: Step, leader: str, message: AppendEntries) -> No
 
 
 def check_consistency(step: Step, message: AppendEntries) -> bool:
-    """5.3: return whether this node has the entry before the new ones, with the same term or in its snapshot (7)."""
+    """Return whether this node has the entry before the new ones, with the same term or in its snapshot (§5.3)."""
     log = step.node.log
     prev = message.prev_log_index
     if prev == log.last_index:
@@ -186,7 +186,7 @@ def check_consistency(step: Step, message: AppendEntries) -> bool:
 
 
 def refuse_entries(step: Step, leader: str, message: AppendEntries) -> None:
-    """5.3: refuse, and say where the conflict begins, so that the leader can skip a whole term."""
+    """Refuse an AppendEntries (§5.3). Say where the conflict begins, so that the leader can skip a whole term."""
     log, prev = step.node.log, message.prev_log_index
     step.because(step.emit(AppendRefused(*step.stamp, "check_consistency", leader, prev)))
     conflict_term = log.term_at(prev) or 0
@@ -200,7 +200,7 @@ def refuse_entries(step: Step, leader: str, message: AppendEntries) -> None:
 
 
 def acknowledge(step: Step, leader: str, message: AppendEntries, equal_up_to: int) -> None:
-    """5.3: confirm the log up to `equal_up_to`. The message proves nothing about later entries."""
+    """Tell the leader that the logs match up to `equal_up_to` (§5.3). Later entries can still differ."""
     node = step.node
     reply = AppendEntriesReply(node.current_term, True, equal_up_to, 0, 0, 0, message.clock_us)
     if node.disk is None:
@@ -210,7 +210,7 @@ def acknowledge(step: Step, leader: str, message: AppendEntries, equal_up_to: in
 
 
 def append_entries(step: Step, entries: tuple[Entry, ...]) -> None:
-    """5.3: store the entries that this node lacks. If there is a conflict, first delete the log from there on."""
+    """Store the entries that this node lacks (§5.3). If there is a conflict, first delete the log from there on."""
     log = step.node.log
     last_index = log.last_index
     if entries[0].index <= last_index:
@@ -221,14 +221,14 @@ def append_entries(step: Step, entries: tuple[Entry, ...]) -> None:
 
 
 def drop_conflict(step: Step, entries: tuple[Entry, ...]) -> tuple[Entry, ...]:
-    """5.3: delete this node's entries from the first conflict on. Return the new entries that the node lacks.
+    """Delete this node's entries from the first conflict on (§5.3). Return the new entries that the node lacks.
 
     Without a conflict, the node keeps its later entries, because the message can be a late copy.
     """
     log = step.node.log
     for place, entry in enumerate(entries):
         if entry.index <= log.snapshot_index:
-            continue  # The entry is in this node's snapshot, so it is committed and can't conflict (7).
+            continue  # The entry is in this node's snapshot, so it is committed and can't conflict (§7).
         if entry.index > log.last_index:
             return entries[place:]
         if log.term_at(entry.index) != entry.term:
@@ -238,7 +238,7 @@ def drop_conflict(step: Step, entries: tuple[Entry, ...]) -> tuple[Entry, ...]:
 
 
 def truncate(step: Step, index: int) -> None:
-    """5.3: delete this node's entries from an index on. A deleted configuration no longer counts (6)."""
+    """Delete this node's entries from `index` on (§5.3). If that deletes a configuration, use the previous one."""
     node = step.node
     dropped = LogTruncated(*step.stamp, "append_entries", index, node.log.last_index)
     step.because(step.emit(dropped))
@@ -247,7 +247,7 @@ def truncate(step: Step, index: int) -> None:
 
 
 def store_entries(step: Step, entries: tuple[Entry, ...]) -> None:
-    """5.3: append entries to this node's log, and pass each configuration among them to `see_config` (6)."""
+    """Append entries to this node's log, and pass each configuration among them to `see_config` (§5.3)."""
     if len(entries) == 1:
         step.emit(EntryAppended(step.now_us, step.node.name, step.cause, "append_entries", entries[0]))
     else:
@@ -257,7 +257,7 @@ def store_entries(step: Step, entries: tuple[Entry, ...]) -> None:
 
 
 def follow_commit(step: Step, message: AppendEntries, equal_up_to: int) -> None:
-    """5.3: raise the commit index to the leader's, but at most to `equal_up_to`: later entries can differ."""
+    """Raise the commit index to the leader's, but at most to `equal_up_to` (§5.3). Later entries can differ."""
     index = message.leader_commit if message.leader_commit < equal_up_to else equal_up_to
     if index > step.node.commit_index:
         step.because(step.emit(CommitAdvanced(step.now_us, step.node.name, step.cause, "follow_commit", index)))

@@ -1,7 +1,7 @@
-"""The table of rules: the function for each name.
+"""The table that maps the name of each rule to its function.
 
-Rules call each other through this table (`step.rules.grant_vote(...)`). So a variant can replace one rule and leave all
-others as they are. The rulebook explains the most important rules. The other functions are parts of these rules.
+Rules call each other through this table (`step.rules.grant_vote(...)`). So a broken variant can replace one rule and
+leave all others as they are. core.rulebook explains the most important rules. The other functions are parts of them.
 """
 
 from __future__ import annotations
@@ -25,7 +25,7 @@ from raftlab.engine import (
 )
 
 Variants = dict[str, dict[str, Callable[..., Any]]]
-"""For each broken variant, such a table maps the name of a rule to the function that replaces it."""
+"""This type maps a broken variant's name to its replacements, such as {"vote-twice": {"vote_once": vote_for_all}}."""
 
 
 class Rules:
@@ -34,11 +34,11 @@ class Rules:
     `handlers` has the rule for each type of message. `timers` has the rule for each timer of a leader.
 
     Args:
-        off: identifiers of the variants that replace their rules.
-        variants: the variants to choose from (None: those in engine.variants).
+        off: The broken variants with these names replace the correct rules.
+        variants: The names in `off` are looked up in this table. The default is the table in engine.variants.
 
     Raises:
-        KeyError: there is no variant with that name.
+        KeyError: A name in `off` is not in the table.
     """
 
     randomize_timeout = staticmethod(election.randomize_timeout)
@@ -174,4 +174,4 @@ class Rules:
 
 
 VARIANTS = VARIANT_IDS
-"""These are the identifiers of raftlab's built-in variants."""
+"""These are the names of raftlab's broken variants."""

@@ -1,7 +1,7 @@
-"""Snapshots and compaction (section 7).
+"""Snapshots and compaction (§7).
 
-Each node replaces the applied beginning of its log with a snapshot of its state machine, independently of the others. A
-leader sends its snapshot, whole or in chunks, only to a node that needs entries which the leader has deleted.
+Each node decides by itself when to replace its applied entries with a snapshot of its state machine. A leader sends its
+snapshot, whole or in chunks, only to a node that needs entries which the leader has deleted.
 """
 
 from __future__ import annotations
@@ -19,7 +19,7 @@ if TYPE_CHECKING:
 
 
 def take_snapshot(step: Step) -> None:
-    """7: save the state machine, and delete the applied entries. The last `catch_up_entries` stay for slow nodes."""
+    """Save the state machine and delete the applied entries, except the last `catch_up_entries` (§7)."""
     node = step.node
     index = node.last_applied
     done = node.log.snapshot_index if node.snapshot is None else node.snapshot.index
@@ -32,7 +32,7 @@ def take_snapshot(step: Step) -> None:
 
 
 def snapshot_if_due(step: Step) -> None:
-    """7: take a snapshot after `snapshot_count` applied entries."""
+    """Take a snapshot if the node has applied `snapshot_count` entries since the last snapshot (§7)."""
     node, count = step.node, step.cluster.parameters.snapshot_count
     done = node.log.snapshot_index if node.snapshot is None else node.snapshot.index
     if count and node.last_applied - done >= count:
@@ -40,7 +40,7 @@ def snapshot_if_due(step: Step) -> None:
 
 
 def replicate_snapshot(step: Step, peer: str, rule: str) -> None:
-    """7: send the snapshot to a node that needs deleted entries. Until the snapshot arrives, send only heartbeats."""
+    """Start sending the snapshot to a node (§7). If that has already started, send at most a heartbeat."""
     node = step.node
     progress = node.progress[peer]
     if progress.state != "snapshot":
@@ -54,7 +54,7 @@ def replicate_snapshot(step: Step, peer: str, rule: str) -> None:
 
 
 def send_chunk(step: Step, peer: str, offset: int) -> None:
-    """7, Figure 13: send the snapshot's text from an offset on, as much as fits into one message."""
+    """Send one chunk of the snapshot's text, starting at the character `offset` (§7, Figure 13)."""
     node = step.node
     snapshot = node.snapshot
     assert snapshot is not None, f"{node.name} has deleted entries without a snapshot"
@@ -65,7 +65,7 @@ def send_chunk(step: Step, peer: str, offset: int) -> None:
     match = node.progress[peer].match_index
     clock_us = step.clock_us
     # While the leader sends a snapshot, two fields have another meaning.
-    # `sent_index` counts the snapshot's characters, and `inflight` has the time of the last chunk.
+    # `sent_index` is the offset of the last chunk, and `inflight` has the time at which that chunk was sent.
     state = (match, snapshot.index + 1, offset, "snapshot", (clock_us,), snapshot.index)
     step.because(believe(step, "send_snapshot", peer, *state))
     config = snapshot.config if done else None
@@ -76,7 +76,7 @@ def send_chunk(step: Step, peer: str, offset: int) -> None:
 
 
 def resume_snapshot(step: Step, peer: str) -> None:
-    """7: send a chunk again if the node has answered a later heartbeat, but not the chunk."""
+    """Repeat the chunk that was sent last, if the node has answered a later heartbeat but not that chunk (§7)."""
     node = step.node
     progress = node.progress[peer]
     if node.acked.get(peer, 0) > progress.inflight[0]:
@@ -85,7 +85,7 @@ def resume_snapshot(step: Step, peer: str) -> None:
 
 
 def handle_install_snapshot(step: Step, leader: str, message: InstallSnapshot) -> None:
-    """7: store a chunk, and install the snapshot after the last one. Skip a snapshot that is already committed here."""
+    """Store a chunk, and install the snapshot after the last chunk (§7). Skip a snapshot with nothing new."""
     node, rules = step.node, step.rules
     if node.role is LEADER:
         return
@@ -99,7 +99,7 @@ def handle_install_snapshot(step: Step, leader: str, message: InstallSnapshot) -
     held = receiving.text if ours and receiving is not None else ""
     if message.offset != len(held):
         if message.offset != 0:
-            answer(step, leader, 0, len(held), message.clock_us)  # a chunk is missing, or came twice
+            answer(step, leader, 0, len(held), message.clock_us)  # A chunk is missing, or came twice.
             return
         held = ""
     if message.done:
@@ -112,12 +112,12 @@ def handle_install_snapshot(step: Step, leader: str, message: InstallSnapshot) -
 
 
 def answer(step: Step, leader: str, match: int, stored: int, clock_us: int) -> None:
-    """7: tell the leader the match index, or how many characters of the snapshot this node has stored."""
+    """Answer an InstallSnapshot with the match index, or with the number of characters stored so far (§7)."""
     step.promise(leader, InstallSnapshotReply(step.node.current_term, match, stored, clock_us), "install_snapshot")
 
 
 def install_snapshot(step: Step, message: InstallSnapshot, text: str) -> None:
-    """7: replace the log up to the snapshot's last entry. Later entries stay if the log matches the snapshot."""
+    """Replace the log up to the snapshot's last entry (§7). Later entries stay if the log matches the snapshot."""
     node = step.node
     config = message.config or node.config
     position = step.emit(
@@ -133,7 +133,7 @@ def install_snapshot(step: Step, message: InstallSnapshot, text: str) -> None:
 
 
 def handle_install_snapshot_reply(step: Step, peer: str, reply: InstallSnapshotReply) -> None:
-    """7: send the next chunk. If the node has the whole snapshot, send the entries after it."""
+    """Handle the answer to a snapshot chunk (§7). Send the next chunk, or the entries after the snapshot."""
     node = step.node
     if node.role is not LEADER or peer not in node.progress:
         return

@@ -1,9 +1,9 @@
 """One step of one node: a message, a timer or a request reaches the node, and its rules emit events.
 
-A step is atomic: it reads and changes one node. Messages, timers and writes to the disk go to the world around the
-nodes: the simulation, an explorer or a test.
+A step is atomic, and it reads and changes only one node. The caller provides the network, the timers and the disks (see
+`World`). That caller is the simulation, the search or a test.
 
-One function, `receive`, compares the terms of all messages before any rule looks at the rest (5.1).
+`receive` checks the term of each message before it passes the message to a rule (§5.1).
 """
 
 from __future__ import annotations
@@ -24,10 +24,10 @@ if TYPE_CHECKING:
 
 
 class World(Protocol):
-    """The methods that a step needs from the world around the nodes."""
+    """The network, the timers, the disks and the trace, as the rules use them."""
 
     def emit(self, event: Event) -> int:
-        """Let an event happen. Return its position in the trace."""
+        """Record an event, and update the cluster with it. Return the event's position in the trace."""
 
     def send(self, step: Step, to: str, message: Message, rule: str) -> None:
         """Send a message from step.node."""
@@ -40,7 +40,7 @@ class World(Protocol):
 
 
 class Step:
-    """The argument of each rule. It has the node, the time, the event that caused the step, and methods to act.
+    """The argument of each rule: the node, the time, and the methods that emit events, send messages and set timers.
 
     A simulation has only one Step. `enter` reuses it for the next node.
     """
@@ -75,11 +75,11 @@ class Step:
 
     @property
     def stamp(self) -> tuple[int, str, int | None]:
-        """Return the first three fields of an event in this step. For speed, frequent rules don't use this property."""
+        """Return the time, the node's name and the cause, which are the first three fields of each event."""
         return self.now_us, self.node.name, self.cause
 
     def send(self, to: str, message: Message, rule: str) -> None:
-        """Send a message to another node, now."""
+        """Send a message to another node, without waiting for the disk."""
         self.send_to(self, to, message, rule)
 
     def promise(self, to: str, message: Message, rule: str) -> None:
@@ -105,16 +105,16 @@ class Step:
 
 
 def receive(step: Step, sender: str, message: Message) -> None:
-    """Let a message reach step.node."""
+    """Handle a message at `step.node`: check its term, and then call the rule for its type."""
     node, rules = step.node, step.rules
     if message.term != node.current_term:
         if message.term < node.current_term:
-            # 5.1: the message is from an older term, so its sender must learn the current term.
+            # The message is from an older term, so its sender must learn the current term (§5.1).
             rules.reject_stale_term(step, sender, message)
             return
         if isinstance(message, RequestVote | PreVote) and rules.keep_to_leader(step, sender, message):
-            return  # Dissertation 4.2.3: the node doesn't even move to the higher term.
-        # 5.1: in a higher term every node starts as a follower.
+            return  # The node doesn't even move to the higher term (dissertation 4.2.3).
+        # In a higher term, every node starts as a follower (§5.1).
         rules.adopt_term(step, message.term, sender)
     rules.handlers[type(message)](step, sender, message)
     if node.disk is not None:
@@ -122,7 +122,7 @@ def receive(step: Step, sender: str, message: Message) -> None:
 
 
 def timer_fired(step: Step, timer: str) -> None:
-    """Let a timer of step.node run out."""
+    """Call the rule for a timer of `step.node` that has run out."""
     rules, leads = step.rules, step.node.role is LEADER
     if timer == "election":
         if not leads:

@@ -1,7 +1,7 @@
-"""The world around the nodes: time, network, machines and clients, and what people do to them.
+"""Simulate everything around the nodes: time, the network, disks, clients and faults.
 
-Simulated time is in integer microseconds. Nothing here uses a real clock, a file, a thread or a random number: chance
-is keyed (core.chance), and every draw is in an event.
+Simulated time is in whole microseconds. Nothing here uses a real clock, a file or a thread. All random values come from
+the seed (see core.chance), so the same scenario always gives the same run.
 """
 
 from raftlab.sim.simulation import Simulation

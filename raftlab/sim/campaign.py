@@ -1,11 +1,9 @@
-"""Random runs with faults. The checker looks at every event.
+"""Run campaigns. A campaign is a run with random faults, in which the checker looks at every event.
 
-A campaign starts with chaos: any fault can happen at any time (see sim.chaos). Then comes a calm: there are no new
-faults, and a majority is up and connected. A cluster that does nothing breaks no safety rule, so only the calm finds
-such a cluster. Within CALM_TIMEOUTS election timeouts, the majority must have a leader and commit new entries. Then the
-run is over.
-
-The seed decides all random values (see core.chance).
+A campaign has two phases. In the first, any fault can happen at any time (see sim.chaos). The second is the calm: there
+are no new faults, and a majority is up and connected. Within CALM_TIMEOUTS election timeouts, this majority must have a
+leader and commit new entries. Without this check, a cluster that does nothing would pass, because it breaks no safety
+rule.
 """
 
 from __future__ import annotations
@@ -30,14 +28,14 @@ if TYPE_CHECKING:
     from raftlab.engine import Rules
 
 CALM_TIMEOUTS = 60
-"""The calm after the faults lasts at most this many times `election_timeout_max_us`. Votes can split many times."""
+"""After the faults, the cluster has this many election timeouts to recover. Many elections can fail in a row."""
 
 MOST_EVENTS = 500_000
-"""A run stops at this many events. The longest run with correct rules has a tenth of them."""
+"""A run stops at this many events. Runs with correct rules need at most about a tenth of that."""
 
 NO_LEADER = tr("no leader among")
 NO_COMMIT = tr("committed nothing after the faults")
-RAN_AWAY = tr("ran away")
+RAN_AWAY = tr("too many events")
 LINEARIZABILITY = "Linearizability"
 """A run can fail in these four ways without breaking an invariant."""
 
@@ -51,7 +49,7 @@ class Calm(Struct, frozen=True):
 
 
 class Campaign(Struct, frozen=True):
-    """A scenario, and the calms in it."""
+    """A scenario with random faults, and the times without new faults (`calms`) in which the cluster must work."""
 
     scenario: Scenario
     calms: tuple[Calm, ...]
@@ -69,7 +67,7 @@ class Outcome(Struct, frozen=True):
 def play(
     what: Campaign, sink: Callable[[Event], object] = lambda event: None, *, rules: Rules | None = None
 ) -> Outcome:
-    """Run a campaign with all checks."""
+    """Run a campaign, and check its invariants, its liveness and the linearizability of the clients' requests."""
     checker, history = Checker(), History()
     note, position = history.handlers.get, -1
 
@@ -86,7 +84,7 @@ def play(
     for calm in what.calms:
         if not run_until(simulation, calm.from_us):
             problems.append(
-                tr("ran away: {most_events} events by {now} us", most_events=MOST_EVENTS, now=simulation.cluster.now_us)
+                tr("too many events: {most_events} by {now} us", most_events=MOST_EVENTS, now=simulation.cluster.now_us)
             )
             break
         problems += run_calm(simulation, calm)
@@ -111,7 +109,7 @@ def run_calm(simulation: Simulation, calm: Calm) -> list[str]:
     before = highest_commit(cluster)
     until_us = calm.from_us
     while until_us < calm.to_us and dead(cluster, calm, before):
-        # Add to `until_us`, not to `cluster.now_us`. The cluster's time stands still while no event happens.
+        # Add to `until_us`, because `cluster.now_us` stands still while no event happens.
         until_us = min(calm.to_us, until_us + cluster.parameters.election_timeout_max_us)
         if not run_until(simulation, until_us):
             break
@@ -119,7 +117,7 @@ def run_calm(simulation: Simulation, calm: Calm) -> list[str]:
 
 
 def run_until(simulation: Simulation, until_us: int) -> bool:
-    """Continue the run up to a time. Return False after MOST_EVENTS: two nodes can answer each other for ever."""
+    """Continue the run up to `until_us`. Return False if the run reaches MOST_EVENTS before that time."""
     while simulation.cluster.position < MOST_EVENTS:
         due_us = simulation.next_due_us()
         if due_us is None or due_us > until_us:
@@ -134,7 +132,7 @@ def highest_commit(cluster: Cluster) -> int:
 
 
 def dead(cluster: Cluster, calm: Calm, commit_before: int) -> list[str]:
-    """Return the problem in a calm: there is no leader, or nothing new is committed. Return [] if the cluster works."""
+    """Return a list with one message if `calm.majority` has no leader or commits nothing new. Otherwise return []."""
     leaders = leaders_in(cluster, calm)
     if not leaders:
         return [
@@ -158,6 +156,6 @@ def dead(cluster: Cluster, calm: Calm, commit_before: int) -> list[str]:
 
 
 def leaders_in(cluster: Cluster, calm: Calm) -> list[str]:
-    """Return the running leaders in the majority of a calm."""
+    """Return the names of the running leaders among `calm.majority`."""
     majority = [cluster.nodes[name] for name in calm.majority if name in cluster.nodes]
     return [node.name for node in majority if node.role is LEADER and node.status is UP]

@@ -1,8 +1,8 @@
-"""Choose the campaign for each seed. Half of the campaigns have any faults, and the others test one subject.
+"""Choose the campaign for each seed. Half of the campaigns mix all faults, and the others focus on one subject.
 
-Some bugs need several things in the right order: a membership change that only some nodes know, or a client that reads
-at a replaced leader. Random faults hardly ever come in such an order. So each class in sim.subjects fixes the order
-that one kind of bug needs, and all else is random.
+Some bugs appear only if several things happen in the right order. For example, a leader is replaced, and then a client
+reads from it. Random faults hardly ever come in such an order. So most classes in sim.subjects give their commands in a
+fixed order, and everything else is random.
 """
 
 from __future__ import annotations
@@ -23,10 +23,10 @@ _SUBJECTS: tuple[type[Drawing], ...] = (
 
 
 def campaign(seed: int) -> Campaign:
-    """Return a random scenario: chaos, perhaps a pause and more chaos, and a calm in which the cluster must work."""
+    """Return the campaign for a seed: random faults, and then a time without faults in which the cluster must work."""
     return subject(seed)(seed).campaign()
 
 
 def subject(seed: int) -> type[Drawing]:
-    """Return the class that draws a seed's campaign."""
+    """Return the class that builds the campaign for this seed."""
     return _SUBJECTS[Chance(seed).between(0, len(_SUBJECTS) - 1, "flavour", "", 0)]

@@ -1,7 +1,8 @@
 """Clients: which node they ask, and what they do when no answer comes (dissertation 6.1, 6.3).
 
-A client without a session asks the leader once. A client with a session sends one request at a time. It follows a
-node's hint to the leader, and asks another node when it has waited long enough.
+A client without a session sends each request only once. A client with a session sends one request at a time, and
+repeats it until it gets an answer. If a node names the leader, this client asks that leader. If no answer comes in
+time, it asks another node.
 """
 
 from __future__ import annotations
@@ -16,11 +17,11 @@ if TYPE_CHECKING:
     from raftlab.sim.simulation import Simulation
 
 _MOST_HINTS = 3
-"""A client asks at most this many nodes before it waits. Two nodes can name each other as the leader for ever."""
+"""A client asks at most this many nodes before it waits, because two nodes can name each other as the leader."""
 
 
 def propose(simulation: Simulation, name: str, due_us: int, now_us: int) -> int:
-    """Send the request of a workload that is due. Return the time of the next one."""
+    """Send the next request of a client's workload, unless the session still waits. Return when to send again."""
     client = simulation.cluster.clients[name]
     load = client.workload
     assert load is not None
@@ -44,7 +45,10 @@ def ask(
     reads: str | None = None,
     retry_us: int | None = None,
 ) -> None:
-    """Let a client ask a node (None: the leader, if there is one) to write `text`, or to read the key `text`."""
+    """Send a client's new request to the node `name`, or to the leader if `name` is None.
+
+    If `reads` names a consistency, `text` is the key to read. Otherwise `text` is a command.
+    """
     known = simulation.cluster.clients.get(client)
     sequence = 1 if known is None else known.sequence + 1
     send_request(simulation, client, sequence, text, name, now_us, cause, next_us, reads, retry_us)
@@ -63,7 +67,7 @@ def retry(simulation: Simulation, client: str, now_us: int, cause: int) -> None:
 
 
 def _another(cluster: Cluster, request: Request) -> str | None:
-    """Return the next running node after the last one that the client chose. Old hints can lead in a circle."""
+    """Return the running node that comes after the one that the client chose last, or None if no node runs."""
     running = sorted(node.name for node in cluster.nodes.values() if node.status is UP)
     if not running:
         return None
@@ -106,7 +110,7 @@ def send_request(
         if retry_us is None or node.role is LEADER or hint is None or cluster.nodes[hint].status is not UP:
             break
         if cluster.parameters.forward_proposals or reads is not None or hint == target:
-            break  # the node forwards the request itself
+            break  # The node forwards the request itself.
         sent_by = sent_by or target
         target, cause, next_us = hint, asked, None
     if retry_us is not None and any(it.sequence == sequence for it in cluster.clients[client].outstanding):

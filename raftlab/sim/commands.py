@@ -1,7 +1,7 @@
 """Check each command, and emit the events that it causes.
 
-Some commands are impossible, such as the crash of a crashed node. A person's impossible command is refused before
-anything happens. A script's impossible command does nothing, and its CommandGiven event says why.
+Some commands are impossible, such as the crash of a crashed node. If a person gives such a command, raftlab refuses it
+before anything happens. In a scenario's script, the command does nothing, and its CommandGiven event says why.
 """
 
 from __future__ import annotations
@@ -119,7 +119,7 @@ def check(cluster: Cluster, command: AnyCommand, now_us: int = 0) -> None:
     """Check that a command is possible now. `now_us` can be later than the last event of the cluster.
 
     Raises:
-        CommandError: the command isn't possible. The text says why, and what to do.
+        CommandError: The command isn't possible. The message says why.
     """
     for name in _names(command):
         if name not in cluster.nodes:
@@ -222,10 +222,10 @@ def refusal(cluster: Cluster, command: AnyCommand, now_us: int = 0) -> str:
 
 
 def _why_useless(cluster: Cluster, command: AnyCommand) -> str:
-    """Return why no node would act on a possible command, or "". A person can still try such a command."""
+    """Return why an allowed command would have no effect now, or "" if there is no such reason."""
     if isinstance(command, Propose) and command.retry_us is not None:
-        # A session remembers only its newest request. After a second request, the cluster could confirm
-        # the first request without applying it.
+        # A session remembers only its newest request.
+        # So after a second request, the cluster could confirm the first request without applying it.
         client = cluster.clients.get(command.client)
         if client is not None and any(it.retry_us is not None for it in client.outstanding):
             return stored("this client still waits for an answer. Wait, or use another client")
@@ -290,7 +290,7 @@ def _crash(simulation: Simulation, command: Crash, now_us: int, cause: int) -> N
     event = disk.crash(cluster, node, now_us, cause, simulation.chance, command.lose)
     simulation.emit(replace(event, never_ran=True) if command.never_ran and not node.current_term else event)
     if was_paused:
-        simulation.reschedule()  # the messages that waited for the paused node are lost now
+        simulation.reschedule()  # The messages that waited for the paused node are lost now.
 
 
 def _restart(simulation: Simulation, command: Restart, now_us: int, cause: int) -> None:
@@ -314,7 +314,7 @@ def _pause(simulation: Simulation, command: Pause, now_us: int, cause: int) -> N
 
 def _resume(simulation: Simulation, command: Resume, now_us: int, cause: int) -> None:
     simulation.emit(NodeResumed(now_us, command.node, cause, None))
-    simulation.reschedule()  # the messages that waited for the node are due now
+    simulation.reschedule()  # The messages that waited for the node are due now.
 
 
 def _partition(simulation: Simulation, command: Partition, now_us: int, cause: int) -> None:
@@ -428,7 +428,7 @@ def _disk(simulation: Simulation, command: SetDisk, now_us: int, cause: int) -> 
 
 def _stall(simulation: Simulation, command: StallDisk, now_us: int, cause: int) -> None:
     simulation.emit(DiskChanged(now_us, command.node, cause, None, None, now_us + command.for_us))
-    simulation.reschedule()  # a waiting fsync can end earlier now
+    simulation.reschedule()  # A shorter stall can let a waiting fsync end earlier.
 
 
 def _watch(simulation: Simulation, command: Watch, now_us: int, cause: int) -> None:

@@ -1,7 +1,7 @@
 """Disks: how long an fsync takes, and what is left after a crash.
 
-Entries that were written without an fsync can survive a crash in part: the log is cut somewhere among them. Durable
-entries survive, unless the command says otherwise (Crash with `lose`). The node notices such a loss when it starts.
+In a crash, a node can lose some or all of the entries that it wrote after its last fsync. The older entries survive,
+unless the Crash command has `lose`. The node notices that kind of loss when it restarts.
 """
 
 from __future__ import annotations
@@ -19,7 +19,7 @@ if TYPE_CHECKING:
 
 
 def fsync_due_us(cluster: Cluster, node: Node, now_us: int, chance: Chance) -> int:
-    """Return when everything that a node has written will be durable, if its fsync starts now."""
+    """Return the time at which a node's writes will be on disk, if its fsync starts now."""
     model, held = cluster.disk_model(node) or DiskModel(), node.disk
     assert held is not None
     writes = max(1, node.log.last_index - held.index)
@@ -38,7 +38,7 @@ def crash(cluster: Cluster, node: Node, now_us: int, cause: int, chance: Chance,
         # A node writes a snapshot before it deletes entries. So the snapshot's entries and term are on the disk.
         sure = held.index if node.snapshot is None else max(held.index, node.snapshot.index)
         if lose:
-            last = min(last, sure)  # `lose` counts back from the last durable entry.
+            last = min(last, sure)  # `lose` counts back from the last entry that an fsync has saved.
         elif last > sure:
             last = chance.between(sure, last, "torn tail", node.name, node.crashes)  # not for people
             while last > sure and (log.term_at(last) or 0) > held.term:

@@ -1,9 +1,9 @@
-"""How to draw a campaign: random sizes, parameters, clients and faults, all from one seed.
+"""Build a random campaign from one seed: the number of nodes, the parameters, the clients and the faults.
 
-All parameters of the engine are random, but within limits in which the cluster can work. A round trip is shorter than
-an election timeout. With membership changes, check-quorum is on: otherwise a removed node disturbs the others for ever
-(dissertation 4.2.3). With leases, the clocks differ no more than a lease allows. The subclasses in sim.subjects replace
-some methods of `Drawing`.
+The parameters are random, but within limits in which the cluster can work. A round trip is shorter than an election
+timeout. With membership changes, check-quorum is on: otherwise a removed node disturbs the others for ever
+(dissertation 4.2.3). With read leases, the clocks differ by at most `clock_drift_ppm`. The subclasses in sim.subjects
+replace some methods of `Drawing`.
 """
 
 from __future__ import annotations
@@ -73,11 +73,11 @@ class Drawing:
         return self.dice.between(1, 7)
 
     def is_about_members(self) -> bool:
-        """Return whether the membership changes."""
+        """Return whether this campaign has membership changes."""
         return self.dice.one_in(3)
 
     def campaign(self) -> Campaign:
-        """Return some chaos, perhaps a pause and more chaos, and a calm in which the cluster must work."""
+        """Return a campaign with one or two periods of faults. After them, the cluster gets time to work again."""
         dice, now_us = self.dice, 0
         for last in [False, True] if dice.one_in(3) else [True]:
             now_us = self.chaos(now_us, dice.between(8, 40))
@@ -95,7 +95,7 @@ class Drawing:
     # -- settings ---------------------------------------------------------------------------------------
 
     def clocks(self) -> dict[str, int]:
-        """Return the speed of each node's clock in parts per million. A lease allows for these differences."""
+        """Return each clock's speed in parts per million, within `clock_drift_ppm`. Return {} for exact clocks."""
         dice, drift = self.dice, self.parameters.clock_drift_ppm
         return {name: 1_000_000 + dice.between(-drift, drift) for name in self.nodes} if dice.one_in(2) else {}
 
@@ -132,8 +132,8 @@ class Drawing:
         )
 
     def draw_link(self) -> LinkModel:
-        """Return how all links behave until a fault changes one."""
-        # The shortest timeout must be several round trips long, or no node can lead (5.6).
+        """Return the settings that all links have until a fault changes a link."""
+        # The shortest timeout must be several round trips long, or no node can lead (§5.6).
         dice, shortest = self.dice, self.shortest
         return LinkModel(
             latency_us=shortest // dice.between(20, 60),
@@ -162,8 +162,8 @@ class Drawing:
     def pace(self) -> int:
         """Return the time between two requests of a client.
 
-        Some leaders need one round trip for each entry that a follower lacks, and commit nothing for that long. Their
-        clients ask rarely, so that the calm is long enough for the follower to catch up.
+        With some parameters, a follower needs one round trip for each missing entry, and commits can stop for that
+        long. Then the clients must ask rarely, so that the follower catches up before the run ends.
         """
         dice, shortest = self.dice, self.shortest
         if self.parameters.back_off == "by_one" or self.parameters.max_entries_per_message < 8:
@@ -177,7 +177,7 @@ class Drawing:
         self.script += [Scheduled(now_us, command) for command in commands]
 
     def chaos(self, now_us: int, faults: int) -> int:
-        """Add faults at random times. Return when they end."""
+        """Add `faults` random faults to the script, after `now_us`. Return a time shortly after the last fault."""
         for _ in range(faults):
             now_us += self.dice.between(0, 2 * self.shortest)
             self.give(now_us, self.fault())
@@ -241,13 +241,16 @@ class Drawing:
         return Crash(whom) if kind == 20 else Restart(other)
 
     def _settle(self, now_us: int, *, whole: bool) -> tuple[str, ...]:
-        """Start and connect a majority (all, if `whole`), and stop or cut off the rest. Return the majority."""
+        """Restart and connect a majority, or all nodes if `whole` is true. Return the names of these nodes.
+
+        The other nodes crash or are cut off.
+        """
         dice = self.dice
         named = {name for it in self.script for name in getattr(it.command, "voters", ())}
         named |= {name for it in self.script for name in getattr(it.command, "learners", ())}
         everybody = [*self.nodes, *(name for name in self.spares if name in named)]
         away = 0 if whole else dice.between(0, (len(everybody) - 1) // 2)
-        # A node whose disk has lost something never starts again, so it can't be in the majority.
+        # A node whose disk has lost saved entries refuses to start, so it can't be in the majority.
         away = max(away, len(self.torn))
         rest = list(everybody)
         for _ in range(len(everybody) - away):
@@ -269,7 +272,7 @@ class Drawing:
         return majority
 
     def _mend_machines(self) -> list[AnyCommand]:
-        """Return commands that repair the disks and clocks that the chaos has changed."""
+        """Return commands that repair the disks and clocks that the faults have changed."""
         commands: list[AnyCommand] = []
         touched = {(type(it.command), getattr(it.command, "node", "")) for it in self.script}
         it = self.parameters

@@ -1,11 +1,12 @@
-"""The ways in which a campaign fails, as predicates that the shrinker can ask again and again.
+"""Check whether a scenario fails. sim.shrink calls these checks for each smaller scenario that it tries.
 
-A scenario that breaks safety is easy to shrink, because a broken invariant is a bug in any scenario. Liveness is
-harder: without
-its "restart n1", a scenario can have no leader although all rules are correct. So a smaller scenario counts as a
-failure only if it is as fair as the original. After its last command, a majority must be up and connected, and no other
-node can disturb that majority. The parameters and the pace of the clients are the same, the links are no worse, and the
-calm is equally long.
+A safety failure is easy to check, because a broken invariant is a bug in any scenario. Liveness is harder. If the
+shrinker removes "restart n1", the cluster can have no leader although all rules are correct. So a smaller scenario
+counts as a failure only if it is fair, which means:
+
+- After its last command, a majority is up and connected, and no other node can disturb that majority.
+- It has the original's parameters, its clients ask equally often, and its links are no worse.
+- The cluster gets as much time to recover as in the original.
 """
 
 from __future__ import annotations
@@ -33,14 +34,15 @@ ASSERTION: Final = tr("a rule's own assertion")
 """In this kind of failure, an `assert` in the engine fails. A broken rule can cause that."""
 
 _RUN_AWAY_COSTS: Final = 20
-"""A run without end costs as much as this many normal runs. So the shrinker gets fewer tries for it."""
+"""A run that reaches MOST_EVENTS takes as long as this many normal runs. So the shrinker gets fewer tries."""
 
 
 def shrink_campaign(what: Campaign, *, budget: int, rules: Rules | None = None) -> Shrunk | None:
-    """Return the shortest scenario that still fails like the campaign, or None if the campaign doesn't fail.
+    """Return the shortest scenario found that fails like the campaign, or None if no failure is found.
 
-    If an invariant is broken and the cluster also stops working, the invariant counts, because it says more. `budget`
-    limits the runs of the shrinker. Up to five more runs find the kind of failure.
+    If the campaign breaks an invariant and also stops working, the shrinker keeps the broken invariant, which says more
+    about the bug. `budget` limits how many scenarios the shrinker tries. A few more runs are needed to find the kind of
+    failure.
     """
     safety = Safety(rules)
     unsafe = safety(what.scenario)
@@ -85,13 +87,13 @@ class Safety:
             )
         if simulation.cluster.position >= MOST_EVENTS:
             return Failure(
-                RAN_AWAY, tr("ran away: {most_events} events by {now} us", most_events=MOST_EVENTS, now=now_us), now_us
+                RAN_AWAY, tr("too many events: {most_events} by {now} us", most_events=MOST_EVENTS, now=now_us), now_us
             )
         return None
 
 
 def _nobody(event: Event) -> None:
-    """Forget an event."""
+    """Ignore an event."""
 
 
 def _until_broken(simulation: Simulation, checker: Checker, until_us: int) -> None:
@@ -103,11 +105,11 @@ def _until_broken(simulation: Simulation, checker: Checker, until_us: int) -> No
 
 
 class Life:
-    """A check that fails if the cluster doesn't work at the end of a fair calm. The calm begins at the last command.
+    """A check that fails if the cluster doesn't work again within `calm_us` after the script's last command.
 
     Args:
-        origin: the scenario whose settings are fair.
-        calm_us: how long the calm lasts.
+        origin: This is the original scenario. A scenario with harder settings never counts as a failure.
+        calm_us: The cluster has this much time to elect a leader and commit an entry.
     """
 
     def __init__(self, origin: Scenario, calm_us: int, rules: Rules | None = None) -> None:
@@ -127,7 +129,7 @@ class Life:
             return None  # A failed assertion is another kind of failure.
 
     def _is_fair(self, scenario: Scenario) -> bool:
-        """Return whether the settings are no harder than in the original scenario. (`_play` checks the requests.)"""
+        """Return whether the scenario's settings are no harder for the cluster than those of the original."""
         origin = self._origin
         return (
             _in_the_end(scenario) == self._parameters
@@ -172,7 +174,7 @@ class Life:
         return ()
 
     def _is_sound(self, node: Node) -> bool:
-        """Return whether a node's clock and disk are normal, or as in the first scenario. (A stalled disk recovers.)"""
+        """Return whether a node's clock and disk speed are normal, or as in the original scenario."""
         usual = self._parameters
         disks = (
             None,
@@ -192,7 +194,7 @@ def _in_the_end(scenario: Scenario) -> Parameters:
 
 
 def _is_no_worse(link: LinkModel, origin: LinkModel) -> bool:
-    """Return whether each field is as in `origin` or as in PLAIN_LINK. The latency must not be longer."""
+    """Return whether each setting of `link` comes from `origin` or PLAIN_LINK, and the latency hasn't grown."""
     if link.latency_us > origin.latency_us:
         return False
     return all(
@@ -201,6 +203,6 @@ def _is_no_worse(link: LinkModel, origin: LinkModel) -> bool:
 
 
 def _is_majority(group: tuple[str, ...], config: Config) -> bool:
-    """Return whether a group is a majority of the voters. A joint configuration needs two majorities (section 6)."""
+    """Return whether a group is a majority of the voters. A joint configuration needs two majorities (§6)."""
     halves = [half for half in (config.voters, config.outgoing) if half]
     return all(2 * len(set(group) & set(half)) > len(half) for half in halves)

@@ -1,8 +1,8 @@
-"""Check whether a cluster works: count how many of the late commands it confirms.
+"""Check whether a cluster works: count how many commands it confirms in the last third of a run.
 
 One event can break safety, but only the whole run shows that a cluster doesn't work. When the faults are over, a
-working cluster confirms all commands. So this module looks at the last third of a run. There the cluster must confirm 9
-of 10 commands. (The last commands can be unfinished when the run ends.)
+working cluster confirms all commands. This module asks for only 9 of 10, because the last commands can be unfinished
+when the run ends.
 """
 
 from __future__ import annotations
@@ -19,14 +19,14 @@ if TYPE_CHECKING:
     from raftlab.core.events import Event
 
 LIVENESS: Final = "Liveness"
-"""Liveness is no invariant, but reports show this name in the same place."""
+"""Reports show this name like the name of an invariant, although liveness is not one."""
 
 FAIR_SHARE: Final = 0.9
-"""A cluster counts as working if it confirms at least this share of the late writes."""
+"""A cluster counts as working if it confirms at least this share of the commands in the last third of the run."""
 
 
 class LateWrites:
-    """Counts the requested and the completed writes in the last third of a run that ends at `end_us`."""
+    """A counter of the commands that clients send in the last third of a run. The run ends at `end_us`."""
 
     def __init__(self, end_us: int) -> None:
         self._since_us = end_us * 2 // 3
@@ -34,7 +34,7 @@ class LateWrites:
         self._done: set[tuple[str, int]] = set()
 
     def observe(self, event: Event) -> None:
-        """Count the event if it is a late write or a confirmation."""
+        """Record the event if a client sends a command in the last third, or if the cluster confirms a command."""
         if isinstance(event, ClientAsked):
             if event.reads is None and event.at_us >= self._since_us:
                 self._asked.add((event.client, event.sequence))
@@ -43,22 +43,22 @@ class LateWrites:
 
     @property
     def asked(self) -> int:
-        """The number of late writes."""
+        """Return how many commands the clients sent in the last third of the run."""
         return len(self._asked)
 
     @property
     def done(self) -> int:
-        """The number of late writes that the cluster has carried out."""
+        """Return how many commands from the last third of the run the cluster has confirmed."""
         return len(self._asked & self._done)
 
     @property
     def part_done(self) -> float | None:
-        """The part that the cluster has carried out, from 0 to 1 (None: there were no late writes)."""
+        """Return `done` divided by `asked`, or None if `asked` is 0."""
         return self.done / self.asked if self.asked else None
 
     @property
     def lives(self) -> bool:
-        """Whether the cluster works, as far as the late writes can tell."""
+        """Return whether the cluster has confirmed enough commands. This is also true if the clients sent none."""
         part = self.part_done
         return part is None or part >= FAIR_SHARE
 

@@ -1,8 +1,9 @@
 """The network: when a message arrives, or whether it is lost.
 
-When a node sends a message, the network draws the message's fate, and MessageSent records that fate. Each link has its
-own random numbers, so an extra message changes only its own link. Like TCP, a link keeps the order of its messages,
-unless its model says otherwise. Delays are computed only with integers, so every computer gets the same delays.
+When a node sends a message, the network decides at once whether and when it arrives. The MessageSent event records this
+decision. Each link has its own random numbers, so an extra message doesn't change the delays on other links. Like TCP,
+a link keeps the order of its messages, unless `reorder` is on. Delays are computed only with integers, so every
+computer gets the same delays.
 """
 
 from __future__ import annotations
@@ -22,7 +23,7 @@ _MILLION = 1_000_000
 _24 = 1 << 24
 
 HEADER_BYTES: Final = 64
-"""The size of a message without its entries. An entry adds 16 bytes and its text."""
+"""A message without entries has this many bytes. Each entry adds 16 bytes and its text."""
 
 # This table has -log2(1 - i/64) in parts per million, for the fractional part of an exponential delay.
 _LOG2: Final = (
@@ -34,15 +35,20 @@ _LN2_PPM: Final = 693_147
 
 
 Fate = tuple[int, str, int | None, int]
-"""A fate has four parts: the time at which the message arrives or would arrive, the outcome ("deliver", "lose" or
-"cut"), the time at which a copy arrives (None: never), and the time at which the last byte leaves (0: at once)."""
+"""A Fate says what happens to one message. It has four parts:
+
+- The first is the time at which the message arrives, or would arrive.
+- The second is the outcome: "deliver", "lose" or "cut".
+- The third is the time at which a copy arrives, or None if there is no copy.
+- The fourth is the time at which the sender has sent the last byte. It matters only with limited bandwidth.
+"""
 
 Drawer = Callable[["tuple[int, int, int] | None", int, "Message"], Fate]  # not for people
-"""A Drawer returns a message's fate. It gets the link's earlier traffic (Node.sent), the time and the message."""
+"""A Drawer decides whether and when a message arrives. Its arguments are `Node.sent[to]`, the time and the message."""
 
 
 class Network:
-    """The links of one cluster. Each link draws the fates of its messages."""
+    """The links of one cluster. They decide whether and when each message arrives."""
 
     __slots__ = ("_chance", "_cluster", "_drawers", "_links")
 
@@ -53,9 +59,9 @@ class Network:
         self._drawers: dict[str, dict[str, Drawer]] = {}
 
     def drawer(self, sender: str, to: str) -> Drawer:
-        """Return the drawer for a link. Call this for each message, because links change."""
+        """Return the function that decides when a link's messages arrive. Don't keep it, because links can change."""
         if self._cluster.links is not self._links:
-            # Each change of a link makes a new table. So the saved drawers are out of date.
+            # Each change of a link creates a new `cluster.links`. So the cached functions are out of date.
             self._links = self._cluster.links
             self._drawers.clear()
         try:
@@ -67,15 +73,15 @@ class Network:
 
 
 def _drawer(link: Link, stream: str, chance: Chance) -> Drawer:
-    """Return the drawer for a link. The values that all messages of the link need are computed only once."""
+    """Return the function that delays, loses or copies a link's messages. Compute its constants only once."""
     model = link.model
     if not (model.jitter_us or model.loss_ppm or model.duplicate_ppm):
         return _sure(link)
     latency_us, jitter_us, bandwidth = model.latency_us, model.jitter_us + 1, model.bandwidth
     uniform, keeps_order = model.distribution == "uniform", not model.reorder
     normally = "cut" if link.cut else "deliver"
-    # A draw has 20 bits, so convert each chance from parts per million to a limit out of 2**20.
-    # A draw below the limit loses or copies the message.
+    # The random numbers have 20 bits, so convert each probability from parts per million to a limit out of 2**20.
+    # A number below the limit means that the message is lost or copied.
     lost_below = 0 if link.cut else -(-(model.loss_ppm << 20) // _MILLION)
     doubled_below = 0 if link.cut else -(-(model.duplicate_ppm << 20) // _MILLION)
     draws = chance.stream("link", stream)
@@ -83,7 +89,7 @@ def _drawer(link: Link, stream: str, chance: Chance) -> Drawer:
     def draw(carried: tuple[int, int, int] | None, now_us: int, message: Message) -> Fate:
         count, last_due, free_us = carried or _NOTHING
         words = draws.words if draws.number == count >> 3 else draws.turn(count >> 3)
-        # One word is enough for three draws: 24 bits for the delay, 20 for the loss, 20 for the copy.
+        # One 64-bit number gives three random values: 24 bits for the delay, 20 for the loss, 20 for the copy.
         word = words[count & 7]
         due = now_us + latency_us
         if bandwidth:
@@ -106,7 +112,7 @@ def _drawer(link: Link, stream: str, chance: Chance) -> Drawer:
 
 
 def _sure(link: Link) -> Drawer:
-    """Return the drawer for a link without jitter, loss and copies."""
+    """Return the function that delays messages on a link with no jitter, loss or copies. It needs no random numbers."""
     model = link.model
     fate = "cut" if link.cut else "deliver"
 
@@ -132,13 +138,13 @@ def size_of(message: Message) -> int:
 
 
 def random_part(model: LinkModel, draw: int) -> int:
-    """Return the random part of a delay for a draw in [0, 2**24), for all distributions except the uniform one."""
+    """Turn a random number below 2**24 into the jitter of one message, for a normal, exponential or Pareto link."""
     jitter = model.jitter_us
     if model.distribution == "normal":
         # The sum of three uniform bytes is nearly normal: mean 382.5, deviation 128.
         total = (draw & 0xFF) + (draw >> 8 & 0xFF) + (draw >> 16)
         return jitter * (2 * total - 765) // 256
-    rest = _24 - draw  # in (0, 2**24]
+    rest = _24 - draw  # `rest` is from 1 to 2**24.
     if model.distribution == "exponential":
         return jitter * _minus_ln_ppm(rest) // _MILLION
     # This is a Pareto distribution with exponent 2 that starts at 0.
@@ -149,7 +155,7 @@ def random_part(model: LinkModel, draw: int) -> int:
 def _minus_ln_ppm(part: int) -> int:
     """Return -ln(part / 2**24) in parts per million, for part in (0, 2**24]."""
     halvings = 24 - part.bit_length() + (part & (part - 1) == 0)
-    mantissa = part << halvings  # in (2**23, 2**24]
+    mantissa = part << halvings  # `mantissa` is above 2**23, and at most 2**24.
     place, fraction = divmod(_24 - mantissa, 1 << 18)
     low, high = _LOG2[place], _LOG2[min(place + 1, 32)]
     log2_ppm = halvings * _MILLION + low + (high - low) * fraction // (1 << 18)
@@ -157,5 +163,5 @@ def _minus_ln_ppm(part: int) -> int:
 
 
 def second_delay(model: LinkModel, word: int) -> int:
-    """Return how much later a copy arrives: a random part of the link's delay."""
+    """Return how much later the copy of a message arrives: a random time up to the link's latency plus jitter."""
     return (word >> 8 & 0xFFFFFF) * (model.latency_us + model.jitter_us + 1) >> 24

@@ -1,13 +1,14 @@
 """Find a shorter scenario that still fails in the same way.
 
-This is greedy delta debugging. Its passes remove nodes, commands (large chunks first) and client requests. They
-simplify parameters, links and commands, shorten waits, and round times. They repeat until nothing changes. The caller
-defines failure, so this file knows nothing about Raft.
+The search tries one simplification at a time, and keeps it if the scenario still fails (delta debugging). It removes
+nodes, commands and client requests. It simplifies parameters, links and commands, shortens waits, and rounds times. It
+repeats all this until nothing changes. The caller's function decides whether a scenario fails.
 
 The result is not always the smallest possible scenario, because the search doesn't try every subset. The search is
-deterministic: the same scenario and the same predicate give the same result.
+deterministic: the same scenario and the same function give the same result.
 
-Sources: Zeller and Hildebrandt, "Simplifying and Isolating Failure-Inducing Input" (2002), for the chunks that halve.
+Commands are removed in chunks of decreasing size. This idea is from Zeller and Hildebrandt, "Simplifying and Isolating
+Failure-Inducing Input" (2002).
 """
 
 from __future__ import annotations
@@ -27,8 +28,8 @@ from raftlab.core.scenario import Scenario, is_alias, names_in
 class Failure(Struct, frozen=True):
     """How a scenario failed.
 
-    `what` is the kind of failure, such as an invariant's name. It stays the same while shrinking. `text` says more.
-    Commands after `at_us` (microseconds) can't be a reason.
+    `what` is the kind of failure, such as an invariant's name. It stays the same while shrinking. `text` describes the
+    failure. `at_us` is its time, so later commands can't be its cause.
     """
 
     what: str
@@ -46,19 +47,19 @@ class Shrunk(Struct, frozen=True):
 
 
 Fails = Callable[[Scenario], Failure | None]
-"""Such a function runs a scenario and returns the failure, or None."""
+"""A function of this type runs a scenario. It returns the failure, or None if the scenario doesn't fail."""
 
 PLAIN_LINK: Final = LinkModel(jitter_us=0)
 """This is the simplest link. It has a fixed delay, and it never loses, copies or reorders a message."""
 
 
 def shrink(scenario: Scenario, fails: Fails, *, budget: int) -> Shrunk:
-    """Return the shortest scenario found that fails with the same `what`.
+    """Return the shortest scenario found that has the same kind of failure as `scenario`.
 
     Args:
-        scenario: a scenario that fails.
-        fails: runs one smaller scenario. Its result must depend only on its argument.
-        budget: how many runs to try at most (at least one).
+        scenario: This scenario must fail.
+        fails: This function runs a scenario. Its result must depend only on its argument.
+        budget: The search calls `fails` at most this many times, but at least once.
     """
     search = _Search(scenario, fails, budget)
     while True:
@@ -100,7 +101,7 @@ class _Search:
         self.best = _up_to(scenario, failure.at_us)
 
     def keep(self, candidate: Scenario, *, sooner: bool = False) -> bool:
-        """Keep a candidate if it fails in the same way. With `sooner`, it must also fail earlier."""
+        """Make `candidate` the best scenario if it fails in the same way. With `sooner`, it must also fail earlier."""
         candidate = without_strangers(candidate)
         key = msgspec.msgpack.encode(candidate)
         if self.tried >= self._budget or candidate == self.best or key in self._seen:
@@ -116,7 +117,7 @@ class _Search:
         return True
 
     def keep_command(self, place: int, command: AnyCommand) -> bool:
-        """Replace the command at `place` if the scenario still fails in the same way. Return whether it does."""
+        """Replace the command at `place`, if the scenario still fails in the same way. Return True if replaced."""
         return self.keep(
             _with_script(self.best, place, place + 1, (replace(self.best.script[place], command=command),))
         )
@@ -132,7 +133,7 @@ def _with_script(scenario: Scenario, start: int, stop: int, instead: tuple[Sched
     return replace(scenario, script=scenario.script[:start] + instead + scenario.script[stop:])
 
 
-# -- less of everything ------------------------------------------------------------------------------------------
+# -- remove nodes, commands and requests -------------------------------------------------------------------------
 
 
 def _fewer_nodes(search: _Search) -> None:
@@ -143,7 +144,7 @@ def _fewer_nodes(search: _Search) -> None:
 
 
 def _without(scenario: Scenario, gone: str) -> Scenario:
-    """Return the scenario without a node and the commands for it. Names such as n1, n2, n3 are renumbered."""
+    """Return the scenario without the node `gone` and its commands. Names such as n1, n2, n3 are renumbered."""
     left = tuple(name for name in scenario.nodes if name != gone)
     new = dict(zip(left, left, strict=True))
     if scenario.nodes == _numbered(len(scenario.nodes)):
@@ -155,7 +156,7 @@ def _without(scenario: Scenario, gone: str) -> Scenario:
     changed["script"] = tuple(Scheduled(at_us, it) for at_us, it in changed["script"] if it is not None)
     changed["workloads"] = tuple(it for it in changed["workloads"] if it is not None)
     for name in scenario.__struct_fields__:
-        # A setting for single nodes, such as `histories`, is a table. Its keys are the names of the nodes.
+        # A setting for single nodes, such as `histories`, is a dictionary with node names as keys.
         value = getattr(scenario, name)
         if isinstance(value, dict):
             changed[name] = _renamed_table(value, new)
@@ -164,7 +165,7 @@ def _without(scenario: Scenario, gone: str) -> Scenario:
 
 
 def _renamed_table(table: dict[str, Any], new: dict[str, str]) -> dict[str, Any]:
-    """Rename the nodes in a table, or in a table of tables."""
+    """Rename the nodes in the keys of a dictionary, and of nested dictionaries. Drop keys that `new` lacks."""
     return {
         new[name]: _renamed_table(value, new) if isinstance(value, dict) else value
         for name, value in table.items()
@@ -177,7 +178,7 @@ def _numbered(count: int) -> tuple[str, ...]:
 
 
 def _renamed(command: Any, gone: str, new: dict[str, str]) -> Any:
-    """Rename the nodes in a command or a similar value. Return None if the command needs the removed node."""
+    """Rename the nodes in a command, workload or scenario. Return None if it can't exist without the node `gone`."""
     changed: dict[str, Any] = {}
     for field in ("node", "source", "target"):
         name = getattr(command, field, None)
@@ -199,14 +200,14 @@ def _renamed(command: Any, gone: str, new: dict[str, str]) -> Any:
 
 
 def _fewer_commands(search: _Search) -> None:
-    """Leave out chunks, starting at the end, because late commands are rarely a reason. Then try half the size."""
+    """Try to remove chunks of commands, and then smaller chunks. Start at the end, where commands rarely matter."""
     size = max(1, len(search.best.script) // 2)
     while size:
         stop = len(search.best.script)
         while stop > 0:
             start = max(0, stop - size)
             search.keep(_with_script(search.best, start, stop))
-            # If the run now fails earlier, the script has also lost its end. So it can be shorter than `start`.
+            # If the run now fails earlier, `keep` has also removed the later commands. So `start` can be past the end.
             stop = min(start, len(search.best.script))
         size //= 2
 
@@ -222,7 +223,7 @@ def _fewer_requests(search: _Search) -> None:
 
 
 def _with_load(scenario: Scenario, place: int, every_us: int) -> Scenario:
-    """Change a client's pace. The slowest pace is one request in the whole run, so shrinking ends."""
+    """Return the scenario with a new interval for one client. Limit it to the run's length, so that shrinking ends."""
     loads = scenario.workloads
     slowest = max(loads[place].every_us, scenario.end_us or 0)
     load = replace(loads[place], every_us=min(every_us, slowest))
@@ -230,7 +231,7 @@ def _with_load(scenario: Scenario, place: int, every_us: int) -> Scenario:
 
 
 def _fewer_exceptions(search: _Search) -> None:
-    """Remove the special settings of single nodes, such as histories, and of clients."""
+    """Try to remove the special settings of single nodes and clients, such as a node's first log."""
     for field in fields(Scenario):
         table = getattr(search.best, field.name)
         if isinstance(table, dict):
@@ -245,7 +246,7 @@ def _fewer_exceptions(search: _Search) -> None:
                 search.keep(replace(search.best, workloads=(*loads[:place], load, *loads[place + 1 :])))
 
 
-# -- plainer -----------------------------------------------------------------------------------------------------
+# -- simplify settings and commands ------------------------------------------------------------------------------
 
 
 def _plainer_settings(search: _Search) -> None:
@@ -281,7 +282,7 @@ def _plainer_commands(search: _Search) -> None:
 
 
 def _smaller_groups(search: _Search, place: int) -> None:
-    """Leave out whole groups first, then single nodes. A node in no group is alone."""
+    """Try to remove whole groups from a partition, and then single nodes. A node without a group is cut off."""
     for smaller in (_without_a_group, _without_a_member):
         number = 0
         while place < len(search.best.script):
@@ -313,7 +314,7 @@ def _without_a_member(groups: Groups, number: int) -> Groups | None:
 
 
 def _less_waiting(search: _Search) -> None:
-    """Move each command and all later ones earlier: by the whole wait before it, by half, or by a quarter."""
+    """Try to remove the wait before each command, or else half or a quarter of it. Later commands move too."""
     place = 0
     while place < len(search.best.script):
         script = search.best.script
@@ -336,7 +337,7 @@ def _rounder_times(search: _Search) -> None:
 
 
 def _rounded(scenario: Scenario, unit: int) -> Scenario:
-    """Round the times of the script and clients to a unit. Keep spans below one unit."""
+    """Round the times of the script and the clients down to a multiple of `unit`. Don't round a duration down to 0."""
 
     def whole(value: int) -> int:
         return value // unit * unit or value
@@ -356,4 +357,4 @@ _PASSES: tuple[Callable[[_Search], None], ...] = (
     _fewer_nodes, _fewer_commands, _fewer_requests, _fewer_exceptions, _plainer_settings, _fewer_nodes,
     _plainer_commands, _less_waiting, _rounder_times,
 )  # fmt: skip
-"""The passes run in this order. The first passes remove the most, which makes the later passes faster."""
+"""The simplifications run in this order. The first ones remove the most, which makes the later ones faster."""

@@ -1,11 +1,11 @@
-"""Run a cluster: take the next due message, timer or command, and pass each event to a sink.
+"""Run a cluster: handle the next message, timer or command that is due, and pass each event to a callback (`sink`).
 
-The Cluster has everything that is due: messages, timers, workloads and the script. The heap is only a cache of these
-items. It is sorted by due time, and then by the position of the event that scheduled the item. So a simulation can
-continue from any state, and the same events follow.
+The Cluster itself stores everything that will happen: messages, timers, workloads and the script. The heap is only a
+cache of these items. It is sorted by due time, and then by the position of the event that scheduled the item. So a
+simulation can continue from any saved Cluster, and the same events follow.
 
-Each timer has one item in the heap. If the timer is restarted, the item stays. The item moves to the later time only
-when it reaches the top of the heap. Most election timers are restarted a hundred times and never run out.
+Most election timers are restarted many times and never run out. So a restart usually leaves the timer's item in the
+heap as it is. The item moves to the later time only when it reaches the top of the heap.
 """
 
 from __future__ import annotations
@@ -55,18 +55,18 @@ _MILLION = 1_000_000
 MOST_EVENTS = 1_000_000
 """A scenario can have at most this many events, because its whole run stays in memory."""
 MOST_LIVE_EVENTS = 5_000_000
-"""A live cluster can have at most this many events. So can `raftlab run` without `--until`."""
+"""This is the limit of events for a live cluster, and for `raftlab run` without `--until`."""
 
 
 class Simulation:
-    """A cluster that runs.
+    """A simulated cluster, with its network, disks, timers and clients.
 
     Args:
-        cluster: the state to continue from. The simulation owns and changes it. (`begin` creates a new one.)
-        sink: gets every event, in order.
-        checker: looks at every event. Each finding becomes an InvariantBroken event.
-        rules: the rules to use (None: the true ones, with the variants in the cluster's `off`).
-        skip: the number of first events that the sink already has (see `resume`).
+        cluster: The simulation continues from this state, and changes it. For a new cluster, use `begin`.
+        sink: This function gets every event, in order.
+        checker: The checker looks at every event. Each problem that it finds becomes an InvariantBroken event.
+        rules: The nodes follow these rules. The default is `Rules(cluster.off)`.
+        skip: The sink doesn't get this many events at the start, because it has them already (see `resume`).
     """
 
     _last_position = 1 << 62
@@ -120,12 +120,12 @@ class Simulation:
         rules: Rules | None = None,
         scripted: bool = True,
     ) -> Simulation:
-        """Continue from a state between two steps.
+        """Return a simulation that continues an earlier run, even from the middle of a step.
 
         Args:
-            scripted: the rest of the scenario's script goes on, too.
-            cluster: a copy of the state before the step that `done` belongs to. The simulation owns it from now on.
-            done: the first events of that step. They happen again, but the sink doesn't get them again.
+            scripted: If this is false, the remaining commands of the scenario's script don't run.
+            cluster: This is the state before the step. The simulation changes it, so pass a copy.
+            done: These events of the step have already happened. They run again, but the sink doesn't get them.
         """
         first = done[0] if done else None
         if type(first) is ClusterCreated:
@@ -136,7 +136,7 @@ class Simulation:
                 simulation._create(first)
             elif type(first) is CommandGiven and not first.scripted:
                 simulation.give(first.command, first.at_us)
-            elif type(first) is CommandGiven and not scripted:  # the script is not in the queue
+            elif type(first) is CommandGiven and not scripted:  # The heap has no script commands now.
                 simulation._carry_out(first.command, first.at_us, scripted=True)
             else:
                 simulation.take_next()
@@ -145,7 +145,7 @@ class Simulation:
     # -- what rules and commands use (engine.World) ----------------------------------------------------------
 
     def _emitter(self, sink: Callable[[Event], object]) -> Callable[[Event], int]:
-        """Return the function `emit`. It changes the cluster as an event says, and returns the event's position.
+        """Return the function `emit`, which updates the cluster with an event and returns the event's position.
 
         `emit` runs for every event. It uses local names, because looking up attributes would take half of its time.
         """
@@ -182,7 +182,7 @@ class Simulation:
         return emit_checked
 
     def _sender(self) -> Callable[[Step, str, Message, str], None]:
-        """Return `send`, which sends a message from the step's node and draws its fate."""
+        """Return the function `send`, which sends a message from the step's node and schedules its arrival."""
         heap, emit, drawer = self._heap, self.emit, self._network.drawer
 
         def send(step: Step, to: str, message: Message, rule: str) -> None:
@@ -192,7 +192,7 @@ class Simulation:
             sent = MessageSent(now_us, name, step.cause, rule, to, message, due_us, outcome, free_us)  # type: ignore[arg-type]
             position = emit(sent)
             heappush(heap, (due_us, position, _FLIGHT, sent))
-            # Without a session, Raft would append a copied Proposal twice. So don't copy it. etcd never does either.
+            # Don't copy a Proposal without a session, because the leader would append it twice.
             if copy_due_us is not None and (type(message) is not Proposal or message.session):
                 self.duplicate(position, sent, now_us, copy_due_us, position)
 
@@ -226,18 +226,18 @@ class Simulation:
     def duplicate(
         self, position: int, sent: MessageSent | MessageDuplicated, now_us: int, due_us: int, cause: int
     ) -> None:
-        """Let the message from event `position` arrive a second time."""
+        """Schedule a copy of the message that the event at `position` sent. The copy arrives at `due_us`."""
         copy = MessageDuplicated(now_us, sent.node, cause, None, sent.to, sent.message, position, due_us)
         heappush(self._heap, (due_us, self.emit(copy), _FLIGHT, copy))
 
     def retry_at(self, client: str, due_us: int) -> None:
-        """Wake a client at this time, if it has no answer by then."""
+        """Let a client repeat its request at `due_us`, if it has no answer by then."""
         heappush(self._heap, (due_us, _RETRIES + self._number(client), _RETRY, client))
 
     # -- time ------------------------------------------------------------------------------------------------
 
     def next_due_us(self) -> int | None:
-        """Return when the next thing happens by itself (None: never)."""
+        """Return the time of the next item in the heap, or None if the heap is empty."""
         return self._heap[0][0] if self._heap else None
 
     def limit_events(self) -> None:
@@ -245,7 +245,7 @@ class Simulation:
         self._last_position = self.cluster.position + MOST_LIVE_EVENTS
 
     def run(self, until_us: int) -> None:
-        """Let everything happen that is due up to and including a time."""
+        """Handle all messages, timers and commands that are due up to and including `until_us`."""
         heap, cluster, arrive, last = self._heap, self.cluster, self._arrive, self._last_position
         while heap and heap[0][0] <= until_us:
             if cluster.position > last:
@@ -264,7 +264,7 @@ class Simulation:
                 self._take(due_us, position, kind, what)
 
     def run_limited(self, until_us: int, most: int = 0) -> None:
-        """Do the same as `run`, but raise ScenarioError after `most` events (0: MOST_EVENTS)."""
+        """Do the same as `run`, but raise ScenarioError after `most` events. If `most` is 0, use MOST_EVENTS."""
         most = most or MOST_EVENTS
         while self._heap and self._heap[0][0] <= until_us:
             self.take_next()
@@ -280,10 +280,10 @@ class Simulation:
             self.take_next()
 
     def give(self, command: AnyCommand, at_us: int) -> None:
-        """Carry out a person's command, after everything that is due before it.
+        """Run the cluster up to `at_us`, and then carry out a person's command.
 
         Raises:
-            CommandError: the command isn't possible now. It has changed nothing.
+            CommandError: The command isn't possible at that time. It has changed nothing.
         """
         self.run(at_us)
         command = commands.resolve(self.cluster, command)
@@ -291,7 +291,7 @@ class Simulation:
         self._carry_out(command, max(at_us, self.cluster.now_us), scripted=False)
 
     def take_next(self) -> None:
-        """Take the next item from the heap, and let it happen if it is still valid."""
+        """Handle the earliest item in the heap. An outdated item, such as a cancelled timer, has no effect."""
         self._take(*heappop(self._heap))
 
     def _take(self, due_us: int, position: int, kind: int, what: Any) -> None:
@@ -430,7 +430,7 @@ def _skipping(sink: Callable[[Event], object], count: int) -> Callable[[Event], 
 
 
 def _unborn(created: ClusterCreated) -> Cluster:
-    """Return the state before event 0, with the seed and the broken rules."""
+    """Return an empty cluster that has only the seed and the broken rules of `created`."""
     cluster = Cluster.empty()
     cluster.seed, cluster.off = created.seed, created.off
     return cluster

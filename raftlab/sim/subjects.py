@@ -26,11 +26,11 @@ from raftlab.core.model import LinkModel, Parameters, Workload
 from raftlab.sim.drawing import Drawing
 
 _FAULTS_PER_SEQUENCE = 16
-"""This number of ordinary faults causes about as many events as one sequence."""
+"""This many ordinary faults cause about as many events as one fixed sequence of commands."""
 
 
 class Sequences(Drawing):
-    """A campaign of sequences, with up to two ordinary faults before each one. A subclass defines `sequence`."""
+    """A campaign that repeats a sequence of commands, with random faults in between. A subclass defines `sequence`."""
 
     def chaos(self, now_us: int, faults: int) -> int:
         for _ in range(1 + faults // _FAULTS_PER_SEQUENCE):
@@ -47,17 +47,17 @@ class Sequences(Drawing):
     # -- parts of a sequence ------------------------------------------------------------------------------------
 
     def wait(self, now_us: int, low: int, high: int) -> int:
-        """Return a later time: `low` to `high` quarters of the shortest election timeout later."""
+        """Return `now_us` plus a random wait from `low` to `high`. Their unit is a quarter of an election timeout."""
         quarter = self.shortest // 4
         return now_us + self.dice.between(low * quarter, high * quarter)
 
     def whole(self, now_us: int) -> int:
-        """Start and connect all nodes, for long enough that one of them leads."""
+        """Restart and connect all nodes. Return a later time, by which they have probably elected a leader."""
         self.give(now_us, Heal(), *[Restart(name) for name in self.nodes])
         return self.wait(now_us, 8, 16)
 
     def start_election(self, now_us: int, name: str) -> int:
-        """Let a node start an election at once, and give it time to win."""
+        """Let a node start an election at once. Return a later time, so that the node has time to win."""
         self.give(now_us, SetTimer(name, 0))
         return self.wait(now_us, 1, 3)
 
@@ -76,7 +76,7 @@ class Sequences(Drawing):
 
 
 class Members(Sequences):
-    """Small clusters whose members change, one voter at a time, while leaders are cut off and replaced (section 6)."""
+    """A campaign that adds and removes single voters, while leaders are cut off and replaced (§6)."""
 
     def size(self) -> int:
         return min(4, self.dice.between(2, 5))
@@ -112,13 +112,13 @@ class Members(Sequences):
         return self._crossed(now_us, order) if len(order) == 4 and self.dice.one_in(2) else self._grown(now_us, order)
 
     def _grown(self, now_us: int, order: list[str]) -> int:
-        """Let a leader add nodes while few nodes hear the change. Then the other nodes continue without that leader."""
+        """Let a leader add nodes while few voters hear of it. Then cut off that leader, and start an election."""
         first, second, *others = order
         early, joined = self.dice.one_in(2), [first, *self.spares]
         if early:
             self.part(now_us, joined)
         elif others and self.dice.one_in(2):
-            self.part(now_us, others[-1:])  # this node hears nothing of the change
+            self.part(now_us, others[-1:])  # This node hears nothing of the change.
         for wanted in self._steps(first):
             self.give(now_us, ChangeMembers(tuple(wanted), (), "single"))
             now_us = self.wait(now_us, 0, 1 if early else 3)
@@ -135,7 +135,7 @@ class Members(Sequences):
         joined = [first, *self.spares]
         self.part(now_us, joined)
         self.give(now_us, ChangeMembers((*self.nodes, self.spares[0]), (), "single"))
-        # Wait first: a voter ignores candidates for one shortest timeout after it has heard the leader.
+        # Wait first, because a voter ignores candidates for an election timeout after it has heard from the leader.
         now_us = self.wait(now_us, 4, 5)
         self.give(now_us, SetTimer(second, 0))
         now_us += self.dice.between(2 * self.link.latency_us, self.shortest // 4)
@@ -148,14 +148,14 @@ class Members(Sequences):
         return self.wait(now_us, 2, 8)
 
     def _steps(self, first: str) -> list[list[str]]:
-        """Return the lists of voters that the first leader is asked for. The leader must refuse some of them."""
+        """Return the list of voters for each membership change. A correct leader refuses some of these changes."""
         one, both = self.spares
         grown = [[*self.nodes, one], [*self.nodes, one, both]]
         return [[first, one, both]] if self.dice.one_in(3) else grown
 
 
 class Reads(Sequences):
-    """Clients read at fixed nodes, while old leaders are cut off and don't know that they are replaced (6.4)."""
+    """A campaign in which clients read from leaders that are cut off and already replaced (dissertation 6.4)."""
 
     def size(self) -> int:
         return self.dice.between(3, 5)
@@ -164,7 +164,7 @@ class Reads(Sequences):
         return False
 
     def draw_parameters(self) -> Parameters:
-        """Use leases in half of the runs, and start elections as early as possible."""
+        """Use read leases in half of the runs. Keep the election timeouts close to their minimum."""
         it, dice = super().draw_parameters(), self.dice
         self.slow = dice.pick(self.nodes)
         mode = dice.pick(("read_index", "lease"))
@@ -180,7 +180,7 @@ class Reads(Sequences):
         return replace(super().draw_link(), latency_us=self.shortest // 60, jitter_us=self.shortest // 60)
 
     def clocks(self) -> dict[str, int]:
-        """Let the clocks differ as much as a lease allows for."""
+        """With read leases, make one clock slow and the other clocks fast, each by `clock_drift_ppm`."""
         drift = self.parameters.clock_drift_ppm
         if self.parameters.read_mode != "lease":
             return super().clocks()
@@ -211,7 +211,10 @@ class Reads(Sequences):
 
 
 class Leases(Reads):
-    """An old leader reads by its lease while late messages tell its follower of a higher term (6.4.1)."""
+    """A campaign in which a follower learns a higher term late, while its leader reads with a lease.
+
+    The follower must still refuse candidates until the lease is over (dissertation 6.4.1).
+    """
 
     def size(self) -> int:
         return 3
@@ -225,7 +228,7 @@ class Leases(Reads):
         return (Workload(self.dice.between(4, 12) * self.shortest, "a=w{n}"), *readers)
 
     def sequence(self, now_us: int) -> int:
-        """Delay the messages from the leader `late` to `lone`, until `slow` leads and `lone` can't hear `slow`."""
+        """Delay the messages from node `late` to node `lone`. Before they arrive, cut `lone` off from a new leader."""
         dice, slow = self.dice, self.slow
         late, lone = [name for name in self.shuffled() if name != slow]
         now_us = self.whole(now_us)
@@ -247,7 +250,7 @@ class Leases(Reads):
 
 
 class Snapshots(Drawing):
-    """Nodes take many snapshots, followers fall behind, and messages come late or twice (section 7)."""
+    """A campaign in which nodes take many snapshots, and messages come late or twice (§7)."""
 
     def draw_parameters(self) -> Parameters:
         dice = self.dice
@@ -261,7 +264,7 @@ class Snapshots(Drawing):
 
 
 class Disks(Sequences):
-    """Disks are slow, and nodes crash before their writes are on disk (Figure 2)."""
+    """A campaign in which disks are slow, and nodes crash before their writes are on disk (Figure 2)."""
 
     def size(self) -> int:
         return self.dice.between(3, 5)
@@ -277,7 +280,7 @@ class Disks(Sequences):
         )  # fmt: skip
 
     def sequence(self, now_us: int) -> int:
-        """Crash a voter between two elections, so that it forgets a vote. Or let a disk lose its last entries."""
+        """Crash a voter between two vote requests, when its vote may not be on disk. Or let a disk lose entries."""
         dice = self.dice
         first, second, voter, *_ = self.shuffled()
         now_us = self.whole(now_us)
@@ -304,7 +307,7 @@ class Disks(Sequences):
 
 
 class FigureEight(Sequences):
-    """Leaders crash one after the other, when only some nodes have their last entries (5.4.2, Figure 8)."""
+    """A campaign in which each leader crashes while only some nodes have its last entries (§5.4.2, Figure 8)."""
 
     def size(self) -> int:
         return 5
@@ -319,7 +322,7 @@ class FigureEight(Sequences):
         )  # fmt: skip
 
     def sequence(self, now_us: int) -> int:
-        """Play Figure 8 from (a) to (d), if the clients write at the right times."""
+        """Add the crashes and partitions of Figure 8, (a) to (d). The logs match the figure only with lucky timing."""
         one, two, three, _, five = self.shuffled()
         now_us = self.start_election(self.whole(now_us), one)
         self.part(now_us, [one, two])

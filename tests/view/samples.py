@@ -160,8 +160,8 @@ def _elections() -> list[e.Event]:
     refusals = ("voted", "log", "term", "lease", "learner", "unknown")
     return [
         e.BecameFollower(40, "n1", None, "adopt_term", 3, "n2", "n2 is in term 3"),
-        e.BecameFollower(40, "n1", None, "check_quorum", 3, None, "no quorum has answered for an election timeout"),
-        e.BecameFollower(40, "n1", None, "leave_cluster", 3, None, "it is no voter any more"),
+        e.BecameFollower(40, "n1", None, "check_quorum", 3, None, "no majority has answered for an election timeout"),
+        e.BecameFollower(40, "n1", None, "leave_cluster", 3, None, "it is no longer a voter"),
         e.BecamePreCandidate(40, "n1", None, "ask_first", 3),
         e.BecameCandidate(40, "n1", None, "start_election", 3),
         e.BecameCandidate(40, "n1", None, "take_over", 3),

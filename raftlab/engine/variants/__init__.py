@@ -1,8 +1,8 @@
-"""Broken variants: named replacements for rules. The rulebook says which property each one breaks.
+"""Broken variants of the rules. core.rulebook says which property of Raft each variant breaks.
 
-A variant is a function (or several) with the name and signature of a rule. It makes a mistake that somebody really
-made. `Rules(off=("vote-twice",))` uses it instead of the true rule. Nothing else changes, so only this mistake breaks
-the run.
+A variant replaces one or more rules with functions that make a typical mistake. Their docstrings begin with "Wrong".
+For example, `Rules(off=("vote-twice",))` replaces `vote_once` with `vote_for_all`. Nothing else changes, so any damage
+comes from this one mistake.
 """
 
 from __future__ import annotations

@@ -18,12 +18,12 @@ if TYPE_CHECKING:
 
 
 def promise_at_once(step: Step, to: str, message: Message, rule: str) -> None:
-    """Wrong: a node confirms entries and votes before they are on its disk."""
+    """Wrong: a node sends its votes and confirmations without waiting for the disk."""
     step.send(to, message, rule)
 
 
 def vote_at_once(step: Step, to: str, message: Message, rule: str) -> None:
-    """Wrong for votes only: after a crash the node has forgotten a vote that a candidate has counted."""
+    """Wrong: a node sends its vote before the vote is on disk. After a crash, the node can vote again."""
     if isinstance(message, RequestVoteReply):
         step.send(to, message, rule)
     else:
@@ -31,19 +31,19 @@ def vote_at_once(step: Step, to: str, message: Message, rule: str) -> None:
 
 
 def start_from_any_disk(node: Node) -> bool:
-    """Wrong: a node starts although its log has lost its end."""
+    """Wrong: a node starts although its disk has lost the last entries of its log."""
     return False
 
 
 def execute_without_sessions(step: Step, entries: tuple[Entry, ...]) -> tuple[Result, ...]:
-    """Wrong: a node applies every entry, although a client can have repeated its request."""
+    """Wrong: a node applies every entry, so a request that a client has repeated is applied twice."""
     return step.node.machine.plan_without_sessions(entries)
 
 
 def append_compacted_again(step: Step, entries: tuple[Entry, ...]) -> None:
     """Wrong: a node stores an entry again that is already in its snapshot.
 
-    In the real bug, entries didn't have their own indices: each appended entry got the next one.
+    In the real bug, entries didn't carry their index, so the old entries went to the end of the log.
     """
     log = step.node.log
     if entries[0].index > log.snapshot_index:

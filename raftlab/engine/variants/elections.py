@@ -14,29 +14,29 @@ if TYPE_CHECKING:
     from raftlab.engine.step import Step
 
 
-# -- Which candidate to vote for (5.4.1) --------------------------------------------------------------------------
+# -- Which candidate to vote for (§5.4.1) -------------------------------------------------------------------------
 
 
 def compare_nothing(step: Step, request: RequestVote | PreVote) -> bool:
-    """Wrong: the candidate can have any log."""
+    """Wrong: a voter accepts a candidate without looking at the candidate's log."""
     return True
 
 
 def compare_lengths(step: Step, request: RequestVote | PreVote) -> bool:
-    """Wrong: the longer log wins. But uncommitted entries make a log long, too."""
+    """Wrong: a voter compares only the lengths of the logs. But a long log can still lack committed entries."""
     return request.last_log_index >= step.node.log.last_index
 
 
 def compare_with_commit_index(step: Step, request: RequestVote | PreVote) -> bool:
-    """Wrong: the candidate needs only what the voter knows to be committed. But a voter learns that late."""
+    """Wrong: a voter compares the candidate's log only with its own commit index, which can be out of date."""
     return request.last_log_index >= step.node.commit_index
 
 
-# -- One vote a term, counted once (5.2) --------------------------------------------------------------------------
+# -- One vote in each term, counted once (§5.2) -------------------------------------------------------------------
 
 
 def vote_for_all(step: Step, candidate: str) -> bool:
-    """Wrong: every candidate gets the vote."""
+    """Wrong: a node votes for a candidate even if it has already voted for another one in this term."""
     return True
 
 
@@ -57,20 +57,20 @@ def count_answers(step: Step, voter: str, reply: RequestVoteReply) -> None:
         election.count_vote(step, voter, reply)
 
 
-# -- Terms (5.1, 5.2) ---------------------------------------------------------------------------------------------
+# -- Terms (§5.1, §5.2) -------------------------------------------------------------------------------------------
 
 
 def keep_term(step: Step, rule: str) -> None:
-    """Wrong: a candidate starts an election in its current term."""
+    """Wrong: a candidate starts an election without raising its term."""
 
 
 def lead_on(step: Step, term: int, sender: str) -> None:
-    """Wrong: a leader takes over a higher term and still leads, now in that term."""
+    """Wrong: a leader or candidate that sees a higher term moves to that term, but keeps its role."""
     role = step.node.role
     if role is LEADER or role is CANDIDATE:
         step.because(step.emit(TermAdvanced(*step.stamp, "adopt_term", term)))
         if role is LEADER:
-            step.rules.become_leader(step)  # The event shows which term the node now leads.
+            step.rules.become_leader(step)  # The trace must show that the node leads the new term.
     else:
         election.adopt_term(step, term, sender)
 

@@ -1,7 +1,7 @@
-"""Broken variants of the rules that keep a cluster working: no data is lost, but the cluster does hardly anything.
+"""Broken variants that lose no data, but keep the cluster from making progress.
 
-Some of these rules have a parameter, too (pre-vote, check-quorum, the election timeout). A scenario for such a variant
-turns the parameter on, and the variant breaks the rule behind it.
+Some of these rules work only if a parameter such as `pre-vote` or `check-quorum` is on. The scenario for such a variant
+turns the parameter on, and the variant then breaks the rule.
 """
 
 from __future__ import annotations
@@ -25,7 +25,7 @@ def same_timeout(step: Step) -> None:
 
 
 def tenth_of_a_timeout(step: Step) -> None:
-    """Wrong: the timeouts are so short that no vote comes back in time."""
+    """Wrong: the election timeouts are ten times too short, so they can run out before the votes arrive."""
     node, parameters = step.node, step.cluster.parameters
     low, high = parameters.election_timeout_min_us // 10, parameters.election_timeout_max_us // 10
     after_us = step.chance.between(low, high, "election timeout", node.name, node.timeouts_drawn)  # not for people
@@ -44,12 +44,12 @@ def lead_on_alone(step: Step) -> None:
 
 
 def listen_to_anybody(step: Step, candidate: str, request: RequestVote | PreVote) -> bool:
-    """Wrong: a node takes over the term of a candidate, although it hears its leader."""
+    """Wrong: a node moves to a candidate's higher term, although it still hears from its leader."""
     return False
 
 
 def refuse_as_no_voter(step: Step, candidate: str, request: RequestVote) -> None:
-    """Wrong: a node refuses because its own log doesn't make it a voter. But the candidate's log can."""
+    """Wrong: a node refuses to vote if its own log doesn't list it as a voter. But its log can be out of date."""
     node = step.node
     if election.is_voter(node.config, node.name):
         election.grant_vote(step, candidate, request)

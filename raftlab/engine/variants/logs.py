@@ -19,16 +19,16 @@ def commit_any_term(step: Step, index: int) -> bool:
     return True
 
 
-# -- What a follower does with an AppendEntries (5.3) -------------------------------------------------------------
+# -- What a follower does with an AppendEntries (§5.3) ------------------------------------------------------------
 
 
 def compare_no_terms(step: Step, message: AppendEntries) -> bool:
-    """Wrong: the entry before the new ones can be from any term. (A log is an array, so a gap is still refused.)"""
+    """Wrong: a follower checks only that it has an entry before the new ones, and ignores that entry's term."""
     return message.prev_log_index <= step.node.log.last_index
 
 
 def replace_tail(step: Step, entries: tuple[Entry, ...]) -> None:
-    """Wrong: the message replaces the end of the log, even without a conflict. But the message can be an old one."""
+    """Wrong: a follower replaces the end of its log even without a conflict. So a late message deletes entries."""
     log = step.node.log
     entries = tuple([entry for entry in entries if entry.index > log.snapshot_index])
     if not entries:
@@ -39,7 +39,7 @@ def replace_tail(step: Step, entries: tuple[Entry, ...]) -> None:
 
 
 def follow_commit_to_the_end(step: Step, message: AppendEntries, equal_up_to: int) -> None:
-    """Wrong: a follower commits up to the end of its log, although the message matches only a part of it."""
+    """Wrong: a follower commits entries that the message doesn't cover. These can differ from the leader's entries."""
     index = min(message.leader_commit, step.node.log.last_index)
     if index > step.node.commit_index:
         step.because(step.emit(CommitAdvanced(*step.stamp, "follow_commit", index)))
@@ -56,33 +56,33 @@ def beat_before_entries(step: Step, peer: str, rule: str) -> None:
 
 
 def refuse_and_commit(step: Step, leader: str, message: AppendEntries) -> None:
-    """Wrong: refuse the entries, but take over the leader's commit index."""
+    """Wrong: a follower refuses the entries, but still uses the leader's commit index."""
     follow_commit_to_the_end(step, message, 0)
     replication.refuse_entries(step, leader, message)
 
 
 def acknowledge_all(step: Step, leader: str, message: AppendEntries, equal_up_to: int) -> None:
-    """Wrong: a follower confirms its whole log, although the message matches only a part of it."""
+    """Wrong: a follower confirms its whole log, although the message covers only the beginning of that log."""
     replication.acknowledge(step, leader, message, step.node.log.last_index)
 
 
-# -- What a leader does with a refusal (5.3) ----------------------------------------------------------------------
+# -- What a leader does with a refusal (§5.3) ---------------------------------------------------------------------
 
 
 def match_up_to_hint(step: Step, peer: str, reply: AppendEntriesReply) -> None:
-    """Wrong: the leader takes the hint in a refusal as a confirmation."""
+    """Wrong: after a refusal, the leader counts all entries before the follower's conflict as confirmed."""
     if _believe_hint(step, peer, reply):
         progress.back_off(step, peer, reply)
 
 
 def match_up_to_hint_in_window(step: Step, peer: str, reply: AppendEntriesReply) -> None:
-    """Wrong: with pipelining, too, the leader takes the hint in a refusal as a confirmation."""
+    """Make the same mistake as `match_up_to_hint` when pipelining is on."""
     if _believe_hint(step, peer, reply):
         progress.back_off_window(step, peer, reply)
 
 
 def _believe_hint(step: Step, peer: str, reply: AppendEntriesReply) -> bool:
-    """Return whether the follower is still a member after the commit."""
+    """Raise matchIndex to just before the conflict, and try to commit. Return whether `peer` is still a member."""
     node = step.node
     old = node.progress[peer]
     match = min(reply.conflict_index - 1, node.log.last_index)

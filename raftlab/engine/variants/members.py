@@ -17,18 +17,18 @@ if TYPE_CHECKING:
 
 
 def quorum_of_the_union(step: Step, names: Collection[str]) -> bool:
-    """Wrong: count one majority of all old and new voters together. This majority can lack most old voters."""
+    """Wrong: a node counts one majority of all old and new voters together. This majority can lack most old voters."""
     config = step.node.config
     union = {*config.voters, *config.outgoing}
     return 2 * len(union.intersection(names)) > len(union)
 
 
 def overlook_config(step: Step, entry: Entry) -> None:
-    """Wrong: ignore a configuration in the log until it is committed."""
+    """Wrong: a node ignores a configuration in its log until the entry is committed."""
 
 
 def use_committed_configs(step: Step) -> None:
-    """Wrong: use a configuration only after it is committed."""
+    """Wrong: a node starts to use a configuration only when the entry is committed."""
     node = step.node
     first = node.last_applied + 1
     applying.apply_committed(step)
@@ -38,7 +38,7 @@ def use_committed_configs(step: Step) -> None:
 
 
 def recover_committed_config(step: Step) -> None:
-    """Wrong: a restart brings back an old configuration, because the commit index isn't on disk."""
+    """Wrong: after a restart, a node goes back to the newest configuration that it knows to be committed."""
     node = step.node
     config, index = config_at(node, node.commit_index)
     if index != node.config_index:
@@ -47,7 +47,7 @@ def recover_committed_config(step: Step) -> None:
 
 
 def change_without_own_commit(step: Step) -> bool:
-    """Wrong: a leader changes the members before it has committed anything in its own term."""
+    """Wrong: a leader starts a membership change before it has committed an entry of its own term."""
     return True
 
 
@@ -57,7 +57,7 @@ def change_several(step: Step, changed: set[str]) -> bool:
 
 
 def change_while_pending(step: Step) -> bool:
-    """Wrong: start a change before the last one is committed. Together they change several voters."""
+    """Wrong: a leader starts a membership change before the previous change is committed."""
     return True
 
 
