@@ -1,10 +1,8 @@
-"""Find from the messages how far the clocks of the nodes differ.
+"""Use the messages between nodes to find out how much their clocks differ.
 
-A message can't arrive before it is sent. So each message from a to b gives a bound: offset(b) - offset(a) <= arrival -
-sending. Only messages that occur once are used.
-
-Clocks that can agree are left alone. For the others, the correction is the middle of both bounds, as in NTP. If
-messages went only one way, it is the smallest one that puts each arrival after its sending.
+A message can't arrive before it is sent. So a message from a to b gives a limit: `offset(b) - offset(a) <= arrival time
+- sending time`. Messages in both directions give two limits, and we use the middle, as NTP does. With only one
+direction, we use the smallest possible correction. If no message contradicts the clocks, we don't correct them.
 """
 
 from __future__ import annotations
@@ -15,16 +13,16 @@ if TYPE_CHECKING:
     from collections.abc import Iterable, Sequence
 
 SLACK_US: Final = 20_000
-"""Clocks that seem further apart than this (and than their stamps are coarse) are put right."""
+"""We ignore differences between clocks up to this time, plus the resolution of their time stamps."""
 
 _NO_BOUND: Final = 1 << 62
 
 Bounds = dict[tuple[str, str], tuple[int, int]]
-"""(a, b): offset(b) - offset(a) is at most the first, give or take the second, in microseconds."""
+"""Maps the clocks (a, b) to the upper limit of offset(b) - offset(a) and its tolerance, both in microseconds."""
 
 
 class Delay(NamedTuple):
-    """How long a message from clock `a` to clock `b` seems to take, and how coarse its two times are."""
+    """The time that a message from clock `a` to clock `b` seems to take, and the resolution of the time stamps."""
 
     a: str
     b: str
@@ -33,7 +31,7 @@ class Delay(NamedTuple):
 
 
 class _Edge(NamedTuple):
-    """Two clocks: offset(b) - offset(a) is between `least` and `most`, give or take `slack`."""
+    """The limits for two clocks: offset(b) - offset(a) is from `least` to `most`, with the tolerance `slack`."""
 
     width: int
     a: str
@@ -56,7 +54,7 @@ class _Edge(NamedTuple):
 
 
 def find_offsets(delays: Iterable[Delay]) -> dict[str, int]:
-    """Return by how many microseconds each wrong clock is ahead of the clock that agrees with most others."""
+    """Return how far each wrong clock is ahead, in microseconds. The clock that most others agree with is right."""
     edges = sorted(_edges(_bounds(delays)), key=lambda edge: (edge.width >= _NO_BOUND, not edge.agree, edge))
     clocks = sorted({clock for edge in edges for clock in (edge.a, edge.b)})
     if all(edge.agree for edge in edges):
@@ -73,7 +71,7 @@ def _friends(clock: str, edges: Iterable[_Edge]) -> int:
 
 
 def _spread(root: str, edges: Sequence[_Edge], offsets: dict[str, int]) -> None:
-    """Find the offsets of all clocks that are connected with `root`, by the surest edge first."""
+    """Add the offsets of all clocks that `edges` connect with `root`. Earlier edges in the list are used first."""
     offsets[root] = 0
     while True:
         edge = next((edge for edge in edges if (edge.a in offsets) != (edge.b in offsets)), None)
@@ -86,7 +84,7 @@ def _spread(root: str, edges: Sequence[_Edge], offsets: dict[str, int]) -> None:
 
 
 def _near(edge: _Edge, known: int) -> int:
-    """Return one clock's offset from that of the other. Prefer 0 if it is possible."""
+    """Return the offset of one clock of the edge, given the `known` offset of the other. Prefer 0 if possible."""
     may_be_right = edge.least - edge.slack <= -known <= edge.most + edge.slack
     return 0 if may_be_right else known + edge.guess
 
@@ -101,7 +99,7 @@ def _edges(bounds: Bounds) -> Iterable[_Edge]:
 
 
 def _bounds(delays: Iterable[Delay]) -> Bounds:
-    """Return the quickest message in each direction between two clocks."""
+    """Return the shortest delay in each direction between two clocks, with its tolerance."""
     bounds: Bounds = {}
     for a, b, delay_us, resolution_us in delays:
         if a != b:

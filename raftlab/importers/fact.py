@@ -1,4 +1,4 @@
-"""What the lines of foreign logs say, before anybody's name is known and before the files are put in order."""
+"""A fact is a parsed line or record from a file of etcd. A stream is a list of facts in their original order."""
 
 from __future__ import annotations
 
@@ -8,12 +8,12 @@ from msgspec import Struct
 
 
 class Fact(Struct, eq=False):
-    """One line: who says it, when, and what, in the source's own identifiers.
+    """One parsed line or record. `node` is the id that etcd uses, not the name in the trace.
 
-    `form` is the name of the line's form (raft_forms.py), `args` are the pieces that the form picks out, `payload` what
-    isn't text (a message from the wire, a record of a WAL, a poll). `needs` are facts that must have been told before
-    (the sending before the arrival), `told` says whether this one has been, and `position` is where the event stands
-    that others call their cause; a sending knows its `arrival`, an arrival its `sending`.
+    `form` is the kind of line, such as "vote_sent" (see etcd/raft_lines.py), and `args` are the values in it. `payload`
+    is a captured message, a WAL record or a poll. The facts in `needs` must come earlier in the trace. `told` says
+    whether the fact is already handled. `position` is the position of its event, if later events need it as their
+    cause. `sending` and `arrival` link the two ends of a message.
     """
 
     source: int
@@ -32,12 +32,11 @@ class Fact(Struct, eq=False):
 
 
 class Stream(Struct, eq=False):
-    """One writer's facts, in its own order.
+    """The facts from one node or one capture, in their original order.
 
-    `clock` says whose clock stamped them: a node's id for what that node wrote, another word ("tap", "poller") for
-    what a third party wrote, None where there is no clock at all (a WAL; the facts' at_us mean nothing then).
-    `node` is the id of the node that all facts are about, "" if they are about several. `resolution_us` is how
-    coarse the stamps are.
+    `clock` names the source of the times: a node's id, "tap" (captured messages) or "poller". It is None for a WAL,
+    which has no times. `node` is the id of the node that all facts are about, or "". `resolution_us` is the precision
+    of the time stamps.
     """
 
     facts: list[Fact]

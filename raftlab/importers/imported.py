@@ -1,7 +1,7 @@
-"""Build a trace from lines, and count what became of each line.
+"""Build a trace from lines, and count the used and the skipped lines.
 
-If no line shows that a message arrived, a MessageDropped ("unseen") ends it a second later. The message can be lost, or
-its arrival was only not logged.
+If no line shows that a message arrived, a MessageDropped with the reason "unseen" follows one second later. Perhaps the
+message was lost, or perhaps its arrival was not logged.
 """
 
 from __future__ import annotations
@@ -34,7 +34,7 @@ A_COPY: Final = stored("the same bytes as {file}")
 
 @contextmanager
 def without_collector() -> Iterator[None]:
-    """Pause Python's garbage collector. It would search all lines again and again, although all are still needed."""
+    """Pause Python's garbage collector. It would waste time on the many lines that we keep in memory."""
     was_enabled = gc.isenabled()
     gc.disable()
     try:
@@ -45,10 +45,10 @@ def without_collector() -> Iterator[None]:
 
 
 class FileReport(Struct):
-    """What became of one file's lines.
+    """Counts the used and the skipped lines of one file.
 
-    `told` lines became one event or several (`events` in all); every other line is counted in `skipped` under its
-    reason: lines == told + sum(skipped.values()).
+    `told` is the number of lines that gave events, and `events` is the number of these events. `skipped` counts all
+    other lines by their reason.
     """
 
     file: str
@@ -59,12 +59,12 @@ class FileReport(Struct):
     skipped: dict[str, int] = {}
 
     def skip(self, reason: str, lines: int = 1) -> None:
-        """Count lines that became no event."""
+        """Count lines that gave no event."""
         self.skipped[reason] = self.skipped.get(reason, 0) + lines
 
     @property
     def is_copy(self) -> bool:
-        """Whether the file wasn't read because another one has the same bytes."""
+        """Return whether the file was skipped because another file has the same bytes."""
         return any(reason.startswith(A_COPY.format(file="")) for reason in self.skipped)
 
     def reasons(self) -> str:
@@ -74,14 +74,12 @@ class FileReport(Struct):
 
 
 class Imported(Struct):
-    """One cluster's trace, from the files of its nodes.
+    """The trace of one cluster, from the files of its nodes.
 
-    `events` are in their final order (an event's position is its index); `origins[i]` is where events[i] came from,
-    None for what no single line says. `nodes` are the keys in order of appearance. `unit` is "clock" (at_us counts
-    microseconds since the Unix epoch) or "step" (the source has no clock; at_us counts events). `clocks` says by how
-    many microseconds the clocks of some nodes were ahead (behind: below 0) before they were put right; `origins` keep
-    the stamps as they were. `cut_short` names a file that is incomplete. `checked`: the reader has checked the rules
-    itself, and the broken ones are among the events.
+    `origins[i]` is the line that `events[i]` comes from, or None. `nodes` has the names of the nodes. `unit` says what
+    `at_us` counts: microseconds since 1970 ("clock"), microseconds since the start ("us"), or steps ("step"). `clocks`
+    says by how many microseconds each corrected clock was ahead. `origins` keep the original time stamps. `cut_short`
+    is a warning about incomplete input, or "". If `checked` is true, the events already include the broken rules.
     """
 
     events: list[Event]
@@ -114,7 +112,7 @@ S = TypeVar("S", bound=TimedLine)
 
 
 class TraceBuilder:
-    """The events so far. `now_us` and `origin` belong to the current line."""
+    """Collects the events of a trace. `now_us` and `origin` are the time and the place of the current line."""
 
     def __init__(self) -> None:
         self.events: list[Event] = []
@@ -125,8 +123,8 @@ class TraceBuilder:
         self._unseen: deque[tuple[int, str, str, int]] = deque()
 
     def turn_to(self, at_us: int, origin: Origin | None) -> None:
-        """Begin a new line. The time never goes back."""
-        if not self.now_us <= at_us <= LAST_S * 1_000_000:  # A corrected clock can pass the year 9999.
+        """Set the time and the origin for the next events. The time never goes back."""
+        if not self.now_us <= at_us <= LAST_S * 1_000_000:  # A corrected time can be after the year 9999.
             at_us = min(max(at_us, self.now_us), LAST_S * 1_000_000)
         self.origin = None
         while self._unseen and self._unseen[0][0] <= at_us:
@@ -137,7 +135,7 @@ class TraceBuilder:
     def add_line(self, report: FileReport, line: S, make_events: Callable[[S], str | None]) -> None:
         """Add the events of one line, and count the line in its report.
 
-        If `make_events` makes no event, it returns the reason.
+        If `make_events` adds no event, it must return the reason.
         """
         self.turn_to(line.at_us, Origin(report.file, line.line, line.stamp))
         before = len(self.events) or 1  # The ClusterCreated belongs to no line.
@@ -157,11 +155,11 @@ class TraceBuilder:
         return Imported(self.events, self.origins, knows, tuple(self.nodes), unit, reports)
 
     def emit(self, kind: type[Event], node: str | None, cause: int | None = None, **fields: Any) -> int:
-        """Add an event, and return its position. A ClusterCreated comes before the first one."""
+        """Add an event, and return its position. Before the first event, also add a ClusterCreated."""
         return self.add(kind, node, cause, fields)
 
     def add(self, kind: type[Event], node: str | None, cause: int | None, fields: dict[str, Any]) -> int:
-        """Like `emit`, but change `fields` in place. This saves two copies."""
+        """Add an event as `emit` does, but faster: this method doesn't copy `fields`, and can change them."""
         if not self.events:
             self.events.append(ClusterCreated(self.now_us, None, None, None))
             self.origins.append(None)
@@ -176,7 +174,7 @@ class TraceBuilder:
         return len(self.events) - 1
 
     def steps(self, facts: Iterable[Fact]) -> Iterator[Fact]:
-        """Give each fact without a clock the number of events before it as its time."""
+        """Yield the facts, and set each `at_us` to the number of events so far. This is for files without times."""
         for fact in facts:
             fact.at_us = len(self.events)
             yield fact

@@ -1,4 +1,4 @@
-"""What the logs have shown of one node so far. Only news becomes an event."""
+"""Track what the log files have shown about one node, and emit an event for each change."""
 
 from __future__ import annotations
 
@@ -16,8 +16,8 @@ if TYPE_CHECKING:
 class KnownNode:
     """One node. `known` has the fields of `NodeObserved` that are known now, such as "term" and "role".
 
-    `cause` is the event that explains the next change of role. `reason` says in words why the node will step down,
-    and `next_leader` whom it will follow then.
+    `cause` is the position of the event that explains the next change of role. If the node steps down next, `reason`
+    says why, and `next_leader` is its new leader.
     """
 
     def __init__(self, name: str, trace: TraceBuilder) -> None:
@@ -27,7 +27,7 @@ class KnownNode:
         self.reason = ""
         self.next_leader: str | None = None
         self._counted_itself = False
-        self._last_yes: int | None = None  # the cause of a win, even if a refusal is counted after it
+        self._last_yes: int | None = None  # The last counted vote causes the win, even if a refusal comes later.
 
     def __getitem__(self, field: str) -> Any:
         return self.known.get(field, UNKNOWN)
@@ -37,18 +37,18 @@ class KnownNode:
         return self.trace.add(kind, self.name, cause, fields)
 
     def observe(self, **fields: Any) -> None:
-        """Hear that the node has these values, but not how it got them."""
+        """Record values that a line shows without their cause. Emit NodeObserved if one of them is new."""
         if not fields.items() <= self.known.items():
             self.emit(e.NodeObserved, **fields)
             self.known.update(fields)
 
     def forget(self, *fields: str) -> None:
-        """Hear that these values can change without a line in the log."""
+        """Mark these fields as unknown, because they can change without a line in the log file."""
         if lost := [field for field in fields if self.known.pop(field, UNKNOWN) is not UNKNOWN]:
             self.emit(e.NodeObserved, unknown=tuple(lost))
 
     def hear_term(self, term: int, *, just_now: bool = False) -> None:
-        """Hear the node's term. Unless the term has begun `just_now`, the node can have a vote and a leader in it."""
+        """Record the node's term. If the term is new and didn't begin `just_now`, vote and leader become unknown."""
         if term is UNKNOWN or term == self["term"]:
             return
         if self["term"] is UNKNOWN or term < self["term"]:
@@ -62,25 +62,25 @@ class KnownNode:
                 self.forget("vote", "leader")
 
     def advance(self, term: int, cause: int | None) -> None:
-        """Hear that this term begins now, unless the node has reached it before."""
+        """Emit that this term begins now, unless the node has already reached it."""
         if self["term"] is UNKNOWN or term > self["term"]:
             self.emit(e.TermAdvanced, cause, term=term)
             self.known.update(term=term, vote=None, leader=None)
 
     def follow(self, term: int = UNKNOWN, leader: str | None = None, reason: str = "") -> None:
-        """Hear that the node becomes a follower."""
+        """Emit that the node becomes a follower."""
         self.hear_term(term, just_now=True)
         leader = leader or self.next_leader
         self.emit(e.BecameFollower, self.cause, term=term, leader=leader, reason=reason or self.reason)
         self._has_role(FOLLOWER, leader, None)
 
     def start_pre_vote(self, term: int = UNKNOWN) -> None:
-        """Hear that the node asks if it could win."""
+        """Emit that the node becomes a pre-candidate, which asks the others whether it could win."""
         self.hear_term(term)
         self._has_role(PRE_CANDIDATE, None, self.emit(e.BecamePreCandidate, self.cause, term=term))
 
     def start_election(self, term: int = UNKNOWN) -> None:
-        """Hear that the node becomes a candidate. A candidate has a new term, and votes for itself (5.2)."""
+        """Emit that the node becomes a candidate in a new term, and votes for itself (Raft paper, 5.2)."""
         if self["role"] == PRE_CANDIDATE:
             self.cause = self._last_yes or self.cause
         if term is UNKNOWN:
@@ -95,7 +95,7 @@ class KnownNode:
         self.vote(self.name, term)
 
     def lead(self, term: int = UNKNOWN) -> None:
-        """Hear that the node becomes the leader."""
+        """Emit that the node becomes the leader."""
         self.hear_term(term)
         if self["vote"] is UNKNOWN:
             self.observe(vote=self.name)
@@ -108,7 +108,7 @@ class KnownNode:
         self._counted_itself, self._last_yes = False, None
 
     def vote(self, candidate: str, term: int = UNKNOWN, pre: bool = False) -> None:
-        """Hear that the node votes. A pre-vote changes nothing."""
+        """Emit that the node votes for `candidate`. A pre-vote (`pre`) doesn't change the node's state."""
         if not pre:
             self.hear_term(term)
             if self["vote"] == candidate and term is not UNKNOWN:
@@ -119,7 +119,7 @@ class KnownNode:
         self.emit(e.VoteGranted, self.cause, candidate=candidate, term=term, pre=pre)
 
     def count_vote(self, cause: int | None, voter: str, granted: bool, term: int = UNKNOWN, pre: bool = False) -> None:
-        """Hear that the node counts an answer. Its own vote counts only once."""
+        """Emit that the candidate counts a vote or a refusal. Its own vote counts only once."""
         if voter != self.name or not self._counted_itself:
             self.cause = self.emit(e.VoteCounted, cause, voter=voter, granted=granted, term=term, pre=pre)
             self._counted_itself |= voter == self.name
@@ -127,13 +127,13 @@ class KnownNode:
                 self._last_yes = self.cause
 
     def use_config(self, config: Config, index: int = 0, cause: int | None = None, starting: bool = False) -> None:
-        """Hear which voters and learners the node has."""
+        """Emit the node's configuration (its voters and learners), if it has changed."""
         if config != self["config"]:
             self.emit(e.ConfigChanged, cause, config=config, index=index, starting=starting)
             self.known["config"] = config
 
     def learn_leader(self, leader: str | None, term: int = UNKNOWN) -> None:
-        """Hear who the node's leader is."""
+        """Emit the node's leader, if it has changed."""
         self.hear_term(term)
         if leader not in (None, self.name):
             self._is_follower(term)
@@ -149,13 +149,13 @@ class KnownNode:
             self.forget("leader")
 
     def commit(self, index: int) -> None:
-        """Hear that the node has committed all entries up to `index`."""
+        """Emit the node's commit index, if it has risen."""
         if index > self.known.get("commit", 0):
             self.emit(e.CommitAdvanced, index=index)
             self.known["commit"] = index
 
     def restart(self) -> None:
-        """Hear that the node starts again. It keeps its term and its vote."""
+        """Emit that the node restarts. It keeps its term and its vote."""
         self.emit(e.NodeRestarted)
         self.known = {field: self[field] for field in ("term", "vote") if field in self.known}
         self._has_role(FOLLOWER, None, None)

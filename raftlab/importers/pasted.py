@@ -1,6 +1,6 @@
 """Clean a log that somebody has copied from an editor, a terminal or a web page. Each line keeps its number.
 
-The beginning of a file decides if it needs cleaning. So a log that is as its program wrote it costs little time here.
+Only the beginning of a file decides whether it needs cleaning. This keeps reading fast for normal log files.
 """
 
 from __future__ import annotations
@@ -46,7 +46,7 @@ def clean_head(head: bytes) -> bytes:
 
 
 def clean_lines(source: Source, report: FileReport, progress: Progress | None = None) -> Iterator[tuple[int, bytes]]:
-    """Return all lines of a file with their numbers, cleaned, and the oldest first."""
+    """Return the cleaned lines of a file with their numbers. Reverse them if the newest line is first."""
     lines = source.lines(progress)
     if _needs_cleaning(source.head):
         lines = _clean_all(source, lines)
@@ -56,11 +56,11 @@ def clean_lines(source: Source, report: FileReport, progress: Progress | None = 
 
 
 def _without_copies(lines: Iterable[tuple[int, bytes]], report: FileReport) -> Iterator[tuple[int, bytes]]:
-    """Skip each piece that the file has twice. A second copy of a node's first start would look like lost data."""
+    """Skip blocks of lines that were pasted twice. A second copy of a node's first start would look like lost data."""
     first: dict[int, int] = {}
     for is_new, group in groupby(lines, lambda it: first.setdefault(hash(it[1].rstrip()), it[0]) == it[0]):
         piece = group if is_new else list(group)  # noqa: B031 (only one branch runs)
-        # A program can write equal lines, but not again with 3 different times that it has used before.
+        # A program can repeat a line. But repeated lines with 3 different exact times must be a copy.
         if is_new or len({found[0] for _, line in piece if (found := _EXACT_TIME.search(line))}) < 3:
             yield from piece
             continue
@@ -70,14 +70,14 @@ def _without_copies(lines: Iterable[tuple[int, bytes]], report: FileReport) -> I
 
 
 def read_prefix(prefix: str) -> tuple[str, str]:
-    """Return the host or container, and the last time, from what stands before a message. Each can be ""."""
+    """Return the host (or container) and the last time stamp in the prefix of a line. Missing parts are ""."""
     (start, end), (time_start, time_end) = _prefix_places(prefix.encode(errors="replace").translate(_ZEROS))
     return prefix[start:end], prefix[time_start:time_end]
 
 
 @lru_cache(maxsize=1024)
 def _prefix_places(shape: bytes) -> tuple[tuple[int, int], tuple[int, int]]:
-    """Return where the host and the time are. Most prefixes differ only in digits, so `shape` has 0 for each digit."""
+    """Return the spans of the host and the time in a prefix. All digits in `shape` are 0, which helps the cache."""
     prefix = shape.decode()
     if stamps := list(STAMP.finditer(prefix)):
         found = _SYSLOG_HOST.match(prefix, stamps[0].end()) or _FIRST_WORD.match(prefix, 0, stamps[0].start())
@@ -94,14 +94,14 @@ def _needs_cleaning(head: bytes) -> bool:
 def _clean_all(source: Source, lines: Iterator[tuple[int, bytes]]) -> Iterator[tuple[int, bytes]]:
     count = 0
     for number, line in lines:
-        if line != b"\0":  # in UTF-16, this is the second half of the last line break
+        if line != b"\0":  # In UTF-16, a single zero is the second half of the last line break.
             count = number
             yield number, _clean(line)
     source.line_count = count
 
 
 def _clean(line: bytes) -> bytes:
-    line = _COLOUR.sub(b"", line.replace(b"\0", b""))  # without its zeros, English text in UTF-16 is ASCII
+    line = _COLOUR.sub(b"", line.replace(b"\0", b""))  # Without its zeros, English UTF-16 text is ASCII.
     line = line.replace(_NO_BREAK_SPACE, b" ")
     margin = _MARGIN.match(line)
     if margin is None:
@@ -111,7 +111,7 @@ def _clean(line: bytes) -> bytes:
 
 
 def _newest_first(lines: Iterable[bytes]) -> bool:
-    """Return whether the time nearly always falls. One fall proves nothing: a new day or another log can begin."""
+    """Return whether the lines are in reverse order. One jump back is not enough: a new day can begin there."""
     stamps = (STAMP.search(line[:200].decode("latin-1")) for line in lines)
     times = [at_us for stamp in stamps if stamp and (at_us := micros_without_date(stamp[0])) is not None]
     falls = sum(later < earlier for earlier, later in pairwise(times))

@@ -1,7 +1,7 @@
-"""Texts of foreign logs, made safe to show.
+"""Make the texts from log files safe to show.
 
-A damaged (or a malicious) log may hold control characters: on a terminal they would clear the screen, change its title,
-or turn the text around. They are written out as escapes, wherever a text becomes part of an event.
+A damaged or malicious log can contain control characters. These could clear a terminal, change its title, or reverse
+the text. So we escape them in every text that becomes part of an event.
 """
 
 from __future__ import annotations
@@ -16,7 +16,7 @@ _NUMBERS: Final = (int, bool, float, int | None)
 
 
 def printable(value: Any) -> Any:
-    """The same value, with no text in it that a terminal would obey; the very same one where there is none."""
+    """Return the value with all unprintable characters escaped. If there are none, return the same object."""
     kind: type = type(value)
     if kind is str:
         return value if value.isprintable() else "".join(it if it.isprintable() else repr(it)[1:-1] for it in value)
@@ -35,5 +35,5 @@ def printable(value: Any) -> Any:
 
 @cache
 def _fields(kind: type[Struct]) -> tuple[str, ...]:
-    """The fields of a struct that may hold a text, as their types say."""
+    """Return the names of the fields that can contain text, according to their types."""
     return tuple(field.name for field in fields(kind) if field.type not in _NUMBERS)

@@ -1,4 +1,4 @@
-"""Compile and limit the regular expressions that a user gives."""
+"""Compile the regular expressions that a user gives, and limit the time that they can run."""
 
 from __future__ import annotations
 
@@ -18,20 +18,15 @@ if TYPE_CHECKING:
 _POSIX_CLASS: Final = r"(?<!\\)\[:\^?[a-z]{4,6}:\]"
 """grep knows classes such as [:digit:]. Python would read them as single letters."""
 _PATIENCE_S: Final = 10.0
-"""How long one line may take. Ordinary expressions need microseconds."""
+"""We stop a search that stays in one line for this many seconds. A normal search needs microseconds."""
 
 
 @contextmanager
 def patience(lines: Callable[[], int], file: str) -> Iterator[None]:
-    """End a search in this block that would take years, as `(a+)+b` does in a long row of a's.
+    """Raise TraceError if a regular expression hangs in this block, as `(a+)+b` does on a long row of a's.
 
-    Only the main thread can be interrupted in a search. In other threads nothing is limited.
-
-    Args:
-        lines: says how many lines have been read.
-
-    Raises:
-        TraceError: the number of lines has stayed the same for too long.
+    `lines` returns the number of lines read so far. The search hangs if this number stops changing. The limit works
+    only in the main thread, and not on Windows.
     """
     if threading.current_thread() is not threading.main_thread() or not hasattr(signal, "setitimer"):
         yield
@@ -61,20 +56,20 @@ def patience(lines: Callable[[], int], file: str) -> Iterator[None]:
 
 
 def user_pattern(text: str, flags: int = 0) -> re.Pattern[str]:
-    """Compile a pattern that can have groups such as `(?<name>...)`. Raise ValueError if the text is no pattern."""
+    """Compile a pattern. Groups can also be written as `(?<name>...)`. Raise ValueError if the pattern is invalid."""
     try:
         if found := re.search(_POSIX_CLASS, text):
             raise ValueError(
                 tr("raftlab doesn't know {found}. Use \\d, \\s, \\w or a range such as [a-z]", found=found[0])
             )
-        with warnings.catch_warnings(action="ignore"):  # Python warns of correct patterns such as [[(]
+        with warnings.catch_warnings(action="ignore"):  # Python warns about valid patterns such as [[(].
             return re.compile(re.sub(r"\(\?<(?=[A-Za-z_])", "(?P<", text), flags)
     except (re.error, RecursionError, OverflowError, ValueError) as error:
         raise ValueError(tr("{text!r} isn't a regular expression: {error}", text=text, error=error)) from None
 
 
 def compiled(text: str, file: str, line: int, column: int | None = None) -> re.Pattern[str]:
-    """Return a pattern in which ^ and $ match at each line. Raise TraceError if the text is no pattern."""
+    """Compile a pattern in which ^ and $ match at each line. Raise TraceError if the pattern is invalid."""
     try:
         return user_pattern(text.strip(), re.MULTILINE)
     except ValueError as error:

@@ -1,7 +1,7 @@
 """Find out the format of each file, and read the files with the right reader.
 
-The files of an etcd cluster are PARTS: different formats make one trace together. All other formats can't be mixed.
-Each YAML file in `formats` is a format, and needs no line here.
+Only the formats of an etcd cluster (PARTS) can be mixed in one trace. Each YAML file in `formats` is found
+automatically.
 """
 
 from __future__ import annotations
@@ -39,14 +39,14 @@ if TYPE_CHECKING:
 
 
 class Kind(Protocol):
-    """A format of files."""
+    """A file format that raftlab can detect."""
 
     @property
     def KIND(self) -> str:
-        """The kind's name, as people type it after --kind."""
+        """Return the name of the format, as users type it after --kind."""
 
     def recognises(self, head: bytes, /) -> object:
-        """Something true if a file that begins with these bytes (unpacked) is of this kind."""
+        """Return a true value if a file that begins with these unpacked bytes has this format."""
 
 
 class Part(Kind, Protocol):
@@ -55,10 +55,9 @@ class Part(Kind, Protocol):
     def gather(
         self, source: Source, number: int, report: FileReport, names: Names, progress: Progress | None = None
     ) -> list[Stream]:
-        """The facts of one file, the `number`th of all; lines that become none are counted in the report.
+        """Return the facts of one file, and count skipped lines in `report`. `number` is the index of the file.
 
-        Raises:
-            TraceError: the file breaks off, or is damaged beyond reading.
+        Raise TraceError if the file is too damaged to read.
         """
 
 
@@ -66,7 +65,7 @@ class Importer(Kind, Protocol):
     """A format that can't be mixed with others."""
 
     def read(self, sources: Sequence[Source], progress: Progress | None = None) -> Imported:
-        """The trace of one cluster, from the files of its nodes."""
+        """Return the trace of one cluster, from the files of its nodes."""
 
 
 class FormatFile:
@@ -89,14 +88,14 @@ class FormatFile:
 FORMATS: Final = tuple(map(FormatFile, sorted(Path(__file__).with_name("formats").glob("*.yaml"))))
 
 PARTS: Final = tuple(cast("Part", module) for module in (etcd_wal, etcd_wire, etcd_status, etcd_log))
-"""The formats of an etcd cluster. The most specific one comes first."""
+"""The formats of an etcd cluster. They are tried in this order, so the most specific format comes first."""
 
 IMPORTERS: Final = tuple(cast("Importer", module) for module in (etcd_ndjson, own_raft, etcd_script, *FORMATS, shiviz))
 """All other formats. They are tried in this order, and before the PARTS."""
 
 _ALL: Final[tuple[Importer | Part, ...]] = (*IMPORTERS, *PARTS)
 ALIASES: Final = {"etcd-zap": "etcd-log", "etcd-capnslog": "etcd-log"}
-"""Other names for kinds, as people may type them."""
+"""Users can also type these names for a format."""
 
 KINDS: Final = tuple(each.KIND for each in _ALL)
 _KNOWN: Final = tr(
@@ -106,7 +105,7 @@ _KNOWN: Final = tr(
 
 
 def detect(source: Path | str | bytes) -> str | None:
-    """Return the format of a file or of its first bytes, or None. Raise TraceError if it can't be read."""
+    """Return the name of the format of a file or of its first bytes, or None. Raise TraceError on a read error."""
     head = head_of(source) if isinstance(source, bytes) else Source(source).head
     found = _reader_for(head)
     return found.KIND if found else None
@@ -125,9 +124,9 @@ def read(
 ) -> Imported:
     """Read the files and folders of one cluster into one trace.
 
-    `kind` is one of KINDS or a format file. Without it, the format of each file is detected. Raise TraceError if a file
-    can't be read, if the formats can't be mixed, or if no line is about Raft.
-    `skip` leaves out this part (0 to 1) at the beginning of each text file.
+    `kind` is one of KINDS or the path of a format file. If it is None, each file's format is detected. `skip` is the
+    fraction (0 to 1) to leave out at the start of each text file. Raise TraceError if a file can't be read, if the
+    formats can't be mixed, or if no line is about Raft.
     """
     if not paths:
         raise TraceError(tr("name at least one log file"))
@@ -158,7 +157,7 @@ def read(
 
 
 def _accounted(imported: Imported, sources: Sequence[Source], unread: list[Unread]) -> Imported:
-    """Also count what was not read: other files in a folder, and the rest of a damaged packed file."""
+    """Add the unread input to the reports: other files in a folder, and the rest of a damaged compressed file."""
     for source, report in zip(sources, imported.files, strict=False):
         if source.cut_short:
             assert source.name == report.file, f"{source.name} is reported as {report.file}"
@@ -171,7 +170,7 @@ def _accounted(imported: Imported, sources: Sequence[Source], unread: list[Unrea
             )
         elif source.skip_bytes:
             imported.cut_short = stored("raftlab has read only the end of each file")
-        elif (count := report.skipped.get(INCOMPLETE, 0)) > 1:  # a running node can be in the middle of one line
+        elif (count := report.skipped.get(INCOMPLETE, 0)) > 1:  # One incomplete line is normal for a running node.
             imported.cut_short = stored(
                 "{count} lines of {name} are incomplete, so events can be missing", count=count, name=source.name
             )
@@ -201,7 +200,7 @@ def _read_all(chosen: list[tuple[Source, Importer | Part]], progress: Progress |
 
 
 def _unknown_flag(source: Source) -> str:
-    """Return why the program wrote only its usage, or "". Such a file has no times, so it gives no events."""
+    """If the file only has an error about an unknown flag, return a sentence about it. Otherwise return ""."""
     if found := re.match(rb"flag provided but not defined: -([\w-]{1,80})", source.head):
         return stored("the node didn't start, because its version has no flag `--{flag}`", flag=found[1].decode())
     return ""
@@ -229,11 +228,7 @@ def _nothing_in(unread: list[Unread]) -> str:
 
 
 def _read_cluster(parts: Sequence[tuple[Source, Part]], progress: Progress | None = None) -> Imported:
-    """The trace of one cluster.
-
-    Raises:
-        TraceError: a file breaks off, or none holds anything of raft's.
-    """
+    """Return the trace of one etcd cluster. Raise TraceError if no file has anything about Raft."""
     names = Names()
     reports = [FileReport(source.name, part.KIND) for source, part in parts]
     streams = [
@@ -248,9 +243,9 @@ def _read_cluster(parts: Sequence[tuple[Source, Part]], progress: Progress | Non
 
 
 def _check_one_cluster(names: Names) -> None:
-    """Refuse files of several clusters: together they would show two leaders in one term, and other things untrue.
+    """Raise an error for files from several clusters. Together they could show two leaders in one term.
 
-    A member that was set up anew belongs to two clusters in one file; then nobody knows, and nothing is refused.
+    A node that was set up again can name two clusters in one file. Then we can't be sure, and accept all files.
     """
     clusters = names.clusters
     files = [file for found in clusters.values() for file in found]

@@ -32,7 +32,7 @@ if TYPE_CHECKING:
 KIND: Final = "shiviz"
 
 MOST_BYTES: Final = 64 << 20
-"""A record may span lines, so a file is held whole; ShiViz itself gives up far earlier."""
+"""A larger file is refused. We keep the whole file in memory, because a record can have several lines."""
 
 MOST_OF_A_LINE: Final = 16 << 10
 
@@ -43,7 +43,7 @@ _DEFAULTS: Final = (
     re.compile(r"^(?P<event>.*)\n(?P<host>\S+) (?P<clock>\{.*\})", re.MULTILINE),
     re.compile(r"^(?P<host>\S+) (?P<event>.*) (?P<clock>\{.*\})$", re.MULTILINE),
 )
-"""GoVector's order, and ShiViz's own when a file's first line is empty, and the one-line form."""
+"""The patterns for a file without a header: GoVector's format, ShiViz's default format, and a format with one line."""
 
 _OUTSIDE: Final = stored("text that the regular expression doesn't match")
 _clock: Final = msgspec.json.Decoder(dict[str, int]).decode
@@ -58,11 +58,7 @@ def recognises(head: bytes) -> bool:
 
 
 def read(sources: Sequence[Source], progress: Progress | None = None) -> Imported:
-    """The trace of one execution, usually a file a host or one for all.
-
-    Raises:
-        TraceError: a file breaks off, is too large, has a bad regular expression, or none holds a record.
-    """
+    """Return the trace of one run. Raise TraceError if a file is too large or invalid, or if there is no record."""
     reports = [FileReport(source.name, KIND) for source in sources]
     hosts: dict[str, list[Line]] = {}
     for number, (source, report) in enumerate(zip(sources, reports, strict=True)):
@@ -88,7 +84,7 @@ def _records(source: Source, number: int, report: FileReport, progress: Progress
     if begin:
         report.skip(stored("describes the format of the log"), bisect_right(starts, begin) - 1)
     end = len(text)
-    opening = pattern.search(text, begin)  # the first run can have a delimiter before it, too
+    opening = pattern.search(text, begin)  # The first run can also have a delimiter before it.
     if cut and opening and (delimiter := cut.search(text, opening.end())):
         end = delimiter.start()
         report.skip(stored("not from the first run in this file"), report.lines - (bisect_right(starts, end) - 1))
@@ -122,13 +118,13 @@ def _text(source: Source, report: FileReport, progress: Progress | None) -> str:
                 file=source.name,
                 line=count,
             )
-        # A pattern may take ages over a line without end; such a line is none of a record's.
+        # A pattern can be very slow on a huge line. So we replace such a line with an empty line.
         pieces.append(b"\n" if len(line) > MOST_OF_A_LINE else line if line.endswith(b"\n") else line + b"\n")
     return b"".join(pieces).decode("utf-8", "replace").replace("\r\n", "\n")
 
 
 def _how(text: str, file: str) -> tuple[re.Pattern[str], re.Pattern[str] | None, int]:
-    """Return the pattern of a record, the pattern between two runs, and where the records begin."""
+    """Return the pattern for a record, the pattern that separates runs, and the offset of the first record."""
     first, _, rest = text.partition("\n")
     if all(group.decode() in first for group in _HEADER_GROUPS):
         second, _, _ = rest.partition("\n")
@@ -144,7 +140,7 @@ def _fit(pattern: re.Pattern[str], text: str) -> tuple[int, int]:
 
 
 def _record(found: re.Match[str], source: int, line: int) -> Line | str:
-    """Return a record, or the reason why the match is none."""
+    """Return the record for a match, or the reason why the match is invalid."""
     host, text = found["host"] or "", (found["event"] or "").strip()
     try:
         clock = _clock((found["clock"] or "").encode())

@@ -1,6 +1,6 @@
 """Find files, unpack them, and read their lines.
 
-Only one line is in memory at a time. A line is cut after one mebibyte.
+A file is read in small blocks, so it needs little memory. A line is cut after 1 MiB.
 """
 
 from __future__ import annotations
@@ -26,32 +26,29 @@ if TYPE_CHECKING:
     from typing import BinaryIO
 
     Progress = Callable[[int, int], None]
-    """Called now and then with (bytes read, bytes in all), packed bytes for packed files."""
+    """A function that gets (bytes read, total bytes) from time to time. Both numbers count bytes on the disk."""
 
 GZIP_MAGIC: Final = b"\x1f\x8b"
 ZSTD_MAGIC: Final = b"\x28\xb5\x2f\xfd"
 HEAD_BYTES: Final = 65_536
 LINE_BYTES: Final = 1 << 20
-"""How much of a line is looked at."""
+"""A line is cut after this many bytes."""
 
 _PIECE: Final = 1 << 12
-"""So much of a zstd file is unpacked at once: 4 hostile kB become 128 MB."""
+"""We unpack only this many bytes of a zstd file at once. In a malicious file, 4 kB can become 128 MB."""
 
 _EVERY: Final = 8192
-"""How many lines pass between two calls of progress."""
+"""The progress function is called after about this many lines."""
 
 _DAMAGES: Final = (gzip.BadGzipFile, zlib.error, EOFError, OSError)
 
 
 class Source:
-    """One file that exists and isn't empty; `name` is how the person named it.
+    """One input file. The constructor raises TraceError if the file is empty or can't be read.
 
-    `segments` are the files of a log that is cut into several (a WAL); most sources have one. `binary`: its beginning
-    holds a zero byte. `found_in_directory`: the person named a directory, not this file. `cut_short` says, once its
-    lines have been read, why a packed file breaks off; "" if it doesn't.
-
-    Raises:
-        TraceError: it can't be read, or is empty.
+    `name` is the path as the user gave it. `segments` has all files of a WAL, or else only this file. `binary` is true
+    if the file has a zero byte near its start. `found_in_directory` is true if the user named only a folder. After
+    reading, `cut_short` says why a compressed file ends too early, or is "".
     """
 
     def __init__(self, path: Path | str, *, found_in_directory: bool = False, segments: Sequence[Path] = ()) -> None:
@@ -60,8 +57,8 @@ class Source:
         self.segments = tuple(segments) or (self.path,)
         self.found_in_directory = found_in_directory
         self.cut_short = ""
-        self.skip_bytes = 0  # lines before this place are only counted
-        self.line_count = 0  # known after the lines are read
+        self.skip_bytes = 0  # Lines before this offset are counted, but not returned.
+        self.line_count = 0  # This is set after the lines are read.
         try:
             self.size = sum(segment.stat().st_size for segment in self.segments)
             if self.path.is_dir():
@@ -83,10 +80,9 @@ class Source:
         self.binary = b"\0" in self.head[:8192]
 
     def lines(self, progress: Progress | None = None) -> Iterator[tuple[int, bytes]]:
-        """The lines with their numbers, counted from 1, each with its end of line (the last one perhaps without).
+        """Return (number, line) for each line, counted from 1. The lines keep their line breaks.
 
-        Of a line longer than LINE_BYTES the beginning is handed out, without an end of line. Where a packed file breaks
-        off, the lines end, and `cut_short` says so.
+        A line is cut after LINE_BYTES. If a compressed file is damaged, the lines end there and `cut_short` is set.
         """
         return chain.from_iterable(self._blocks(progress))
 
@@ -113,7 +109,7 @@ class Source:
 
 
 def _split_lines(file: BinaryIO) -> Iterator[list[bytes]]:
-    """Yield many lines at a time, which is faster. No line is longer than LINE_BYTES."""
+    """Yield the lines in lists, which is faster than one by one. No line is longer than LINE_BYTES."""
     rest = b""
     while block := file.read1(HEAD_BYTES):  # type: ignore[attr-defined]
         lines = io.BytesIO(block).readlines()
@@ -125,7 +121,7 @@ def _split_lines(file: BinaryIO) -> Iterator[list[bytes]]:
 
 
 def unpacked(raw: BinaryIO) -> BinaryIO:
-    """Return the content of a file, unpacked if necessary. Reading a damaged file raises EOFError."""
+    """Return a stream with the unpacked content of a file. A file that isn't compressed is returned as it is."""
     magic = raw.read(4)
     packed = raw.seek(0, io.SEEK_END)
     raw.seek(0)
@@ -139,7 +135,7 @@ def unpacked(raw: BinaryIO) -> BinaryIO:
 
 
 class _Counted(io.RawIOBase):
-    """An unpacked stream that ends with an error when too much comes out of it."""
+    """An unpacked stream that raises an error if the data grows too large."""
 
     def __init__(self, stream: BinaryIO, packed: int, name: str) -> None:
         self._stream, self._packed, self._name = stream, packed, name
@@ -157,7 +153,7 @@ class _Counted(io.RawIOBase):
 
 
 def _zstd() -> tuple[Callable[[], Any], type[Exception]]:
-    """Return what makes an unpacker, and its error. A browser has only the module of Python 3.14."""
+    """Return a factory for zstd decompressors, and their error class. A browser has only `compression.zstd`."""
     with suppress(ImportError):
         import zstandard
 
@@ -199,20 +195,12 @@ class _Zstd(io.RawIOBase):
 
 
 def open_unpacked(path: Path) -> BinaryIO:
-    """A file to read, unpacked; closing it closes the file.
-
-    Raises:
-        OSError: it can't be opened.
-    """
+    """Open a file for reading, and unpack it if necessary. Raise OSError if it can't be opened."""
     return unpacked(path.open("rb"))
 
 
 def head_of(data: bytes) -> bytes:
-    """The first bytes of what `data` (the beginning of a file) holds, unpacked.
-
-    Raises:
-        TraceError: it is packed, and damaged.
-    """
+    """Return the first unpacked bytes of `data`. Raise TraceError if the data is compressed and damaged."""
     try:
         return _beginning(unpacked(io.BytesIO(data)))
     except (*_DAMAGES, ValueError) as error:
@@ -222,7 +210,7 @@ def head_of(data: bytes) -> bytes:
 
 
 def _beginning(file: BinaryIO) -> bytes:
-    """The first bytes, as far as they can be unpacked."""
+    """Return up to HEAD_BYTES from the start of a file. Ignore damage that comes after the first line."""
     head = b""
     try:
         while len(head) < HEAD_BYTES and (piece := file.read1(HEAD_BYTES - len(head))):  # type: ignore[attr-defined]
@@ -245,17 +233,16 @@ _NO_LOG: Final = {
 
 
 class Unread(NamedTuple):
-    """A file in a directory that isn't read, and why."""
+    """A file that raftlab doesn't read, and the reason."""
 
     file: str
     reason: str
 
 
 def gather_sources(paths: Sequence[Path | str]) -> tuple[list[Source], list[Unread]]:
-    """The sources in the order named (within a directory, by name), and what was found in directories and isn't read.
+    """Return the files to read and the skipped files. The files in a folder are sorted by name.
 
-    Raises:
-        TraceError: a file isn't there, can't be read, or is empty.
+    Raise TraceError if a named file is missing, is empty, or can't be read.
     """
     sources: list[Source] = []
     unread: list[Unread] = []
@@ -288,14 +275,14 @@ def gather_sources(paths: Sequence[Path | str]) -> tuple[list[Source], list[Unre
 
 
 def _same_bytes(one: Source, other: Source) -> bool:
-    """Whether two sources hold the same. Only files of equal size are read for this."""
+    """Return whether two sources have the same bytes. The files are read only if their sizes are equal."""
     return (one.size, one.head, len(one.segments)) == (other.size, other.head, len(other.segments)) and all(
         cmp(*files, shallow=False) for files in zip(one.segments, other.segments, strict=True)
     )
 
 
 def _files(paths: Sequence[Path | str]) -> Iterator[tuple[Path, bool]]:
-    """Each file, and whether it was found in a directory rather than named."""
+    """Yield each file, and whether it was found in a folder (True) or named by the user (False)."""
     for name in paths:
         path = Path(name)
         if not path.is_dir():

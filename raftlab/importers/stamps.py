@@ -1,4 +1,4 @@
-"""Time stamps of foreign logs: to integer microseconds since the Unix epoch."""
+"""Convert the time stamps in log files to microseconds since 1970."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ STAMP: Final = re.compile(
 
 _FIRST_S: Final = -62_135_596_800
 LAST_S: Final = 253_402_300_799
-"""The years 1 to 9999."""
+"""The last second of the year 9999, counted from 1970."""
 
 
 def micros(stamp: object) -> int | None:
@@ -44,7 +44,7 @@ def micros(stamp: object) -> int | None:
 
 
 def micros_without_date(stamp: str) -> int | None:
-    """Like `micros`, but a missing year is 2000, and a missing day is 1 January."""
+    """Return the same as `micros`, but use 2000 for a missing year, and 1 January for a missing day."""
     if stamp[3:4] == " " and stamp[:3] in MONTHS:
         return micros(f"2000-{MONTHS.index(stamp[:3]) + 1:02}-{stamp[4:6].strip():0>2}T{stamp[7:]}")
     return micros(f"2000-01-01T{stamp}" if stamp[2:3] == ":" else stamp)

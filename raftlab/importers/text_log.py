@@ -1,4 +1,4 @@
-"""What the readers of text logs share: a line, the order of all lines, and the reasons to skip one."""
+"""Shared code for the readers of text logs: the class `Line`, the sorting of lines, and the reasons to skip a line."""
 
 from __future__ import annotations
 
@@ -25,10 +25,11 @@ NOTHING_NEW: Final = stored("repeats what other lines say")
 
 
 class Line(Struct, eq=False):
-    """One line of a log: number `line` in file number `source`.
+    """One line of a log. `source` is the index of its file, and `line` is its number in that file.
 
-    A line comes after the lines that it `needs`, and after the first line that `shows` what it `awaits`. `clock` is
-    its vector clock, if it has one. `position` is the position of its last event.
+    `needs` has the lines that must come first. `shows` names what happens in this line, such as an election. `awaits`
+    lists such names from lines that must come first. `clock` is the line's vector clock, if it has one. `position` is
+    the position of its last event in the trace.
     """
 
     stamp: str
@@ -45,7 +46,7 @@ class Line(Struct, eq=False):
     position: int | None = None
 
     def cause(self) -> int | None:
-        """Return the latest event that must have happened before this line."""
+        """Return the position of the latest event that must come before this line, or None."""
         return max((need.position for need in self.needs if need.position is not None), default=None)
 
 
@@ -76,14 +77,14 @@ def _delay(cause: Line, effect: Line) -> Delay:
 
 
 def in_order(lines: Sequence[L]) -> Iterator[L]:
-    """Return the lines by time, but each cause before its effect. The lines of a node in a file keep their order."""
+    """Yield the lines by time, but each cause before its effect. One node's lines in a file keep their order."""
     shown = {line.shows: line for line in reversed(lines)}
     streams: dict[tuple[int, str], list[L]] = {}
     for place, line in enumerate(lines):
         streams.setdefault((line.source, line.node), []).append(line)
         if line.awaits:
             line.needs += tuple(shown[it] for it in line.awaits if it in shown and shown[it].node != line.node)
-        line.at_us = line.at_us * len(lines) + place  # lines with the same time keep their order, too
+        line.at_us = line.at_us * len(lines) + place  # Lines with the same time also keep their order.
     wait_for_known(streams.values())
     for line in weave(list(streams.values())):
         line.at_us //= len(lines)
@@ -91,7 +92,7 @@ def in_order(lines: Sequence[L]) -> Iterator[L]:
 
 
 def wait_for_known(streams: Iterable[Sequence[Line]]) -> None:
-    """Let each line need the lines of other nodes that are new in its vector clock."""
+    """Use the vector clocks to find the lines of other nodes that come before each line. Add them to its `needs`."""
     at = {(line.node, line.clock.get(line.node, 0)): line for stream in streams for line in stream if line.clock}
     for stream in streams if at else ():
         known: dict[str, int] = {}
@@ -104,7 +105,7 @@ def wait_for_known(streams: Iterable[Sequence[Line]]) -> None:
 def read_objects(
     source: Source, report: FileReport, decode: Callable[[bytes], T], lacks: str, progress: Progress | None
 ) -> Iterator[tuple[int, T]]:
-    """Return the lines that `decode` accepts, with their numbers. Other JSON is counted under the reason `lacks`."""
+    """Yield (number, object) for each line that `decode` accepts. Skip other JSON with the reason `lacks`."""
     for count, raw in source.lines(progress):
         report.lines = count
         try:

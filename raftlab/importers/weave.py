@@ -1,7 +1,7 @@
 """Merge the lines of several nodes by time, but with each cause before its effect.
 
-Each stream keeps its order. At equal times, the first stream goes first. An item waits for the items that it needs, and
-its stream waits with it. So a wrong clock can't make a message arrive before it was sent.
+Each stream keeps its order. At equal times, the first stream goes first. A stream pauses until the causes (`needs`) of
+its next item are done. So a wrong clock can't make a message arrive before it was sent.
 """
 
 from __future__ import annotations
@@ -21,16 +21,16 @@ class Item(Protocol):
 
     @property
     def needs(self) -> Sequence[Item]:
-        """The items that must come first."""
+        """Return the items that must come before this item."""
 
 
 T = TypeVar("T", bound=Item)
 
 
 def weave(streams: Sequence[Sequence[T]]) -> Iterator[T]:
-    """Return all items in one order, and set `told` on each one after its turn.
+    """Yield all items in one order. Set each item's `told` to True after the caller has handled it.
 
-    If items wait for each other in a circle, the earliest one goes first.
+    If items wait for each other in a circle, the earliest item goes first.
     """
     if len(streams) == 1:
         for item in streams[0]:
@@ -40,7 +40,7 @@ def weave(streams: Sequence[Sequence[T]]) -> Iterator[T]:
     place = [0] * len(streams)
     heap = [(stream[0].at_us, number) for number, stream in enumerate(streams) if stream]
     heapify(heap)
-    held: dict[int, list[tuple[int, int]]] = {}  # by id of the item that is waited for
+    held: dict[int, list[tuple[int, int]]] = {}  # the waiting streams, by the id of the item that they need
     while heap or held:
         if not heap:
             heads = [head for waiting in held.values() for head in waiting]

@@ -1,7 +1,7 @@
-"""Check somebody's own Raft, from a recording: one line of JSON whenever the state of a node has changed.
+"""Check a user's own Raft from a recording, which has one line of JSON for each change of a node's state.
 
-`recording` reads the lines, and `core.invariants.recorded` checks them. `reader` makes the events for all other
-commands. `answer` has the result as data, for the terminal, the site and HTML pages.
+`recording` reads the lines, and `core.invariants.recorded` checks them. `reader` turns them into events for the other
+commands. `answer` returns the result as data, for the terminal, the site and HTML pages.
 """
 
 import raftlab.importers  # noqa: F401 (its list of formats imports `reader`, so it must load first)

@@ -39,7 +39,7 @@ _UNCHECKED: Final = {
 
 
 class Step(Struct, frozen=True):
-    """A line that proves a finding. `fields` and `marked` are parts of its JSON. `marked` matters most."""
+    """A line that helps to prove a broken rule. `marked` is the JSON field that matters, and `fields` has others."""
 
     text: str
     file: str
@@ -53,9 +53,9 @@ class Step(Struct, frozen=True):
 
 
 class Finding(Struct, frozen=True):
-    """A broken rule. `text` is the headline, and `event` the position of its InvariantBroken in the trace.
+    """A broken rule. `text` is the headline, and `event` is the position of its InvariantBroken in the trace.
 
-    If a node votes twice, `votes` has the voters of both candidates.
+    If a node votes twice, `votes` maps each of the two candidates to its voters.
     """
 
     invariant: str
@@ -68,7 +68,7 @@ class Finding(Struct, frozen=True):
 
 
 class Answer(Struct, frozen=True):
-    """The result for one cluster. `broken` has each broken rule once, the first one first. `notes` are sentences."""
+    """The result for one cluster. `broken` lists each broken rule once, earliest first. `notes` has extra hints."""
 
     files: tuple[str, ...]
     lines: int
@@ -80,12 +80,12 @@ class Answer(Struct, frozen=True):
 
     @property
     def file(self) -> str:
-        """The file that names the recording."""
+        """Return the first file, which gives the recording its name."""
         return self.files[0]
 
     @property
     def first(self) -> Finding | None:
-        """The first broken rule. The others are mostly its effects."""
+        """Return the first broken rule, or None. The later broken rules are often only its effects."""
         return self.broken[0] if self.broken else None
 
     def as_json(self) -> dict[str, Any]:
@@ -107,17 +107,17 @@ def check(*paths: Path | str) -> Answer:
 
 
 def check_all(paths: Sequence[Path | str]) -> list[Answer]:
-    """Check each file alone. But if each file has only one node, and all nodes differ, check them as one cluster."""
+    """Check each file alone. But if each file has a different single node, check the files as one cluster."""
     return join_nodes([check(it) for it in paths])
 
 
 def join_nodes(answers: list[Answer]) -> list[Answer]:
-    """Return one answer for the whole cluster, if these are the answers for its single nodes."""
+    """If each answer is for a different single node, check their files as one cluster. Otherwise return `answers`."""
     return [check(*(it.file for it in answers))] if is_one_cluster(answers) else answers
 
 
 def is_one_cluster(answers: Sequence[Answer | None]) -> bool:
-    """Return whether there are several answers, and each has one node of its own."""
+    """Return whether there are several answers, and each answer is for a different single node."""
     return len({it.nodes for it in answers if it and len(it.nodes) == 1}) == len(answers) > 1
 
 

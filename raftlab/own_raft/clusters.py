@@ -1,7 +1,7 @@
-"""Find clusters that follow each other in one file.
+"""Split a recording in which several clusters run one after another.
 
-A new cluster looks like an old one whose nodes all lose their disks.
-The file can't show which of the two has happened, so raftlab reports no broken rule.
+A new cluster looks the same as an old cluster whose nodes have all lost their disks. So raftlab doesn't report a broken
+rule for such a new start.
 """
 
 from __future__ import annotations
@@ -12,11 +12,11 @@ if TYPE_CHECKING:
     from raftlab.own_raft.recording import Line
 
 Lines = list[tuple["Line", str, int]]
-"""Lines with their file and their number."""
+"""A list of (line, file name, line number)."""
 
 
 def split(lines: Lines) -> list[Lines]:
-    """Begin a new part wherever all old processes have ended, and the nodes start empty."""
+    """Return the lines of each cluster. A new cluster begins when all processes have ended, and nodes start empty."""
     starts: dict[tuple[str | int, float], tuple[Line, int]] = {}
     ends: dict[tuple[str | int, float], int] = {}
     for line, _, number in lines:
@@ -35,7 +35,7 @@ def split(lines: Lines) -> list[Lines]:
             parts.append([])
             nodes, end = set(), 0
         if line.term and line.node not in nodes:
-            return [lines]  # This node remembers an earlier part.
+            return [lines]  # This node has kept its state, so there is only one cluster.
         nodes.add(line.node)
         part_of[process], end = parts[-1], max(end, ends.get(process, 0))
     if len(parts) == 1:
@@ -46,5 +46,5 @@ def split(lines: Lines) -> list[Lines]:
 
 
 def is_numbered(lines: Lines) -> bool:
-    """Return whether the field `n` counts all these lines from 1."""
+    """Return whether the field `n` numbers these lines 1, 2, 3 and so on, without a gap."""
     return sorted(it[0].n for it in lines) == list(range(1, len(lines) + 1))

@@ -1,4 +1,4 @@
-"""Check the recordings of a whole class, on all cores."""
+"""Check the recordings of many students in parallel."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ B = TypeVar("B")
 
 
 def on_all_cores(function: Callable[[A], B], tasks: Sequence[A], jobs: int) -> list[B]:
-    """Return the result for each task."""
+    """Return `function(task)` for each task, computed in up to `jobs` processes."""
     if (jobs := min(jobs, len(tasks))) <= 1:
         return list(map(function, tasks))
     pool = futures.ProcessPoolExecutor(jobs, initializer=signal.signal, initargs=(signal.SIGINT, signal.SIG_IGN))
@@ -31,7 +31,7 @@ def on_all_cores(function: Callable[[A], B], tasks: Sequence[A], jobs: int) -> l
 
 
 def check_class(paths: Sequence[str], jobs: int) -> dict[str, list[Run]]:
-    """Return the runs of each student. A student is a folder or a recording: in the only path, or one of several."""
+    """Return the runs of each student. Each path is one student, but a single folder can hold many students."""
     places = {it: Path(it) for it in paths}
     if len(paths) == 1 and not Path(paths[0], RESULTS).exists():
         inside = sorted(it for it in Path(paths[0]).glob("[!.]*") if it.is_dir() or it.name.endswith(_ENDINGS))
@@ -60,5 +60,5 @@ def _read(file: str) -> Run:
 
 
 def _one_cluster(name: str, runs: list[Run]) -> list[Run]:
-    """Check the files together if each has one node of its own. Otherwise return no run."""
+    """If each file has a different single node, return one run for all files. Otherwise return an empty list."""
     return [Run(name).read(*(it.test for it in runs))] if is_one_cluster([it.answer for it in runs]) else []

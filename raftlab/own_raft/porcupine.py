@@ -1,7 +1,7 @@
-"""Read the page that MIT's tests write with Porcupine: the clients' requests, and the notes of the test.
+"""Read the HTML page that MIT's tests write with Porcupine. It has the clients' requests and the notes of the test.
 
-The page has its data as one line of JSON. Times are nanoseconds, since 1970 or since the start of the process.
-From Porcupine 1.0.2 on, `Start` and `End` only give the order, and only requests also have their real times.
+The page has its data as one line of JSON. Times are nanoseconds, since 1970 or since the start of the process. From
+Porcupine 1.0.2 on, `Start` and `End` give only the order. Then only the requests have real times, in other fields.
 """
 
 from __future__ import annotations
@@ -53,21 +53,20 @@ class _Page(Struct, rename="pascal"):
 
 
 class Moment(NamedTuple):
-    """The start or the end of a request or a note. `is_wrong`: no order of the requests explains this answer."""
+    """The start or the end of a request or a note. `is_wrong` marks an answer that breaks linearizability."""
 
     at_us: int
     text: str
     is_wrong: bool = False
 
     def event(self) -> Event:
-        """Return the moment as an event."""
         if self.is_wrong:
             return InvariantBroken(self.at_us, None, None, None, "Linearizability", self.text)
         return SourceNoted(self.at_us, None, None, None, self.text)
 
 
 class History(NamedTuple):
-    """The moments of a page in their order. `is_placed`: their times are times of the recording."""
+    """The sorted requests and notes of a page. `is_placed` is true if their times match the recording's clock."""
 
     moments: list[Moment]
     origin: Origin
@@ -81,7 +80,7 @@ def recognises(head: bytes) -> bool:
 
 
 def read_history(source: Source, trace: Imported | None) -> History:
-    """Read a page, and place it in the time of a recording. Raise TraceError if it is damaged or from another run."""
+    """Read a page, and match its times with the trace. Raise TraceError if it is damaged or from another run."""
     page, origin = _decode(source)
     rows = sorted(_rows(page), key=lambda it: it[0])
     if not rows:
@@ -118,7 +117,7 @@ def read_history(source: Source, trace: Imported | None) -> History:
 
 
 def with_history(trace: Imported | None, source: Source) -> Imported:
-    """Return the trace with one more event for each moment of the page."""
+    """Return the trace with added events for the requests and the notes of a Porcupine page."""
     history = read_history(source, trace)
     trace = trace or Imported([ClusterCreated(0, None, None, None)], [None], (), (), "step", [])
     note = [Moment(history.moments[0].at_us, history.note.removesuffix("."))] if history.note else []
@@ -175,7 +174,7 @@ def _rows(page: _Page) -> list[tuple[int, str, bool]]:
             note = f"{tag}: `{text}`" if tag else stored("Client {client}: `{text}`", client=it.client_id, text=text)
             rows.append((max(it.start, it.end) if tag == "Checker" else it.start, note, False))
         if text and tag == "Failure":
-            rows.append((it.end, stored("The test ends `{text}`", text=text), False))
+            rows.append((it.end, stored("The test ends the failure `{text}`", text=text), False))
     return rows
 
 

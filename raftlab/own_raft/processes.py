@@ -49,7 +49,7 @@ class Process:
 
 @contextmanager
 def without_signals() -> Iterator[None]:
-    """Delay Ctrl+C until the end of the block. Otherwise it could come before we have noted a new process."""
+    """Delay Ctrl+C and similar signals until the block ends. Otherwise we could lose track of a new process."""
     received: list[int] = []
     numbers = (signal.SIGINT, signal.SIGTERM, signal.SIGHUP)
     before = {it: signal.signal(it, lambda number, _: received.append(number)) for it in numbers}

@@ -1,4 +1,4 @@
-"""Turn a recording into events, so that every command can open it. The order of one line's events is a guess."""
+"""Turn a recording into events, so that every command can open it. The order of events within a line is a guess."""
 
 from __future__ import annotations
 
@@ -26,7 +26,7 @@ _BECAME: Final = {FOLLOWER: e.BecameFollower, PRE_CANDIDATE: e.BecamePreCandidat
 
 
 def recognises(head: bytes) -> bool:
-    """Return whether a file that begins with these bytes is a recording, or a page that belongs to one."""
+    """Return whether a file that begins with these bytes is a recording, or an HTML page of Porcupine."""
     if porcupine.recognises(head):
         return True
     if b'"role"' not in head or b'"raftlab_trace"' in head:
@@ -54,7 +54,7 @@ def trace_of(recording: Recording) -> Imported:
     events, reports = trace.events, {it.file: it for it in recording.files}
     origins: list[Origin | None] = [None]
     proving = {id(proof.state) for it in recording.violations for proof in it.proofs}
-    positions: dict[int, int] = {}  # of the last event of each state that proves something
+    positions: dict[int, int] = {}  # For each state in a proof, this has the position of its last event.
     for state in recording.states:
         trace.add(state)
         if id(state) in proving:
@@ -81,7 +81,7 @@ def trace_of(recording: Recording) -> Imported:
 
 
 class _Trace:
-    """The events so far, and the positions of those that cause others."""
+    """Collects the events, and remembers the positions of the events that can cause later events."""
 
     def __init__(self, recording: Recording) -> None:
         self._has_clock = recording.has_clock
@@ -90,9 +90,9 @@ class _Trace:
         self._config = Config(recording.nodes) if Claim.VOTERS in recording.claims else UNKNOWN
         self._node = ""
         self._down: set[str] = set()
-        self._elections: dict[tuple[int, str | None], int] = {}  # by term and candidate: its start
+        self._elections: dict[tuple[int, str | None], int] = {}  # the start of each election, by (term, candidate)
         self._votes: dict[tuple[int, str | None], dict[str, int]] = {}
-        self._entries: dict[tuple[int, int], int] = {}  # by index and term: the first copy
+        self._entries: dict[tuple[int, int], int] = {}  # the first event with each entry, by (index, term)
 
     def emit(self, kind: Any, cause: int | None, *values: Any, rule: str | None = None, **fields: Any) -> int:
         """Add an event of the current node, and return its position."""
@@ -151,7 +151,7 @@ class _Trace:
             term != old.term and role is not FOLLOWER
         )
         if new_role and role is old.role is CANDIDATE and state.vote not in (None, state.node):
-            self.emit(e.NodeObserved, cause, role=role)  # It has kept its role, but the election is not its own.
+            self.emit(e.NodeObserved, cause, role=role)  # The node stays a candidate, but votes for another node.
         elif new_role and role is not LEADER:
             position = self.emit(_BECAME[role], cause, term)
             if role is CANDIDATE:

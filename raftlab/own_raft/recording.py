@@ -1,4 +1,4 @@
-"""Read the lines of a recording, and make the whole state of a node from each."""
+"""Read a recording, and compute the whole state of a node after each line."""
 
 from __future__ import annotations
 
@@ -76,7 +76,7 @@ class Line(Struct, gc=False):
 
 
 class Recording(Struct):
-    """The states of one cluster in their order, and the rules that they break. `texts` has the lines of each file."""
+    """The states of one cluster's nodes in order, and the broken rules. `texts` has the raw lines of each file."""
 
     states: list[State]
     nodes: tuple[str, ...]
@@ -90,9 +90,9 @@ class Recording(Struct):
 
 
 def read_recording(sources: Sequence[Source], progress: Progress | None = None) -> Recording:
-    """Read and check the files of one cluster. Raise TraceError if a line is wrong.
+    """Read and check the files of one cluster. Raise TraceError if a line is invalid.
 
-    If a file has several clusters, return the first one that breaks a rule, or else the last one.
+    If a file has several clusters, return the first cluster that breaks a rule, or else the last cluster.
     """
     texts = {it.name: [text for _, text in it.lines(progress)] for it in sources}
     reports = [FileReport(name, KIND, len(lines)) for name, lines in texts.items()]
@@ -197,7 +197,7 @@ def _check_one_cluster(files: list[Lines], has_clock: bool) -> None:
 
 @lru_cache(64)
 def _role(text: str) -> Role | None:
-    """Return the role for a name such as "Leader", "StateLeader" or "Role.LEADER". None is a stopped node."""
+    """Return the role for a name such as "Leader", "StateLeader" or "Role.LEADER", or None for a stopped node."""
     word = re.sub(r"^.*[.:]|state|role|[^a-z]", "", text[:100].lower())
     return None if word in _STOPPED else _ROLES[word]
 
@@ -219,7 +219,7 @@ def _states(lines: Lines, names: dict[str, str], claims: set[Claim]) -> list[Sta
         except KeyError:
             raise TraceError(_HINTS["role"], file=file, line=number) from None
         if role is old.role is LEADER and line.term > old.term and vote is None and old.vote is not None:
-            role = FOLLOWER  # The node has saved the higher term. If it doesn't step down now, its next line shows it.
+            role = FOLLOWER  # The node is about to step down. If it doesn't, its next line shows the bug.
         state = State(
             node,
             old.log,
@@ -260,7 +260,7 @@ def _command(text: str) -> str:
 
 
 def _change_log(state: State, line: Line, claims: set[Claim]) -> None:
-    """Give the state its new log, and say which entries were added and deleted."""
+    """Set the new log in `state`, and record which entries were added and deleted."""
     old, new, base = state.log, _entries(line), max(0, line.first - 1)
     if base > line.last:
         raise TraceError(_HINTS["first"], file=state.file, line=state.line)
@@ -298,7 +298,7 @@ def _change_log(state: State, line: Line, claims: set[Claim]) -> None:
             claims -= {Claim.ENTRIES, Claim.EVERY_CHANGE}
     if keep < old.last_index:
         gone = old.between(keep + 1, old.last_index)
-        # After a restart with an older snapshot, the line repeats entries behind new ones.
+        # After a restart with an older snapshot, the line lists old entries again. They are not deleted.
         state.deleted = next(
             (it for it in gone if base >= old.snapshot_index or log.term_at(it.index) != it.term), None
         )

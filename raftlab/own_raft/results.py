@@ -1,4 +1,4 @@
-"""The list of all runs in a student's folder. The recordings alone don't show which tests have passed."""
+"""Write and read the list of test runs in a student's folder. The recordings alone don't show which tests passed."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ RESULTS: Final = "raftlab-results.json"
 
 
 def write_results(runs: list[Run], folder: Path) -> None:
-    """Write the list. It has the answer of a run only if the recording is not kept."""
+    """Write the list of runs. If a run's recording is kept, leave out its answer, which can be computed again."""
     listed = [
         replace(it, answer=None, stem=Path(it.stem).name) if it.went_wrong else replace(it, stem="") for it in runs
     ]
@@ -26,7 +26,7 @@ def write_results(runs: list[Run], folder: Path) -> None:
 
 
 def with_results(place: Path, recorded: list[Run]) -> list[Run]:
-    """Return the runs of all lists in a folder, and then the checked recordings that are in no list."""
+    """Return the runs from all result files in a folder. Then add each run in `recorded` that these files lack."""
     others, runs = {it.test: it for it in recorded}, list[Run]()
     for path in sorted(place.rglob(RESULTS)):
         try:
@@ -35,7 +35,7 @@ def with_results(place: Path, recorded: list[Run]) -> list[Run]:
             listed = [Run(str(path), error=tr("raftlab can't read {path}. Run the tests again.", path=str(path)))]
         for run in listed:
             if run.answer and (run.went_wrong or not run.answer.files):
-                run.answer = None  # raftlab never writes such an answer, and it could name any file.
+                run.answer = None  # raftlab never writes such an answer. A forged one could name any file.
             run.stem = run.stem and str(path.parent / run.stem)
             if kept := others.pop(run.stem + RECORDING, None):
                 run.answer, run.error = kept.answer, kept.error

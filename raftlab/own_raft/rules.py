@@ -1,4 +1,4 @@
-"""What each rule asks for, and where a student should look in the code."""
+"""Describe each rule of Raft, and where students should look in their code if the rule is broken."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ from raftlab.language import tr
 
 
 class Rule(Struct, frozen=True):
-    """A rule: its section in the paper, what it says, what can happen without it, and two sentences of advice."""
+    """The texts for one rule. `section` is from the Raft paper, and `effect` says what can happen without the rule."""
 
     section: str
     sentence: str

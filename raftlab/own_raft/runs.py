@@ -23,7 +23,7 @@ _ENDINGS: Final = (RECORDING, OUTPUT, PORCUPINE)
 
 
 class Run(Struct):
-    """One run of a test, or a recording that existed before."""
+    """One run of a test, or one existing recording that raftlab only checks."""
 
     test: str
     answer: Answer | None = None
@@ -34,22 +34,22 @@ class Run(Struct):
 
     @property
     def first(self) -> Finding | None:
-        """The first broken rule."""
+        """Return the first broken rule, or None."""
         return self.answer.first if self.answer else None
 
     @property
     def failed(self) -> bool:
-        """Whether the test itself has failed."""
+        """Return whether the test itself failed or ran out of time."""
         return self.result in ("failed", "timeout")
 
     @property
     def restarts_empty(self) -> bool:
-        """Whether all nodes restart without state. Either a new cluster begins, or the nodes have lost their data."""
+        """Return whether the nodes restart without state. Then a new cluster begins, or they have lost their data."""
         return self.answer is not None and self.answer.clusters > 1
 
     @property
     def went_wrong(self) -> bool:
-        """Whether the run is worth keeping."""
+        """Return whether the run shows a problem. raftlab keeps the files of such runs."""
         return bool(self.first or self.failed or self.error or self.restarts_empty)
 
     def rank(self) -> tuple[int, ...]:
@@ -111,7 +111,7 @@ def _finish(run: Run, result: str) -> Run:
 
 
 def keep(runs: list[Run], folder: Path) -> None:
-    """Move the runs that went wrong into the folder. For each test, number 1 is the most helpful run."""
+    """Move the files of the runs that went wrong into `folder`. The most helpful run of each test gets the number 1."""
     kept = sorted((it for it in runs if it.went_wrong), key=Run.rank)
     numbers: Counter[str] = Counter()
     for run in kept:
@@ -129,7 +129,7 @@ def keep(runs: list[Run], folder: Path) -> None:
         run.stem, run.output = stem, run.output.replace(run.stem, stem)
     for run in kept:
         if run.answer or run.error:
-            run.read(run.stem + RECORDING)  # The answer must name the new file.
+            run.read(run.stem + RECORDING)  # Check again, so that the answer has the new file name.
 
 
 def by_test(runs: list[Run]) -> dict[str, list[Run]]:

@@ -1,4 +1,4 @@
-"""Make one command for each test. Two clusters in one recording would look like broken rules."""
+"""Make a separate command for each test, because two clusters in one recording can seem to break rules."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ from raftlab.language import tr
 from raftlab.own_raft.processes import Process, last_lines, without_signals
 
 Tests = dict[str, list[str]]
-"""The command for each test, by the name of the test."""
+"""Maps the name of each test to the command that runs it."""
 
 _BUILD_TIMEOUT_S: Final = 600
 _PYTEST_OPTIONS_WITH_A_VALUE: Final = (
@@ -30,7 +30,7 @@ _PORTS_OR_FILES: Final = re.compile(
 
 
 def find_tests(command: list[str], names: tuple[str, ...], scratch: Path) -> Tests:
-    """Return the tests of a command. An unknown command is one test. Raise RaftlabError if there is no test."""
+    """Return the tests of a command, or raise RaftlabError if it has none. An unknown command counts as one test."""
     start = [Path(it).name for it in command[:3]]
     if names:
         if not any("{}" in it for it in command):
@@ -65,7 +65,7 @@ def was_skipped(name: str, output: str) -> bool:
 
 
 def can_run_together(command: list[str]) -> bool:
-    """Guess from the code in the current folder whether two runs share no port and no file."""
+    """Guess whether tests can run in parallel: the code in the current folder must use no ports and no files."""
     if not re.fullmatch(r"go|cargo|pytest|python[\d.]*", Path(command[0]).name):
         return False
     code: list[Path] = []
@@ -86,7 +86,7 @@ def _go(command: list[str], scratch: Path) -> Tests:
             others.append(word)
     pattern, slash, subtests = flags["run"].partition("/")
     start = [*command[:2], "-count=1"]  # Go must not answer from its cache.
-    if set(others) <= {"-race", "-v", "-vet=off", "."}:  # Then one build is enough for all runs.
+    if set(others) <= {"-race", "-v", "-vet=off", "."}:  # With only these options, we can build the tests once.
         start = [str(scratch / "tests")]
         _output([*command[:2], "-c", "-o", *start, *others], scratch)
         others = []
@@ -103,7 +103,7 @@ def _cargo(command: list[str], scratch: Path) -> Tests:
         ignored = _output([*start, "--list", "--ignored"], scratch).splitlines()
         names = [it for it in names if f"{it}: test" not in ignored]  # not for people
     exact = [it for it in start if it != "--exact"] + ["--exact"]
-    # The user's filter can be the whole name of another test.
+    # The user's filter can be the exact name of another test. Cargo would run that test too, so we skip it.
     return {name: [*exact, name, *(f"--skip={it}" for it in names if it != name and it in command)] for name in names}
 
 
@@ -114,7 +114,7 @@ def _pytest(command: list[str], first_argument: int, scratch: Path) -> Tests:
         for before, word in pairwise(command[first_argument - 1 :])
         if before in _PYTEST_OPTIONS_WITH_A_VALUE or not os.path.exists(word.partition("::")[0])
     ]
-    # The name comes first. Otherwise an unknown option could take it as its value, and all tests would run.
+    # The name comes first. After an unknown option, it could become that option's value, and all tests would run.
     return {name: [*command[:first_argument], name, *options] for name in re.findall(r"(?m)^\S.*\.py::.+$", listed)}
 
 

@@ -1,4 +1,4 @@
-"""Find an election timer that is not reset. This bug breaks no rule, but no leader lasts."""
+"""Find an election timer that is not reset. This bug breaks no rule, but each leader is soon replaced."""
 
 from __future__ import annotations
 
@@ -18,23 +18,23 @@ LOOK_AT: Final = tr("Check that a follower resets its election timer after each 
 ADVICE: Final = tr("Also check that the leader sends heartbeats much more often than the election timer runs out.")
 
 _IN_A_ROW: Final = 3
-"""A test that cuts links can cause such an election by chance, but not for so many leaders in a row."""
+"""We need at least this many needless elections in a row. A test with partitions can cause a few by chance."""
 _CONNECTED_US: Final = 30_000
-"""A leader that hears of an election so soon is connected."""
+"""If a leader sees the term of a new election within this time, it counts as connected."""
 
 
 class Unrest(Struct, frozen=True):
-    """Leaders that were replaced for no reason. `steps` are the events of the first one, each with a sentence."""
+    """Leaders that were replaced for no reason. `steps` has (event position, sentence) pairs about the first case."""
 
     effect: str
     steps: tuple[tuple[int, str], ...]
 
 
 def find_unrest(events: Iterable[e.Event]) -> Unrest | None:
-    """Return the longest row of leaders that a connected follower has disturbed, if it is too long for chance."""
+    """Return the longest series of leaders that a connected follower made step down, or None if it is too short."""
     leads: dict[str | None, tuple[int, e.BecameLeader]] = {}
     rivals: dict[int, tuple[int, e.BecameCandidate]] = {}  # the first candidate of each term
-    ends: dict[int, tuple[tuple[int, str], ...]] = {}  # by the term of each leader: the steps, if it was disturbed
+    ends: dict[int, tuple[tuple[int, str], ...]] = {}  # by term: the proof of a needless election, or ()
     committed = 0
     for position, event in enumerate(events):
         if type(event) is e.CommitAdvanced:
@@ -48,7 +48,7 @@ def find_unrest(events: Iterable[e.Event]) -> Unrest | None:
         elif type(event) is e.TermAdvanced and (led := leads.pop(event.node, None)) and event.term in rivals:
             (won, leader), (asked, rival) = led, rivals[event.term]
             led_us = rival.at_us - leader.at_us
-            # A test with simulated time runs so fast that only the order of the lines says something.
+            # With simulated time, all lines are close together. So the limit also depends on how long the leader led.
             is_soon = event.at_us - rival.at_us <= (
                 min(_CONNECTED_US, led_us / 10) if rival.term in ends else _CONNECTED_US
             )

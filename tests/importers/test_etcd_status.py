@@ -151,7 +151,7 @@ def test_a_gateway_prints_integers_as_texts_and_leaves_out_zeros(tmp_path: Path)
 
 BAD = {
     "not JSON": ['{"t": 1, "n": "n1", "raft"\n', "\n"],
-    "JSON that isn't a poll: a poll needs a time, a member and valid numbers": [
+    "JSON that isn't a poll: a poll needs a time, a node and valid numbers": [
         "[]\n", '{"n": "n1", "error": "x"}\n', poll(0, "n1", "Follower", 2, commit="many"),
         poll(0, "n1", "Follower", 2, progress=[1]),
     ],

@@ -1,4 +1,4 @@
-"""Correct the clocks of the files of etcd, with the messages and polls that occur only once."""
+"""Correct wrong clocks in the files of etcd, by comparing the times of causes and their effects."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ _REACHES: Final = frozenset({"became_follower", "became_candidate", "became_lead
 
 
 def set_right(streams: Sequence[Stream]) -> dict[str, int]:
-    """Shift the facts of each wrong clock. Return by how many microseconds each wrong clock was ahead."""
+    """Correct the times of all facts. Return by how many microseconds each wrong clock was ahead."""
     offsets = estimate(streams)
     for stream in streams:
         offset = offsets.get(stream.clock or "", 0)
@@ -32,7 +32,7 @@ def set_right(streams: Sequence[Stream]) -> dict[str, int]:
 
 
 def estimate(streams: Sequence[Stream]) -> dict[str, int]:
-    """Return by how many microseconds each wrong clock is ahead of the clock that agrees with most others."""
+    """Return how far each wrong clock is ahead, in microseconds. The clock that most others agree with is right."""
     if len({stream.clock for stream in streams}) < 2:
         return {}
     return find_offsets(
@@ -43,7 +43,7 @@ def estimate(streams: Sequence[Stream]) -> dict[str, int]:
 
 
 def _surely_paired(streams: Sequence[Stream]) -> Iterator[tuple[Placed, Placed]]:
-    """Yield the pairs of cause and effect that don't depend on any clock."""
+    """Yield the pairs (cause, effect) that we can match without looking at their times."""
     placed = [(fact, stream) for stream in streams for fact in stream.facts]
     sendings: Passing = {}
     arrivals: Passing = {}
@@ -57,7 +57,7 @@ def _surely_paired(streams: Sequence[Stream]) -> Iterator[tuple[Placed, Placed]]
             elected.setdefault((fact.node, fact.args[0]), each)
     for key, sent in sendings.items():
         arrived = arrivals.get(key, ())
-        # Without a term, two lines of files that cover different times can look like one message.
+        # Without a term in the key, we could pair two lines that are about different messages.
         if key[3] and len(sent) == len(arrived) == 1:
             yield sent[0], arrived[0]
     for each in placed:
@@ -68,7 +68,7 @@ def _surely_paired(streams: Sequence[Stream]) -> Iterator[tuple[Placed, Placed]]
 
 
 def _tapped(placed: Sequence[Placed], sendings: Passing, arrivals: Passing) -> Iterator[tuple[Placed, Placed]]:
-    """Yield the sending before a captured message, and the arrival after it, if the message occurs once."""
+    """Yield the pairs (sending, capture) and (capture, arrival) for each message that was captured only once."""
     passing: Passing = {}
     for each in placed:
         key = wire_key(each[0]) if each[0].form == "wire" else None
@@ -79,13 +79,13 @@ def _tapped(placed: Sequence[Placed], sendings: Passing, arrivals: Passing) -> I
             sent, arrived = sendings.get(key, ()), arrivals.get(key, ())
             if len(sent) == 1:
                 yield sent[0], passed[0]
-            # One arrival can have two lines: the higher term, and the answer.
+            # A node can log two lines for one arrival: one about the higher term, and one about its answer.
             if arrived and all(each[1] is arrived[0][1] for each in arrived):
                 yield passed[0], arrived[0]
 
 
 def _polled(placed: Sequence[Placed]) -> Iterator[tuple[Placed, Placed]]:
-    """Yield the polls just before and just after the line in which a node reaches a term."""
+    """Pair the line in which a node reaches a term with the polls just before and just after that line."""
     polls: dict[str, list[tuple[int, Placed]]] = {}
     for each in placed:
         fact = each[0]
@@ -102,6 +102,6 @@ def _polled(placed: Sequence[Placed]) -> Iterator[tuple[Placed, Placed]]:
         after = next((poll for seen, poll in found if seen >= term), None)
         before = next((poll for seen, poll in reversed(found) if seen < term), None)
         if after is not None and before is not None:
-            # One alone would say hardly anything, and tie the poller's clock to that of any member.
+            # We need both polls. A single poll says too little about the difference between the clocks.
             yield line, after
             yield before, line

@@ -1,6 +1,6 @@
-"""What is known about the cluster while facts become events.
+"""The state of the cluster while the facts (parsed lines) are turned into events.
 
-Each form of fact has a handler, and trace.py lists them. A handler emits events, or returns why there are none.
+trace.py lists a handler for each kind of fact. A handler emits events, or returns the reason why there are none.
 """
 
 from __future__ import annotations
@@ -25,17 +25,17 @@ if TYPE_CHECKING:
     Handler = Callable[["Builder", "Member", Fact], str | None]
 
 SAME_STEP_US: Final = 10_000
-"""Lines of one node within this time belong to one step of its (if nothing else speaks against it)."""
+"""An event can be the cause of a node's later lines only for this many microseconds."""
 
 
 class Member(KnownNode):
-    """A known node, with what only the files of etcd show. In the attributes, None means unknown.
+    """A node of etcd, with everything that the files have shown about it so far. None means unknown.
 
-    `wal` and `logged` say whether its WAL and its log file are there. A WAL gives the last index (`last`) and the term
-    and vote on disk (`saved`). `timed`: the times of its commits are known. `end` is the last known (term, index) of
-    its log. `tail_known`: the trace shows that end now. `led_at` is the term in which the node has had a leader since
-    then, so that its log can have grown. `trigger` is the event that causes the node's next lines.
-    `unplaced`: the trace has a clock, but no file shows when this node wrote its WAL.
+    `wal` and `logged` say whether we have its WAL and its log file. `saved` is the (term, vote) in its WAL. `timed`
+    says whether the times of its commits are known. `unplaced` is true if the trace has times, but this WAL can't be
+    dated. `last` is the last index of its log, and `end` the last known (term, index). `tail_known` says whether the
+    trace shows that end now. `led_at` is the last term in which the node had a leader after `end` was seen. `trigger`
+    is the position of the event that causes the node's next lines.
     """
 
     up: bool = False
@@ -65,17 +65,15 @@ class Member(KnownNode):
 
     @property
     def term(self) -> int | None:
-        """The term, or None if it is unknown."""
         return self.known.get("term")
 
     @property
     def leader(self) -> str | None:
-        """The leader, or None if no leader is known."""
         return self.known.get("leader")
 
     def hear_term(self, term: int, *, just_now: bool = False) -> None:
-        """Hear a term. etcd prints each new term at once. A lower term is from a file that is behind another one."""
-        if self.term is None:  # the file can begin in the middle of this term
+        """Record a term that a line shows. Ignore a lower term, because one file can be behind another."""
+        if self.term is None:  # The file can begin in the middle of this term.
             super().hear_term(term)
         else:
             self.advance(term, self.cause)
@@ -84,7 +82,7 @@ class Member(KnownNode):
         """Add an event of this node, and return its position."""
         self.introduce()
         if self.booting and not self.up and issubclass(kind, _OF_A_RUNNING_PROCESS):
-            # A new process speaks, and the log (filtered, say) lacks the line by which it said that it starts.
+            # A new process is running, but the log lacks the line about its start. Perhaps it was filtered.
             self.trace.emit(e.NodeRestarted, self.name)
             self.up = True
         if kind is e.VoteGranted and not fields.get("pre"):
@@ -92,13 +90,13 @@ class Member(KnownNode):
         return self.trace.emit(kind, self.name, cause, **fields)
 
     def introduce(self) -> None:
-        """Show a new node as running."""
+        """Emit that the node is running, if it appears for the first time."""
         if not self.introduced:
             self.introduced = self.up = True
             self.trace.emit(e.NodeObserved, self.name, id=self.id, status=UP)
 
     def because(self, fact: Fact) -> int | None:
-        """Return the event that caused this line, if it was a moment ago."""
+        """Return the position of the event that caused this line, or None if there is no recent cause."""
         trigger = self.trigger_fact
         if trigger is None or fact.at_us - trigger.at_us > SAME_STEP_US:
             return None
@@ -110,11 +108,11 @@ class Member(KnownNode):
 
 
 TAIL = ("commit", "applied", "last_index", "last_term")
-"""What raft's lines print now and then, and what grows unseen as soon as there is a leader."""
+"""etcd logs these values only sometimes. While there is a leader, they can grow without a new line."""
 
 
 class Builder:
-    """The growing trace and its nodes. `leaders` has the leader of each term, `last_us` the end of each file."""
+    """Builds the trace. `leaders` has the leader of each term, and `last_us` the time of each node's last line."""
 
     def __init__(self, names: Names, leaders: Mapping[str, Fact | str], reports: Sequence[FileReport]) -> None:
         self.trace = TraceBuilder()
@@ -127,7 +125,7 @@ class Builder:
         self.observer: Observer | None = None
 
     def add(self, facts: Iterable[Fact], handlers: Mapping[str, Handler | str]) -> None:
-        """Turn facts, in their final order, into events; account for each in its file's report."""
+        """Turn the sorted facts into events, and count each fact in the report of its file."""
         observer = self.observer
 
         def handle(fact: Fact) -> str | None:
@@ -146,22 +144,22 @@ class Builder:
             self.trace.add_line(self.reports[fact.source], fact, handle)
 
     def member(self, identifier: str) -> Member:
-        """Return the node with this id."""
+        """Return the node with this id. Create the node if it is new."""
         found = self.members.get(identifier)
         if found is None:
             found = self.members[identifier] = Member(self.names.key(identifier), identifier, self.trace)
         return found
 
     def name(self, identifier: str) -> str | None:
-        """Return the key of an id. The id 0 means nobody."""
+        """Return the name that the trace uses for an id, or None for the id 0."""
         return None if identifier in ("0", "") else self.names.key(identifier)
 
     def send(self, member: Member, to: str, message: AnyMessage, fact: Fact, cause: int | None) -> int:
-        """Emit the sending of a message, and keep its position in the fact."""
+        """Emit a sent message. Return the position of the event, and also store it in `fact.position`."""
         member.introduce()
         arrives = fact.arrival is not None
         if fact.payload is not None and self.observer is not None:
-            message = self.observer.message(fact.payload)  # a wire capture shows all of it
+            message = self.observer.message(fact.payload)  # The captured message has all fields.
         fact.position = self.trace.send(member.name, self.names.key(to), message, cause, arrives=arrives)
         return fact.position
 
@@ -176,7 +174,7 @@ class Builder:
         return position
 
     def crash(self, member: Member) -> None:
-        """Emit the end of the node's process, if it runs."""
+        """Emit a crash or a stop if the node is running. Forget its role, its leader and its progress."""
         if member.up:
             member.emit(e.NodeCrashed, stopped=member.got_signal)
             member.up = member.got_signal = False
@@ -185,13 +183,13 @@ class Builder:
             member.trigger = member.trigger_fact = None
 
     def show_end(self, member: Member, term: int, index: int, vote: str | None = None) -> None:
-        """Emit the end of the log and the vote that a line prints, if they are new."""
+        """Emit the last entry and the vote that a line shows, unless the trace already has them."""
         observed: dict[str, Any] = {}
         if self.sees_log(member):
             assert self.observer is not None
             self.observer.replicas.end_at(member, index, term)
         elif not member.wal and member.leader is not None:
-            member.end = term, index  # The log grows without any line, so this end would soon be false.
+            member.end = term, index  # New entries are not logged, so this end would soon be out of date.
         elif not member.wal and (member.end != (term, index) or not member.tail_known):
             observed.update(last_index=index, last_term=term)
             member.end, member.tail_known = (term, index), True
@@ -202,7 +200,7 @@ class Builder:
             member.emit(e.NodeObserved, **observed)
 
     def follows(self, member: Member, leader: str | None) -> None:
-        """Note the node's leader. With a leader, the log grows without any line about it."""
+        """Record the node's leader. Mark as unknown the values that can now grow without a line in the log file."""
         member.known["leader"] = leader
         if leader is None:
             return
@@ -221,14 +219,14 @@ class Builder:
         return self.observer is not None and member.id in self.observer.peers
 
     def lose_applied(self, member: Member) -> None:
-        """Mark the applied index as unknown, unless polls show it."""
+        """Mark the applied index as unknown if there are captured messages, but no polls."""
         observer = self.observer
         if observer is None or observer.is_polled or observer.state(member).last_applied is UNKNOWN:
             return
         member.emit(e.NodeObserved, unknown=("applied",))
 
     def lose_tail(self, member: Member) -> None:
-        """Mark the end of the log and the commit index as unknown."""
+        """Mark the last entry, the commit index and the applied index as unknown, unless a WAL shows them."""
         if member.tail_known:
             member.tail_known = False
             # A WAL has the end of the log and the commit index, but not the applied index.
@@ -249,10 +247,10 @@ class Builder:
         )  # fmt: skip
 
     def readable(self, text: str) -> str:
-        """Return a text with names instead of ids."""
+        """Return the text with each node id replaced by the node's name."""
         for identifier in self.names.identifiers():
             label = self.names.label(identifier)
-            if identifier in text:  # a short id can also be a part of a word or a number
+            if identifier in text:  # A short id can also be a part of a word or a number.
                 text = label.join(re.split(rf"\b{re.escape(identifier)}\b", text))
         return text
 

@@ -1,4 +1,4 @@
-"""The messages of etcd's Raft library (raftpb.Message), by the names that it prints, and ours for each."""
+"""Convert the messages of etcd's Raft library (raftpb.Message) into raftlab's messages."""
 
 from __future__ import annotations
 
@@ -18,17 +18,17 @@ ROLES: Final[dict[str, Role]] = {
 }
 
 FROM_LEADER: Final = frozenset({"MsgApp", "MsgHeartbeat", "MsgSnap"})
-"""A node that accepts one of these follows its sender."""
+"""A node that accepts one of these messages takes the sender as its leader."""
 
 
 def message_of(
     kind: str, term: int, index: int, log_term: int, *, entries: tuple[Entry, ...] = (), commit: int = 0,
     rejected: bool = False, hint: int = 0, context: str = "", snapshot: m.InstallSnapshot | None = None,
 ) -> m.AnyMessage:  # fmt: skip
-    """Return our message for one of etcd's. A kind that we don't have keeps its name.
+    """Return raftlab's message for a message of etcd. An unknown kind becomes an `OtherMessage`.
 
-    `index` and `log_term` are the entry before the new ones (MsgApp), the candidate's last entry (MsgVote), or the
-    entry that is answered (MsgAppResp). `hint` is where the leader goes on after a refusal.
+    `index` and `log_term` name the previous entry (MsgApp), the candidate's last entry (MsgVote), or the entry that an
+    answer is about (MsgAppResp). After a refusal, the leader tries again at the index `hint`.
     """
     match kind:
         case "MsgVote":

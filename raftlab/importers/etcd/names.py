@@ -1,4 +1,4 @@
-"""The names of the nodes, from all files. A node's key is its name, or its id if no file has the name."""
+"""Find the names of the nodes in all files. A node's key in the trace is its name, or else its id."""
 
 from itertools import count
 from typing import Final
@@ -7,11 +7,11 @@ from raftlab.core.model import Config
 from raftlab.importers.fact import Stream
 
 DEFAULT_ID: Final = "8e9e05c52164694d"
-"""Each etcd has this id if it was started or restored with the default peer URL and token."""
+"""An etcd node has this id if it was started or restored with the default peer URL and token."""
 
 
 class Names:
-    """The names so far. Call `key` only after all files are read. `group` is the chosen Raft group, or ""."""
+    """Collects the ids, names and URLs of the nodes. Call `key` only after all files are read."""
 
     def __init__(self) -> None:
         self._said: dict[str, str] = {}
@@ -20,42 +20,42 @@ class Names:
         self._keys: dict[str, str] = {}
         self._taken: set[str] = set()
         self.group = ""
-        self.settings: dict[tuple[str, str], set[str]] = {}  # the values of a flag, on one node or on all ("")
+        self.settings: dict[tuple[str, str], set[str]] = {}  # by (flag, node), where the node "" means all nodes
         self.clusters: dict[str, list[str]] = {}
 
     def belongs(self, file: str, cluster: str) -> None:
-        """Note the cluster id that a file names."""
+        """Record that a file belongs to the cluster with this id."""
         if cluster and cluster != "0" and file not in self.clusters.setdefault(cluster, []):
             self.clusters[cluster].append(file)
 
     def say(self, identifier: str, name: str) -> None:
-        """Note the name of an id. The first name stays, unless two ids have it, as after a swap of their disks."""
+        """Record the name of an id. An earlier name stays, unless two ids share it (after a swap of disks)."""
         if identifier and name and not self.bearer(self._said.get(identifier, "")):
             self._said[identifier] = name
 
     def bearer(self, name: str) -> str:
-        """Return the id with this name, or "" unless there is exactly one."""
+        """Return the id of the node with this name. Return "" if no node or several nodes have the name."""
         found = [identifier for identifier, said in self._said.items() if said == name]
         return found[0] if len(found) == 1 else ""
 
     def lives_at(self, identifier: str, urls: tuple[str, ...]) -> None:
-        """Note the URLs of an id."""
+        """Record the peer URLs of an id, unless it already has some."""
         if identifier and urls:
             self._urls.setdefault(identifier, urls)
 
     def urls(self, identifier: str) -> str:
-        """Return the first known peer URLs of an id, with commas between them. A URL with a user is left out."""
+        """Return the peer URLs of an id, with commas between them. Leave out URLs that contain a user name."""
         return ",".join(it for it in self._urls.get(identifier, ()) if "@" not in it)
 
     def initial_cluster(self, text: str) -> None:
-        """etcd's --initial-cluster: `n1=http://a:1,n2=http://b:1`, a name perhaps with several URLs."""
+        """Record the name for each URL in a value of `--initial-cluster`, such as `n1=http://a:1,n2=http://b:1`."""
         for part in text.split(","):
             name, equals, url = part.strip().partition("=")
             if equals and name:
                 self._name_at_url.setdefault(url, name)
 
     def separate(self, stream: Stream) -> None:
-        """If a node with another name also has the default id, give this node the id `ID@NAME`."""
+        """Change the node's id to `ID@NAME` if two nodes with different names both have etcd's default id."""
         if stream.node != DEFAULT_ID:
             return
         own = [it.args[0] for it in stream.facts if it.form == "process_started" and it.args[0]]
@@ -66,9 +66,9 @@ class Names:
                 fact.node, fact.args = new, tuple(new if it == DEFAULT_ID else it for it in fact.args)
 
     def key(self, identifier: str) -> str:
-        """Return the node's key. If two ids have the same name, the first one that uses it itself gets it.
+        """Return the unique name of the node in the trace, or else its id.
 
-        Its replacement at the same address is "n3+".
+        If a new node replaces "n3" with the same name and address, the new node is "n3+".
         """
         key = self._keys.get(identifier)
         if key is None:
@@ -84,13 +84,13 @@ class Names:
         return key
 
     def named(self, config: Config) -> Config:
-        """Return a configuration with sorted keys instead of ids."""
+        """Return the configuration with sorted node names in place of the ids."""
         groups = (config.voters, config.outgoing, config.learners, config.learners_next)
         voters, outgoing, learners, learners_next = (tuple(sorted(map(self.key, group))) for group in groups)
         return Config(voters, outgoing, learners, learners_next, config.auto_leave)
 
     def label(self, identifier: str) -> str:
-        """Return the name for a note. Unlike a key, it can be the same for two ids at one address."""
+        """Return the node's name for a note. Unlike `key`, this can be the same for two ids with one address."""
         key = self.key(identifier)
         return key if key != identifier else self._name_by_url(identifier) or key
 
@@ -99,7 +99,7 @@ class Names:
         return [*self._said, *(each for each in self._urls if each not in self._said)]
 
     def identifier(self, word: str) -> str:
-        """Return the id for a name. Any other word comes back unchanged."""
+        """Return the id of the node with this name. If there is no such node, return `word`."""
         if word in self._said:
             return word
         return next((identifier for identifier, name in self._said.items() if name == word), word)

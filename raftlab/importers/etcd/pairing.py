@@ -1,7 +1,7 @@
-"""Pair the lines about a message's arrival with the lines about its sending.
+"""Pair the line about a message's arrival with the line about its sending.
 
-An arrival takes the latest free sending with the same kind, nodes and term that isn't later than itself. The arrival
-then `needs` the sending. A line that names a leader needs that leader's election.
+Each arrival gets the latest earlier sending that has the same kind, nodes and term, and no partner yet. The sending
+must then come first in the trace. In the same way, a leader's election must come before each line that names it.
 """
 
 from __future__ import annotations
@@ -20,24 +20,24 @@ if TYPE_CHECKING:
 SLACK_US: Final = 50_000
 
 Key = tuple[str, str, str, str]
-"""(kind, from, to, what tells two apart: the term, or a log index)"""
+"""Identifies a message: (kind, sender, receiver, detail). The detail is a term, a log index, or ""."""
 
 ANSWER: Final = {"MsgVote": "MsgVoteResp", "MsgPreVote": "MsgPreVoteResp"}
 _ONCE_A_TERM: Final = frozenset({"MsgVote", "MsgVoteResp"})
 
 
 def kind_of_request(word: str) -> str:
-    """Return today's name of a request. etcd 3.2 wrote `vote`, or nothing."""
+    """Return the kind of a vote request, such as "MsgVote". etcd 3.2 writes `vote` or nothing for this kind."""
     return "MsgVote" if word in ("vote", "") else word
 
 
 def kind_of_answer(word: str) -> str:
-    """Return today's name of an answer."""
+    """Return the kind of an answer, such as "MsgVoteResp". etcd 3.2 writes `vote` for this kind."""
     return "MsgVoteResp" if word == "vote" else word
 
 
 def pair(streams: Sequence[Sequence[Fact]]) -> dict[str, Fact | str]:
-    """Link sendings and arrivals. Return the leader of each term: the fact of its election, or only its id."""
+    """Link sent and received messages. Return each term's leader: its "became_leader" fact, or else its id."""
     facts = sorted((fact for stream in streams for fact in stream), key=attrgetter("at_us"))
     sendings: dict[Key, list[Fact]] = {}
     leaders: dict[str, Fact | str] = {}
@@ -52,7 +52,7 @@ def pair(streams: Sequence[Sequence[Fact]]) -> dict[str, Fact | str]:
             leaders[fact.args[0]] = fact
         elif fact.form == "leader_learned":
             leaders.setdefault(fact.args[1], fact.args[0])
-    # After a restore the terms begin again, so a term alone no longer names its leader.
+    # After a restore from a backup, the terms start again. So one term number can have several leaders.
     for term, count in Counter(fact.args[0] for fact in facts if fact.form == "became_leader").items():
         if count > 1:
             del leaders[term]
@@ -73,7 +73,7 @@ def _link(arrival: Fact, key: Key, sendings: Sequence[Fact]) -> None:
     if latest >= 0:
         sending = sendings[latest]
     elif key[3] and key[0] in _ONCE_A_TERM and sendings and sendings[0].arrival is None:
-        # There is one such message between the same two in a term: then clocks that are hours apart don't matter.
+        # A node sends this message to another node only once in a term. So we can ignore the times.
         sending = sendings[0]
     else:
         return
@@ -82,7 +82,7 @@ def _link(arrival: Fact, key: Key, sendings: Sequence[Fact]) -> None:
 
 
 def _link_ignored(arrival: Fact, asked: dict[tuple[str, str], list[Fact]]) -> None:
-    """Link a request that a voter ignored. The line prints the voter's term, and the request has a higher one."""
+    """Link a vote request that the voter ignored with the candidate's line that sent it."""
     _, _, _, word, candidate, log_term, index, own = arrival.args
     requests = asked.get((candidate, arrival.node), ())
     for sending in reversed(requests):
@@ -108,7 +108,7 @@ def _follow_leader(fact: Fact, leaders: dict[str, Fact | str]) -> None:
 
 
 def sent_key(fact: Fact) -> Key | None:
-    """Return the key of the message that this line sends, if any."""
+    """Return the key of the message whose sending this line reports, or None."""
     args = fact.args
     match fact.form:
         case "vote_sent":
@@ -125,11 +125,11 @@ def sent_key(fact: Fact) -> Key | None:
 
 
 def arrived_key(fact: Fact) -> Key | None:
-    """Return the key of the message that this line receives, if any."""
+    """Return the key of the message whose arrival this line reports, or None."""
     args = fact.args
     match fact.form:
         case "vote_ignored_lease" if kind_of_request(args[3]) == "MsgVote":
-            return None  # it prints its own term, not that of the request: see _link_ignored
+            return None  # The line has the voter's term, not the request's term. See `_link_ignored`.
         case "vote_cast" | "vote_rejected" | "vote_ignored_lease" | "vote_ignored_learner":
             return _vote(kind_of_request(args[3]), args[4], fact.node, args[7])
         case "vote_received" if args[2] != fact.node:
@@ -148,5 +148,5 @@ def arrived_key(fact: Fact) -> Key | None:
 
 
 def _vote(kind: str, sender: str, to: str, term: str) -> Key:
-    # A pre-vote's lines print the printer's own term, which the other side needn't share.
+    # In a pre-vote, each node logs its own term. These terms can differ, so the key has no term.
     return kind, sender, to, "" if kind.startswith("MsgPre") else term

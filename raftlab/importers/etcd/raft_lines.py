@@ -1,10 +1,8 @@
-"""The texts that etcd's raft library logs, and the pieces that matter in each.
+"""Patterns for the log messages of etcd's Raft library, from etcd 3.2 on.
 
-All versions from 3.2 on, whatever envelope (zap, text, another program's) carried the text. A form is a name and a
-pattern; the pattern's groups are the Fact's args (a note has one: its whole text). What is not a raft text has no form;
-a text that looks like raft's but matches nothing is the form "unknown".
-
-Identifiers are printed with `%x`, without leading zeros; `0` means nobody.
+Each pattern has a name, such as "vote_sent", which we call its form. The pattern's groups become the `args` of a Fact.
+A message that looks like Raft's but matches no pattern has the form "unknown". Node ids are hexadecimal, without
+leading zeros. The id `0` means nobody.
 """
 
 # not for people: these are the words of etcd
@@ -22,7 +20,7 @@ _POSITION = r"\[logterm: (\d+), index: (\d+)\]"
 _TAIL = r"\[commit: \d+(?:, lastindex: \d+, lastterm: \d+)?\]"
 _OWN = r"\[logterm: (\d+), index: (\d+), vote: ([0-9a-f]+)\]"
 
-# Texts that begin with their node's id, without it. In the order in which those with the same first word are tried.
+# These messages begin with the node's id, which the patterns leave out. The first matching pattern wins.
 _OF_A_NODE: Final = (
     ("became_follower", r"became follower at term (\d+)"),
     ("became_candidate", r"became candidate at term (\d+)"),
@@ -99,7 +97,7 @@ _OF_A_NODE: Final = (
     ("note", r"state\.commit \d+ is out of range .*"),
 )  # fmt: skip
 
-# Those that name their node elsewhere, or not at all.
+# These messages have the node's id in another place, or no id.
 _OTHERS: Final = (
     (
         "new_raft",
@@ -129,13 +127,13 @@ _OTHERS: Final = (
 
 
 def _first_word(text: str) -> str:
-    """The first word of a text; of `index(7)` what stands before the number."""
+    """Return the first word of a text. For `index(7)`, return `index(`."""
     word = text.partition(" ")[0]
     return word[: word.index("(", 1) + 1] if "(" in word[1:] else word
 
 
 def _by_word(forms: Iterable[tuple[str, str]], prefix: str) -> dict[str, list[tuple[str, re.Pattern[str]]]]:
-    """The forms by the first word of their texts: few are tried for each text."""
+    """Return the compiled patterns by their first word, so that only a few must be tried for each message."""
     found: dict[str, list[tuple[str, re.Pattern[str]]]] = {}
     for form, pattern in forms:
         word = _first_word(pattern.replace("\\", ""))
@@ -149,21 +147,18 @@ _FIRST: Final = _by_word(_OTHERS, "")
 
 _HEX: Final = frozenset("0123456789abcdef")
 _ABSURD: Final = re.compile(r"\d\d{20}", re.ASCII)
-"""A number that no term, index or id can be: they have 64 bits."""
+"""Matches a number that is too long for a term, an index or an id, which have 64 bits."""
 
 LINE_STARTS: Final = (
     rf"{_ME} (?:{'|'.join(re.escape(word) for word in _SECOND)})[ .]?|" + "|".join(re.escape(word) for word in _FIRST)
 ).encode()
-"""How a text that has a form begins: for a look at the bytes before anything is decoded."""
+"""Matches the start of each known message. With it, we can skip other lines without decoding them."""
 
 _NAMED_IN_TEXT: Final = frozenset({"new_raft", "leader_learned", "leader_lost"})
 
 
 def form_of(text: str) -> tuple[str, str, tuple[str, ...]] | None:
-    """(form, the node's id or "", args) of a raft text; None if it isn't one.
-
-    The id is "" where the text doesn't tell whose it is: then it is that of the lines around it.
-    """
+    """Return (form, node id, args) for a message of the Raft library, or None. The id is "" if the text has none."""
     words = text.split(" ", 2)
     first = words[0]
     if _ABSURD.search(text) is not None:
@@ -182,7 +177,7 @@ def form_of(text: str) -> tuple[str, str, tuple[str, ...]] | None:
             if found is not None:
                 return form, first, found.groups("")
         if len(first) < 8 and second not in _SECOND:
-            return None  # an English word of the letters a to f ("added member"), not an id
+            return None  # The first word is not an id. It only has letters from a to f, such as "added".
     else:
         return None
     return "unknown", "", ()

@@ -21,7 +21,7 @@ _HALF: Final = re.compile(r"(voters|learners)=\(([\d ]*)\)(?:&&\(([\d ]*)\))?", 
 
 
 def append_rejected(builder: Builder, member: Member, fact: Fact) -> None:
-    """A follower refuses entries: its log doesn't have the entry before them."""
+    """Emit that a follower refuses new entries, because its log lacks the entry before them."""
     _, _, log_term, index, leader = fact.args
     term = member.term or 0
     message = m.AppendEntries(term, prev_log_index=int(index), prev_log_term=int(log_term))
@@ -32,12 +32,12 @@ def append_rejected(builder: Builder, member: Member, fact: Fact) -> None:
 
 
 def append_rejection(builder: Builder, member: Member, fact: Fact) -> None:
-    """The refusal reaches the leader; its next line says how far it steps back."""
+    """Emit that a follower's refusal reaches the leader."""
     builder.arrive(member, fact.args[2], _refusal(member.term or 0, int(fact.args[3]), fact), fact)
 
 
 def _refusal(term: int, index: int, arrival: Fact | None) -> m.AppendEntriesReply:
-    """Return the answer. Only the leader's line has its hint. In 3.4, that is the follower's last index."""
+    """Return the refusal message. The leader's line (`arrival`) adds the index at which the leader tries again."""
     if arrival is None or arrival.form != "append_rejection":
         return m.AppendEntriesReply(term, rejected_index=index)
     hint, hint_term = arrival.args[:2]
@@ -46,7 +46,7 @@ def _refusal(term: int, index: int, arrival: Fact | None) -> m.AppendEntriesRepl
 
 
 def conflict(builder: Builder, member: Member, fact: Fact) -> str | None:
-    """A follower removes its entries from an index on, because the leader has other entries there."""
+    """Emit that a follower deletes its entries from an index on, because they conflict with the leader's entries."""
     index = int(fact.args[0])
     if builder.sees_log(member):
         assert builder.observer is not None
@@ -67,7 +67,7 @@ def conflict(builder: Builder, member: Member, fact: Fact) -> str | None:
 
 
 def progress(builder: Builder, member: Member, fact: Fact) -> str | None:
-    """A leader prints what it believes about a follower."""
+    """Emit a leader's matchIndex and nextIndex for a follower, if they have changed."""
     peer, text = fact.args
     found, old = _PROGRESS.search(text), _OLD_PROGRESS.search(text)
     if found is not None:
@@ -84,7 +84,7 @@ def progress(builder: Builder, member: Member, fact: Fact) -> str | None:
 
 
 def config(builder: Builder, member: Member, fact: Fact) -> str | None:
-    """`voters=(1 2 3)&&(1 2) learners=(4)`, ids in decimal; printed again for each change that is applied."""
+    """Emit a new configuration from a text such as `voters=(1 2 3)&&(1 2) learners=(4)`. These ids are decimal."""
     halves = {half: (new, old or "") for half, new, old in _HALF.findall(fact.args[0])}
     voters, outgoing = halves.get("voters", ("", ""))
     learners, _ = halves.get("learners", ("", ""))
@@ -101,13 +101,13 @@ def config(builder: Builder, member: Member, fact: Fact) -> str | None:
 
 
 def _names(builder: Builder, member: Member, numbers: str) -> tuple[str, ...]:
-    own = member.id.partition("@")[0]  # see `Names.separate`
+    own = member.id.partition("@")[0]  # `Names.separate` can add "@NAME" to an id.
     identifiers = (f"{int(number):x}" for number in numbers.split())
     return tuple(sorted(member.name if it == own else builder.names.key(it) for it in identifiers))
 
 
 def transfer(builder: Builder, member: Member, fact: Fact) -> None:
-    """A leader starts a leadership transfer, or gives it up."""
+    """Emit that a leader starts or cancels a leadership transfer."""
     if fact.form == "transfer_aborted":
         member.emit(e.TransferStarted, target=None)
     else:
@@ -115,12 +115,12 @@ def transfer(builder: Builder, member: Member, fact: Fact) -> None:
 
 
 def timeout_now_sent(builder: Builder, member: Member, fact: Fact) -> None:
-    """The leader asks a node to start an election at once."""
+    """Emit the message in which the leader asks a node to start an election at once."""
     builder.send(member, fact.args[0], m.TimeoutNow(member.term or 0), fact, member.because(fact))
 
 
 def timeout_now_received(builder: Builder, member: Member, fact: Fact) -> None:
-    """A node is asked to start an election at once, even if it can't be elected."""
+    """Emit the arrival of a TimeoutNow message. Add a note if the node can't be elected."""
     if fact.form == "timeout_now_received":
         builder.arrive(member, fact.args[1], m.TimeoutNow(int(fact.args[0])), fact)
         member.handed_over = True
@@ -130,14 +130,14 @@ def timeout_now_received(builder: Builder, member: Member, fact: Fact) -> None:
 
 
 def snapshot_sent(builder: Builder, member: Member, fact: Fact) -> None:
-    """A follower needs entries that the leader has compacted."""
+    """Emit that the leader sends a snapshot to a follower."""
     _, index, term, to, _ = fact.args
     message = m.InstallSnapshot(member.term or 0, int(index), int(term))
     builder.send(member, to, message, fact, member.because(fact))
 
 
 def snapshot_restored(builder: Builder, member: Member, fact: Fact) -> str | None:
-    """A follower installs a snapshot. The line comes twice. The leader's line can name an older snapshot."""
+    """Emit that a follower installs a snapshot. etcd logs this twice, so skip the second line."""
     index, term = int(fact.args[0]), int(fact.args[1])
     if member.snapshot == index:
         return REPEATS
@@ -157,7 +157,7 @@ def snapshot_restored(builder: Builder, member: Member, fact: Fact) -> str | Non
 
 
 def snapshot_taken(builder: Builder, member: Member, fact: Fact) -> str | None:
-    """etcd has saved a snapshot of its own state."""
+    """Emit that the node has saved a snapshot of its own state."""
     index = int(fact.args[0])
     if index <= member.snapshot:
         return REPEATS
@@ -167,12 +167,12 @@ def snapshot_taken(builder: Builder, member: Member, fact: Fact) -> str | None:
         return None
     member.emit(e.SnapshotTaken, index=index)
     member.tail_known = True
-    builder.lose_tail(member)  # the log goes on after the snapshot, no line says how far
+    builder.lose_tail(member)  # No line says how many entries follow the snapshot.
     return None
 
 
 def entry_applied(builder: Builder, member: Member, fact: Fact) -> None:
-    """3.5 at debug level prints each entry that it executes: so it is committed."""
+    """Emit that an entry is committed and applied. etcd 3.5 logs each applied entry at the level debug."""
     index = int(fact.args[0])
     builder.knows_commits = True
     member.commit(index)

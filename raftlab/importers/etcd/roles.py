@@ -1,7 +1,7 @@
 """Turn the lines about processes, terms, roles and leaders into events.
 
-A node that becomes a follower because of a leader's message knows that leader at once. Any other follower has no leader
-until its line "elected leader".
+If a leader's message makes a node a follower, the node knows its leader at once. Other followers have no leader until
+they log "elected leader".
 """
 
 from __future__ import annotations
@@ -20,11 +20,11 @@ if TYPE_CHECKING:
 REPEATS: Final = stored("raft line that repeats earlier lines")
 NO_STATE: Final = stored("raft line that says nothing about the state")
 _EARLY_ERRORS: Final = ("error verifying flags", "error listing data dir", "flag provided")  # not for people
-"""A new process ends with these errors before it logs its start."""
+"""etcd can stop with these errors before it logs its start."""
 
 
 def process_started(builder: Builder, member: Member, fact: Fact) -> str | None:
-    """A new process writes to the file: the one before it has ended."""
+    """Handle the start of a process. If the node still counts as running, emit the end of its old process."""
     builder.crash(member)
     member.booting = True
     if member.introduced and len(fact.args) > 1:
@@ -33,12 +33,12 @@ def process_started(builder: Builder, member: Member, fact: Fact) -> str | None:
 
 
 def settings(builder: Builder, member: Member, fact: Fact, first: int = 0) -> str | None:
-    """Note each setting that is risky, or that has another value somewhere in the files."""
+    """Emit a note for each setting that is risky, or that has another value somewhere in the files."""
     for text in fact.args[first:]:
         values = (builder.names.settings.get((text[2:].partition("=")[0], it), ()) for it in ("", member.id))
         if not text.startswith("--") or max(map(len, values)) > 1:
             builder.trace.emit(e.SourceNoted, member.name, text=text.replace("--etcd-version", "etcd-version"))
-        # A repair needs the directory and the URL. Only the JSON logger has a line with both.
+        # Advice for a repair needs the data folder and the URL. Only JSON logs have both in one line.
         if member.introduced and fact.form == "settings" and text.startswith("--data-dir="):
             place = f"data-dir: {text.partition('=')[2]}, first-known-peer-urls: {builder.names.urls(member.id)}"
             builder.trace.emit(e.SourceNoted, member.name, text=place)
@@ -46,13 +46,13 @@ def settings(builder: Builder, member: Member, fact: Fact, first: int = 0) -> st
 
 
 def process_ended(builder: Builder, member: Member, fact: Fact) -> str | None:
-    """etcd closes after a signal."""
+    """Emit the end of a process that has shut down."""
     builder.crash(member)
     return REPEATS
 
 
 def new_raft(builder: Builder, member: Member, fact: Fact) -> None:
-    """Raft starts from what the disk holds: everything but the vote is printed."""
+    """Emit the state that a starting node has read from its disk. The line doesn't show the vote."""
     _, term, commit, applied, last_index, last_term = fact.args
     builder.crash(member)
     if member.introduced:
@@ -72,15 +72,15 @@ def new_raft(builder: Builder, member: Member, fact: Fact) -> None:
 
 
 def became_follower(builder: Builder, member: Member, fact: Fact) -> None:
-    """A node becomes a follower. Earlier lines, or those of other nodes, show its leader and the reason."""
+    """Emit that a node becomes a follower. Other lines show its leader and the reason."""
     term = int(fact.args[0])
     leader, reason, member.cause = _why_follower(builder, member, fact, term)
     starts = member.booting and member.previous is not None and member.previous.form in ("new_raft", "config")
     if member.term is not None and term > member.term and starts:
-        builder.lose_tail(member)  # a first start: the initial members have become the log's first entries
+        builder.lose_tail(member)  # At the first start, etcd adds an entry for each node without logging it.
     heard = member.trigger_fact
     if heard is not None and heard.form == "higher_term" and heard.args[3] == fact.args[0]:
-        member.advance(term, member.cause)  # surely a new term, even if it is the first one in the file
+        member.advance(term, member.cause)  # The term is new, even if it is the first term in the file.
     member.follow(term, leader, reason)
     builder.follows(member, leader)
 
@@ -112,11 +112,11 @@ def _why_follower(builder: Builder, member: Member, fact: Fact, term: int) -> tu
 
 def _is_lost(member: Member, tally: Fact) -> bool:
     voters = len(member["config"].voters) if "config" in member.known else 0
-    return int(tally.args[1]) * 2 >= max(1, voters)  # the other voters are no majority
+    return int(tally.args[1]) * 2 >= max(1, voters)  # With so many refusals, a majority is impossible.
 
 
 def became_candidate(builder: Builder, member: Member, fact: Fact) -> str:
-    """A candidate votes for itself. A pre-candidate doesn't, and its term stays as it is."""
+    """Emit that a node becomes a candidate or a pre-candidate."""
     member.cause = member.because(fact)
     start = member.start_pre_vote if fact.form == "became_pre_candidate" else member.start_election
     start(int(fact.args[0]))
@@ -126,7 +126,7 @@ def became_candidate(builder: Builder, member: Member, fact: Fact) -> str:
 
 
 def became_leader(builder: Builder, member: Member, fact: Fact) -> None:
-    """A node becomes the leader. This event is the cause of the other nodes' lines about it."""
+    """Emit that a node becomes the leader. Store the event's position, because it causes events on other nodes."""
     member.cause = member.because(fact)
     member.lead(int(fact.args[0]))
     fact.position = len(builder.trace.events) - 1
@@ -135,7 +135,7 @@ def became_leader(builder: Builder, member: Member, fact: Fact) -> None:
 
 
 def leader_learned(builder: Builder, member: Member, fact: Fact) -> str | None:
-    """A node names its leader: `elected leader` or `changed leader`."""
+    """Emit the leader that a node names in the line `elected leader` or `changed leader`."""
     leader, term = builder.name(fact.args[0]), int(fact.args[1])
     if member.leader == leader and member.term == term:
         return REPEATS
@@ -150,7 +150,7 @@ def leader_learned(builder: Builder, member: Member, fact: Fact) -> str | None:
 
 
 def leader_lost(builder: Builder, member: Member, fact: Fact) -> str | None:
-    """A node has lost its leader. The line before has nearly always shown that."""
+    """Emit that a node has lost its leader, unless an earlier line has already shown this."""
     if member.leader is None and member.introduced:
         same_term = member["role"] is PRE_CANDIDATE or fact.args[0] == member.id
         if all(int(term) >= int(fact.args[1]) + same_term for term in builder.leaders):
@@ -163,13 +163,13 @@ def leader_lost(builder: Builder, member: Member, fact: Fact) -> str | None:
 
 
 def leader_forgotten(builder: Builder, member: Member, fact: Fact) -> None:
-    """Somebody asked the node to forget its leader."""
+    """Emit that a node forgets its leader, because the application asked it to."""
     member.emit(e.LeaderLearned, None, leader=None, term=int(fact.args[1]))
     member.known["leader"] = None
 
 
 def election_due(builder: Builder, member: Member, fact: Fact) -> str | None:
-    """The election timeout has run out; after a MsgTimeoutNow 3.5 prints the same line."""
+    """Emit that the election timer runs out. After a MsgTimeoutNow, etcd 3.5 logs the same line, so we skip it."""
     before = member.previous
     if before is not None and before.form == "timeout_now_received" and member.because(fact) is not None:
         return REPEATS
@@ -179,13 +179,13 @@ def election_due(builder: Builder, member: Member, fact: Fact) -> str | None:
 
 
 def quorum_not_active(builder: Builder, member: Member, fact: Fact) -> None:
-    """A leader that hears of no majority steps down: its next line says so."""
+    """Emit a note that no majority has answered the leader. The leader steps down in its next line."""
     text = stored("no majority has answered it for an election timeout, so it steps down")
     member.triggered(member.emit(e.SourceNoted, text=text, rule="check_quorum"), fact)
 
 
 def removed(builder: Builder, member: Member, fact: Fact) -> str | None:
-    """A node is removed. The time comes from its own file if that goes on, or else from the first other file."""
+    """Emit that a node is removed. If the node's own log file continues, wait for the line in that file."""
     gone = builder.member(fact.args[0] if fact.args else fact.node)
     if gone.removed or (builder.last_us.get(gone.id, -1) >= fact.at_us and gone.id != member.id):
         return REPEATS
@@ -198,10 +198,7 @@ def removed(builder: Builder, member: Member, fact: Fact) -> str | None:
 
 
 def note(builder: Builder, member: Member, fact: Fact) -> None:
-    """Something that a reader wants to know, such as why the process can't go on.
-
-    (Go ends it a moment later; lines of its other threads may follow.)
-    """
+    """Emit a line as a note. After a fatal error, also emit the end of the process."""
     text = builder.readable(fact.args[0])
     member.got_signal |= member.up and text.startswith("received signal")  # not for people
     if fact.form == "fatal":
@@ -209,7 +206,7 @@ def note(builder: Builder, member: Member, fact: Fact) -> None:
             builder.crash(member)
         member.emit(e.SourceNoted, text=f"fatal: {text}")  # not for people
         builder.crash(member)
-    elif member.booting:  # the node counts as running only when Raft starts
+    elif member.booting:  # The node counts as running only when Raft starts.
         builder.trace.emit(e.SourceNoted, member.name, text=text)
     else:
         member.emit(e.SourceNoted, text=text)

@@ -1,6 +1,6 @@
 """Join the rotated files of one node (n1.log.2.gz, n1.log.1, n1.log), in the order of their times.
 
-Files that overlap in time stay apart. A file that names no node belongs to the node whose files have the same name.
+Files that overlap in time stay apart. If n1.log.1 names no node, it belongs to the same node as n1.log.
 """
 
 from __future__ import annotations
@@ -18,18 +18,18 @@ if TYPE_CHECKING:
     from raftlab.importers.imported import FileReport
 
 _SLACK_US: Final = 10_000
-"""Several threads write a log: where it is cut, a stamp may be a little before the last one of the file before."""
+"""A file can begin this long before the previous file ends, because several threads write the log."""
 
 NO_OWNER: Final = stored("a line about a node with an unknown id")
 
 _CUT: Final = re.compile(r"(?<=\.log)[.-]\d+(?=\.|$)|[.-]\d{4}-?\d\d-?\d\d(?:[T_-][\d.:-]*\d)?|\.(?:gz|zst)$")
-"""What a rotated file has beside its log's name: a number after the ending, or a day, perhaps with a time."""
+"""Matches what rotation adds to a file name: a number, a date with an optional time, or `.gz` or `.zst`."""
 
 
 def join_rotated(streams: Sequence[Stream], reports: Sequence[FileReport]) -> list[Stream]:
-    """The streams, those joined that one node wrote one after another; in the order of the first of each.
+    """Return the streams, with the rotated files of each node joined into one stream.
 
-    A stream with the clock "" is of a file that doesn't tell whose it is; without warnings or errors, it is left out.
+    If we can't find the node of a file, we keep the file only if it has warnings or errors.
     """
     joined: list[Stream] = []
     by_node: dict[str, list[Stream]] = {}

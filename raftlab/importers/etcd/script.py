@@ -1,4 +1,4 @@
-"""Import an interaction script of etcd's Raft library: run it on our engine, as far as the printed states agree."""
+"""Import a test script of etcd's Raft library. Our engine runs it until a state differs from the script's output."""
 
 from __future__ import annotations
 
@@ -32,10 +32,9 @@ def recognises(head: bytes) -> bool:
 
 
 def read(sources: Sequence[Source], progress: Progress | None = None) -> Imported:
-    """Return the trace of one script. If our run differs from the printed output, the last event says where.
+    """Return the trace of one script. If our run differs from the script's output, the last event says where.
 
-    Raises:
-        TraceError: there are several files, a command is wrong, or the trace would have no nodes.
+    Raise TraceError if there are several files, if a command is wrong, or if the script creates no nodes.
     """
     from raftlab.dialect import run_script  # No other format needs the engine.
 

@@ -1,4 +1,4 @@
-"""The way from the facts of all files to one trace, and the handler for each form of fact."""
+"""Build one trace from the facts (parsed lines) of all files of etcd."""
 
 from __future__ import annotations
 
@@ -73,15 +73,11 @@ HANDLERS: Final[dict[str, Handler | str]] = {
     "poll": etcd_status.poll,
     "poll_error": etcd_status.poll_error,
 }
-"""For each form: its handler, or the reason why it gives no event."""
+"""Maps each kind of fact to its handler, or to the reason why it gives no event."""
 
 
 def build_trace(streams: Sequence[Stream], names: Names, reports: list[FileReport]) -> Imported:
-    """Return one trace from the facts of each writer, in its own order.
-
-    Raises:
-        TraceError: no file holds anything of raft's.
-    """
+    """Return one trace from the facts of all files. Raise TraceError if no file has anything about Raft."""
     joining.settle_names(streams, names)
     offsets = set_right(streams)
     ordered = [boot_first(stream.facts) for stream in streams if stream.clock is not None]
@@ -114,7 +110,7 @@ def build_trace(streams: Sequence[Stream], names: Names, reports: list[FileRepor
 
 
 def _known(builder: Builder, logged: set[str], has_clock: bool, has_wal: bool) -> tuple[str, ...]:
-    """Return what the files together show at every moment."""
+    """Return the topics that the trace shows completely, such as "terms" and "votes"."""
     observers = builder.observer
     wired, polled = (observers.is_wired, observers.is_polled) if observers is not None else (False, False)
     found = {
@@ -126,7 +122,7 @@ def _known(builder: Builder, logged: set[str], has_clock: bool, has_wal: bool) -
 
 
 def boot_first(stream: list[Fact]) -> list[Fact]:
-    """Move each line `newRaft`, which marks a restart, before the first configuration and role of its process."""
+    """Move each `newRaft` line (a start) up. etcd logs the new process's configuration and role before that line."""
     ordered: list[Fact] = []
     for fact in stream:
         if fact.form != "new_raft":

@@ -18,7 +18,7 @@ _ANSWERS: Final = frozenset({"MsgVoteResp", "MsgPreVoteResp", "MsgAppResp"})
 
 
 def vote_sent(builder: Builder, member: Member, fact: Fact) -> None:
-    """A candidate asks one voter, and prints where its own log ends."""
+    """Emit a candidate's request for one vote. The line also shows the candidate's last entry."""
     log_term, index, kind, to, term = fact.args
     pre = kind_of_request(kind) == "MsgPreVote"
     builder.show_end(member, int(log_term), int(index))
@@ -31,7 +31,7 @@ def vote_sent(builder: Builder, member: Member, fact: Fact) -> None:
 
 
 def _asked(builder: Builder, member: Member, fact: Fact) -> int:
-    """Return the arrival of the request that this line answers. Emit it, unless the line before has done so."""
+    """Emit the arrival of the vote request, unless an earlier line did so. Return the position of the arrival."""
     _, _, _, word, candidate, log_term, index, term = fact.args
     kind, heard = kind_of_request(word), member.trigger_fact
     if heard is not None and heard.form == "higher_term" and heard.args[1:3] == (kind, candidate):
@@ -54,7 +54,7 @@ def _answer(builder: Builder, member: Member, fact: Fact, cause: int, granted: b
 
 
 def vote_cast(builder: Builder, member: Member, fact: Fact) -> None:
-    """A node votes, and sends its answer."""
+    """Emit a node's vote and its answer to the candidate."""
     log_term, index, _, word, candidate, _, _, term = fact.args
     pre = kind_of_request(word) == "MsgPreVote"
     cause = _asked(builder, member, fact)
@@ -65,7 +65,7 @@ def vote_cast(builder: Builder, member: Member, fact: Fact) -> None:
 
 
 def vote_refused(builder: Builder, member: Member, fact: Fact) -> None:
-    """A node refuses to vote. It sends no answer if it still hears from a leader, or is a learner (in 3.3)."""
+    """Emit that a node refuses to vote. If the node ignores the request, it sends no answer."""
     answered = fact.form == "vote_rejected"
     reason = _reason(member, fact) if answered else fact.form.removeprefix("vote_ignored_")
     log_term, index, vote, word, candidate, _, _, term = fact.args
@@ -93,7 +93,7 @@ def _reason(member: Member, fact: Fact) -> str:
 
 
 def vote_received(builder: Builder, member: Member, fact: Fact) -> None:
-    """A candidate counts an answer; its own vote comes without a message."""
+    """Emit that a candidate counts a vote or a refusal. Its own vote comes without a message."""
     word, rejection, voter, term = fact.args
     pre, granted = kind_of_answer(word) == "MsgPreVoteResp", not rejection
     if voter == member.id:
@@ -108,13 +108,13 @@ def vote_received(builder: Builder, member: Member, fact: Fact) -> None:
 
 
 def higher_term(builder: Builder, member: Member, fact: Fact) -> None:
-    """A message of a higher term; the next line says what became of the node."""
+    """Emit the arrival of a message with a higher term. The next line shows the node's new role."""
     _, kind, sender, term = fact.args
     builder.arrive(member, sender, _message(kind, int(term)), fact)
 
 
 def lower_term(builder: Builder, member: Member, fact: Fact) -> None:
-    """A message of a lower term, ignored: a request for a vote goes without an answer."""
+    """Emit the arrival of a message with a lower term. For a vote request, also emit that the node refuses."""
     _, kind, sender, term = fact.args
     # Only the sending shows whether an old answer was a yes or a no.
     message = m.OtherMessage(int(term), kind) if kind in _ANSWERS else _message(kind, int(term))
@@ -140,6 +140,6 @@ _MESSAGES: Final[dict[str, Callable[[int], m.AnyMessage]]] = {
 
 
 def _message(kind: str, term: int) -> m.AnyMessage:
-    """Return a message of which only kind and term are known. An answer with a higher term is a refusal."""
+    """Return a message with only a kind and a term. A reply is a refusal, because that is the default."""
     known = _MESSAGES.get(kind)
     return m.OtherMessage(term, kind) if known is None else known(term)

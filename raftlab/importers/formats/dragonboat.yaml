@@ -1,6 +1,6 @@
 # dragonboat v2 to v4, with its own logger or as JSON. Each shard is a Raft group.
 # A line prints [first index, last index, last term, commit, applied] [shard:replica] and the term.
-# A last term of 0 means that the entry is in a snapshot. "Applied" is only handed on to be applied, so we don't use it.
+# A last term of 0 means that the entry is in a snapshot. We ignore "applied": these entries only wait to be applied.
 detect: ['\[f:\d+,l:\d+,t:\d+,c:\d+,a:\d+\] \[\d{5}:\d{5}\] t\d+', 'invalid commitTo index \d+']
 words: ['[f:', rate limit, ' W | ', ' E | ', ' C | ', '"warn', '"error', panic]
 json: true

@@ -1,4 +1,4 @@
-# What many students of distributed systems print: fmt.Sprintf("%06d %v ", time, topic), then "S3" and free text.
+# Many students log in this format: fmt.Sprintf("%06d %v ", time, topic), then "S3" and free text.
 detect: '\d{6} [A-Z0-9]{4} S\d+,? '
 line: '^(?<time>\d{6,}) [A-Z0-9]{4} (?<node>S\d+),? (?<text>.*)'
 time: 100us

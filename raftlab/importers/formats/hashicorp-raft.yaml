@@ -1,5 +1,5 @@
 # Consul, Nomad, Vault and other users of hashicorp/raft, from 2014 on.
-# Until v1.1 the values are in the text. Later they are fields behind the text, or JSON.
+# Until v1.1 the values are in the text. Later they are fields after the text, or JSON.
 detect:
   - 'raft: (?:Node at \S+ \[\w+\] entering|entering \w+ state|[Hh]eartbeat timeout|[Ee]lection (?:won|timeout)|[Ii]nitial configuration)'
   - 'raft: (?:[Rr]ejecting (?:pre-)?vote|[Ff]ailed to (?:contact|make|heartbeat|[Aa]ppendEntries)|no known peers)'

@@ -1,5 +1,5 @@
 # Kafka's brokers and controllers in KRaft mode. The epoch is the term.
-# A node prints "Completed transition to STATE", from v3.5 on with " from STATE" behind it.
+# A node prints "Completed transition to STATE", from v3.5 on with " from STATE" after it.
 # The high watermark is the first offset that is not committed. Offsets count from 0, so this is the commit index.
 detect: ['\[RaftManager (?:nodeId|id)=\d+\] ', 'No `meta\.properties` found in', 'Invalid cluster\.id in']
 words: [RaftManager, WARN, ERROR, FATAL, meta.properties, cluster.id, UnknownHost]
@@ -8,7 +8,7 @@ trouble: [' (?:WARN|ERROR|FATAL) ', 'No `meta\.properties`', 'Invalid cluster\.i
 knows: [roles, terms, votes, leaders, config]
 parts:
   TO: '^Completed transition to '
-  # Any words within the new state.
+  # This part skips any text inside the description of the new state.
   IN: '(?:[^ ]*+ (?!from ))*?'
   TERM: '(?=.*?\bepoch=(?<term>\d+)[,)])'
   LEADER: '(?=(?:[^ ]*+ (?!from ))*?leader(?:Id)?=(?:OptionalInt\[|\S+ \(id: )?(?<leader>\d+)[\], )]|)'

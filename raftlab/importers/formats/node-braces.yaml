@@ -1,4 +1,4 @@
-# What many students of distributed systems print with Go's log package: "{Node 1} starts election with ...".
+# Many students log in this format with Go's log package: "{Node 1} starts election with ...".
 # A request looks like `&{1 1 0 0}`, or like `{Term:1,CandidateId:1,LastLogIndex:0,LastLogTerm:0}`.
 detect: '\{Node \d+\}(?:''s state| starts| receives| finds| applies)'
 line: '\{Node (?<node>\d+)\} ?(?<text>.*)'

@@ -1,5 +1,5 @@
 # raft-rs in TiKV, in TiKV before 3.0, and in programs with env_logger or slog. Each region of TiKV is a Raft group.
-# Fields stand behind the text in any order, as `[term=8]` or as `, term: 8`.
+# The fields come after the text in any order, as `[term=8]` or as `, term: 8`.
 detect:
   - '\] \[raft\.rs:\d+\] \['
   - '\] \[(?:WARN|ERROR|FATAL)\] \[\w+\.rs:\d+\] \['
@@ -20,7 +20,7 @@ parts:
   OWN_LOG: '\[log_?term: (?<own_last_term>\d+), index: (?<own_last_index>\d+)'
   ASKER: '(?<candidate>(?<sender>\d+)) \[log_?term: (?<last_log_term>\d+), index: (?<last_log_index>\d+)\]'
   COMPARED: '(?=\d+ \[log_?term: (?<candidate_last_term>\d+), index: (?<candidate_last_index>\d+))'
-  # The kind of a message stands before or behind these words.
+  # The kind of a message comes before or after these words.
   OTHER_TERM: '^(?=.*er term from (?<sender>\d+).*(?:(?:message_|msg )term"?[=:] ?|\[term: )(?<term>\d+)).*'
   PROGRESS: '(?:progress of|replication messages to|send message to) (?<peer>\d+)(?=.*\bmatch(?:ed: | = |=)(?<match_index>\d+))(?=.*\bnext(?:_idx: | = |=)(?<next_index>\d+)).*[sS]tate(?:: | = )?'
 events:
@@ -55,7 +55,7 @@ events:
     then:
       - {event: VoteGranted}
       - {event: MessageSent, message: RequestVoteReply, with: {to: '{sender}', term: '{own_term}', granted: 'true', id: 'true{pre}'}}
-  # If the candidate's log is older, the reader makes that the reason.
+  # If the candidate's log is behind, raftlab gives that as the reason.
   - match: '%{OWN_LOG}, vote: [1-9]\d*\] rejected(?!.*PreVote)%{PRE}%{TERM} \w+ from %{COMPARED}%{ASKER}'
     event: MessageReceived
     message: RequestVote

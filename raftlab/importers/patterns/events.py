@@ -30,7 +30,7 @@ if TYPE_CHECKING:
     from raftlab.importers.source import Progress, Source
 
 _YEAR_US: Final = 365 * 86_400_000_000
-"""A smaller time counts from the start of the program, not from 1970."""
+"""A time below this value counts from the start of the program, not from 1970."""
 
 _GROUP: Final = re.compile(r"\{(\w+)\}")
 _clock: Final = msgspec.json.Decoder(dict[str, int]).decode
@@ -80,7 +80,7 @@ def read_with(format_: Format, sources: Sequence[Source], progress: Progress | N
 
 
 def check_samples(format_: Format) -> None:
-    """Raise TraceError at the first sample that doesn't give its event."""
+    """Check that each sample line in the format file gives its expected event. Raise TraceError if not."""
     for sample in format_.samples:
         log = Log(format_, [FileReport("sample", format_.name)])
         with patience(lambda sample=sample: sample.line, format_.file):  # type: ignore[misc]
@@ -135,7 +135,7 @@ class _EventMaker:
         return self.trace
 
     def knows(self) -> tuple[str, ...]:
-        """Return what the trace shows at every moment."""
+        """Return the topics that the trace shows completely, such as "terms" and "votes"."""
         if self.format.knows is None:
             kinds = {type(event) for event in self.trace.events}
             return tuple(word for word, events in _KNOWS.items() if kinds.intersection(events))
@@ -160,7 +160,7 @@ class _EventMaker:
             self.log.reports[line.source].skip(reason)
 
     def _match(self, line: LogLine, rules: list[Rule]) -> tuple[dict[str, str], list[Planned], str]:
-        """Return a line's groups, events and reason to skip. A text that a node repeats reuses its first plan."""
+        """Return a line's groups, its planned events, and the reason to report if it gives no event."""
         if rules and (seen := self.seen.get(line.text)) and seen[0].used.isdisjoint(line.values):
             rule, own, events = seen
             events = [Planned(line, it.step, it.fields.copy(), it.values) for it in events]
@@ -193,7 +193,7 @@ class _EventMaker:
         return [Planned(line, step, step.fields.build(each, self.log.name), each) for each in for_each]
 
     def _make_events(self, line: LogLine) -> str:
-        """Make the events of a line. Return the reason to count if there is none."""
+        """Make the events of a line. Return a reason, which the report uses only if there was no event."""
         state, events, reason = self.plans.pop(line)
         if not line.node:
             self.trace.emit(e.SourceNoted, None, text=line.text)
@@ -253,7 +253,7 @@ class _EventMaker:
             self.trace.send(node.name, fields["to"], fields["message"], node.cause, arrives=event.partner is not None)
         elif kind is e.MessageReceived:
             sent_at = event.partner.position if event.partner else None
-            if event.partner or fields["sender"] not in (node.name, ANY_SENDER):  # a node's own vote needs no message
+            if event.partner or fields["sender"] not in (node.name, ANY_SENDER):  # A node's own vote has no message.
                 node.cause = self.trace.arrive(node.name, fields["sender"], fields.get("message"), sent_at)
         elif kind is not e.NodeRestarted:
             self.trace.add(kind, node.name, self._arrival(), fields)
@@ -279,7 +279,7 @@ class _EventMaker:
 
 
 def _note_order(line: LogLine, kind: type[e.Event], fields: dict[str, Any], term: int | None) -> None:
-    """Note the order of an election, which is true whatever the clocks say: candidate, vote, count, leader."""
+    """Record which lines must come before this line. An election has a fixed order: candidate, vote, count, leader."""
     if term is None or fields.get("pre"):
         return
     if kind in (e.BecameCandidate, e.BecameLeader):

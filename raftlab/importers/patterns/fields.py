@@ -20,10 +20,10 @@ if TYPE_CHECKING:
     from raftlab.core.messages import Message
 
 OWN: Final = {f"own_{field}": field for field in ("term", "last_index", "last_term", "commit")}
-"""Groups for the state of the node that writes the line."""
+"""These groups of a pattern give the state of the node that writes the line."""
 
 LOG_ENDS: Final = ("candidate_last_term", "candidate_last_index", "own_last_term", "own_last_index")
-"""With these groups, the reader finds out if a vote was refused because of the log."""
+"""With these groups, raftlab can see that a node refused to vote because the candidate's log was behind."""
 
 _NOT_FROM_GROUPS: Final = ("at_us", "node", "cause", "rule", "message", "machine")
 _ENTRY: Final = ("entry_index", "entry_term", "entry_kind", "entry_text")
@@ -39,7 +39,7 @@ split_names: Final = re.compile(r"""(?:\[[\da-f:]+\](?=:)|[^\s,;\[\](){}"'])+"""
 
 
 class Fields:
-    """The fields of an event and its message. `groups` are all that a pattern can have, `needed` those it must have."""
+    """The fields of an event and its message. A pattern can use `groups`, and must have the groups in `needed`."""
 
     def __init__(self, event: type[Event], message: type[Message] | None) -> None:
         self.event, self.message = event, message
@@ -53,7 +53,7 @@ class Fields:
         self.needed = {group for it in fields if it.required for group in _NEEDED.get(it.name, (it.name,))}
 
     def build(self, values: dict[str, str], name_of: Callable[[str], str]) -> dict[str, Any]:
-        """Return the fields of the event. Raise ValueError if a value is missing or doesn't fit."""
+        """Return the fields of the event. Raise ValueError if a value is missing or invalid."""
         if not self.needed <= values.keys():
             raise ValueError(stored("the field `{name}` is missing", name=min(self.needed - values.keys())))
         fields = _build(self.event, values, name_of)

@@ -26,13 +26,13 @@ UNITS_US: Final = {"seconds": 1_000_000, "milliseconds": 1_000, "100us": 100, "m
 
 _PLACES: Final = frozenset({"time", "node", "group"})
 _GENERAL: Final = frozenset({*_PLACES, "text", "clock", "id", "next_leader", *OWN, *LOG_ENDS})
-"""Groups that any pattern can have."""
+"""Every pattern can have these groups."""
 
 _NOT_FROM_LINES: Final = {
     "CatchUpRound", "ClusterCreated", "CommandGiven", "CommandLeftOut", "InvariantBroken", "MessageDuplicated",
     "ParameterSet", "RetryDue", "RetryScheduled", "TurnSkipped",
 }  # fmt: skip
-"""These events need a state that only the simulator has."""
+"""A pattern can't give these events, because they need a state that only the simulator has."""
 _EVENTS: Final = {kind.__name__: kind for kind in KINDS if kind.__name__ not in _NOT_FROM_LINES}
 _MESSAGES: Final[dict[str, type[Message]]] = {kind.__name__: kind for kind in AnyMessage.__args__}
 _SEARCH_KEYS: Final = ("other_groups", "new_run", "knows_if")
@@ -42,7 +42,7 @@ _STATE: Final = ("role", "term", "vote", "leader", "commit", "applied", "last_in
 
 
 class Step(Struct, frozen=True):
-    """One event of a pattern. `given` is the key `with`."""
+    """One event that a pattern gives. `given` holds the YAML key `with`."""
 
     event: type[Event]
     fields: Fields
@@ -53,7 +53,7 @@ class Step(Struct, frozen=True):
 
 
 class Rule(Struct, frozen=True):
-    """One pattern, with its events or with the reason to `skip` the line. Its events use only the groups in `used`."""
+    """One pattern, with its events or with a reason to `skip` the line. `used` has the groups that the events need."""
 
     match: re.Pattern[str]
     steps: tuple[Step, ...]
@@ -64,7 +64,7 @@ class Rule(Struct, frozen=True):
 
 
 class Sample(Struct, frozen=True):
-    """A piece of a log, the fields of an event that it must give, and its line in the format file."""
+    """Example lines from a format file. `gives` has the fields of the event that they must give."""
 
     text: str
     gives: dict[str, str]
@@ -72,7 +72,7 @@ class Sample(Struct, frozen=True):
 
 
 class Format(Struct, frozen=True):
-    """A whole format file. `patterns_have_places` means: a pattern in `events` finds the time, node or group."""
+    """A whole format file. `patterns_have_places` is true if a pattern in `events` finds a time, node or Raft group."""
 
     file: str
     name: str
@@ -95,14 +95,14 @@ class Format(Struct, frozen=True):
 
 
 def read_detect(path: Path) -> list[re.Pattern[bytes]]:
-    """Return only the key `detect` of one of our files. To read all files completely would slow down each start."""
+    """Return the patterns under `detect` in a built-in format file. This is faster than reading the whole file."""
     text = "".join(re.findall(r"^detect:.*(?:\n .*)*", path.read_text("utf-8"), re.MULTILINE))
     found = Document(text, str(path), TraceError).reader().pairs()["detect"]
     return [re.compile(item.text().encode()) for item in _items(found)]
 
 
 def read_format(path: Path | str) -> Format:
-    """Return a format. Raise TraceError with all its mistakes."""
+    """Read a format file. If it has mistakes, raise one TraceError that lists them."""
     file = str(path)
     try:
         text = read_text_file(path, TraceError)
@@ -160,7 +160,7 @@ def _sample(reader: Reader) -> Sample:
 
 
 def _regex(reader: Reader, parts: dict[str, str], *needed: str) -> re.Pattern[str]:
-    """Return a regular expression that has the `needed` groups."""
+    """Compile a regular expression. Report a mistake if it is invalid or lacks one of the `needed` groups."""
     text = reader.text()
     for name in re.findall(r"%\{([A-Z_]+)\}", text):
         if name not in parts:

@@ -23,7 +23,7 @@ if TYPE_CHECKING:
     from raftlab.importers.patterns.format_file import Format
 
 _LONGEST: Final = 8_000
-"""Patterns see only so many characters of a line. This keeps a search short."""
+"""Patterns see only this many bytes of a line. This limit keeps the search fast."""
 
 _LONGEST_PREFIX: Final = 100
 _JSON_TIMES: Final = ("@timestamp", "ts", "time", "logtime", "timestamp", "T")
@@ -31,9 +31,9 @@ _decode: Final = msgspec.json.Decoder(dict[str, Any]).decode
 
 
 class LogLine(Line):
-    """A line of a log. `values` are the groups of the format's `line`. `writer` is the host or container before it.
+    """A line of a log. `values` has the groups of the format's `line` pattern. `writer` is the host or container.
 
-    `trouble` keeps the text as a note. Patterns look only at lines that are `about_raft`.
+    If `trouble` is true, the text becomes a note. The event patterns run only if `about_raft` is true.
     """
 
     values: dict[str, str] = {}
@@ -56,14 +56,14 @@ class Log:
         self._owners: dict[tuple[int, str], str] = {}
 
     def add(self, source: int, lines: Iterable[tuple[int, bytes]]) -> None:
-        """Keep the lines of one file that matter, and count the others."""
+        """Keep the important lines of one file, and count the skipped lines."""
         report, words, new_run = self.reports[source], self.format.words, self.format.new_run
         run, others, first = "", 0, len(self.lines)
         for number, raw in lines:
             report.lines += 1
             text = raw[:_LONGEST].decode("utf-8", "replace")
             if new_run and new_run.search(text.rstrip("\r\n")):
-                for earlier in () if run else self.lines[first:]:  # the file can begin in the middle of a run
+                for earlier in () if run else self.lines[first:]:  # The file can begin in the middle of a run.
                     earlier.group = earlier.group or stored("the run from line {number}", number=1)
                 run = stored("the run from line {number}", number=number)
             for word in words:
@@ -82,7 +82,7 @@ class Log:
             report.skip(NOT_RAFT, others)
 
     def _split(self, source: int, text: str) -> LogLine | str:
-        """Return the parts of a line, or the reason why it doesn't matter."""
+        """Return the parsed line, or the reason why it is skipped."""
         format_ = self.format
         if format_.json and '{"' in text:
             text = _json_as_text(text)
@@ -100,7 +100,7 @@ class Log:
             values, start = {}, 0
         needs_prefix = format_.trouble or "time" not in values or "node" not in values
         writer, stamp = read_prefix(text[: start or _LONGEST_PREFIX]) if needs_prefix else ("", "")
-        if writer == text:  # a line of one word has no prefix
+        if writer == text:  # A line with only one word has no prefix.
             writer = ""
         if found:
             text = values.pop("text", "")
@@ -117,18 +117,18 @@ class Log:
         return line
 
     def _find_names(self, source: int, text: str) -> bool:
-        """Remember what a line says about names. Return whether it says anything."""
+        """Remember the node names and aliases in a line. Return whether the line has any."""
         found = self.format.owner.search(text) if self.format.owner else None
         if found:
             self._owners.setdefault((source, read_prefix(text[: found.start()])[0]), found["node"] or "")
         for pattern, aliases in self._aliases.items():
-            for found in pattern.finditer(text) if pattern.search(text) else ():  # `search` fails faster
+            for found in pattern.finditer(text) if pattern.search(text) else ():  # `search` alone is faster.
                 if found["alias"] and found["alias"] not in aliases and found["name"]:
                     aliases[found["alias"]] = groups_of(found)
         return found is not None
 
     def _name(self, printed: str) -> str:
-        """Return the name to show for a node. A name for a host also counts for `host:port`."""
+        """Return the name to show for a node. If `host` has a name, `host:port` gets the same name."""
         name = self._names.get(printed) or self._names.get(printed.rpartition(":")[0], printed)
         return self.format.names.get(name) or (self.format.node_prefix + name if name.isdecimal() else name)
 
@@ -147,7 +147,7 @@ class Log:
         self._fill_times()
 
     def _keep_one_group(self) -> None:
-        """Keep the group with the most lines. From the other groups, keep only notes."""
+        """Keep the Raft group with the most lines. From the other groups, keep only important lines as notes."""
         counts = Counter(line.group for line in self.lines if line.about_raft and line.group)
         chosen = max(counts, key=lambda group: (counts[group], group), default="")
         reason = stored("not from {chosen}, the group with the most lines", chosen=chosen)
@@ -164,7 +164,7 @@ class Log:
         self.lines = kept
 
     def _find_nodes(self) -> None:
-        """Give a line without a node to the node that the other lines of its writer name."""
+        """Set the node of each line that names none. Use the other lines from the same file and host."""
         named: dict[tuple[int, str], dict[str, None]] = {}
         for source, host, node in {(it.source, it.writer, it.node): None for it in self.lines if it.about_raft}:
             named.setdefault((source, host), {}).update({self.name(node): None} if node else {})
@@ -176,14 +176,14 @@ class Log:
             if line.node:
                 latest[writer] = self.name(line.node)
             elif not line.about_raft and (len(nodes) > 1 or (writer not in named and line.source in files)):
-                continue  # this note can be from any node, or from another program
+                continue  # This note can be from any node, or from another program.
             elif writer not in latest:
                 owner = self._owners.get(writer) or line.writer or f"unnamed-{line.source + 1}"
                 latest[writer] = next(iter(nodes), "") or self.name(owner)
             line.node = latest[writer]
 
     def _fill_times(self) -> None:
-        """Give a line without a time the time of the line above it, or else the first time of its file."""
+        """If a line has no time, use the time of the line above it, or else the first time in its file."""
         latest_us = {line.source: line.at_us for line in reversed(self.lines) if line.stamp}
         start_us = min(latest_us.values(), default=0)
         for place, line in enumerate(self.lines):
@@ -196,7 +196,6 @@ class Log:
 
     @cached_property
     def has_times(self) -> bool:
-        """Whether any line has a time."""
         return self.format.time != "none" and any(line.stamp for line in self.lines)
 
 
@@ -229,7 +228,7 @@ def _json_as_text(text: str) -> str:
     time = _take(fields, *_JSON_TIMES)
     if not STAMP.match(str(time)) and (at_us := micros(time)):
         time = datetime.fromtimestamp(at_us / 1_000_000, UTC).isoformat()
-    if "stream" in fields and "log" in fields:  # Docker wraps each line
+    if "stream" in fields and "log" in fields:  # Docker wraps each line in JSON.
         return f"{text[:start]}{time} {fields['log']}".rstrip()
     level, module = str(_take(fields, "@level", "level", "L")).upper(), _take(fields, "@module", "logger")
     message = _take(fields, "@message", "msg", "message", "M")
@@ -238,7 +237,7 @@ def _json_as_text(text: str) -> str:
 
 
 def _take(fields: dict[str, Any], *keys: str) -> Any:
-    """Remove the first of these keys that is there, and return its value."""
+    """Remove the first of `keys` that is in `fields`, and return its value. Return "" if there is none."""
     for key in keys:
         if key in fields:
             return fields.pop(key)

@@ -28,17 +28,17 @@ class Planned(Struct, eq=False):
 
 
 def pair_votes(messages: list[Planned]) -> None:
-    """Pair the requests for votes and their answers by their term. This needs no clock."""
+    """Pair the sending and the arrival of each vote message by its term. This works even with wrong clocks."""
     for sent, arrived in _equal([it for it in messages if _term(it)], by_term=True):
         if len(sent) == len(arrived) == 1:
             _link(sent[0], arrived[0])
 
 
 def pair_by_time(messages: list[Planned]) -> None:
-    """From the last free arrival backwards, give each one the latest equal message that was sent before it."""
+    """Pair each remaining arrival with the latest equal message that was sent before it. Start at the end."""
     free = sorted((it for it in messages if it.partner is None), key=lambda it: it.line.at_us)
     for sent, arrived in _equal(free, by_term=False):
-        alone = len(sent) == len(arrived) == 1  # then clocks that disagree don't matter
+        alone = len(sent) == len(arrived) == 1  # With only one possible pair, the times don't matter.
         slack_us = SLACK_US if len(sent) == len(arrived) and sent[0].line.stamp else 0
         for arrival in reversed(arrived):
             while sent and sent[-1].line.at_us > arrival.line.at_us + slack_us and not alone:
@@ -48,7 +48,7 @@ def pair_by_time(messages: list[Planned]) -> None:
 
 
 def _equal(messages: list[Planned], by_term: bool) -> list[tuple[list[Planned], list[Planned]]]:
-    """Return the sendings and the arrivals of each message that looks the same."""
+    """Group equal messages. Return the sendings and the arrivals of each group."""
     found: dict[object, tuple[list[Planned], list[Planned]]] = {}
     without_sender = {it.values.get("id") for it in messages if it.fields.get("sender") == ANY_SENDER}
     for it in messages:

@@ -1,4 +1,4 @@
-"""Read the log of an etcd server from version 3.2 on: zap's JSON and capnslog's text."""
+"""Read the log files of etcd 3.2 and later. The logger zap writes JSON, and the older logger capnslog writes text."""
 
 from raftlab.importers.etcd.log.reader import KIND, gather, recognises
 

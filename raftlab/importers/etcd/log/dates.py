@@ -17,7 +17,7 @@ _HALF_A_YEAR_US: Final = 183 * 86_400 * 1_000_000
 
 
 class Yearless(NamedTuple):
-    """A day and a time. Some syslog programs also write the year."""
+    """A syslog time stamp. `year` is None unless the stamp has a year."""
 
     year: int | None
     month: int
@@ -36,7 +36,7 @@ class Yearless(NamedTuple):
         return cls(int(found[3]) if found[3] else None, MONTHS.index(found[1]) + 1, int(found[2]), seconds, micros)
 
     def in_year(self, year: int) -> int:
-        """Microseconds since the epoch. (The 29th of February of a common year counts as the 1st of March.)"""
+        """Return this stamp's time in `year`, in microseconds since 1970. An invalid 29 February becomes 1 March."""
         days = timegm((year, self.month, 1, 0, 0, 0)) + (self.day - 1) * 86_400
         return (days + self.seconds) * 1_000_000 + self.micros
 
@@ -44,11 +44,11 @@ class Yearless(NamedTuple):
 def years_for(
     stamps: Sequence[tuple[int, Yearless]], dated_us: Sequence[tuple[int, int]], modified_us: int
 ) -> list[int]:
-    """The times of yearless stamps, each with its line; `dated_us` are the lines that have whole stamps.
+    """Return the time of each stamp in microseconds since 1970. Guess the years that are missing.
 
-    The year is that which puts a stamp next to the dated line nearest to it in the file; a file without such a line
-    ends in the year in which it was last written. From line to line a stamp falls by half a year only where a new year
-    begins.
+    `stamps` and `dated_us` are pairs of a line number and a time. The nearest line in `dated_us` gives the year. If
+    that list is empty, the file's modification time gives the year. A jump back by more than half a year starts a new
+    year.
     """
     if not stamps:
         return []

@@ -1,7 +1,6 @@
-"""Remove the envelopes of a line: what journald, syslog, docker or kubectl put around it.
+"""Remove the envelopes of a line. An envelope is the text that journald, syslog, docker or kubectl add to the line.
 
-Each envelope says who wrote the line (a host, a container, a pod: parts of a writer's key) and perhaps when. What was
-found at the last line is tried first at the next one.
+An envelope can name the time and the writer of the line: a host, a container or a pod.
 """
 
 from __future__ import annotations
@@ -18,33 +17,33 @@ if TYPE_CHECKING:
     from collections.abc import Callable
 
 DEPTH: Final = 5
-"""How many envelopes, one in another, are taken off a line."""
+"""We remove at most this many nested prefixes or JSON wrappers from a line."""
 
 _COLOURS: Final = re.compile(rb"\x1b\[[0-9;]*m")
 _ISO: Final = rb"\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(?:[.,]\d{1,9})?(?:Z|[+-]\d\d:?\d\d)?"
 _MONTH: Final = rb"(?:Jan|Feb|Mar|Apr|May|Jun|Jul|Aug|Sep|Oct|Nov|Dec)"
 _WHO: Final = rb" (?P<who>\S+ [A-Za-z_/(][^\s\[:]*(?:\[\d+\])?): ?"
 _INNER: Final = rb'(?=\{"|\d{4}-\d\d-\d\d |raft\d{4}/|[A-Z]+: \d{4}/|panic: )'
-"""What must follow where an envelope's own form is too plain to be certain."""
+"""Matches the start of a line of etcd. Very simple prefixes count as envelopes only if this pattern follows."""
 
 _ENVELOPES: Final = tuple(
     re.compile(pattern)
     for pattern in (
-        # syslog's two, and journald's short formats
+        # These are the two formats of syslog, and the short formats of journald.
         rb"<\d{1,3}>1 (?:-|(?P<stamp>" + _ISO + rb")) (?P<who>\S+ \S+ \S+) \S+ "
         rb"(?:-|(?:\[(?:[^\]\\]|\\.)*\])+) ?(?:\xef\xbb\xbf)?",
         rb"(?:<\d{1,3}>)?(?P<stamp>" + _MONTH + rb" [ \d]\d (?:\d{4} )?\d\d:\d\d:\d\d(?:\.\d{1,9})?)" + _WHO,
         rb"(?P<stamp>" + _ISO + rb")" + _WHO,
         rb"(?:Mon|Tue|Wed|Thu|Fri|Sat|Sun) (?P<stamp>\d{4}-\d\d-\d\d \d\d:\d\d:\d\d(?:\.\d{1,9})?) [A-Z]{3,5}" + _WHO,
         rb"(?P<stamp>\d{9,11}\.\d{6})" + _WHO,
-        # the Kubernetes runtime's files, and `kubectl logs --prefix`
+        # These come from the log files of Kubernetes, and from `kubectl logs --prefix`.
         rb"(?P<stamp>" + _ISO + rb") (?:stdout|stderr) [FP](?::\S*)? ",
         rb"\[(?P<who>pod/[^\]\s]+)\] ",
-        # docker-compose, `kubectl logs` piped by a name, docker and kubectl with --timestamps
+        # These come from docker-compose (`name | `), and from docker or kubectl with --timestamps.
         rb"(?P<who>[\w./-]+) *\| ",
         rb"(?P<stamp>" + _ISO + rb") " + _INNER,
         rb"(?P<stamp>\d{4}-\d\d-\d\d \d\d:\d\d:\d\d) " + _INNER,
-        # stern (pod and container), kubetail ([pod]), grep (file and line)
+        # These come from stern (`pod container`), kubetail (`[pod]`) and grep (`file:line:`).
         rb"(?P<who>[a-z0-9][a-z0-9.-]* [a-z0-9][a-z0-9.-]*) " + _INNER,
         rb"\[(?P<who>[\w.-]+(?: [\w.-]+)?)\] " + _INNER,
         rb"(?P<who>[\w./-]+):(?:\d+:)?" + _INNER,
@@ -55,20 +54,20 @@ _OWN_START: Final = re.compile(
     rb'\{"level"|raft\d{4}/|\d{4}-\d\d-\d\d [\d:.]{15} [A-Z] \| |raft\.node: |newRaft |tocommit\(|^panic: |'
     rb"\b[0-9a-f]{12,16} (?:became [cflp]|is starting|(?:has )?received|stepped|switched|no leader|\[[lqt])"
 )
-"""Where etcd's own line begins, behind a prefix that we don't know."""
+"""Finds the start of etcd's own text after an unknown prefix."""
 
 Key = tuple[str, ...]
 
 
 class Wrapping(msgspec.Struct, frozen=True):
-    """The writer of a line, the time of its innermost envelope, and the number of envelopes."""
+    """The writer (`key`) and the time that the prefixes of a line name. `depth` is the number of prefixes."""
 
     key: Key = ()
     stamp: bytes = b""
     depth: int = 0
 
     def inside(self, who: str, stamp: str) -> Wrapping:
-        """Return a copy with one more envelope inside."""
+        """Return a copy with the writer and the time of one more prefix."""
         return Wrapping((*self.key, who) if who else self.key, stamp.encode() or self.stamp, self.depth + 1)
 
 
@@ -82,7 +81,7 @@ class _Envelope(NamedTuple):
 
 
 class Peeler:
-    """Takes the envelopes off lines of text. One for each file: it remembers what it found."""
+    """Removes envelopes (prefixes) from the lines of one file. It first tries the pattern that matched last time."""
 
     def __init__(self) -> None:
         envelopes = [_Envelope(it.match, "who" in it.groupindex, "stamp" in it.groupindex) for it in _ENVELOPES]
@@ -90,7 +89,7 @@ class Peeler:
         self._keys: dict[tuple[Key, bytes], Key] = {}
 
     def peel(self, line: bytes, wrapping: Wrapping) -> tuple[bytes, Wrapping] | None:
-        """Return the line without its outermost envelope, and its wrapping. Return None if there is none."""
+        """Remove the first prefix. Return the rest and the new `Wrapping`, or None if the line has no prefix."""
         depth = wrapping.depth
         if depth >= DEPTH:
             return None
@@ -142,7 +141,7 @@ def unwrap_docker(line: bytes, wrapping: Wrapping) -> tuple[bytes, Wrapping] | N
 
 
 def unwrap_journal(fields: dict[str, Any], wrapping: Wrapping) -> tuple[bytes, Wrapping] | None:
-    """Unwrap an entry of `journalctl -o json`. A message with colours is a list of bytes there."""
+    """Return the message inside an entry of `journalctl -o json`, or None if the entry has no message."""
     message = fields.get("MESSAGE")
     if isinstance(message, list):
         try:
@@ -155,13 +154,13 @@ def unwrap_journal(fields: dict[str, Any], wrapping: Wrapping) -> tuple[bytes, W
         return None
     micros = str(fields.get("__REALTIME_TIMESTAMP", ""))
     stamp = f"{micros[:-6]}.{micros[-6:]}" if micros.isdecimal() and len(micros) > 6 else ""
-    # What other programs of the same host write isn't told apart by their numbers: a container has a name.
+    # These fields together separate etcd from the other programs on the same host.
     who = [str(fields[each]) for each in ("_HOSTNAME", "CONTAINER_NAME", "SYSLOG_IDENTIFIER", "_PID") if each in fields]
     return text, wrapping.inside(" ".join(who), stamp)
 
 
 def peeled(line: bytes) -> tuple[bytes, Wrapping]:
-    """Return a line without any envelope, and its wrapping."""
+    """Return two things: the line without its prefixes, and the writer and the time from these prefixes."""
     peeler, wrapping = Peeler(), NAKED
     line = uncoloured(line)
     for _ in range(DEPTH):

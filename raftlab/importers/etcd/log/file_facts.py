@@ -1,4 +1,4 @@
-"""Collect the facts of one file. The node and the year of a line are often known only at the end."""
+"""Collect the facts (parsed lines) of one file. Often only later lines show the node and the year of a line."""
 
 from __future__ import annotations
 
@@ -27,10 +27,10 @@ SECOND_US: Final = 1_000_000
 
 
 class FactLine(Struct, eq=False):
-    """One line: its fact, who wrote it, and how its stamp is to be read.
+    """The fact of one line, with its writer (`key`) and what we need to complete its time.
 
-    `yearless`: the stamp lacks its year. `fine` are the last stamps with microseconds above a line that has whole
-    seconds only, by writer; None for all others. `channel` is the Raft group that Fabric names.
+    `yearless` is set for a syslog stamp. If the stamp has only whole seconds, `fine` has each writer's latest stamp
+    with microseconds. `channel` is the name of the Raft group in Hyperledger Fabric.
     """
 
     fact: Fact
@@ -41,7 +41,7 @@ class FactLine(Struct, eq=False):
 
 
 class FileFacts:
-    """One file while it is read."""
+    """Collects the facts of one file. Call `add` for each line, and then `finish`."""
 
     def __init__(self, number: int, report: FileReport, names: Names, modified_us: int) -> None:
         self.number, self.report, self.names = number, report, names
@@ -54,11 +54,9 @@ class FileFacts:
         self, line: int, wrapping: Wrapping, stamp: str, form: str, args: tuple[str, ...], node: str = "",
         *, whole: bool = False, channel: str = "",
     ) -> str | None:  # fmt: skip
-        """Add a fact. A line without a time stamp gets that of its envelope.
+        """Add a fact, or return the reason why the line is skipped.
 
-        Return the reason if the line is skipped.
-
-        A stamp in whole seconds is `whole`: those with microseconds around it narrow it down.
+        If `stamp` is empty, the time comes from `wrapping`. `whole` means that the stamp has only whole seconds.
         """
         yearless = None
         if not stamp:
@@ -71,7 +69,7 @@ class FileFacts:
         if yearless is None and not whole:
             self.dated_us.append((line, at_us))
         if form == "note" and "cluster ID mismatch" in args[0]:
-            # The nodes of two clusters talk to each other here, so their files must open together.
+            # Here, nodes of two clusters talk to each other. So we must accept files from both clusters.
             self.names.belongs(self.report.file, "another")
         fact = Fact(self.number, line, at_us, stamp, node, form, args)
         self.said.append(FactLine(fact, wrapping.key, yearless, dict(self.fine) if whole else None, channel))
@@ -93,12 +91,12 @@ class FileFacts:
             self.report.skip(
                 stored("{reason}, in a file with several nodes", reason=NO_OWNER) if several else NO_OWNER, unowned
             )
-        # Writers that say nothing of raft's keep the time too, as long as they must be the same node.
+        # In a file with one node, we can also use the exact times of writers that have no lines about Raft.
         silent = set(self.fine) - {each.key for each in said} if len(by_node) == 1 else set()
         return [self._stream(node, lines, silent) for node, lines in by_node.items()]
 
     def _of_one_group(self) -> list[FactLine]:
-        """Keep the channel with the most lines. Fabric has one Raft group for each channel."""
+        """Return the lines of one Raft group. In Hyperledger Fabric, that is the first file's busiest channel."""
         counts: dict[str, int] = {}
         for each in self.said:
             if each.channel:
@@ -127,7 +125,7 @@ class FileFacts:
             each.fact.at_us = at_us
 
     def _stream(self, node: str, lines: list[FactLine], silent: set[Key]) -> Stream:
-        """Return one node's facts with rising times. Its threads can write lines a little out of order."""
+        """Return one node's facts as a stream. Raise times that go back, because threads can log out of order."""
         facts = []
         keys = silent | {each.key for each in lines}
         latest_us, resolution_us = 0, 1_000
@@ -150,7 +148,7 @@ class FileFacts:
 
 
 def _start_first(facts: list[Fact]) -> None:
-    """Move the first start before the warnings about its flags. Otherwise they seem to come from an older process."""
+    """Move the first start of etcd before the warnings about its flags, because they come from the same process."""
     place = next((place for place, fact in enumerate(facts) if fact.form not in ("note", "settings")), 0)
     if place and facts[place].form == "process_started" and facts[place].at_us - facts[0].at_us < SECOND_US:
         facts[place].at_us = facts[0].at_us
@@ -158,7 +156,7 @@ def _start_first(facts: list[Fact]) -> None:
 
 
 def _narrowed(second_us: int, stamps: list[bytes]) -> int:
-    """Move a time in whole seconds forward to the last exact stamp in that second."""
+    """Return the latest of `stamps` within the second that starts at `second_us`, or else `second_us`."""
     fine = [micros(stamp.decode()) or 0 for stamp in stamps]
     return max([second_us, *(at_us for at_us in fine if at_us - second_us < SECOND_US)])
 
@@ -172,13 +170,12 @@ _PROCESS: Final = re.compile(r"\[\d+\]$| \d+$")
 
 
 def settle_owners(said: Sequence[tuple[Key, Fact]], names: Names) -> None:
-    """Fill in the node of the facts that lack it, as far as that is certain.
+    """Set the node of each fact that has none, if the other lines show the node for certain.
 
-    Raft's own lines begin with their node's id, the server's don't. A writer (a container, a host, a file) with one id
-    says all its lines for that node. Where several ids come one after the other (logs put together, a member that was
-    replaced) a line without an id is that of the ids around it, and between two ids that of the process which the
-    line's start of a process belongs to. Where ids alternate, nobody can tell. A process that ends before raft starts
-    says no id: it is that of the others under the same host and program.
+    Only the lines of the Raft library begin with a node's id. We look at each writer (a host or a container) alone. If
+    it has one id, all its lines get that id. If one id follows another, the start of a process separates them. If the
+    ids alternate, only lines with a node's name get an id. A writer without an id gets the id of the other processes of
+    the same program.
     """
     by_writer: dict[Key, list[Fact]] = {}
     for key, fact in said:
@@ -202,7 +199,7 @@ def settle_owners(said: Sequence[tuple[Key, Fact]], names: Names) -> None:
 
 
 def _id_by_name(fact: Fact, names: Names) -> str:
-    """Return the id for the name that a process logs when it starts or ends."""
+    """Return the id of the node that a line about a process's start or end names, or ""."""
     return names.bearer(fact.args[0]) if fact.args and fact.form in ("process_started", "process_ended") else ""
 
 
@@ -212,7 +209,7 @@ def _program(key: Key) -> Key:
 
 
 def _runs(facts: Sequence[Fact]) -> list[str]:
-    """Return the ids in their order, without direct repeats."""
+    """Return the node ids of the facts in order. For example, a, a, b, a gives a, b, a."""
     runs: list[str] = []
     for fact in facts:
         if fact.node and (not runs or runs[-1] != fact.node):

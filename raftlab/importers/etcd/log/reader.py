@@ -1,4 +1,4 @@
-"""Read the log of an etcd server: remove the envelopes of each line, then give it to `zap` or `text`.
+"""Read a log file of etcd: remove the prefixes of each line, and then pass the line to the module `zap` or `text`.
 
 Most lines have nothing to do with Raft. They are skipped without decoding.
 """
@@ -45,7 +45,7 @@ KIND: Final = "etcd-log"
 
 
 def recognises(head: bytes) -> bool:
-    """Whether one of these first lines surely comes from etcd."""
+    """Return whether the start of a file has a line that looks like a line of etcd."""
     lines = head.splitlines()
     return any(is_etcds(peeled(line)[0].lstrip()) for line in lines if line.strip())
 
@@ -53,11 +53,7 @@ def recognises(head: bytes) -> bool:
 def gather(
     source: Source, number: int, report: FileReport, names: Names, progress: Progress | None = None
 ) -> list[Stream]:
-    """Return the facts of one file, with one stream for each node (see registry.Part).
-
-    Raises:
-        TraceError: the file breaks off.
-    """
+    """Return the facts of one file, with one stream for each node."""
     modified_us = source.path.stat().st_mtime_ns // 1000
     reader = _Reader(FileFacts(number, report, names, modified_us))
     reader.read(clean_lines(source, report, progress))
@@ -66,8 +62,6 @@ def gather(
 
 
 class _Reader:
-    """One file while it is read."""
-
     def __init__(self, facts: FileFacts) -> None:
         self.facts = facts
         self._peeler = Peeler()
@@ -113,7 +107,7 @@ class _Reader:
         return NOT_ETCDS
 
     def _wrapped_or_object(self, number: int, line: bytes, wrapping: Wrapping) -> tuple[bytes, Wrapping] | str | None:
-        """Return the line inside a JSON envelope. Read any other object like `_take`."""
+        """If the line is JSON from docker or journald, unwrap it. Otherwise read it, and return any skip reason."""
         if line.startswith(ZAP_START):
             if not line.rstrip().endswith(b"}"):
                 return INCOMPLETE
@@ -131,6 +125,6 @@ class _Reader:
         return unwrap_journal(fields, wrapping) or unwrap_docker(line, wrapping) or NOT_RAFT
 
     def _object(self, number: int, line: bytes, wrapping: Wrapping) -> str | None:
-        """An object of zap's."""
+        """Read a JSON line of etcd itself. Return the reason if it is skipped."""
         fields = json_object(line)
         return NOT_ETCDS if fields is None else zap.take(self.facts, number, fields, wrapping)

@@ -1,6 +1,6 @@
-"""The lines of an etcd server that don't come from its Raft library, in the words of zap and of capnslog.
+"""The log messages of etcd that don't come from its Raft library, for both loggers: zap and capnslog.
 
-Every warning and error becomes a note, apart from the NOISE. The most common ones have zap's words for both loggers.
+Each warning and error becomes a note, unless it matches NOISE. Common messages of capnslog get the wording of zap.
 """
 
 # not for people: these are the words of etcd
@@ -35,7 +35,7 @@ ZAP_NOTES: Final[dict[str, tuple[str, ...]]] = {
     "changed a password of a user": ("user-name",),
     "revoked a permission on range": ("role-name",),
 }  # fmt: skip
-"""Messages that become notes, with the fields to show. etcd 3.4 swaps `clock-drift` and `rtt`."""
+"""Maps each message that becomes a note to the fields that the note shows. etcd 3.4 swaps `clock-drift` and `rtt`."""
 
 NOISE: Final = re.compile(
     r"simple token is not|(?:established|closed|stopped|started|lost)(?: the| an existing)? TCP streaming|request stats"
@@ -43,7 +43,7 @@ NOISE: Final = re.compile(
     r"|failed to get version|cannot get the version|failed to find (?:remote peer|member)|failed to start etcd"
     r"|leader found higher|failed to (?:receive|send) watch|stop\w+ \w+ grpc server|\[(?:core|transport)\]|grpc: "
 )
-"""Warnings that healthy nodes write, too, or that only repeat another line."""
+"""Matches the warnings that we skip: healthy nodes also write them, or they only repeat another line."""
 
 UNIMPORTANT_FIELDS: Final = frozenset({
     "level", "ts", "logger", "caller", "msg", "stacktrace", "local-member-id", "round-tripper-name", "request",
@@ -65,11 +65,11 @@ ZAP_TEXTS: Final = (
     "Applying entry",
     *ZAP_NOTES,
 )
-"""The messages that are read at any level, apart from those of Raft."""
+"""We read these messages at every log level, in addition to the messages of the Raft library."""
 
 
 class Text(NamedTuple):
-    """A pattern for capnslog and its form. `note` is the text of a note, with the pattern's groups by number."""
+    """A message of the logger capnslog. `note` is a template for its note: {0} is the first group of `pattern`."""
 
     form: str
     pattern: str
@@ -79,7 +79,7 @@ class Text(NamedTuple):
 _ID: Final = r"([0-9a-f]+)"
 
 RISKY_TIMER: Final = r"(election = [12]?\d?\dms|heartbeat = (?:\d{4,}ms|[\d.]+s))"
-"""An election timeout below 300 ms, or heartbeats that are too rare for the default timeout of 1 s."""
+"""Matches an election timeout below 300 ms, or a heartbeat interval of 1 s or more."""
 
 TEXTS: Final = (
     Text("process_started", r"name = (\S.*)"),
@@ -153,19 +153,19 @@ TEXTS: Final = (
     Text("note", r"forcing restart of member .*", "forcing restart member"),
     Text("note", r"the data-dir used by this member must be.*", "data-dir used by this member must be removed"),
     Text("fatal", r"(error verifying flags, .*)"),
-    # journald keeps no level, and some of these lines have the level info.
+    # These lines need their own patterns: journald drops the log level, and some of them have the level info.
     Text("fatal", rf"(member {_ID} has already been bootstrapped)"),
     Text("note", r"((?:rejected connection from|health check for peer|failed to (?:read|dial|reach)) .*)", "{0}"),
     Text("note", r"((?:alarm \w+ raised|alarm disarmed|request cluster ID|request sent was ignored) .*)", "{0}"),
     Text("note", r"received (\w+) signal, shutting down.*", "received signal; shutting down (signal: {0})"),
 )
-"""capnslog's texts, from 3.2 to 3.4. The packages before them differ from version to version."""
+"""The messages of the logger capnslog in etcd 3.2 to 3.4, without the package name before them."""
 
 _COMPILED: Final = tuple((text, re.compile(text.pattern, re.ASCII | re.DOTALL)) for text in TEXTS)
 
 
 def settings(fields: dict[str, object]) -> list[str]:
-    """Return `--flag=value` for each field that is a compared setting. A URL loses its user and password."""
+    """Return `--flag=value` for each field in COMPARED. Remove the user and the password from URLs."""
     flags = {OTHER_NAMES.get(name := key.lower().replace(" ", "-"), name): it for key, it in fields.items()}
     texts = {key: ",".join(map(str, it)) if isinstance(it, list) else it for key, it in flags.items()}
     texts |= {key: str(it).lower() for key, it in flags.items() if isinstance(it, bool)}
@@ -173,7 +173,7 @@ def settings(fields: dict[str, object]) -> list[str]:
 
 
 def server_text(message: str) -> tuple[str, tuple[str, ...]] | None:
-    """Return the form and the arguments of a text without its package, or None."""
+    """Return the kind of a capnslog message and its values, or None if no pattern matches."""
     for text, pattern in _COMPILED:
         found = pattern.fullmatch(message)
         if found is not None:

@@ -1,9 +1,8 @@
-"""Patterns for the start of a line in etcd's log, and for the lines that matter.
+"""Patterns that find the start of a line in etcd's log, and the lines that matter.
 
-zap writes an object of JSON; capnslog text with microseconds (`2026-11-23 19:14:15.476921 I | pkg: text`, at level
-debug with the place in the source before the level); raft's own logger, which 3.4 uses beside capnslog, whole seconds
-(`raft2026/11/23 19:14:17 INFO: text`); gRPC whole seconds after its level. Hyperledger Fabric's orderers carry etcd's
-raft in lines of their own, whose number and level stand behind the function until 2.2 and before the package since.
+The logger zap writes JSON. The logger capnslog writes `2026-11-23 19:14:15.476921 I | pkg: text`. In etcd 3.4, the Raft
+library writes `raft2026/11/23 19:14:17 INFO: text`. gRPC writes the level first, and then the time. Hyperledger Fabric
+also uses etcd's Raft library. It writes the level after the function, or in newer versions before the package.
 """
 
 from __future__ import annotations
@@ -28,7 +27,7 @@ TEXT: Final = re.compile(
     rb"raft(?P<whole>\d{4}/\d\d/\d\d \d\d:\d\d:\d\d) (?:(?P<header>[A-Z]+): )?|"
     rb"(?P<grpc>[A-Z]+: \d{4}/\d\d/\d\d \d\d:\d\d:\d\d) |" + _FABRIC_HEAD
 )
-"""The head of a line that isn't JSON."""
+"""Matches the time and the level at the start of a line that isn't JSON."""
 
 
 def _zap_matters(quote: bytes) -> re.Pattern[bytes]:
@@ -37,28 +36,28 @@ def _zap_matters(quote: bytes) -> re.Pattern[bytes]:
 
 
 ZAP_MATTERS: Final = _zap_matters(b'"')
-"""Finds the lines of zap that can be about Raft. Most lines aren't, and are never decoded."""
+"""Finds the JSON lines that can be about Raft. This search is much faster than decoding each line."""
 
 ZAP_UNIMPORTANT: Final = re.compile(
     rb'\{"level":"(?:debug|info)","ts":[^,]*+,"caller":[^,]*+,(?="msg":")(?!'
     + ZAP_MATTERS.pattern
     + rb")(?s:.*+)(?<=\}\n)"
 )
-"""Fits most of the other lines. This is faster, because it doesn't search the fields behind the message."""
+"""Matches most JSON lines that we can skip. It is fast, because it doesn't search the fields after the message."""
 
 QUOTED_ZAP_START: Final = rb"{\"level\""
 QUOTED_ZAP_MATTERS: Final = _zap_matters(rb'\\"')
-"""The same for an object that is a string within another one."""
+"""Works like ZAP_MATTERS, but for JSON inside a JSON string."""
 
 ZAP_TROUBLE: Final = (b'{"level":"w', b'{"level":"e', b'{"level":"f', b'{"level":"p')
-"""How a warning, an error, a fatal error and a panic begin."""
+"""The JSON lines for a warning, an error, a fatal error and a panic begin with these bytes."""
 _TROUBLE: Final = re.compile(rb'\{\\?"level\\?":\\?"[wefp]')
 
 RAFT_MATTERS: Final = re.compile(LINE_STARTS)
 _SERVER: Final = b"|".join(text.pattern.encode() for text in TEXTS)
 CAPNSLOG_MATTERS: Final = re.compile(rb"raft: (?:" + LINE_STARTS + rb")|(?P<server>[\w/.-]+: (?:" + _SERVER + rb"))")
 BARE_MATTERS: Final = re.compile(rb"(?P<server>" + _SERVER + rb")|" + LINE_STARTS)
-"""The same of a text without a head, as capnslog hands it to journald."""
+"""Finds the important messages in lines without a time and a level. capnslog sends such lines to journald."""
 
 _ETCDS: Final = re.compile(
     rb"(?:etcdmain|etcdserver|embed|rafthttp|mvcc|store|wal|snap|auth|lease|compactor|pkg|discovery|proxy|client)[/:]"
@@ -66,11 +65,11 @@ _ETCDS: Final = re.compile(
 
 
 _ID_DIGITS: Final = 8
-"""An etcd member's id has 16 hexadecimal digits, seldom some fewer."""
+"""A word needs at least this many digits to count as a node id. Most ids have 16 hexadecimal digits."""
 
 
 def passes(line: bytes) -> bool:
-    """Whether a line is surely a whole line of zap with no trouble and nothing about Raft."""
+    """Return whether we can skip a line: it is complete JSON, with no warning, no error and nothing about Raft."""
     begin = line.find(ZAP_START)
     if begin >= 0:
         if ZAP_MATTERS.search(line, begin) is not None:
@@ -83,7 +82,7 @@ def passes(line: bytes) -> bool:
 
 
 def is_etcds(line: bytes) -> bool:
-    """Whether a line without envelopes surely comes from etcd."""
+    """Return whether a line looks like a line of etcd. The caller must remove its prefixes first."""
     if line.startswith(b"{"):
         return all(key in line for key in (b'"level":', b'"ts":', b'"msg":'))
     head = TEXT.match(line)
@@ -97,9 +96,6 @@ def is_etcds(line: bytes) -> bool:
 
 
 def _is_bare(line: bytes) -> bool:
-    """Whether a text without a head surely comes from Raft: it has a known form and a node's id.
-
-    Prose and settings have lines that begin like one of raft's.
-    """
+    """Return whether a line without a time and a level is a known message of Raft with a node's id."""
     found = form_of(line.decode("utf-8", "replace").rstrip()) if BARE_MATTERS.match(line) else None
     return found is not None and found[0] not in ("unknown", "note", "no_state") and len(found[1]) >= _ID_DIGITS

@@ -1,4 +1,4 @@
-"""Read a line of text from capnslog, from Raft's own logger, from Fabric, or from journald."""
+"""Read a line that isn't JSON. It comes from capnslog, the Raft library, Hyperledger Fabric or journald."""
 
 from __future__ import annotations
 
@@ -26,7 +26,7 @@ _GO_STOPS: Final = re.compile(
 
 
 def take(facts: FileFacts, number: int, line: bytes, head: re.Match[bytes], wrapping: Wrapping) -> str | None:
-    """Add the fact of a line with a known head. Return the reason if the line is skipped."""
+    """Add the fact of a line that starts with a time and a level (`head`). Return the reason if it is skipped."""
     kind = head.lastgroup
     if kind == "level":
         return _capnslog(facts, number, line, head, wrapping)
@@ -41,7 +41,7 @@ def take(facts: FileFacts, number: int, line: bytes, head: re.Match[bytes], wrap
 
 
 def take_bare(facts: FileFacts, number: int, line: bytes, wrapping: Wrapping) -> str | None:
-    """Do the same for a line without a head. Its time comes from the envelope."""
+    """Add the fact of a line that has no time of its own. Return the reason if the line is skipped."""
     if _GO_STOPS.match(line):
         return facts.add(
             number, wrapping, _own_time(facts, wrapping), "fatal", (line.decode("utf-8", "replace").strip(),)
@@ -56,7 +56,7 @@ def take_bare(facts: FileFacts, number: int, line: bytes, wrapping: Wrapping) ->
 
 
 def _own_time(facts: FileFacts, wrapping: Wrapping) -> str:
-    """Return the time of the line before a panic, because Go prints a panic without a time."""
+    """Return a time stamp for a panic line: that of the line before, or "" if `wrapping` has a time."""
     if wrapping.stamp:
         return ""
     fine = facts.fine.get(wrapping.key)

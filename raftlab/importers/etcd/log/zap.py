@@ -1,4 +1,4 @@
-"""Read a line of zap's JSON. Only the message decides what it means, never the caller."""
+"""Read a JSON line of etcd's logger zap. The field `msg` says what the line means, and `caller` is ignored."""
 
 # not for people: these are the words of etcd
 from __future__ import annotations
@@ -29,7 +29,7 @@ def take(facts: FileFacts, number: int, fields: Fields, wrapping: Wrapping) -> s
     found = form_of(text)
     if fields.get("level") in ("fatal", "panic") or text == "failed to verify flags":
         return say("fatal", (_with_fields(text, fields),), found[1] if found is not None else "")
-    # A warning of the server can begin with the same word as a text of Raft, such as "found".
+    # Another warning of etcd can begin with the same word as a message of Raft, such as "found".
     if found is not None and (found[0] != "unknown" or fields.get("level") not in ("warn", "error")):
         form, node, args = found
         return say(form, args, node)
@@ -44,7 +44,7 @@ def _with_fields(text: str, fields: Fields) -> str:
 
 
 class _ZapLine:
-    """The fields of one line. A call adds a fact with the line's time and node."""
+    """The fields of one JSON line. Call the object to add a fact with the line's time and node."""
 
     __slots__ = ("facts", "fields", "number", "wrapping")
 
@@ -102,7 +102,7 @@ def _server(say: _ZapLine, text: str) -> str | None:
         case "removed member":
             return say("removed", (say.text("removed-remote-peer-id"),))
         case "lost TCP streaming connection with remote peer" if say.owner():
-            return say("local", ())  # in a short file, this can be the only line with the node's id
+            return say("local", ())  # In a short file, this can be the only line with the node's id.
         case "closed etcd server":
             name = say.text("name")
             return say("process_ended", (name,) if name else ())
@@ -113,7 +113,7 @@ def _server(say: _ZapLine, text: str) -> str | None:
         case "server error" if _LEFT in say.text("error"):
             return say("removed_itself", ())
         case "request stats" if re.search("KV/(Put|Txn|Delete)", say.text("response type")):
-            took = say.text("time spent")  # less than 1 s is common in a healthy cluster
+            took = say.text("time spent")  # Less than 1 s is common in a healthy cluster.
             return say("note", (f"request stats (time spent: {took})",)) if re.search(r"\ds$", took) else NOT_RAFT
         case _ if text in ZAP_NOTES:
             return say("note", (_with_fields(text, say.fields),))

@@ -29,7 +29,7 @@ _SAYS_NOTHING: Final = {
 
 
 class Wire(Struct, frozen=True):
-    """A raftpb.Message. `entries` counts its entries, and `log_term` and `index` are the entry before them."""
+    """A message of etcd. `entries` is the number of its entries. `log_term` and `index` name the previous entry."""
 
     type: str
     term: int
@@ -44,9 +44,9 @@ class Wire(Struct, frozen=True):
     reject_hint: int = field(default=0, name="rejectHint")
 
     def message(self, log: Sequence[Entry]) -> AnyMessage:
-        """Return our message, with the entries from the sender's `log`."""
+        """Return raftlab's message, with the entries from the sender's `log`."""
         if self.type == "MsgProp":
-            return OtherMessage(self.term, self.type)  # its entries are in no log yet
+            return OtherMessage(self.term, self.type)  # The proposed entries are not in any log yet.
         hint, snapshot = min(self.index, self.reject_hint + 1), InstallSnapshot(self.term, self.index, self.log_term)
         return message_of(
             self.type, self.term, self.index, self.log_term, commit=self.commit, rejected=self.reject, hint=hint,
@@ -54,10 +54,9 @@ class Wire(Struct, frozen=True):
         )  # fmt: skip
 
     def _entries(self, log: Sequence[Entry]) -> tuple[Entry, ...]:
-        """Return the entries from the sender's log.
+        """Return the entries of the message from the sender's log.
 
-        Entries from before the trace get the term of the message. This could be better, because their term can be
-        lower.
+        If the log lacks some of them, all get the term of the message. This is a guess: their term can be lower.
         """
         first, last = self.index + 1, self.index + self.entries
         if len(log) >= last:
@@ -66,15 +65,13 @@ class Wire(Struct, frozen=True):
 
 
 class HardState(Struct):
-    """Term, vote and commit index, as the line prints them."""
-
     term: int
     vote: str
     commit: int
 
 
 class Line(Struct, eq=False):
-    """One line: the node, its state, and what happened. `prop` depends on `name`."""
+    """One line of the trace. `name` says what happened, and `prop` has more details about it."""
 
     source: int
     line: int
@@ -95,10 +92,10 @@ class Line(Struct, eq=False):
 
 
 def link(streams: Iterable[list[Line]]) -> None:
-    """Pair each arrival with a sending of the same content.
+    """Pair each received message with a sent message that has the same content.
 
-    Heartbeats look the same, and some are lost. So, from the last arrival backwards, each takes the latest free
-    sending.
+    Many heartbeats look the same, and some are lost. So we go backwards through the arrivals. Each arrival gets the
+    latest earlier sending that has no partner yet.
     """
     sendings: dict[Wire, list[Line]] = {}
     receipts: dict[Wire, list[Line]] = {}
@@ -124,9 +121,9 @@ def _place(line: Line) -> tuple[int, int]:
 
 
 class TracedNode(KnownNode):
-    """One node. `log` has its entries from index 1 up to the first gap, and `last` is its last index.
+    """One node in the trace. `log` has its entries from index 1 up to the first gap, and `last` is its last index.
 
-    `heard` is the last message that it received, and `receipt` that event. `pending` are the entries in that message.
+    `heard` is its last received message, and `receipt` the position of that event. `pending` has the message's entries.
     """
 
     def __init__(self, line: Line, trace: TraceBuilder) -> None:
@@ -144,11 +141,11 @@ class TracedNode(KnownNode):
         )  # fmt: skip
 
     def emit(self, kind: type[e.Event], cause: int | None = None, **fields: Any) -> int:
-        """Add an event. Without another cause, it follows from the last message."""
+        """Add an event. If `cause` is None, the last received message is the cause."""
         return super().emit(kind, self.receipt if cause is None else cause, **fields)
 
     def read(self, line: Line) -> str:
-        """Emit the events of a line. Return the reason to report if there are none."""
+        """Emit the events of a line. Return a reason, which the report uses only if there was no event."""
         self._catch_up(line)
         if line.name in ("Replicate", "ChangeConf"):
             first = all(entry.term != self["term"] for entry in self.log[-1:])
@@ -204,7 +201,7 @@ class TracedNode(KnownNode):
             self.log.append(entry)
 
     def _observe_log(self, line: Line) -> None:
-        """Accept a length of the log that no message explains."""
+        """Emit a change of the log's length that no message explains."""
         if not self.log and not self.has_gap and line.state.term == 1 and line.state.commit == line.log:
             for index in range(1, line.log + 1):  # A new cluster starts with one entry of term 1 for each node.
                 self._append(Entry(index, 1, "config"))

@@ -1,6 +1,6 @@
 """Read the trace of etcd-raft: one JSON object for each event, with the state of its node.
 
-The line of an arrival has the state before the message is handled. A vote shows in the line after its answer.
+A line about a received message shows the state before the node handles it. A vote appears one line after the answer.
 """
 
 from __future__ import annotations
@@ -32,7 +32,7 @@ KNOWS: Final = ("roles", "terms", "votes", "leaders", "commits", "messages", "co
 
 
 _MOST_ENTRIES: Final = 100_000
-"""etcd's messages have a mebibyte at the most, so none has more entries."""
+"""A message of etcd has at most 1 MiB. So a message with more entries than this must be damaged."""
 
 
 class _Envelope(Struct):
@@ -52,11 +52,7 @@ def recognises(head: bytes) -> bool:
 
 
 def read(sources: Sequence[Source], progress: Progress | None = None) -> Imported:
-    """The trace of one cluster; usually one file holds all nodes.
-
-    Raises:
-        TraceError: a file breaks off, or none holds an event.
-    """
+    """Return the trace of one cluster. Raise TraceError if the files have no event."""
     reports = [FileReport(source.name, KIND) for source in sources]
     streams: dict[tuple[int, str], list[Line]] = {}
     for number, (source, report) in enumerate(zip(sources, reports, strict=True)):

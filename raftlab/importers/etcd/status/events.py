@@ -1,4 +1,4 @@
-"""Turn what is new in a poll into events. A node with its own log file gets role, term and leader from that file."""
+"""Turn status polls into events. If we have a node's log file, its role, term and leader come from that file."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ LATE = stored("a poll whose answer is already out of date")
 
 
 def poll_error(builder: Builder, member: Member, fact: Fact) -> str | None:
-    """The member doesn't answer. That isn't proof of a crash."""
+    """Emit a note that the node doesn't answer a poll. This doesn't prove that the node has crashed."""
     poll: Poll = fact.payload
     observer = _observer(builder)
     before = observer.silent.get(member.id)
@@ -35,7 +35,7 @@ def poll_error(builder: Builder, member: Member, fact: Fact) -> str | None:
 
 
 def poll(builder: Builder, member: Member, fact: Fact) -> str | None:
-    """Emit what is new in an answer. Skip an answer that is older than the known state."""
+    """Emit the changes that the answer to a poll shows. Skip an answer that is older than the known state."""
     answer: Poll = fact.payload
     observer = _observer(builder)
     logged = member.id in observer.logged
@@ -65,7 +65,7 @@ def _observer(builder: Builder) -> Observer:
 
 
 def _is_late(state: Node, status: RaftStatus) -> bool:
-    """Return whether an answer is old. Within a term, the order of roles is candidate, leader, follower."""
+    """Return whether a poll is out of date: it has a lower term, or a role that the node has already left."""
     now = state.current_term
     if now is UNKNOWN or now < status.term:
         return False
@@ -128,7 +128,7 @@ def _indices(observer: Observer, member: Member, status: RaftStatus) -> None:
 
 
 def _leader_view(observer: Observer, member: Member, status: RaftStatus) -> None:
-    """Emit a leader's progress for each node. Its own progress is the end of its log."""
+    """Emit the leader's matchIndex and nextIndex for each follower. Its own matchIndex is its last index."""
     state = observer.state(member)
     if status.role.removeprefix("State") != "Leader":
         if member.id in observer.ends_polled:
@@ -157,16 +157,16 @@ def _leader_view(observer: Observer, member: Member, status: RaftStatus) -> None
 
 
 def _end(observer: Observer, member: Member, term: int, index: int) -> None:
-    """Emit the end of a leader's log. The last entry has the leader's term, because of the no-op."""
+    """Emit the end of a leader's log. The last entry has the leader's term, because a new leader adds a no-op."""
     if member.wal or observer.is_wired:
-        return  # These files have the entries themselves.
+        return  # A WAL or the captured messages already show the entries.
     if observer.state(member).log.last_index != index:
         observer.builder.observe_end(member, index, term)
     observer.ends_polled.add(member.id)
 
 
 def _endpoint(observer: Observer, member: Member, answer: Poll, logged: bool) -> None:
-    """etcd's endpoint status: its leader, its commit index, and what it has applied."""
+    """Emit the leader, the commit index and the applied index from an answer of `endpoint status`."""
     state = observer.state(member)
     news: dict[str, Any] = {}
     leader = None if answer.leader is None else observer.builder.name(answer.leader)

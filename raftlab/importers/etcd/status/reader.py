@@ -1,4 +1,4 @@
-"""Read polls: one JSON object in each line. The time of a poll is the middle between question and answer."""
+"""Read status polls, one JSON object in each line. A poll's time is halfway between its request and its answer."""
 
 from __future__ import annotations
 
@@ -26,7 +26,7 @@ ROLES: Final = {name.removeprefix("State"): role for name, role in etcd_message.
 
 
 class PeerProgress(Struct, frozen=True):
-    """What a leader believes of a peer."""
+    """The leader's matchIndex, nextIndex and replication state for one follower."""
 
     match: int = 0
     next: int = 0
@@ -34,12 +34,12 @@ class PeerProgress(Struct, frozen=True):
 
     @property
     def word(self) -> str:
-        """The state as raftlab spells it: "probe", "replicate", "snapshot"."""
+        """Return the state in raftlab's spelling: "probe", "replicate", "snapshot" or "unknown"."""
         return self.state.removeprefix("State").removeprefix("ProgressState").lower() or "unknown"
 
 
 class RaftStatus(Struct, frozen=True):
-    """Raft's own status, as /debug/vars prints it. Ids are hexadecimal, "0" is nobody; what is 0 may be left out."""
+    """The status of the Raft library, as /debug/vars prints it. Ids are hexadecimal, and "0" means nobody."""
 
     role: str = field(default="", name="raftState")
     term: int = 0
@@ -57,10 +57,9 @@ class RaftStatus(Struct, frozen=True):
 
 
 class Poll(Struct, frozen=True):
-    """One line. `t` is when the answer was there, `dt` how long it took, both in seconds; `n` is the member's name.
+    """One poll of the node `n`. The answer came at the time `t`, after `dt` seconds.
 
-    Where `raft` is missing, `index` (of the commit), `applied` and `leader` are those of etcd's endpoint status; its
-    term is that of the last entry applied, and no use here.
+    If `raft` is missing, we use `index` (the commit index), `applied` and `leader` from etcd's `endpoint status`.
     """
 
     t: float | str
@@ -99,7 +98,7 @@ def gather(
     """Return one stream of polls for each node."""
     members: dict[str, list[Fact]] = {}
     ids: dict[str, str] = {}
-    lacks = stored("JSON that isn't a poll: a poll needs a time, a member and valid numbers")
+    lacks = stored("JSON that isn't a poll: a poll needs a time, a node and valid numbers")
     for line, poll in read_objects(source, report, _decode, lacks, progress):
         fact = _fact(poll, number, line)
         if isinstance(fact, str):
@@ -115,7 +114,7 @@ def gather(
 
 
 def _fact(poll: Poll, number: int, line: int) -> Fact | str:
-    """Return the fact, or the reason why there is none."""
+    """Return the fact for one poll, or the reason why the poll is skipped."""
     at_us = time_of(poll.t)
     if at_us is None:
         return NO_TIME

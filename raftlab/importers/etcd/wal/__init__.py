@@ -1,1 +1,1 @@
-"""etcd's write-ahead log: what a member has put on its disk, read without etcd."""
+"""Read etcd's write-ahead log (WAL): the entries, terms and votes that a node has saved on its disk."""

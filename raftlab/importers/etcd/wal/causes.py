@@ -1,4 +1,4 @@
-"""Say what must come before each record of a WAL, in the `needs` of its fact."""
+"""Find the facts that must come before each record of a WAL, and add them to the record's `needs`."""
 
 from bisect import bisect_left
 from collections import Counter
@@ -9,7 +9,7 @@ from raftlab.importers.fact import Fact
 
 
 def link_causes(records: Sequence[Fact], others: Sequence[Fact]) -> None:
-    """Link the records of all WALs with each other, and with the other facts, which are in the order of time."""
+    """Add the causes of each WAL record to its `needs`. `others` are the facts of all other files, sorted by time."""
     leaders = _leaders(records, others)
     _link_entries(records, others, leaders)
     states: dict[tuple[str, int], list[Fact]] = {}
@@ -20,7 +20,7 @@ def link_causes(records: Sequence[Fact], others: Sequence[Fact]) -> None:
         candidate, leader = facts[0].payload.state.vote, leaders.get(term, node)
         if candidate != node:  # The candidate votes first.
             facts[0].needs += tuple(states.get((candidate, term), [])[:1])
-        if leader != node and not others:  # The leader commits first. Where there are clocks, they know better.
+        if leader != node and not others:  # The leader commits first. We need this rule only if no file has times.
             commits = states.get((leader, term), [])
             for fact in facts:
                 at = bisect_left(commits, fact.payload.commit, key=lambda it: it.payload.commit)
@@ -28,7 +28,7 @@ def link_causes(records: Sequence[Fact], others: Sequence[Fact]) -> None:
 
 
 def _leaders(records: Sequence[Fact], others: Sequence[Fact]) -> dict[int, str]:
-    """Return the leader of each term: as the log files say, or else the node with the most votes in the WALs."""
+    """Return each term's leader. Use the log files if they name it, and otherwise the most votes in the WALs."""
     votes = {(state.term, state.vote, it.node) for it in records if (state := it.payload.state) and state.vote}
     leaders: dict[int, str] = {}
     for (term, vote), _ in Counter((term, vote) for term, vote, _ in sorted(votes) if vote != "0").most_common():
@@ -42,7 +42,7 @@ def _leaders(records: Sequence[Fact], others: Sequence[Fact]) -> dict[int, str]:
 
 
 def _link_entries(records: Sequence[Fact], others: Sequence[Fact], leaders: dict[int, str]) -> None:
-    """Let an entry wait for the same entry of its leader, and for the first message that carries it."""
+    """Make each entry come after the leader's copy, and after the first captured message with this entry."""
     entries = [(fact, fact.payload.entry) for fact in records if isinstance(fact.payload, Stored)]
     created = {(entry.term, entry.index): fact for fact, entry in entries if leaders.get(entry.term) == fact.node}
     carried: dict[tuple[str, int, int], Fact] = {}

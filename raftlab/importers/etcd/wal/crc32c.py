@@ -5,7 +5,7 @@ from functools import cache
 
 
 def fastest_extend() -> Callable[[int, bytes], int]:
-    """Return the `extend` of google-crc32c. Where that compiled library is missing, as in a browser, return ours."""
+    """Return the fast `extend` of google-crc32c if it is installed. Otherwise return our Python version."""
     try:
         import google_crc32c
     except ImportError:
@@ -15,7 +15,7 @@ def fastest_extend() -> Callable[[int, bytes], int]:
 
 
 def extend(crc: int, data: bytes) -> int:
-    """Return the checksum after more data."""
+    """Return the checksum `crc`, updated with `data`."""
     table, crc = _table(), crc ^ 0xFFFFFFFF
     for byte in data:
         crc = table[(crc ^ byte) & 255] ^ crc >> 8

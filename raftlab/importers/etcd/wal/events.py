@@ -9,7 +9,7 @@ from raftlab.language import stored
 
 
 def record(builder: Builder, member: Member, fact: Fact) -> str:
-    """Emit what is new in a record. The node's log file has often shown its term and vote before."""
+    """Emit the changes in a WAL record. The node's log file has often shown the term and the vote already."""
     payload: Payload = fact.payload
     before = len(builder.trace.events)
     for text in payload.notes:
@@ -28,7 +28,7 @@ def record(builder: Builder, member: Member, fact: Fact) -> str:
         case _:
             _open(builder, member)
     if member.unplaced and not all(isinstance(it, e.EntryAppended) for it in builder.trace.events[before:]):
-        # The events are true, but their times are only the earliest possible ones.
+        # These events have happened, but we don't know when. So the state at this time is unknown.
         member.emit(e.NodeObserved, unknown=("term", "vote", "commit"))
     return REPEATS
 

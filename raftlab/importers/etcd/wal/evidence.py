@@ -10,7 +10,7 @@ from raftlab.importers.fact import Fact
 
 
 class Rising:
-    """Samples (value, time) of a number that only rises."""
+    """Samples (value, time) of a number that never falls."""
 
     def __init__(self, samples: list[tuple[int, int]]) -> None:
         self.samples = sorted(samples)
@@ -22,10 +22,10 @@ class Rising:
 
 
 class Evidence:
-    """What the facts with a time, in the order of time, show about one node.
+    """Shows when one node's state changed. It needs facts that are sorted by time.
 
-    `commits` is its commit index. `ends` is its last index in each term that it leads.
-    `elected_us` is when a log file first names the leader of each term.
+    `commits` has samples of the node's commit index. `ends` has samples of its last index, for each term that it leads.
+    `elected_us` says when a log file first names the leader of each term.
     """
 
     def __init__(self, facts: Sequence[Fact], node: str) -> None:
@@ -52,7 +52,7 @@ class Evidence:
         self.ends = {term: Rising(samples) for term, samples in ends.items()}
 
     def reached_us(self, term: int) -> int:
-        """Return about when the node reached a term, or 0. Without messages and polls, other nodes must do."""
+        """Estimate when the node reached a term, or return 0. Without messages and polls, use other nodes' logs."""
         if term in self._first_us:
             return self._first_us[term]
         earliest_us = self._terms.earliest_us(term)
@@ -64,7 +64,7 @@ class Evidence:
 
 
 def _term_shown(fact: Fact, node: str) -> int:
-    """Return the term in which a message or a poll shows the node, or 0."""
+    """Return the node's term according to a captured message or a poll, or 0 if the fact doesn't show it."""
     seen = fact.payload
     if fact.form == "wire" and seen.type not in PRE and seen.type not in WITHOUT_TERM:
         return int(seen.term) if fact.node == node or (fact.args[0] == node and seen.type in FROM_LEADER) else 0

@@ -1,8 +1,8 @@
 """Read the records from the files (segments) of a WAL, and check their checksums.
 
-A frame is a little-endian 64-bit word, the record, and padding to eight bytes. The word's lower 56 bits are the
-record's length. If the highest bit is set, bits 56 to 58 count the padding. A word of 0 is the end of the segment.
-A record has three fields: type, checksum and data. The checksum covers the data of all records so far.
+A frame has a 64-bit header (little-endian), a record, and padding to a multiple of 8 bytes. The lower 56 bits of the
+header are the record's length. If the highest bit is set, bits 56 to 58 give the length of the padding. A header of 0
+ends the segment. A record has a type, a checksum and data. The checksum covers the data of all records so far.
 """
 
 from __future__ import annotations
@@ -39,20 +39,20 @@ class Record(NamedTuple):
 
 
 class Trouble(Exception):
-    """Something is wrong with a WAL. The file's report counts the short `reason`, and the trace shows the `text`."""
+    """A problem in a WAL. The short `reason` goes into the file's report, and the longer `text` into the trace."""
 
     def __init__(self, reason: str, text: str) -> None:
         self.reason, self.text = reason, text
 
 
 def sequence_of(segment: Path) -> int | None:
-    """Return the number of a segment (from 0), if its name has one."""
+    """Return the sequence number in the name of a WAL file, or None. The first file has the number 0."""
     found = re.match(r"([0-9a-f]{16})-[0-9a-f]{16}\.wal", segment.name)
     return int(found[1], 16) if found else None
 
 
 class Frames:
-    """The frames of one WAL. `unread` counts the segments after the current one."""
+    """Reads the records of one WAL. `unread` is the number of segments (files) that are not opened yet."""
 
     def __init__(self, segments: Sequence[Path]) -> None:
         self.unread = len(segments)
@@ -62,11 +62,7 @@ class Frames:
         self._extend = fastest_extend()
 
     def records(self, progress: Progress | None = None) -> Iterator[Record | Trouble]:
-        """Yield all records, and each trouble after which reading can go on.
-
-        Raises:
-            Trouble: the rest of the WAL can't be used.
-        """
+        """Yield all records, and a Trouble for each small problem. Raise Trouble if the rest can't be read."""
         before = None
         for path in self._segments:
             sequence = sequence_of(path)
@@ -87,7 +83,7 @@ class Frames:
                 progress(len(self._segments) - self.unread, len(self._segments))
 
     def damage(self, why: str, *, looks_torn: bool = False) -> Trouble:
-        """Return the trouble with the current record. A crash can tear a record only in the last segment."""
+        """Return a Trouble for the current record. `looks_torn` means that a crash may have interrupted the write."""
         place = {"file": self._name, "number": self._number, "offset": self._offset}
         if looks_torn and not self.unread:
             text = stored(
@@ -142,7 +138,7 @@ class Frames:
             kind, crc, data = integer(fields, 1), integer(fields, 2), octets(fields, 3)
         except ValueError as error:
             raise self.damage(str(error), looks_torn=self._has_zero_sector(frame)) from None
-        # A record of the type CRC repeats the checksum so far. After a gap, any value can be right.
+        # A CRC record repeats the checksum so far. If a segment is missing before it, we accept any value.
         expected = self._crc if kind == CRC else self._extend(self._crc or 0, data)
         if crc >> 32 or expected not in (None, crc):
             is_last = not any(file.read(8))
@@ -151,7 +147,7 @@ class Frames:
         return Record(self._number, kind, data)
 
     def _has_zero_sector(self, frame: bytes) -> bool:
-        """Return whether the frame's part in one sector of the disk is all zeros: that part was never written."""
+        """Return whether the frame has only zeros in some disk sector. Then that sector was probably never written."""
         starts = range(-((self._offset + 8) % _SECTOR_BYTES), len(frame), _SECTOR_BYTES)
         return not all(any(frame[max(start, 0) : start + _SECTOR_BYTES]) for start in starts)
 

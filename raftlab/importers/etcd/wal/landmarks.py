@@ -1,4 +1,4 @@
-"""The lines of a node's log file that show something that its WAL has, too."""
+"""Find the lines in a node's log file that match records in its WAL. These lines give the records their times."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ if TYPE_CHECKING:
     from raftlab.importers.fact import Fact
 
 End = tuple[int, int]
-"""Where a log ends: (term, index)."""
+"""The term and the index of the last entry in a log."""
 
 _VOTES = frozenset({"vote_sent", "vote_cast", "vote_rejected", "vote_ignored_lease", "vote_ignored_learner"})
 _BEGINS = frozenset({"process_started", "new_raft", "process_ended", "fatal", "removed_itself"})
@@ -19,10 +19,10 @@ _LOSES_LEADER = frozenset({"became_candidate", "became_pre_candidate", "leader_l
 
 
 class Landmarks:
-    """The facts of one log file, and the positions (from 0) of those that matter for the WAL.
+    """Lookup tables for one node's log file. A position is an index into `facts`.
 
-    `terms`, `led` and `process` say for each position: the term, whether a leader is known, and which process runs.
-    `ends` has the last line that prints each end of the log. `boots` has the last start with each (term, commit, end).
+    For each position, `terms` has the term, `led` says whether a leader is known, and `process` numbers the process.
+    `ends` maps a log end (term, index) to the last line that shows it. `boots` maps a start state to its last line.
     """
 
     def __init__(self, facts: Sequence[Fact]) -> None:
@@ -85,21 +85,24 @@ class Landmarks:
                 self.applied.setdefault(int(args[0]), place)
 
     def at_term(self, term: int, start: int) -> int:
-        """Return the first position from `start` on in this term, or the last one before a higher term, or `start`."""
+        """Return the first position in `term`, from `start` on.
+
+        If the file skips that term, return the position before the higher term. Otherwise fall back to `start`.
+        """
         for place in range(max(start, 0), len(self.terms)):
             if self.terms[place] >= term:
                 return place if self.terms[place] == term else max(start, place - 1)
         return start
 
     def end_of_term(self, place: int) -> int:
-        """Return the first position after `place` in another term or process, or the number of positions."""
+        """Return the next position with another term or process than `place`. If there is none, return the length."""
         for after in range(place + 1, len(self.terms)):
             if (self.terms[after], self.process[after]) != (self.terms[place], self.process[place]):
                 return after
         return len(self.terms)
 
     def under_leader(self, term: int, start: int) -> int:
-        """Return the first position from `start` on at which this process knows the term's leader, or `start`."""
+        """Return the first position from `start` on where the node knows the leader of `term`, or else `start`."""
         if start < 0 or self.led[start] or self.terms[start] != term:
             return start
         for place in range(start + 1, len(self.terms)):
@@ -110,5 +113,5 @@ class Landmarks:
         return start
 
     def before_time(self, at_us: int, start: int) -> int:
-        """Return the last position before a time, but at least `start`."""
+        """Return the position of the last line before the time `at_us`, but at least `start`."""
         return max(start, bisect_left(self.facts, at_us, key=lambda fact: fact.at_us) - 1)

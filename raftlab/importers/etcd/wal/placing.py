@@ -1,7 +1,7 @@
-"""Give the records of a WAL, which has no clock, a place among the other facts.
+"""Give each record of a WAL a time from the other files, because a WAL has no times.
 
-Each record gets the earliest time at which it can have been written. So an entry may have come later than it is shown.
-A commit index is different: if no poll and no line says when it rose, it is shown at the end of its term.
+Each record gets the earliest possible time, so the real time can be later. Commits are an exception. If no poll and no
+line shows their time, they appear at the end of their term.
 """
 
 from collections.abc import Sequence
@@ -19,18 +19,14 @@ from raftlab.importers.imported import FileReport
 from raftlab.language import tr
 
 _PASSES: Final = 8
-"""A leader's entries move those of its followers, and these can be the next leaders. This limits the chain."""
+"""We compute the times at most this often. One pass is not enough, because one WAL's times depend on other WALs."""
 
 _LOGGED: Final = frozenset({"new_raft", "became_follower", "became_candidate", "became_leader", "config"})
 _OF_OTHERS: Final = frozenset({"note", "removed", "no_state", "unknown", "wire", "poll", "poll_error"})
 
 
 def wals_of(streams: Sequence[Stream], reports: Sequence[FileReport]) -> list[list[Fact]]:
-    """The facts of each WAL.
-
-    Raises:
-        TraceError: a member has two.
-    """
+    """Return the facts of each WAL. Raise TraceError if a node has two WALs."""
     found: dict[str, list[Fact]] = {}
     for stream in streams:
         if stream.clock is None and stream.facts:
@@ -49,12 +45,12 @@ def wals_of(streams: Sequence[Stream], reports: Sequence[FileReport]) -> list[li
 
 
 def logged(streams: Sequence[Sequence[Fact]]) -> set[str]:
-    """Return the nodes whose own log file is there."""
+    """Return the ids of the nodes whose own log file we have."""
     return {fact.node for facts in streams for fact in facts if fact.form in _LOGGED}
 
 
 def place(streams: list[list[Fact]], wals: list[list[Fact]]) -> set[str]:
-    """Add the WALs to the streams that have a clock. Return the nodes whose commit index is always known."""
+    """Give the WAL records times, and add them to `streams`. Return the nodes whose commit times are known."""
     if not wals:
         return set()
     records, others = list(chain(*wals)), sorted(chain(*streams), key=attrgetter("at_us"))
@@ -75,7 +71,7 @@ def place(streams: list[list[Fact]], wals: list[list[Fact]]) -> set[str]:
 
 
 class _Wal:
-    """One node's records and the lines of its log file, if any. `places` has the line before each record, or -1."""
+    """One node's WAL and log file. `places` maps each record to the index of the line before it, or to -1."""
 
     def __init__(self, records: list[Fact], others: Sequence[Fact]) -> None:
         self.records, self.node = records, records[0].node
@@ -87,7 +83,7 @@ class _Wal:
         self.places: dict[Fact, int] = {}
 
     def set_times(self) -> None:
-        """Give each record its earliest place and time."""
+        """Give each record the earliest possible time, and find the line of the log file that it follows."""
         marks, place, now_us = self.marks, -1, self.start_us
         state, commit, end = State(0, "0"), 0, (0, 0)
         for fact in self.records:
@@ -118,7 +114,7 @@ class _Wal:
             fact.at_us, self.places[fact] = now_us, place
 
     def _earliest_us(self, fact: Fact, term: int) -> int:
-        """Return the earliest time of a record by all files except the node's own log file."""
+        """Return the earliest possible time of a record, according to polls, messages and other nodes."""
         evidence = self.evidence
         times = [0 if self.lines or fact.payload.state is None else evidence.reached_us(term)]
         match fact.payload:
@@ -133,7 +129,7 @@ class _Wal:
         return max(times)
 
     def add_to(self, streams: list[list[Fact]]) -> None:
-        """Put each record after its line. Without lines, the records become a stream of their own."""
+        """Insert the records between the lines of the node's log file. Without that file, add a new stream."""
         if not self.is_timed:
             self._delay_commits()
         if not self.lines:
@@ -150,7 +146,7 @@ class _Wal:
         streams[:] = [[each for fact in facts for each in groups.get(fact, (fact,))] for facts in streams]
 
     def _delay_commits(self) -> None:
-        """Move each record that only raises the commit index to the end of its term, or of its process."""
+        """Delay each record that only raises the commit index, until its term or its process ends."""
         begun_us = {it.payload.state.term: it.at_us for it in reversed(self.records) if it.payload.state}
         ended_us = {term: begun_us[higher] for term, higher in pairwise(sorted(begun_us))}
         order: dict[Fact, tuple[int, bool]] = {}
@@ -172,7 +168,7 @@ class _Wal:
 
 
 def _without_clocks(records: list[Fact]) -> list[Fact]:
-    """Give the records numbers instead of times: by term, then by index, with an entry before its commit."""
+    """Set `at_us` to a sort key: first the term, then the index. An entry comes before its commit."""
     latest = term = 0
     for fact in records:
         payload, step = fact.payload, 0

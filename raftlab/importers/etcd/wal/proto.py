@@ -1,4 +1,4 @@
-"""Read protocol buffers without a schema. Each function raises ValueError if the bytes don't fit."""
+"""Read protocol buffers without a schema. The functions raise ValueError for invalid data."""
 
 from raftlab.language import stored
 
@@ -7,7 +7,7 @@ Fields = dict[int, list[Value]]
 
 
 def message(data: bytes) -> Fields:
-    """Return all values of each field: an int for a varint, and bytes for all other types."""
+    """Return the values of each field by its number. A varint becomes an int, and all other types stay bytes."""
     found: Fields = {}
     value: Value
     at, end = 0, len(data)
@@ -34,12 +34,12 @@ def message(data: bytes) -> Fields:
 
 
 def messages(found: Fields, number: int) -> list[Fields]:
-    """Return a repeated message."""
+    """Return the decoded messages in the repeated field `number`."""
     return [message(value) for value in found.get(number, ()) if isinstance(value, bytes)]
 
 
 def integer(found: Fields, number: int) -> int:
-    """Return the last value of an unsigned integer, or 0."""
+    """Return the unsigned integer in the field `number`, or 0 if the field is missing."""
     value = found[number][-1] if number in found else 0
     if not isinstance(value, int):
         raise ValueError(stored("field {number} is not an integer", number=number))
@@ -47,7 +47,7 @@ def integer(found: Fields, number: int) -> int:
 
 
 def integers(found: Fields, number: int) -> tuple[int, ...]:
-    """Return a repeated integer, packed or not."""
+    """Return the integers in the repeated field `number`. The field can be packed."""
     kept: list[int] = []
     for value in found.get(number, ()):
         if isinstance(value, int):
@@ -61,7 +61,7 @@ def integers(found: Fields, number: int) -> tuple[int, ...]:
 
 
 def octets(found: Fields, number: int) -> bytes:
-    """Return the last value of a text or a message, or no bytes."""
+    """Return the bytes in the field `number`. They are empty if the field is missing."""
     value = found[number][-1] if number in found else b""
     if isinstance(value, int):
         raise ValueError(stored("field {number} is an integer", number=number))
@@ -69,7 +69,7 @@ def octets(found: Fields, number: int) -> bytes:
 
 
 def signed(value: int) -> int:
-    """A varint that stands for a signed 64-bit integer."""
+    """Convert an unsigned 64-bit integer to a signed one."""
     return value - (1 << 64) if value >> 63 else value
 
 

@@ -1,4 +1,4 @@
-"""Read the WAL of one node. An origin's `line` is the number of the record, and its file is the first segment."""
+"""Read the WAL of one node. The origin of each event has a record number in place of a line number."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ KIND: Final = "etcd-wal"
 
 
 def recognises(head: bytes) -> bool:
-    """Return whether a file starts like a segment: with a record that has only a checksum."""
+    """Return whether a file starts like a WAL file, whose first record has only a checksum."""
     if len(head) < 16 or any(head[1:7]):
         return False
     length = head[0]
@@ -34,10 +34,9 @@ def recognises(head: bytes) -> bool:
 def gather(
     source: Source, number: int, report: FileReport, names: Names, progress: Progress | None = None
 ) -> list[Stream]:
-    """The facts of one WAL, the `number`th of all files.
+    """Return the facts of one WAL. `number` is its index among all files.
 
-    Raises:
-        TraceError: nothing in it can be read (in a directory that is looked through, it is counted instead).
+    If nothing can be read, raise TraceError. If the WAL was only found in a folder, report it as skipped instead.
     """
     reading = Reading(number, report, names)
     if purged := sequence_of(source.segments[0]):

@@ -1,7 +1,7 @@
 """Turn the records of a WAL into facts.
 
-etcd writes entries first, and then their state. So an entry can come before the record of its own term. Such an entry
-gets that state too, so that the term rises first.
+etcd saves new entries before it saves the new term. So we copy the term and the vote to the first such entry. In the
+trace, the term then rises before the entry appears.
 """
 
 from __future__ import annotations
@@ -27,21 +27,21 @@ REPEATS: Final = stored("a WAL record that repeats earlier records")
 
 
 class State(Struct):
-    """A term and the vote in it ("0": nobody, None: unknown)."""
+    """A term and the node's vote in it. The vote is "0" for nobody, and None if it is unknown."""
 
     term: int
     vote: str | None
 
 
 class Payload(Struct, kw_only=True):
-    """The content of a record. A bare Payload is the start of a new node's WAL. `notes` describe troubles."""
+    """The content of a record. The base class itself marks the start of a new WAL. `notes` describe problems."""
 
     state: State | None = None
     notes: tuple[str, ...] = ()
 
 
 class HardState(Payload):
-    """A state and a commit index. `configs` are the configurations that this record commits, each with its index."""
+    """A saved term, vote and commit index. `configs` has (index, configuration) for each newly committed change."""
 
     term: int
     commit: int
@@ -49,14 +49,14 @@ class HardState(Payload):
 
 
 class Stored(Payload):
-    """An entry. `overwrites`: the log already had an entry at its index."""
+    """A saved entry. `overwrites` is true if the log already had an entry at this index."""
 
     entry: Entry
     overwrites: bool
 
 
 class SnapshotMark(Payload):
-    """A snapshot that the node took, or (`installed`) one that its leader sent."""
+    """A snapshot. `installed` is true if the leader sent it, and false if the node took it itself."""
 
     index: int
     term: int
@@ -65,7 +65,7 @@ class SnapshotMark(Payload):
 
 
 class Reading:
-    """One WAL while it is read. The next fact gets the `notes`."""
+    """Collects the facts of one WAL. The texts in `notes` are added to the next fact."""
 
     def __init__(self, number: int, report: FileReport, names: Names) -> None:
         self.facts: list[Fact] = []
@@ -82,7 +82,7 @@ class Reading:
         self.notes: list[str] = []
 
     def take(self, record: Record | Trouble) -> None:
-        """Read a record or a trouble. Raise ValueError if the record contradicts those before it."""
+        """Add a record, or note a problem. Raise ValueError if the record contradicts earlier records."""
         match record:
             case Trouble():
                 self._trouble(record)
@@ -108,7 +108,7 @@ class Reading:
             self._terms, self._changes = {}, {}
 
     def finish(self) -> list[Fact]:
-        """Return the facts. The last one gets the remaining notes."""
+        """Return the facts. Add the remaining notes to the last fact."""
         if self._ahead is not None:
             self._ahead.state = State(self._ahead.entry.term, None)
         if self.notes and self.facts:
@@ -187,7 +187,7 @@ class Reading:
             self._add(record, HardState(state.term, commit, self._applied(commit), state=state))
 
     def _applied(self, commit: int) -> tuple[tuple[int, Config], ...]:
-        """Return the new configurations up to the index `commit`."""
+        """Return (index, configuration) for each membership change that `commit` newly commits."""
         applied = []
         for index in sorted(index for index in self._changes if index <= commit):
             change = self._changes.pop(index)
@@ -201,7 +201,7 @@ class Reading:
         found = message(record.data)
         index, term = integer(found, 1), integer(found, 2)
         if not index:
-            # Only a WAL that is made for a new member begins so.
+            # Only the WAL of a new node begins with a snapshot at index 0.
             self._state_known, self._last, self._config = True, 0, Config()
             self._add(record, Payload())
             return
@@ -225,7 +225,7 @@ def _config_of(conf_state: bytes) -> Config:
 
 
 def changed(config: Config, entry_type: int, data: bytes) -> Config | None:
-    """Return the configuration after a membership change, or None after a joint one."""
+    """Return the configuration after a membership change, or None if the change uses joint consensus."""
     changes, is_joint, _ = changes_of(entry_type, data)
     if is_joint:
         return None

@@ -1,16 +1,12 @@
-"""What an entry of etcd's carries, in words.
-
-An entry's text shows its request whole while that is short, so that two entries can be compared by eye:
+"""Describe the request in an entry of etcd as a short text. Here are some examples:
 
     put k1 = v1                 put k1 = v1 (lease 1a2b)        del a .. b        compact 7        lease grant 1a2b 60 s
     txn if mod(a) == 3 then put a = x else get a                                  cluster version 3.5.0
     member add n4 1c4e070a0d31c273 http://h:2380 (learner)
     PUT /0/members/cfef663973881f92/attributes = {"name":"n1"}                    (a request of the v2 store)
 
-Bytes that aren't printable text are written with backslashes (and a backslash twice). Of a value longer than
-VALUE_SHOWN the beginning is shown, then its length and the first 16 digits of its SHA-256: whoever has the value can
-check that it is this one. Passwords and their hashes are never shown. Not shown: the request's id, and flags that
-change what is answered and not what is stored.
+Unprintable bytes are escaped with backslashes. A long value is cut, and its length and hash are added. The text leaves
+out the passwords of etcd's users, the request's id, and flags that only change the answer.
 """
 
 # not for people: the text of an entry is a command, as in etcdctl
@@ -26,7 +22,7 @@ if TYPE_CHECKING:
     from collections.abc import Callable
 
 VALUE_SHOWN: Final = 64
-"""How many characters of a value are shown whole."""
+"""A value with more characters than this is cut."""
 
 CONFIG_CHANGE, CONFIG_CHANGE_V2 = 1, 2
 _V2_METHODS: Final = frozenset({b"PUT", b"POST", b"DELETE", b"GET", b"QGET", b"SYNC"})
@@ -41,7 +37,7 @@ class Member(NamedTuple):
 
 
 class Described(NamedTuple):
-    """The kind and the text of an entry, and the node that it describes."""
+    """The kind and the text of an entry. If the entry is about a node, `member` is that node."""
 
     kind: str
     text: str
@@ -49,7 +45,7 @@ class Described(NamedTuple):
 
 
 def describe(entry_type: int, data: bytes) -> Described:
-    """Return an entry in words. For bytes that we don't understand, give their length and hash."""
+    """Return the description of an entry. If we can't decode the data, the text gives its length and its hash."""
     try:
         if entry_type in (CONFIG_CHANGE, CONFIG_CHANGE_V2):
             return _change_of_members(entry_type, data)
@@ -81,7 +77,7 @@ def _digest(data: bytes) -> str:
 def _request(data: bytes) -> Described:
     found = message(data)
     if found.get(2, [None])[-1] in _V2_METHODS:
-        return _v2(found)  # a request of the v2 store, bare
+        return _v2(found)  # This request of the v2 store has no InternalRaftRequest around it.
     if 2 in found:
         return _v2(message(octets(found, 2)))
     for number, words in _REQUESTS.items():
@@ -102,7 +98,7 @@ def _v2(found: Fields) -> Described:
     if len(parts) == 5 and parts[2] == "members" and parts[4] == "attributes" and method == "PUT":
         attributes = json.loads(value)
         name = str(attributes.get("name", "")) if isinstance(attributes, dict) else ""
-        # Who publishes where it serves: a value of its own making, so shown whole.
+        # A node publishes its name and its client URLs here. We don't cut this value.
         text = value.decode("utf-8", "backslashreplace")
         return Described("normal", f"PUT {path} = {text}", Member(parts[3], name))
     text = f"{method} {path}" + (f" = {shown(value)}" if value else "")
@@ -185,7 +181,7 @@ def _downgrade(found: Fields) -> str:
 
 
 def _auth(words: str, *numbers: int) -> Callable[[Fields], str]:
-    """A request of authentication: its words, and those of its fields that are no secret."""
+    """Return a function that describes an authentication request: `words`, and then the fields `numbers`."""
     return lambda found: " ".join([words, *(shown(octets(found, number)) for number in numbers)])
 
 
@@ -220,7 +216,7 @@ _REQUESTS: Final[dict[int, Callable[[Fields], str]]] = {
     1302: _downgrade,
     9900: _auth("downgrade test", 1),
 }
-"""By the field of etcd's InternalRaftRequest that is set."""
+"""Maps each field number of etcd's InternalRaftRequest to the function that describes this request."""
 
 
 # -- members ----------------------------------------------------------------------------------------------------------
@@ -229,7 +225,7 @@ _CHANGES: Final = ("add", "remove", "update", "add")
 
 
 def changes_of(entry_type: int, data: bytes) -> tuple[list[tuple[int, str]], bool, bytes]:
-    """Return the steps (type, id) of a membership change, whether it is joint, and its context."""
+    """Return three things about a membership change: its (type, id) pairs, whether it is joint, and its context."""
     found = message(data)
     if entry_type == CONFIG_CHANGE:
         return [(integer(found, 2), f"{integer(found, 3):x}")], False, octets(found, 4)

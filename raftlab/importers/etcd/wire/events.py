@@ -1,7 +1,7 @@
-"""Turn captured messages into events, with what follows from them by the rules of Raft.
+"""Turn captured messages into events, and use the rules of Raft to find the states of the nodes.
 
-A message shows the state of its sender, and changes that of its receiver. This knowledge lasts five heartbeats, which
-is the shortest election timeout of etcd. A node with its own log file gets its roles from that file.
+A message shows the state of its sender, and changes the state of its receiver. After five heartbeats without a message,
+the state is unknown again. If we have a node's log file, its roles come from that file.
 """
 
 from __future__ import annotations
@@ -26,7 +26,7 @@ if TYPE_CHECKING:
     from raftlab.importers.fact import Fact
 
 OF_OBSERVERS: Final = frozenset({"wire", "poll", "poll_error"})
-"""Forms of facts that don't come from a node's own files."""
+"""These kinds of facts come from captured messages and polls, not from a node's own files."""
 
 _LOGGED: Final = frozenset({"new_raft", "became_follower", "became_candidate", "became_pre_candidate", "became_leader"})
 _STATE: Final[tuple[str, ...]] = ("role", "term", "vote", "leader", "commit", "applied", "last_index", "last_term")
@@ -34,18 +34,18 @@ _TAIL: Final[tuple[str, ...]] = ("last_index", "last_term")
 
 
 def add_observer(builder: Builder, streams: Sequence[Sequence[Fact]]) -> None:
-    """Add an observer if there are captured messages or polls."""
+    """Give the builder an `Observer` if there are captured messages or polls."""
     facts = [fact for stream in streams for fact in stream]
     if any(fact.form in OF_OBSERVERS for fact in facts):
         builder.observer = Observer(builder, facts)
 
 
 class Observer:
-    """What messages and polls show.
+    """Tracks what captured messages and polls show about the nodes.
 
-    `logged` are the nodes with a log file, and `peers` those in the messages. `elected` are the leaders (id, term) from
-    log files, and `led` all others. `heard` is when a leader last got each node's answer. `silent` has the error of
-    each node that doesn't answer polls. `ends_polled` are the leaders whose last index comes from a poll.
+    `logged` has the nodes with a log file, and `peers` the nodes in the messages. `elected` has the (id, term) of each
+    leader from log files, and `led` of each other leader. `heard` says when a leader last got each node's answer.
+    `silent` has the errors of failed polls. `ends_polled` has the leaders whose last index comes from a poll.
     """
 
     def __init__(self, builder: Builder, facts: Sequence[Fact]) -> None:
@@ -70,7 +70,7 @@ class Observer:
         self.replicas = Replicas(self, wires, {(entry.index, entry.term): entry for entry in stored})
 
     def _look_through(self, wires: Iterable[Fact]) -> int:
-        """Find the nodes, and each leader's last message before a silence. Return the time between heartbeats."""
+        """Find the nodes, and each leader's last message before a pause. Return the heartbeat interval in µs."""
         last: dict[tuple[str, str], int] = {}
         gaps = []
         ordered = sorted(wires, key=attrgetter("at_us"))
@@ -90,13 +90,13 @@ class Observer:
                     self._last_words.add(id(before))
                 spoke[fact.node] = fact
         if ordered:
-            # Who says nothing up to the end had better not fall silent long before it.
+            # A leader also pauses if its last message comes long before the end of the capture.
             end_us = ordered[-1].at_us
             self._last_words |= {id(it) for it in spoke.values() if end_us - it.at_us > 2 * heartbeat_us}
         return heartbeat_us
 
     def fall_silent(self, leader: Member, fact: Fact) -> None:
-        """Mark the end of a leader's log as unknown if it sends nothing for a while after this message."""
+        """Mark the end of a leader's log as unknown if the leader sends nothing for a while after this message."""
         if id(fact) in self._last_words:
             state = self.state(leader)
             if state.role is LEADER and state.log.last_index is not UNKNOWN:
@@ -111,13 +111,13 @@ class Observer:
         return cluster.nodes[member.name]
 
     def message(self, wire: Wire) -> AnyMessage:
-        """Return our message. Its entries have their texts if a WAL has them."""
+        """Return raftlab's message for a captured message. The texts of its entries come from a WAL, if possible."""
         return message_of(wire, self.builder.names, self.replicas.entries(wire))
 
-    # --- what a message shows: roles first, then logs ----------------------------------------------------------
+    # --- what a message shows about roles and logs ------------------------------------------------------------
 
     def show_sending(self, sender: Member, to: Member, seen: Wire) -> int | None:
-        """Emit what a message shows about its sender. Return the event that caused the message, if it is new."""
+        """Emit what a message shows about its sender. Return the position of the message's cause, or None."""
         if seen.type in WITHOUT_TERM or not seen.term:
             return None
         self.replicas.before_sending(sender, seen)
@@ -131,7 +131,7 @@ class Observer:
         return cause
 
     def show_receipt(self, member: Member, sender: Member, seen: Wire, receipt: int) -> None:
-        """Emit what follows from the arrival of a message."""
+        """Emit the changes that a message causes on its receiver."""
         if seen.type in WITHOUT_TERM or not seen.term:
             return
         roles.move_receiver(self, member, sender, seen, receipt)
@@ -149,26 +149,26 @@ class Observer:
                 self.hear(member, sender.id)
 
     def receive_later(self, member: Member, fact: Fact, receipt: int) -> None:
-        """Keep an arrival from a log file until the node's next line has shown its new role."""
+        """Delay the effects of a logged arrival until the node's next line has shown its new role."""
         if fact.sending is not None and isinstance(fact.sending.payload, Wire):
             self._later[member.id] = fact, fact.sending, receipt
 
     def catch_up(self, member: Member, after: Fact | None) -> None:
-        """Emit what follows from the arrival that `receive_later` has kept."""
+        """Emit the effects of the arrival that `receive_later` has delayed."""
         if self._later and member.id in self._later and self._later[member.id][0] is not after:
             _, sending, receipt = self._later.pop(member.id)
             self.show_receipt(member, self.builder.member(sending.node), sending.payload, receipt)
 
-    # --- for how long ------------------------------------------------------------------------------------------
+    # --- how long a state stays known -------------------------------------------------------------------------
 
     def trust(self, member: Member, heartbeats: float = 5) -> None:
-        """Keep what is known about this node for some more heartbeats."""
+        """Treat the node's state as known for at least this many heartbeat intervals from now."""
         due = self.builder.trace.now_us + round(self.heartbeat_us * heartbeats)
         self._due[member.id] = max(due, self._due.get(member.id, 0))
         self._next_due = min(self._next_due, due)
 
     def hear(self, leader: Member, peer: str) -> None:
-        """Note an answer to a leader. While a majority answers, the node stays the leader."""
+        """Record that a node has answered the leader. While a majority answers, the leader's state stays known."""
         heard = self.heard.setdefault(leader.id, {})
         heard.pop(peer, None)
         heard[peer] = self.builder.trace.now_us
@@ -198,7 +198,7 @@ IN_LOG_FILES = stored("a message that the log files have, too")
 
 
 def wire(builder: Builder, member: Member, fact: Fact) -> str | None:
-    """Emit the sending and the arrival of a message, unless a log file has them. `args` is the receiver."""
+    """Emit the sending and the arrival of a message, unless a log file has them. `fact.args[0]` is the receiver."""
     seen: Wire = fact.payload
     observer = builder.observer
     assert observer is not None

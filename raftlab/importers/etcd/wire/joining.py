@@ -1,6 +1,6 @@
 """Match captured messages with the lines of the log files about the same messages.
 
-A line takes the nearest message with the same key. A vote that occurs only once matches whatever the clocks say.
+A line gets the matching message that is nearest in time. For a vote message that occurs only once, time doesn't matter.
 """
 
 from __future__ import annotations
@@ -21,12 +21,12 @@ if TYPE_CHECKING:
     from raftlab.importers.fact import Fact, Stream
 
 EARLIER_US: Final = 2_000_000
-"""A message passes the tap at most so long after it was sent, or before it arrives."""
+"""A message is captured at most this long after its sending, and at most this long before its arrival."""
 
 SLACK_US: Final = 3_000
-"""Stamps of one machine in milliseconds, by several threads."""
+"""Time stamps from one machine can be out of order by this much, because several threads write them."""
 LATER_US: Final = 1_050_000
-"""Logs of whole seconds, cut off, may show a sending so long after the tap saw the message; and the reverse."""
+"""A capture can seem this much too early or too late, because some log files have only whole seconds."""
 
 _ONCE_A_TERM: Final = frozenset({"MsgVote", "MsgVoteResp"})
 _ROLES: Final = frozenset({"became_follower", "became_candidate", "became_pre_candidate", "became_leader"})
@@ -44,7 +44,7 @@ def settle_names(streams: Iterable[Stream], names: Names) -> None:
 
 
 def join(streams: Sequence[Sequence[Fact]]) -> None:
-    """Link captured messages with lines. Call `pair` first."""
+    """Link each captured message with the log lines about it. Call `pair` first."""
     wires = sorted((it for facts in streams for it in facts if it.form == "wire"), key=attrgetter("at_us"))
     if not wires:
         return
@@ -73,7 +73,7 @@ def join(streams: Sequence[Sequence[Fact]]) -> None:
 
 
 def wire_key(fact: Fact) -> Key | None:
-    """Return the key that a line about this message has."""
+    """Return the key that matches a captured message with its log lines, or None if there is no such key."""
     wire: Wire = fact.payload
     kind, sender, to = wire.type, fact.node, fact.args[0]
     match kind:
@@ -103,7 +103,7 @@ def _tables(wires: Iterable[Fact]) -> tuple[Passing, Passing]:
 
 
 def _join_sending(sent: Fact, key: Key, by_key: Passing) -> None:
-    """Link the line of a sending, and that of its arrival, with the captured message."""
+    """Link a captured message with the sender's log line, and with the receiver's log line if there is one."""
     passed = _nearest(sent, key, by_key.get(key, ()), "sending")
     if passed is None:
         return
@@ -117,13 +117,13 @@ def _join_sending(sent: Fact, key: Key, by_key: Passing) -> None:
 
 
 def _nearest(line: Fact, key: Key, passing: Sequence[Fact], end: str) -> Fact | None:
-    """Return the nearest message with this key that no other line has taken."""
+    """Return the matching message that is nearest in time and not yet linked to another line, or None."""
     free = [it for it in passing if getattr(it, end) is None and _fits(line, it)]
     if key[0] in _ONCE_A_TERM and len(passing) == 1:
         return free[0] if free else None
     before, after = (LATER_US, EARLIER_US) if end == "sending" else (EARLIER_US, LATER_US)
     near = [it for it in free if -before <= it.at_us - line.at_us <= after]
-    # A message passes after its sending and before its arrival: such a one is meant, though another may be nearer.
+    # Prefer a message that was captured after the sending or before the arrival, even if another one is nearer.
     way = 1 if end == "sending" else -1
     return min(
         near, key=lambda it: (way * (it.at_us - line.at_us) < -SLACK_US, abs(it.at_us - line.at_us)), default=None
@@ -143,7 +143,7 @@ def _fits(line: Fact, passed: Fact) -> bool:
 
 
 def _wait_for_terms(wires: Iterable[Fact], logs: Iterable[Fact]) -> None:
-    """Let each message wait for the line in which its sender reaches the term, or becomes its leader."""
+    """Put each message after the line in which its sender reaches the term, or becomes its leader."""
     reached: dict[tuple[str, str], Fact] = {}
     elected: dict[tuple[str, str], Fact] = {}
     for fact in logs:
@@ -159,7 +159,7 @@ def _wait_for_terms(wires: Iterable[Fact], logs: Iterable[Fact]) -> None:
 
 
 def _hear_of_leaders(by_term: Passing, logs: Iterable[Fact]) -> None:
-    """Let the line in which a node learns its leader wait for the leader's first message to it."""
+    """Make a node's line about its new leader come after the leader's first message to that node."""
     for fact in logs:
         if fact.form == "leader_learned" and fact.args[0] != fact.node:
             leader, term = fact.args

@@ -26,23 +26,23 @@ KIND: Final = "etcd-wire"
 CLOCK: Final = "tap"
 
 BY_LEADER: Final = FROM_LEADER | {"MsgTimeoutNow"}
-"""Only the leader of its term sends these."""
+"""Only a leader sends these kinds of messages."""
 
 HEARTBEAT_US: Final = 100_000
-"""How far heartbeats are apart by etcd's default."""
+"""The default time between two heartbeats in etcd."""
 
 MOST: Final = 1 << 63
-"""No term or index gets so far."""
+"""Every valid term and index is below this number."""
 
 PRE: Final = frozenset({"MsgPreVote", "MsgPreVoteResp"})
 WITHOUT_TERM: Final = frozenset({"MsgProp", "MsgReadIndex"})
 
 _CONFIG_CHANGES: Final = (1, 2)
-"""raftpb.EntryType: 0 normal, 1 a change of one member, 2 of several."""
+"""These values of raftpb.EntryType mean a membership change. A normal entry has the type 0."""
 
 
 class Conf(Struct, frozen=True):
-    """raftpb.ConfState, ids in hexadecimal."""
+    """A configuration of etcd (raftpb.ConfState). The ids are hexadecimal."""
 
     voters: tuple[str, ...] = ()
     learners: tuple[str, ...] = ()
@@ -50,7 +50,7 @@ class Conf(Struct, frozen=True):
 
 
 class SnapshotSeen(Struct, frozen=True):
-    """What a MsgSnap carries; `bytes` is its size."""
+    """The snapshot in a MsgSnap. `bytes` is its size."""
 
     index: int = 0
     term: int = 0
@@ -59,10 +59,10 @@ class SnapshotSeen(Struct, frozen=True):
 
 
 class Wire(Struct, frozen=True):
-    """One line: a raftpb.Message and its time `t`.
+    """A captured message (raftpb.Message) and its time `t`.
 
-    `src` and `dst` are names, `sender` and `to` are ids, and one of each pair can be missing. `entries` are (type,
-    term, index, size). `log_term` and `index` are the entry before them, or the entry that is answered.
+    Each node is given by its name (`src`, `dst`), by its id (`sender`, `to`), or by both. An entry is (type, term,
+    index, size). `log_term` and `index` name the previous entry, or the entry that an answer is about.
     """
 
     t: float | str
@@ -96,12 +96,12 @@ class Wire(Struct, frozen=True):
 
     @property
     def last(self) -> int:
-        """The index of the last entry, or `index` if there are no entries."""
+        """Return the index of the last entry, or `index` if there are no entries."""
         return self.index + len(self.entries)
 
 
 def entries_of(wire: Wire) -> tuple[Entry, ...]:
-    """Return the entries of a message. A capture has only their sizes."""
+    """Return the entries of a message. Their texts give only the size, because a capture has no commands."""
     return tuple(
         Entry(index, term, "config" if kind in _CONFIG_CHANGES else "normal", f"{size} bytes")  # not for people
         if size or kind in _CONFIG_CHANGES
@@ -111,13 +111,13 @@ def entries_of(wire: Wire) -> tuple[Entry, ...]:
 
 
 def message_of(wire: Wire, names: Names, entries: tuple[Entry, ...]) -> AnyMessage:
-    """Return our message. A pre-vote of etcd carries the next term, and ours carries the current term."""
+    """Return raftlab's message. In a pre-vote, etcd sends the next term, but raftlab sends the current term."""
     term, hint = wire.term, wire.reject_hint
     if wire.type == "MsgPreVote" or (wire.type == "MsgPreVoteResp" and not wire.reject):
         term = max(0, term - 1)
     return etcd_message.message_of(
         wire.type, term, wire.index, wire.log_term, entries=entries, commit=wire.commit, rejected=wire.reject,
-        hint=hint if wire.log_term else min(wire.index, hint + 1),  # 3.5 adds a term to where the leader should look
+        hint=hint if wire.log_term else min(wire.index, hint + 1),  # From etcd 3.5 on, the hint has a term.
         context=wire.context, snapshot=_snapshot(wire, names) if wire.type == "MsgSnap" else None,
     )  # fmt: skip
 
@@ -153,7 +153,7 @@ def _looks_so(line: bytes) -> bool:
 def gather(
     source: Source, number: int, report: FileReport, names: Names, progress: Progress | None = None
 ) -> list[Stream]:
-    """Return one stream of messages for each connection: only there, the order is certain."""
+    """Return one stream of messages for each connection, because the order is certain only within a connection."""
     links: dict[tuple[str, str, str], list[Fact]] = {}
     ids: dict[str, str] = {}
     lacks = stored("JSON that isn't a message: a message needs a time, a type and valid numbers")
@@ -177,7 +177,7 @@ def gather(
 
 
 def time_of(stamp: float | str) -> int | None:
-    """Return microseconds since the epoch, from seconds or from an ISO 8601 text."""
+    """Return the microseconds since 1970 for a number of seconds or an ISO 8601 text. Return None if it is invalid."""
     try:
         at_us = micros(stamp)
         if at_us is None:
@@ -188,7 +188,7 @@ def time_of(stamp: float | str) -> int | None:
 
 
 def member_id(name: str, identifier: str, ids: dict[str, str], names: Names) -> str:
-    """Return the node's id from this line or an earlier one, or else its name."""
+    """Return the node's id from this line or an earlier line. If no line has the id, return the name."""
     if not identifier:
         return ids.get(name, name)
     if name and name != identifier:

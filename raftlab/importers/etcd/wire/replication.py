@@ -1,7 +1,7 @@
-"""What messages show about entries, conflicts, commit indices and progress.
+"""Find the entries, conflicts, commit indices and progress that captured messages show.
 
-A leader has the entries that it sends. A follower stores them if it has the entry before them. If we don't know that,
-its answer shows it. Term 1 has no leader: its entries are those that a new cluster starts with.
+A leader has the entries that it sends. A follower stores them if it has the previous entry. If that is unknown, we wait
+for the follower's answer. In etcd, term 1 has no leader: a new cluster starts with the entries of this term.
 """
 
 from __future__ import annotations
@@ -24,10 +24,10 @@ _FIRST_TERM = 1
 
 
 class Replicas:
-    """The logs of the nodes, as messages show them.
+    """Tracks the logs of the nodes from captured messages.
 
-    `sent` is the last index that a leader has sent to a node in a term. `offers` are messages that wait for a
-    follower's answer. `exact` are the entries from WALs, by (index, term).
+    `sent` has the last index that a leader has sent to each node in each term. `offers` has the messages that wait for
+    a follower's answer. `exact` has the entries from WALs, by (index, term).
     """
 
     def __init__(self, observer: Observer, wires: Iterable[Fact], exact: dict[tuple[int, int], Entry]) -> None:
@@ -50,7 +50,7 @@ class Replicas:
     # --- the leader --------------------------------------------------------------------------------------------
 
     def before_sending(self, leader: Member, wire: Wire) -> None:
-        """Emit the end of the sender's log. It must be known before the sender becomes the leader."""
+        """Emit the end of the sender's log if the message shows it. This event must come before BecameLeader."""
         if wire.type in ("MsgVote", "MsgPreVote"):
             self.end_at(leader, wire.index, wire.log_term)
         elif wire.type == "MsgApp":
@@ -60,7 +60,7 @@ class Replicas:
                 self.end_at(leader, wire.index, wire.log_term)
 
     def sends_entries(self, leader: Member, to: Member, wire: Wire) -> None:
-        """Emit the entries and the commit index of a leader that sends them."""
+        """Emit the entries and the commit index that a MsgApp shows about its sender, the leader."""
         state = self.observer.state(leader)
         if state.role is not LEADER or state.current_term != wire.term:
             return
@@ -82,14 +82,14 @@ class Replicas:
     # --- the follower ------------------------------------------------------------------------------------------
 
     def takes_entries(self, member: Member, leader: Member, wire: Wire, receipt: int) -> None:
-        """A MsgApp arrives."""
+        """Store the entries of a MsgApp if the follower accepts them. If that is unknown, wait for its answer."""
         state = self.observer.state(member)
         now, commit = state.current_term, state.commit_index
         if now is UNKNOWN or now > wire.term:
             self.keep_offer(member, leader, wire)
             return
         if commit is not UNKNOWN and wire.index < commit:
-            return  # etcd answers with its commit index, and looks at nothing
+            return  # etcd ignores such a message, and answers with its commit index.
         fits = self._fits(member, wire)
         if fits is None:
             self.keep_offer(member, leader, wire)
@@ -97,13 +97,13 @@ class Replicas:
             self._store(member, wire, receipt)
 
     def takes_heartbeat(self, member: Member, wire: Wire, receipt: int) -> None:
-        """Raise the follower's commit index to that of a heartbeat."""
+        """Raise the follower's commit index to the commit index in a heartbeat."""
         state = self.observer.state(member)
         if state.current_term == wire.term and state.commit_index is not UNKNOWN:
             self._commit(member, wire.commit, receipt)
 
     def _fits(self, member: Member, wire: Wire) -> bool | None:
-        """Return whether the log has the entry before the new ones, or None if that is unknown."""
+        """Return whether the node has the message's previous entry (prevLogIndex), or None if that is unknown."""
         index, term = wire.index, wire.log_term
         if index == 0:
             return True
@@ -118,7 +118,7 @@ class Replicas:
         return None
 
     def keep_offer(self, member: Member, leader: Member, wire: Wire) -> None:
-        """Keep a message until the answer shows whether the follower accepted it."""
+        """Keep a MsgApp or a MsgSnap until the follower's answer shows whether the follower accepted it."""
         offers = self.offers.setdefault((member.id, leader.id), [])
         if offers and offers[0].term != wire.term:
             offers.clear()
@@ -130,7 +130,7 @@ class Replicas:
             self.keep_offer(member, leader, wire)
 
     def answers(self, member: Member, leader: Member, wire: Wire) -> None:
-        """Store the offered entries that a follower confirms."""
+        """Handle a follower's answer: store the waiting entries or the snapshot that the answer confirms."""
         offers = self.offers.get((member.id, leader.id))
         if not offers:
             return
@@ -155,7 +155,7 @@ class Replicas:
             member.known["commit"] = member.snapshot = held.index
 
     def _store(self, member: Member, wire: Wire, cause: int | None) -> None:
-        """Store the entries of an accepted message, and remove those that conflict."""
+        """Store the entries of an accepted message. Delete old entries that conflict with them."""
         log = self.observer.state(member).log
         last, last_term = log.last_index, log.last_term
         new = [entry for entry in self.entries(wire) if log.entry(entry.index) != entry]
@@ -182,7 +182,7 @@ class Replicas:
             self._commit(member, commit, cause)
 
     def conflict(self, member: Member, index: int, term: int, cause: int | None) -> str | None:
-        """Remove entries because a line reports a conflict, unless the messages have shown it before."""
+        """Delete entries after a log line reports a conflict, unless the messages have already shown it."""
         log = self.observer.state(member).log
         held = log.entry(index)
         if (held is not None and held.term != term) or (log.last_index is not UNKNOWN and log.last_index < index):
@@ -191,7 +191,7 @@ class Replicas:
         return None
 
     def _beyond(self, member: Member, entries: list[Entry]) -> list[Entry]:
-        """Return the entries after the last known one: no event can fill a gap."""
+        """Return only the entries after the last known entry, because no event can fill a gap in a log."""
         tail = self.observer.state(member).log.tail(1)
         return [entry for entry in entries if not tail or entry.index > tail[0].index]
 
@@ -241,12 +241,12 @@ class Replicas:
         member.known["commit"] = max(member.known.get("commit", 0), index)
 
     def hear_match(self, leader: Member, peer: Member, wire: Wire, receipt: int) -> None:
-        """An answer tells the leader up to where the peer's log equals its own."""
+        """Raise the leader's matchIndex for a follower that confirms entries."""
         state = self.observer.state(leader)
         if wire.reject or state.role is not LEADER or state.current_term != wire.term:
             return
         if state.config is not UNKNOWN and peer.name not in state.config.members():
-            return  # it has been removed, and answers still
+            return  # The node was removed from the cluster, but it still answers.
         known = state.progress.get(peer.name)
         if wire.index <= (known.match_index if known is not None else 0):
             return

@@ -1,6 +1,6 @@
-"""What messages show about the terms, votes and leaders of nodes without a log file.
+"""Use captured messages to find the terms, votes and leaders of nodes without a log file.
 
-A message with a lower term than its sender now has was overtaken, and shows nothing new.
+If a message has a lower term than its sender has now, the message is old and shows nothing new.
 """
 
 from __future__ import annotations
@@ -21,7 +21,7 @@ if TYPE_CHECKING:
 
 
 def show_sender(observer: Observer, sender: Member, to: Member, wire: Wire) -> int | None:
-    """Emit the state of the sender. Return the event that caused the message, if it is new."""
+    """Emit the state of the sender. Return the position of a new event that caused the message, or None."""
     term = wire.term
     if sender.id in observer.logged:
         return _show_unlogged_leader(observer, sender, term) if wire.type in BY_LEADER else None
@@ -41,7 +41,7 @@ def show_sender(observer: Observer, sender: Member, to: Member, wire: Wire) -> i
         case "MsgAppResp" if wire.index or wire.reject:
             return follow(observer, sender, to, term, None)
         case "MsgAppResp":
-            # Without an index it may be meant for a leader of an old term: "there is a higher one".
+            # An answer without an index can be for an old leader, to tell it about the higher term.
             at_term(observer, sender, term, None)
         case kind if kind in BY_LEADER:
             return lead(observer, sender, term)
@@ -49,7 +49,7 @@ def show_sender(observer: Observer, sender: Member, to: Member, wire: Wire) -> i
 
 
 def at_term(observer: Observer, member: Member, term: int, cause: int | None) -> bool:
-    """Move the node to this term, as a follower if the term is new. Return False if its term is higher."""
+    """Move the node to this term, as a follower if the term is new. Return False if the node has a higher term."""
     state = observer.state(member)
     now = state.current_term
     if now is UNKNOWN:
@@ -116,14 +116,14 @@ def _refused(observer: Observer, member: Member, to: Member, term: int, pre: boo
 
 
 def lead(observer: Observer, member: Member, term: int) -> int | None:
-    """The node leads this term."""
+    """Emit that the node leads this term. Return the position of BecameLeader, or None if that is not new."""
     state = observer.state(member)
     now, role = state.current_term, state.role
     if now is not UNKNOWN and now > term:
         return None
     news = None
     if now != term:
-        # A leader was a candidate, and voted for itself.
+        # Every leader has voted for itself in its term.
         member.emit(e.NodeObserved, term=term, vote=member.name)
         observer.votes[member.id, term] = member.name
     if (member.id, term) not in observer.led:
@@ -133,7 +133,7 @@ def lead(observer: Observer, member: Member, term: int) -> int | None:
     elif role is UNKNOWN or now != term:
         member.emit(e.NodeObserved, role=LEADER, leader=member.name)
     elif role is not LEADER:
-        return None  # it has stepped down since; this was overtaken
+        return None  # This message is old: the node has already stepped down.
     member.known["term"] = term
     observer.trust(member, 1.5)
     return news
@@ -155,7 +155,7 @@ def _show_unlogged_leader(observer: Observer, member: Member, term: int) -> int 
 
 
 def move_receiver(observer: Observer, member: Member, sender: Member, wire: Wire, receipt: int) -> None:
-    """Emit what a message does to its receiver. If the receiver's term is unknown, wait for its answer."""
+    """Emit the receiver's new term, role or leader. Do nothing if its term is unknown or we have its log file."""
     now = observer.state(member).current_term
     if member.id in observer.logged or now is UNKNOWN:
         return
@@ -169,7 +169,7 @@ def move_receiver(observer: Observer, member: Member, sender: Member, wire: Wire
 
 
 def follow(observer: Observer, member: Member, leader: Member, term: int, cause: int | None) -> int | None:
-    """The node follows a leader in this term."""
+    """Emit that the node follows `leader` in this term. Return the event's position, or None if nothing is new."""
     state = observer.state(member)
     now, role = state.current_term, state.role
     if role is FOLLOWER and now == term and state.leader == leader.name:
@@ -195,7 +195,7 @@ def _count(observer: Observer, member: Member, voter: Member, wire: Wire, receip
     pre = wire.type == "MsgPreVoteResp"
     asked = state.current_term + (1 if pre and not wire.reject else 0)
     if wire.term > asked and not (pre and not wire.reject):
-        at_term(observer, member, wire.term, receipt)  # somebody is in a higher term
+        at_term(observer, member, wire.term, receipt)  # The voter has a higher term.
     elif wire.term == asked and state.role is (PRE_CANDIDATE if pre else CANDIDATE):
         position = member.emit(
             e.VoteCounted, receipt, voter=voter.name, granted=not wire.reject, term=state.current_term, pre=pre
