@@ -1,5 +1,5 @@
-"""Export a range of a trace as a diagram, a picture, a log for another tool, or an interactive page.
+"""Export a part of a trace as a diagram, a picture, a log file for another tool, or an interactive page.
 
-Each format is a function from a timeline and a range of positions to text. Nothing here opens a file. `html` computes
-all states for its page, so the page needs no Raft code.
+Each format has a function that returns or yields text. The caller writes this text to a file. `html` computes all
+pictures in advance, so its page needs no Raft code.
 """

@@ -1,7 +1,7 @@
-"""A run's beats as one HTML page: the same picture as everywhere, without a network, also on a phone.
+"""Export the beats of a run as one animated HTML page. The page works offline, and also on a phone.
 
-Without JavaScript, and for a screen reader, the page is the list of all sentences. For a real cluster, each has the
-line of the log file that proves it.
+Without JavaScript or with a screen reader, the page is a list of all sentences. For a real cluster, each sentence names
+the line of the log file that proves it.
 """
 
 from __future__ import annotations
@@ -27,7 +27,7 @@ from raftlab.scene.shapes import Shape
 _PAGE: Final = Path(__file__).parent / "page"
 _COLOURS: Final = ("fill", "line", "colour")
 _LAYOUTS: Final = {"wide": (wide, 1920, 190, 790), "narrow": (narrow, 820, 10, 960)}
-"""The places, and the width, the top and the height of the part that is shown. The page has its own words."""
+"""Each layout has a function, and the width, top and height of the area that the page's canvas shows."""
 _WORDS: Final = {
     "ANSWERS": tr("Answers"),
     "STEPS": tr("Steps"),
@@ -44,12 +44,12 @@ _WORDS: Final = {
 def page(
     show: Show, title: str, notes: Sequence[str] = (), when: Callable[[int], str] | None = None, report: str = ""
 ) -> str:
-    """Return the page.
+    """Return the HTML text of the whole page.
 
     Args:
-        notes: what a reader must know of this run, such as "modified Raft".
-        when: returns a time of the timeline in words.
-        report: HTML that comes before the picture.
+        notes: These warnings about the run appear on the page, such as "modified Raft".
+        when: This function formats a time of the timeline, which is in microseconds.
+        report: This HTML appears before the picture.
     """
     colours = _Colours()
     layouts = {name: _layout(show, colours, *size) for name, size in _LAYOUTS.items()}
@@ -76,14 +76,14 @@ def page(
 
 
 def text_page(title: str, report: str) -> str:
-    """Return a page with the same look, but only with the HTML of a report."""
+    """Return a page that has only the HTML of a report, in the same style as the animated page."""
     head = (_PAGE / "page.html").read_text("utf-8").partition("<body>")[0]
     head = head.replace("@@LANGUAGE@", LANGUAGE).replace("@@STYLE@", _style()).replace("@@TITLE@", escape(title))
     return f'{head}<body><main><header>{escape(title)}</header><section class="report">{report}</section></main>'
 
 
 def _style() -> str:
-    """Return the page's CSS. A Chinese page includes its font, because many computers have none."""
+    """Return the page's CSS. A Chinese page includes its font, because many computers have no Chinese font."""
     style = (_PAGE / "page.css").read_text("utf-8")
     if LANGUAGE == "zh":
         font = b64encode(data_path("assets", "fonts", "NotoSansSC-Regular.otf").read_bytes()).decode()
@@ -92,14 +92,14 @@ def _style() -> str:
 
 
 class _Colours:
-    """A table of colours: each for the dark and for the light page."""
+    """A list of colour pairs. Each pair has one colour for the dark theme and one for the light theme."""
 
     def __init__(self) -> None:
         self.pairs: list[tuple[str, str]] = []
         self._places: dict[tuple[str, str], int] = {}
 
     def place(self, dark: str, light: str) -> int:
-        """Return the place of a pair, or -1 for no colour."""
+        """Return the index of a pair in the list, and add the pair if it is new. Return -1 for no colour."""
         if not dark:
             return -1
         place = self._places.setdefault((dark, light), len(self.pairs))
@@ -109,7 +109,7 @@ class _Colours:
 
 
 class _Shapes:
-    """A table of shapes: most are in many pictures."""
+    """A list that stores each shape only once. This keeps the page small, because most shapes are in many pictures."""
 
     def __init__(self, colours: _Colours) -> None:
         self.all: list[list[Any]] = []
@@ -117,7 +117,7 @@ class _Shapes:
         self._places: dict[tuple[Shape, Shape], int] = {}
 
     def places(self, dark: Sequence[Shape], light: Sequence[Shape]) -> list[int]:
-        """Return the places of a picture's shapes."""
+        """Return the indices of a picture's shapes in the list. Add the shapes that are new."""
         return [self._place(one, other) for one, other in zip(dark, light, strict=True)]
 
     def _place(self, dark: Shape, light: Shape) -> int:
@@ -164,7 +164,7 @@ def _layout(
 
 
 def _beat(show: Show, number: int, colours: _Colours, clock: str) -> dict[str, Any]:
-    """Return a beat's words and times."""
+    """Return the texts and the timing of a beat, for the page's script."""
     beat, term = show.beats[number], show.terms[number]
     found: dict[str, Any] = {
         "sentence": _marked(beat.sentence), "reason": _marked(beat.reason), "clock": clock,

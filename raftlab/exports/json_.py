@@ -1,7 +1,7 @@
-"""A range as one JSON document: the state before it, its events, and the invariants that broke in it.
+"""Export a range of events as one JSON document, with the state before them and the invariants that they broke.
 
-The command line passes in the documents of states and events. So the file agrees with `raftlab state` and `raftlab
-events`. It is written in pieces, one event per line.
+The caller converts the state and the events to dicts. So the file has the same format as `raftlab state` and `raftlab
+events`. Each event gets its own line.
 """
 
 from __future__ import annotations
@@ -17,7 +17,7 @@ from raftlab.view.modified import variants_of
 
 
 def broken_documents(broken: Iterable[Broken]) -> list[dict[str, Any]]:
-    """Return what is known to be broken, as all documents of the command line show it."""
+    """Return the broken invariants as dicts, in the format that all JSON output of the command line uses."""
     return [{"invariant": it.invariant, "event": it.position, "text": it.text} for it in broken]
 
 
@@ -28,12 +28,14 @@ def json_pieces(
     event: Callable[[int], dict[str, Any]],
     broken: Sequence[Broken],
 ) -> Iterator[str]:
-    """The document in pieces: {"source", "unit", "modified", "from", "to", "state", "broken_invariants", "events"}.
+    """Yield the text of the JSON document in pieces.
+
+    Its keys are "source", "unit", "modified", "from", "to", "state", "broken_invariants" and "events".
 
     Args:
-        state: the state before the first event, as a document.
-        event: makes the document of the event at a position.
-        broken: what is known to be broken, wherever.
+        state: This is the state before the first event.
+        event: This function returns the dict for the event at a position.
+        broken: These invariants broke anywhere in the run. The document lists only those within `asked`.
     """
     header = timeline.header
     head = {

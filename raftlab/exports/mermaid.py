@@ -1,8 +1,8 @@
-"""Export a range as a Mermaid sequence diagram, with notes at the key events.
+"""Export a range of events as a Mermaid sequence diagram, with notes at the important events.
 
-An arrow appears where its message arrives or is lost. A note counts heartbeats and their answers, because their arrows
-would hide the rest. Participants are p0, p1 ..., because Mermaid reserves names such as "end". Its special characters
-(; # < >) are written as entities.
+An arrow appears where its message arrives or is lost. Heartbeats and their answers get no arrows, because they would
+hide the rest. A note counts them instead. The participants have the ids p0, p1 and so on, because Mermaid reserves
+names such as "end".
 """
 
 from __future__ import annotations
@@ -20,7 +20,7 @@ from raftlab.view.message_words import is_heartbeat, is_reply, message_label
 from raftlab.view.modified import modified_label, variants_of
 
 MOST_CHARACTERS: Final = 50_000
-"""Mermaid's default limit for the text length (maxTextSize)."""
+"""By default, Mermaid refuses a diagram with more characters than this (`maxTextSize`)."""
 
 _ENTITIES: Final = str.maketrans(
     {";": "#59;", "#": "#35;", "<": "#lt;", ">": "#gt;", "%": "#37;", "\n": " ", "\r": " ", '"': "#quot;"}
@@ -30,17 +30,17 @@ _UNSEEN: Final = tr("not seen to arrive")
 _FATES: Final = {
     "lose": tr("lost"),
     "cut": tr("no link"),
-    "down": tr("nobody there"),
-    "command": tr("taken away"),
+    "down": tr("receiver is down"),
+    "command": tr("dropped by hand"),
     "unseen": _UNSEEN,
 }
 
 
 def mermaid(timeline: Timeline, asked: range) -> str:
-    """The diagram of a range.
+    """Return the Mermaid text for the events at the positions in `asked`.
 
     Raises:
-        RaftlabError: it would be longer than Mermaid draws.
+        RaftlabError: The text would have more than `MOST_CHARACTERS` characters.
     """
     diagram = _Diagram(timeline, asked)
     for position, event in enumerate(timeline.events(asked.start, asked.stop), asked.start):
@@ -64,7 +64,7 @@ def mermaid(timeline: Timeline, asked: range) -> str:
 
 
 def escaped(text: str) -> str:
-    """A text that Mermaid shows as it is."""
+    """Replace the characters that have a special meaning in Mermaid, such as ";" and "#"."""
     return text.translate(_ENTITIES)
 
 
@@ -79,7 +79,7 @@ class _Diagram:
         self._hidden = 0
 
     def take(self, position: int, event: e.Event) -> None:
-        """Draw an event, if the diagram shows it."""
+        """Add the arrow or the note for an event, if it needs one."""
         if isinstance(event, e.MessageSent | e.MessageDuplicated):
             self._under_way[position] = event
         elif isinstance(event, e.MessageReceived):
@@ -92,7 +92,7 @@ class _Diagram:
             self._lines.append(self._note_line(event.node, describe(event).removesuffix(".").removesuffix("。")))
 
     def _carried(self, event: e.MessageReceived | e.MessageDropped) -> m.AnyMessage | None:
-        """Return the message from its send event."""
+        """Return a received or dropped message from the event that sent it. Return None if that event is unknown."""
         sent = None if event.cause is None else self._timeline.event(event.cause)
         return sent.message if isinstance(sent, e.MessageSent | e.MessageDuplicated) else None
 
@@ -110,7 +110,7 @@ class _Diagram:
         self._lines.append(f"{self._people[source]}{line}{self._people[str(target)]}: {label}")
 
     def _is_chatter(self, message: m.AnyMessage | None, sent: int | None) -> bool:
-        """Whether this is a heartbeat or its answer. An answer's causes lead to its heartbeat."""
+        """Return whether a message is a heartbeat, or a successful answer to a heartbeat."""
         if is_heartbeat(message) or isinstance(message, m.HeartbeatReply):
             return True
         if sent is None or not isinstance(message, m.AppendEntriesReply) or not message.success:
@@ -132,7 +132,7 @@ class _Diagram:
         return names[0] if len(names) == 1 else f"{names[0]},{names[-1]}"
 
     def text(self) -> str:
-        """The whole diagram."""
+        """Return the text of the whole diagram."""
         lines = ["sequenceDiagram"]
         lines += [f"participant {it} as {escaped(name)}" for name, it in self._people.items()]  # not for people
         label = modified_label(variants_of(self._timeline))
@@ -150,7 +150,7 @@ class _Diagram:
 
 
 def _participants(timeline: Timeline, asked: range) -> list[str]:
-    """Return all nodes that act or get a message, in the header's order. If there are none, return all."""
+    """Return the nodes that act or get a message in the range, in the header's order. If none do, return all nodes."""
     seen: dict[str, None] = {}
     for event in timeline.events(asked.start, asked.stop):
         names = (event.node, getattr(event, "to", None), getattr(event, "sender", None))

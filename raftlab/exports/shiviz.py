@@ -1,8 +1,8 @@
-"""Export a range for ShiViz. Each event has two lines: host and vector clock, then its sentence.
+"""Export a range of events for ShiViz. Each event has a line with its host and vector clock, and a line of text.
 
-Line 1 is the pattern that ShiViz needs. Line 2 is the delimiter between executions, usually empty. Each host's clock
-must count 1, 2, 3 ..., so clocks start with the range. A lost message appears at its receiver, but doesn't bring the
-sender's clock.
+The first line of the file is the pattern that ShiViz needs. The second line is the delimiter between executions, which
+is usually empty. ShiViz needs clocks that count from 1, so all clocks start at the beginning of the range. A lost
+message appears at its receiver, but doesn't pass on the sender's clock.
 """
 
 from __future__ import annotations
@@ -21,13 +21,13 @@ from raftlab.view.modified import modified_label, variants_of
 
 PATTERN: Final = r"(?<host>\S*) (?<clock>{.*})\n(?<event>.*)"
 DELIMITER: Final = r"^=== (?<trace>.*) ===$"
-"""The pattern for the name of an execution. Only a run of modified Raft has such a name."""
+"""ShiViz finds the name of an execution with this pattern. Only a run of modified Raft has such a name."""
 CLUSTER: Final = "(cluster)"
-"""The host for events without a node: commands, links."""
+"""Events without a node, such as commands and changes of links, appear at this host."""
 
 
 def shiviz(timeline: Timeline, asked: range) -> Iterator[str]:
-    """Yield the lines of the log, with their line ends."""
+    """Yield the text of the file in pieces. Each piece ends with a line break."""
     hosts = _hosts(timeline, asked)
     names = _one_word_each(hosts)
     now = [[0] * len(hosts) for _ in hosts]
@@ -61,7 +61,7 @@ def _one_word_each(hosts: Iterable[str | None]) -> list[str]:
 
 
 def _hosts(timeline: Timeline, asked: range) -> dict[str | None, int]:
-    """Who has events in the range, in the header's order."""
+    """Give a number to each node that has events in the range. The key None stands for events without a node."""
     seen = {timeline.event(place).node for place in asked}
     named = [name for name in timeline.header.nodes if name in seen]
     others = sorted(name for name in seen if name is not None and name not in named)

@@ -1,4 +1,4 @@
-"""The states of a small search as a graph, and as a picture with the found run."""
+"""Build the graph of all states that a small search has visited, and draw it with the run that the search found."""
 
 from __future__ import annotations
 
@@ -29,7 +29,7 @@ def state_graph(search: Search) -> nx.DiGraph[int]:
 
 
 def picture(runs: AllRuns) -> str:
-    """Return an SVG picture with one row for each number of steps."""
+    """Return the graph as SVG. Row n has the states that the search reached after n steps."""
     graph, path = state_graph(runs.search), runs.search.path()
     height = 50 + 18 * len(runs.model.scenario.nodes)
     places, shapes = {}, []
@@ -50,7 +50,7 @@ def picture(runs: AllRuns) -> str:
     shapes.append(_text(20, 30, runs.result().sentences[0]))
     shapes.append(_text(20, 52, tr("A dot is a state of the cluster. A line is a step to the next row.")))
     if path:
-        shapes.append(_text(20, 74, tr("The thick red line is the found run."), _RED))
+        shapes.append(_text(20, 74, tr("The thick red line is the run that the search found."), _RED))
     box = f"0 0 1280 {120 + (runs.search.depth + 1) * height - height // 2}"
     begin = f'<svg xmlns="http://www.w3.org/2000/svg" viewBox="{box}" font-family="sans-serif" font-size="14">'
     return "\n".join([begin, '<rect width="100%" height="100%" fill="white"/>', *shapes, "</svg>\n"])

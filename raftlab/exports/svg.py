@@ -1,9 +1,9 @@
-"""A range of events as a space-time diagram in SVG, for a paper or a post-mortem: one file that needs nothing else.
+"""Export a range of events as a space-time diagram in one SVG file. It is meant for papers and incident reports.
 
-Time runs down, and each node has a lane in the colour of its term. A number marks each new term. The lane is wide for a
-leader, striped for a candidate, and absent while the node is down. Messages are labelled arrows. Exact times are on the
-left, and sentences on the right. The gap between rows grows much more slowly than time, so milliseconds and minutes fit
-on one page.
+Time runs downwards. Each node is a vertical band in the colour of its term, and a number marks each new term. The band
+is wide for a leader, striped for a candidate, and dotted while the node is down. Messages are arrows with labels. The
+times are on the left, and the sentences are on the right. The gap between two rows grows much more slowly than time, so
+milliseconds and minutes fit on one page.
 """
 
 from __future__ import annotations
@@ -37,7 +37,7 @@ from raftlab.view.space_time.words import moment_sign, moment_words
 
 MOST_ROWS: Final = 1_000
 MOST_EVENTS: Final = 100_000
-"""`space_time_svg` refuses larger pictures: nobody can read them, and few programs show them."""
+"""`space_time_svg` refuses larger diagrams, because nobody can read them and few programs can show them."""
 
 _LEFT: Final = 132.0
 _PITCH: Final = 170.0
@@ -49,19 +49,20 @@ _LOST_AT: Final = 0.62
 _STUB: Final = 34.0
 _SENTENCE: Final = 68
 _WORDS: Final = 16
-"""Sizes in pixels, and the most letters of a sentence and of the words beside a mark."""
+"""`_SENTENCE` and `_WORDS` are the maximum lengths of a sentence and of a mark's label, in characters."""
 
 Ends = tuple[float, float, float, float]
-"""Where a line begins and ends: x, y, x, y."""
+"""The coordinates of a line: x1, y1, x2, y2."""
 
 
 def space_time_svg(timeline: Timeline, start: int, stop: int) -> str:
-    """The diagram of the events start .. stop - 1 (positions count from 0), as the text of an SVG file.
+    """Return the SVG text for the events from position `start` to position `stop - 1`.
 
-    Routine events (timers, heartbeats that change nothing) are left out, and counted.
+    The diagram leaves out routine events, such as timers and heartbeats that change nothing. It shows only their
+    number.
 
     Raises:
-        TraceError: there are more than MOST_EVENTS, or they make more than MOST_ROWS rows.
+        TraceError: There are more than `MOST_EVENTS` events, or they need more than `MOST_ROWS` rows.
     """
     if stop - start > MOST_EVENTS:
         raise TraceError(
@@ -89,7 +90,7 @@ def space_time_svg(timeline: Timeline, start: int, stop: int) -> str:
 
 
 class _Sheet:
-    """The picture while it is drawn: pieces of SVG, back to front."""
+    """Collects the SVG elements of one diagram, from the background to the foreground."""
 
     def __init__(self, timeline: Timeline, window: Window, rows: list[Row]) -> None:
         self.timeline, self.window, self.rows = timeline, window, rows
@@ -104,10 +105,10 @@ class _Sheet:
         self.title = timeline.header.scenario or tr("{source} recording", source=timeline.header.source)
         self.pieces: list[str] = []
         self.arrows = window.arrows()
-        self.taken: set[tuple[int, int]] = set()  # (row, side): where arrows come to a mark, or leave it
+        self.taken: set[tuple[int, int]] = set()  # An arrow begins or ends at each (row, side) in this set.
 
     def _heights(self) -> list[float]:
-        """Place the rows. The gap between two rows grows with the logarithm of their time difference."""
+        """Return the y of each row. The gap between two rows grows with the logarithm of their time difference."""
         found: list[float] = []
         at = _HEAD + _ROW
         clock = self.timeline.header.unit != "step"
@@ -119,7 +120,7 @@ class _Sheet:
         return found
 
     def text(self) -> str:
-        """The whole file."""
+        """Draw the diagram, and return the text of the whole file."""
         height = self.foot + 92
         self.bands()
         for arrow in self.arrows:
@@ -147,11 +148,11 @@ class _Sheet:
     # -- pieces ------------------------------------------------------------------------------------------------------
 
     def put(self, piece: str) -> None:
-        """Add a piece on top of the others."""
+        """Add an SVG element in front of all earlier elements."""
         self.pieces.append(piece)
 
     def write(self, x: float, y: float, text: str, classes: str = "", more: str = "") -> None:
-        """Add a text; `more` are further attributes, as XML."""
+        """Add a text element. `more` can have extra XML attributes."""
         self.put(f'<text x="{x:.1f}" y="{y:.1f}" class="{classes}"{more}>{_safe(text)}</text>')
 
     def line(self, ends: Ends, stroke: str, width: float, dash: str = "") -> None:
@@ -164,7 +165,7 @@ class _Sheet:
         )
 
     def chip(self, x: float, y: float, term: int) -> None:
-        """Add a term's number on its colour."""
+        """Add a small box with the number of a term, in the colour of this term."""
         colour, said = term_colour(term), str(term)
         width = 10 + 6.5 * len(said)
         self.put(f'<rect x="{x:.1f}" y="{y - 7:.1f}" width="{width:.1f}" height="14" rx="4" fill="{colour}"/>')
@@ -173,7 +174,7 @@ class _Sheet:
     # -- lanes -------------------------------------------------------------------------------------------------------
 
     def bands(self) -> None:
-        """Draw each lane, with one band per role and term."""
+        """Draw the vertical band of each node. A new section begins when the node's role, status or term changes."""
         for name, x in self.x.items():
             top, state = _HEAD, self.window.before.get(name, ABSENT)
             for place, row in enumerate(self.rows):
@@ -184,7 +185,7 @@ class _Sheet:
             self.band(x, top, self.foot, state)
 
     def band(self, x: float, top: float, bottom: float, state: LaneState) -> None:
-        """Draw a band."""
+        """Draw one section of a node's band, from `top` to `bottom`."""
         colour = LIGHT.muted if state.term is None else term_colour(state.term)
         if state.look is Look.REMOVED or bottom <= top:
             return
@@ -200,14 +201,14 @@ class _Sheet:
     # -- arrows ------------------------------------------------------------------------------------------------------
 
     def row_of(self, position: int | None) -> int | None:
-        """The row of an event, or of the last one before it that has a row; None: before the first."""
+        """Return the last row that begins at or before an event's position, or None if there is no such row."""
         if position is None:
             return None
         place = bisect_right(self.rows, position, key=lambda row: row.moment.first) - 1
         return place if place >= 0 else None
 
     def arrow(self, arrow: Arrow) -> None:
-        """One message, as far as it is known."""
+        """Draw the arrow of one message. Its style shows whether the message arrived, was lost, or is on its way."""
         if arrow.source not in self.x or arrow.target not in self.x or arrow.source == arrow.target:
             return
         term = None if arrow.message is None else arrow.message.term
@@ -227,7 +228,7 @@ class _Sheet:
             self.write(x2 - step * (_STUB + 6), self.y[ends] - 6, "?", classes="label muted")
         elif arrow.fate is Fate.LOST and ends is not None:
             y1 = self.y[sent] if sent is not None else self.y[ends] - _ROW
-            # Between two rows, there are no other words.
+            # We put the cross between two rows, where it covers no text.
             y2 = max(self.y[ends] + _ROW / 2, y1 + _ROW / 2)
             self.lost((x1, y1, x1 + (x2 - x1) * _LOST_AT, y2), colour, label)
         elif arrow.fate is Fate.UNDER_WAY and sent is not None:
@@ -237,7 +238,7 @@ class _Sheet:
             self.shaft((x1, y1, x2, self.y[ends]), colour, label)
 
     def shaft(self, ends: Ends, colour: str, label: str, *, dashed: bool = False, head: bool = True) -> None:
-        """A line with a head, and its label along it near its end."""
+        """Draw a line with a label and, if `head` is true, with an arrowhead."""
         x1, y1, x2, y2 = ends
         self.line(ends, colour, 1.5, "4 3" if dashed else "")
         if head:
@@ -249,7 +250,7 @@ class _Sheet:
         self.beside(ends, 0.5 if dashed else 0.7, label, colour)
 
     def beside(self, ends: Ends, part: float, label: str, colour: str) -> None:
-        """A label along a line, `part` of the way on it, never upside down."""
+        """Write a label along a line, never upside down. `part` is its position, from 0 (start) to 1 (end)."""
         x1, y1, x2, y2 = ends
         turn = degrees(atan2(y2 - y1, x2 - x1))
         turn += 180 if abs(turn) > 90 else 0
@@ -274,7 +275,7 @@ class _Sheet:
     # -- rows --------------------------------------------------------------------------------------------------------
 
     def row(self, place: int) -> None:
-        """A moment: its stamp, its mark, its words, its sentence."""
+        """Draw one row: the time on the left, the mark of its event, and the sentence on the right."""
         moment, y = self.rows[place].moment, self.y[place]
         stamp = _stamp(moment.at_us, self.timeline.header.unit)
         if place == 0 or stamp != _stamp(self.rows[place - 1].moment.at_us, self.timeline.header.unit):
@@ -292,7 +293,7 @@ class _Sheet:
         )
 
     def mark(self, place: int) -> None:
-        """The mark on a lane, with the term where it changes, and what is done there."""
+        """Draw an event's mark on its node's band. Add a short label, and the term if it has changed."""
         row, y = self.rows[place], self.y[place]
         name = str(row.moment.lane)
         x, state = self.x[name], row.states.get(name, ABSENT)
@@ -312,7 +313,7 @@ class _Sheet:
             self.write(at, y + 4, _cut(words[0], _WORDS), classes, ' style="text-anchor:end"' if side < 0 else "")
 
     def across(self, place: int, said: str, level: int) -> None:
-        """Draw an event of the whole cluster across all lanes. A loss already has a mark on its arrow."""
+        """Draw an event of the whole cluster as a line across all nodes. Skip lost and duplicated messages."""
         row, y = self.rows[place], self.y[place]
         if isinstance(row.moment.events[0], e.MessageDropped | e.MessageDuplicated):
             return
@@ -323,10 +324,10 @@ class _Sheet:
             _LEFT + 6, y - 5, words[0] if words else said, classes=f"halo turn{' bad' if level >= ALARM else ''}"
         )
 
-    # -- around ------------------------------------------------------------------------------------------------------
+    # -- heading and legend ------------------------------------------------------------------------------------------
 
     def head(self) -> None:
-        """Title, what the picture shows, whose rules were broken, and the nodes' names."""
+        """Write the title, the range of events, a warning if Raft was modified, and the names of the nodes."""
         window, header = self.window, self.timeline.header
         self.write(20, 32, self.title, "title")
         first, last = (_stamp(self.timeline.time_of(at), header.unit) for at in (window.first, window.last))
@@ -354,7 +355,7 @@ class _Sheet:
                 self.write(x, y, name, "name")
 
     def legend(self) -> None:
-        """What the shapes mean, and who drew it."""
+        """Draw the legend, which explains the marks and the bands."""
         y, x = self.foot + 56, 24.0
         for sign, words in LEGEND:
             self.put(shape(sign, x, y))
@@ -362,13 +363,13 @@ class _Sheet:
             x += 30 + 7.2 * cells(words)
         said = tr(
             "wide band: leads · striped: candidate · dotted: down · colour and number: term · "
-            "✕: lost · ?: the other end isn’t told · drawn by raftlab"
+            "✕: lost · ?: other end not in the trace · drawn by raftlab"
         )
         self.write(20, y + 24, said, "muted")
 
 
 def _stamp(time_us: int, unit: str) -> str:
-    """An exact time, in the timeline's own unit."""
+    """Format a time as a time of day, a step number or a duration, depending on `unit`."""
     if unit == "clock":
         return f"{_moment(time_us):%H:%M:%S.%f}"[: None if time_us % 1_000 else -3]
     return tr("step {number}", number=time_us) if unit == "step" else format_us(time_us)
@@ -383,7 +384,7 @@ def _cut(text: str, most: int) -> str:
 
 
 def _safe(text: str) -> str:
-    """Text for XML: escaped, and without the characters that XML can't hold at all."""
+    """Escape a text for XML, and replace the characters that XML doesn't allow."""
     return escape(_UNFIT.sub("\ufffd", text))
 
 

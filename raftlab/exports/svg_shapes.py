@@ -1,4 +1,4 @@
-"""The shapes, patterns and styles of an SVG space-time diagram. We draw signs, because few fonts have a crown."""
+"""Define the marks and styles of an SVG space-time diagram. Marks are paths, because few fonts have a crown."""
 
 from __future__ import annotations
 
@@ -40,7 +40,7 @@ _PATHS: Final = {
 
 
 def shape(sign: str, x: float, y: float) -> str:
-    """A mark at a place, in pixels. `sign` is one of `view.space_time.moment_sign`."""
+    """Return the SVG element for a mark at (x, y), in pixels. `sign` is a result of `moment_sign`, such as "♛"."""
     place = f'transform="translate({x:.1f} {y:.1f})"'
     if sign == "✕":
         return f'<path class="cross" {place} d="M-7 -7 L7 7 M7 -7 L-7 7"/>'

@@ -1,4 +1,5 @@
-"""The picture of a run: beats tell its story, and a scene says what is to be seen at one moment of a beat.
+"""Turn a run into a series of beats. A beat is one important moment, with a sentence and an animated picture.
 
-Everything here is a pure function of a timeline, a beat and a time. Painters draw the shapes and cells that come out.
+A scene is one frame of this animation. This package only computes shapes and character cells. Other packages put them
+on a screen.
 """

@@ -1,7 +1,6 @@
-"""What each beat shows: a picture at its start, one at its end, and what flies between the nodes in the meantime.
+"""Decide what each beat shows: a first picture, a last picture, and the messages that fly in between.
 
-There is one small function for each kind of beat. A step of a node is atomic, so a picture shows the cluster before a
-step or after it, never in the middle.
+There is one small method for each kind of beat. A node's step is atomic, so a picture never shows half of a step.
 """
 
 from __future__ import annotations
@@ -31,19 +30,21 @@ if TYPE_CHECKING:
 
 NO: Final = tr_as("flight", "no")
 APART_MS: Final = 450
-"""So much later the next answer leaves."""
+"""Answers leave one after another, with this time between them."""
 SOON_US: Final = 200_000
-"""A node that gets a request hears of its term within this time."""
+"""We assume that a request reaches a running node within this time."""
 ROUND_TRIP_MS: Final = 1_150
-"""So much later than the requests the answers leave."""
+"""The first answer leaves this long after the requests have left."""
 
 
 class Flight(Struct, frozen=True):
-    """Something that flies between two nodes, or between a client and a node.
+    """An animated message between two nodes, or between a client and a node.
 
-    Kinds: "ask" (a request for a vote), "vote" (an answer that counts), "no", "entry", "snapshot", "term", "value" (to
-    or from a client). `back`: it flies towards the node that has stepped forward. `after_ms`: when it leaves.
-    `is_late`: it arrives only after this beat.
+    Attributes:
+        kind: This is "ask", "vote", "no", "entry", "snapshot", "term" or "value". A confirmation is a "vote", too.
+        back: If true, the message flies to a leader, a candidate or a client.
+        after_ms: The message leaves after this delay.
+        is_late: If true, the message doesn't change its receiver in this beat.
     """
 
     kind: str
@@ -57,12 +58,12 @@ class Flight(Struct, frozen=True):
 
     @property
     def name(self) -> str:
-        """A name that no other flight of the same beat has."""
+        """Return a name that no other message of the same beat has."""
         return f"{self.kind} {self.source} {self.target}"
 
 
 class Act(Struct, frozen=True):
-    """All that a beat shows."""
+    """The animation of one beat: its first picture, its last picture, and the messages that fly in between."""
 
     start: Picture
     end: Picture
@@ -70,27 +71,27 @@ class Act(Struct, frozen=True):
 
 
 class Director:
-    """Makes the acts of one run."""
+    """Builds the animation (`Act`) for each beat of one run."""
 
     def __init__(self, stage: Stage) -> None:
         self.stage = stage
         self._timeline = stage.timeline
 
     def act(self, beat: Beat) -> Act:
-        """Return what a beat shows. It depends on the run and on the beat only."""
+        """Return the animation of a beat. The result depends only on the run and the beat."""
         return _ACTS.get(beat.kind, Director.still)(self, beat)
 
     # -- states and pictures --------------------------------------------------------------------------------------
 
     def before(self, position: int) -> int:
-        """Return the last event before the step that `position` belongs to."""
+        """Return the position of the last event before the step that contains `position`."""
         timeline = self._timeline
-        # A recording has no steps. There, the events of one instant belong together.
+        # A recording doesn't mark steps, so all events with the same time count as one step.
         earlier = timeline.index_at(timeline.time_of(position) - 1)
         return max(0, timeline.step_start(position) - 1, earlier)
 
     def after(self, position: int) -> int:
-        """Return the last event of the step that `position` belongs to."""
+        """Return the position of the last event in the step that contains `position`."""
         timeline = self._timeline
         last = timeline.index_at(timeline.time_of(position))
         while position < last and not timeline.event(position + 1).starts_step:
@@ -98,9 +99,10 @@ class Director:
         return position
 
     def show(self, position: int, lit: int = 0, *, near: int = 0, about: Collection[str] = (), **more: Any) -> Picture:
-        """Return the picture after an event, with the entry that is lit, or the one that something happens `near` to.
+        """Return the picture of the cluster after the event at `position`.
 
-        If the picture is `about` some nodes, all others are dim.
+        The entry with the index `lit` is highlighted. The entry `near` is visible, but not highlighted.
+        If `about` names some nodes, all other nodes are dimmed, except in a recording.
         """
         cluster = self._timeline.state(position)
         columns = self.stage.columns(cluster, lit or near)
@@ -108,7 +110,7 @@ class Director:
         if about and not self.stage.is_recording:
             rows = tuple(row if row.name in about else replace(row, is_dim=True) for row in rows)
         older = {tuple(it.term for it in row.log if it.term != row.term or row.role != "leader") for row in rows}
-        if len(older) > 1:  # different logs can decide an election
+        if len(older) > 1:  # The logs differ. This can decide an election, so they must be easy to read.
             more["faint_logs"] = False
         if (config := configuration(cluster)).outgoing:
             more["joint"] = config
@@ -117,13 +119,12 @@ class Director:
         )
 
     def state(self, position: int) -> Cluster:
-        """Return the cluster after an event."""
         return self._timeline.state(position)
 
-    # -- one function for each kind of beat -----------------------------------------------------------------------
+    # -- one method for each kind of beat -------------------------------------------------------------------------
 
     def still(self, beat: Beat) -> Act:
-        """Nothing moves. Candidates show the votes that they have counted."""
+        """Show the cluster without any movement. Each candidate has a bar with the votes that it has counted."""
         position = self.after(beat.position)
         picture, cluster = self.show(position), self.state(position)
         bars = list[Bar]()
@@ -136,7 +137,7 @@ class Director:
         return Act(picture, picture)
 
     def proof(self, beat: Beat) -> Act:
-        """A line of a recording shows that a rule breaks. A second vote flies to its candidate."""
+        """Show a line of a recording that proves a broken rule. If a node votes twice, animate its second vote."""
         end = evidence(self.stage, beat.facts["broken"], beat.position)
         bar = end.bars[-1] if end.bars else None
         if bar is None or bar.twice in ("", bar.node) or beat.kind != "proof" or end.row(bar.node) is None:
@@ -146,20 +147,20 @@ class Director:
         return Act(replace(end, bars=(*end.bars[:-1], before)), end, _answers([bar.twice], bar.node, bar.term))
 
     def author(self, beat: Beat) -> Act:
-        """An author's own beat or question: the picture of a moment, or of another beat."""
+        """Show a still picture for an author's beat or question. This can be the last picture of another beat."""
         other = beat.facts.get("of")
         if other is None:
             return self.still(beat)
         end = self.act(other).end
         if beat.question is not None:
-            # Whoever is asked must see everything, but not the answer.
+            # A question must show all nodes and logs clearly, but must not give away the answer.
             rows = tuple(replace(row, is_dim=False) for row in end.rows)
             bars = tuple(replace(bar, is_open=True) for bar in end.bars)
             end = replace(end, rows=rows, bars=bars, faint_logs=False, is_asked=True)
         return Act(end, end)
 
     def message(self, beat: Beat) -> Act:
-        """One message arrives and changes its receiver."""
+        """Show how one message arrives and changes its receiver."""
         event = self._timeline.event(beat.position)
         assert isinstance(event, e.MessageReceived)
         assert event.message is not None
@@ -188,7 +189,7 @@ class Director:
         return Act(start, end, (Flight(kind, sender, node, text, term, back=_is_forward(start, node)),))
 
     def found(self, beat: Beat) -> Act:
-        """A step of a found run: a node acts, and only the messages that arrive fly."""
+        """Show one step of a run that a search has found. Animate only the messages that arrive."""
         acts = [self.message(replace(beat, position=position)) for position in beat.facts["arrivals"]]
         if not acts:
             return Act(self.show(self.before(beat.facts["start"])), self.show(beat.position))
@@ -196,7 +197,7 @@ class Director:
         return Act(acts[0].start, acts[-1].end, tuple(flights.values()))
 
     def mistake(self, beat: Beat) -> Act:
-        """All nodes are dim, except the one that follows a broken rule."""
+        """Dim all nodes except the node that breaks a rule."""
         picture = self.show(beat.position, about=(beat.facts["node"],))
         return Act(picture, picture)
 
@@ -208,7 +209,7 @@ class Director:
         return _with(replace(picture, bars=bars), {node: "candidate"})
 
     def fault(self, beat: Beat) -> Act:
-        """Something is done to the cluster: the picture changes from before to after."""
+        """Show the cluster before and after a fault or a repair, such as a crash or a restart."""
         last = self.after(max(beat.position, beat.facts["last"]))
         end = self.show(last)
         cluster = self.state(last)
@@ -217,14 +218,17 @@ class Director:
         return Act(self.show(self.before(beat.position)), end)
 
     def stays(self, beat: Beat) -> Act:
-        """The last picture: who leads, and whom the leader reaches, if it doesn't reach all."""
+        """Show the end of the run. If a leader doesn't reach all voters, a bar shows which voters it reaches."""
         end = self.show(beat.position)
         bars = self._reach_bars(self.state(beat.position), end)
         end = replace(end, bars=tuple(bar for bar in bars if len(bar.counted) < len(bar.voters)))
         return Act(end, end)
 
     def _reach_bars(self, cluster: Cluster, picture: Picture) -> tuple[Bar, ...]:
-        """Return a bar for each leader: whom it reaches. An old leader that reaches a majority steps down soon."""
+        """Return a bar for each leader, with the voters that it reaches.
+
+        An old leader that reaches a majority gets no bar, because it will step down soon.
+        """
         return tuple(
             replace(bar, title="")
             for row in picture.rows
@@ -236,7 +240,7 @@ class Director:
     # Elections
 
     def ask_votes(self, beat: Beat) -> Act:
-        """A candidate steps forward and asks the others."""
+        """Show how a candidate asks the other voters for their votes."""
         position = self.after(beat.position)
         cluster, facts = self.state(position), beat.facts
         node = facts["node"]
@@ -255,7 +259,7 @@ class Director:
         return Act(start, end, tuple(Flight("ask", node, name, "?", term) for name in others))
 
     def votes(self, beat: Beat) -> Act:
-        """The votes come back and fill the bar, one by one."""
+        """Show how the votes reach the candidate and fill its majority bar, one by one."""
         position = self.before(beat.position + 1)
         cluster, facts = self.state(position), beat.facts
         node, who, term = facts["node"], facts["nodes"], facts["term"]
@@ -266,7 +270,7 @@ class Director:
         return Act(start, replace(start, bars=full), _answers(who, node, term))
 
     def refuse_vote(self, beat: Beat) -> Act:
-        """Some nodes say no."""
+        """Show how some nodes refuse to vote for a candidate."""
         position = self.after(beat.position)
         cluster, facts = self.state(position), beat.facts
         node, who, term = facts["node"], facts["nodes"], facts["term"]
@@ -277,7 +281,7 @@ class Director:
         return Act(picture, picture, tuple(Flight("no", name, node, NO, term, back=True) for name in who))
 
     def win(self, beat: Beat) -> Act:
-        """The bar is full, and the crown comes down."""
+        """Show the result of an election: the candidate's votes, and a crown if it becomes the leader."""
         position = self.after(beat.position)
         cluster, facts = self.state(position), beat.facts
         node, yes = facts["node"], tuple(facts["voters"])
@@ -289,7 +293,7 @@ class Director:
         return Act(_with(end, {node: "candidate"}), end)
 
     def rivals(self, beat: Beat) -> Act:
-        """Several candidates ask, or count, at the same time."""
+        """Show several candidates that ask for votes or count votes in the same term."""
         position = self.after(beat.position)
         cluster, facts = self.state(position), beat.facts
         term, counted = facts["term"], facts["candidates"]
@@ -320,7 +324,7 @@ class Director:
         return Act(replace(start, bars=coming), end, tuple(votes))
 
     def step_down(self, beat: Beat) -> Act:
-        """A leader steps back into the line."""
+        """Show how a leader steps down. If a message with a higher term is the cause, animate this message."""
         node, sender = beat.facts["node"], beat.facts.get("by") if beat.kind == "down.term" else None
         start = self.show(self.before(beat.position), about=(node, sender) if sender else (node,))
         end = self.show(self.after(beat.position), about=(node, sender) if sender else (node,))
@@ -330,7 +334,7 @@ class Director:
             start, end = replace(start, bars=few), replace(end, bars=few)
         if sender is None or start.row(sender) is None:
             return Act(start, end)
-        # In the same step, the node can delete entries. That is the next beat.
+        # The node can delete entries in the same step. The next beat shows that, so we keep the old log here.
         pairs = ((start.row(new.name) or new, new) for new in end.rows)
         rows = tuple(replace(new, log=old.log, last=old.last) for old, new in pairs)
         end = replace(end, rows=rows, columns=start.columns)
@@ -338,7 +342,7 @@ class Director:
         return Act(start, end, (Flight("term", sender, node, str(term), term, back=_is_forward(start, node)),))
 
     def transfer(self, beat: Beat) -> Act:
-        """A leader asks another node to take over."""
+        """Show how a leader asks another node to become the leader."""
         node, target = beat.facts["node"], beat.facts["target"]
         position = self.after(beat.position)
         picture = self.show(position, about=(node, target))
@@ -348,7 +352,7 @@ class Director:
     # Entries
 
     def send_entry(self, beat: Beat) -> Act:
-        """A leader stores an entry and sends it."""
+        """Show how a leader stores an entry and sends it to the other nodes."""
         facts = beat.facts
         node, index = facts["node"], facts["index"]
         position = self.after(facts.get("start", beat.position))
@@ -361,14 +365,14 @@ class Director:
         end = _given(start, node, set(near) - late)
         flights = tuple(replace(it, is_late=it.target in late) for it in self._entries(cluster, node, near, index))
         if beat.kind == "entry.wait":
-            # No other beat counts: the answers come back here.
+            # No later beat shows the confirmations, so this beat shows them.
             near = [it for it in near if cluster.nodes[it].stalled_us <= beat.at_us]
             end = replace(end, bars=self._entry_bars(cluster, node, (node, *near), index))
             flights += _answers(near, node, end.bars[0].term, ROUND_TRIP_MS)
         return Act(start, end, flights)
 
     def confirm(self, beat: Beat) -> Act:
-        """The others confirm an entry."""
+        """Show how followers confirm an entry to the leader."""
         facts = beat.facts
         node, index, have = facts["node"], facts["index"], tuple(facts["voters"])
         position = self.before(beat.position + 1)
@@ -380,15 +384,16 @@ class Director:
         return Act(start, end, _answers(who, node, bars[0].term))
 
     def commit(self, beat: Beat) -> Act:
-        """An entry goes out, a majority confirms it, and it is committed."""
+        """Show all steps of a commit: the leader sends an entry, a majority confirms it, and the leader commits it."""
         facts = beat.facts
         node, index = facts["node"], facts["index"]
         who = [name for name in facts["voters"] if name != node]
-        own = (node,) if node in facts["voters"] else ()  # not while its disk is still saving the entry
+        own = (node,) if node in facts["voters"] else ()  # The leader counts itself only after it has saved the entry.
         position = self.after(facts["start"])
         cluster = self.state(position)
         done = self.after(beat.position)
-        bars = self._entry_bars(self.state(done), node, own, index, who)  # the voters can have changed since then
+        # We count with the voters at the time of the commit, because the voters can change after the start.
+        bars = self._entry_bars(self.state(done), node, own, index, who)
         start = self.show(position, index, about=(node, *who), bars=bars)
         full = self._entry_bars(self.state(done), node, (*own, *who), index)
         end = self.show(done, index, about=(node, *who), bars=full)
@@ -396,11 +401,11 @@ class Director:
         return Act(start, end, self._entries(cluster, node, who, index) + answers)
 
     def first_commit(self, beat: Beat) -> Act:
-        """The first commit is told in three beats. If the two before are left out, show the whole way."""
+        """Show the first commit. If no earlier beat has shown the confirmations, also show all steps before it."""
         return self.committed(beat) if beat.facts["is_told"] else self.commit(beat)
 
     def committed(self, beat: Beat) -> Act:
-        """The bar is full already, and the waiting cells become filled."""
+        """Show only the moment of a commit: the majority bar is already full, and the entry becomes committed."""
         facts = beat.facts
         node, index, have = facts["node"], facts["index"], tuple(facts["voters"])
         before, after = self.before(beat.position), self.after(beat.position)
@@ -408,13 +413,13 @@ class Director:
         return Act(self.show(before, index, about=have, bars=bars), self.show(after, index, about=have, bars=bars))
 
     def copy_entry(self, beat: Beat) -> Act:
-        """One more node gets an entry of an older term."""
+        """Show how a leader sends an entry of an older term to one more node."""
         node, to, index = beat.facts["node"], beat.facts["to"], beat.facts["index"]
         start, end = self.show(self.before(beat.position), index), self.show(self.after(beat.position), index)
         return Act(start, end, self._entries(self.state(beat.position), node, [to], index))
 
     def old_entry(self, beat: Beat) -> Act:
-        """An entry of an older term is on a majority, and it doesn't count (Figure 8)."""
+        """Show an entry of an older term that is on a majority, but isn't committed (Figure 8)."""
         facts = beat.facts
         position = self.after(beat.position)
         node, old = facts["node"], facts["old"]
@@ -441,13 +446,13 @@ class Director:
     # Logs
 
     def refuse_entries(self, beat: Beat) -> Act:
-        """A follower sends new entries back."""
+        """Show how a follower refuses the leader's entries."""
         who, node = beat.facts["nodes"], beat.facts["node"]
         picture = self.show(self.after(beat.position), about=(*who, node))
         return Act(picture, picture, tuple(Flight("no", name, node, NO, back=True) for name in who))
 
     def delete(self, beat: Beat) -> Act:
-        """Old entries fall, and the leader's entries take their places."""
+        """Show how followers delete conflicting entries and get the leader's entries instead."""
         facts = beat.facts
         node, who, index = facts["node"], facts["nodes"], facts["index"]
         lost = {(index, term) for index, term, _ in facts["lost"]}
@@ -462,7 +467,7 @@ class Director:
         return Act(_changed(start, who, fall), end, flights)
 
     def catch_up(self, beat: Beat) -> Act:
-        """A node gets many entries at once."""
+        """Show how nodes get many missing entries at once."""
         facts = beat.facts
         node, who = facts["node"], facts["nodes"]
         end = self.show(self.after(beat.position), about=(node, *who))
@@ -472,7 +477,7 @@ class Director:
         return Act(start, end, tuple(Flight("entry", node, name, f"{facts['counts'][name]} ×", term) for name in who))
 
     def snapshot(self, beat: Beat) -> Act:
-        """A snapshot flies to a node."""
+        """Show how a leader sends a snapshot to a node."""
         node, target = beat.facts["node"], beat.facts["target"]
         picture = self.show(self.after(beat.position), near=beat.facts["index"], about=(node, target))
         leader = picture.row(node)
@@ -480,7 +485,7 @@ class Director:
         return Act(picture, picture, (Flight("snapshot", node, target, snapshot_text(beat.facts["index"]), term),))
 
     def change(self, beat: Beat) -> Act:
-        """A snapshot replaces the entries of one node."""
+        """Show how a snapshot replaces the entries of one node."""
         about, near = (beat.facts["node"],), beat.facts["index"]
         before, after = self.before(beat.position), self.after(beat.position)
         return Act(self.show(before, near=near, about=about), self.show(after, near=near, about=about))
@@ -488,13 +493,13 @@ class Director:
     # Members
 
     def learn(self, beat: Beat) -> Act:
-        """New nodes get the log."""
+        """Show how the leader sends its log to new nodes."""
         node, who, reached = beat.facts["node"], beat.facts["nodes"], beat.facts["reached"]
         position = self.after(beat.position)
         picture = self.show(position, about=(node, *who))
         term = self.state(position).nodes[node].current_term
         end, leader = picture, picture.row(node)
-        if leader is not None and not leader.snapshot:  # else the new nodes first need the snapshot
+        if leader is not None and not leader.snapshot:  # If the leader has a snapshot, the new nodes need that first.
             end = _given(picture, node, reached)
         flights = tuple(
             Flight("entry", node, name, tr_as("flight", "log"), term, is_late=name not in reached) for name in who
@@ -502,7 +507,7 @@ class Director:
         return Act(picture, end, flights)
 
     def joint(self, beat: Beat) -> Act:
-        """Two groups are asked, and each needs a majority of its own."""
+        """Show how the leader sends a joint configuration, or how the old and new voters confirm it."""
         facts = beat.facts
         node, index = facts["node"], facts["index"]
         confirmed = beat.kind == "conf.yes"
@@ -521,7 +526,7 @@ class Director:
         return Act(start, replace(start, bars=full), _answers([it for it in who if it != node], node, term))
 
     def new_members(self, beat: Beat) -> Act:
-        """Other nodes count from now on."""
+        """Show the new list of voters, and how many of them are a majority."""
         facts = beat.facts
         position = self.after(beat.position)
         term = self.state(position).nodes[facts["node"]].current_term
@@ -538,10 +543,10 @@ class Director:
     # Reads and clients
 
     def client(self, beat: Beat) -> Act:
-        """A client asks a node, or gets its answer."""
+        """Show how a client sends a request to a node, or gets an answer."""
         node = beat.facts["node"]
         is_answer = beat.kind in ("read.answer", "read.no", "client.told", "watch")
-        # What a node does after a question is the next beat.
+        # The next beat shows how the node reacts to a request.
         position = self.after(beat.position) if is_answer else self.before(beat.position)
         picture = self.show(position)
         if picture.row(node) is None:
@@ -556,7 +561,7 @@ class Director:
         return Act(picture, picture, (Flight("value", node, node, shortened(text), back=to_client),))
 
     def ask_leader(self, beat: Beat) -> Act:
-        """A follower asks the leader how far it must apply the log."""
+        """Show how a follower asks the leader for its commit index before a read."""
         node, leader = beat.facts["node"], beat.facts["leader"]
         position = self.after(beat.position)
         picture = self.show(position, about=(node, leader))
@@ -564,7 +569,7 @@ class Director:
         return Act(picture, picture, (Flight("ask", node, leader, "?", term, back=True),))
 
     def prove(self, beat: Beat) -> Act:
-        """A leader asks the others if they still follow it."""
+        """Show how a leader checks before a read that a majority still follows it."""
         node = beat.facts["node"]
         position = self.before(beat.position)
         cluster = self.state(position)
@@ -579,13 +584,13 @@ class Director:
 
 
 def _can_follow(cluster: Cluster, leader: str) -> list[str]:
-    """Return the nodes that a leader reaches, without those in a higher term: they refuse its messages."""
+    """Return the nodes that a leader reaches. Leave out nodes in a higher term, because they refuse its messages."""
     terms = {name: node.current_term or 0 for name, node in cluster.nodes.items()}
     return [name for name in reached(cluster, leader) if terms[name] <= terms[leader]]
 
 
 def _answers(who: Sequence[str], node: str, term: int, after_ms: int = 0) -> tuple[Flight, ...]:
-    """Return the votes or confirmations that reach a node, one after the other."""
+    """Return a vote or a confirmation from each node in `who` to `node`. They leave one after another."""
     return tuple(
         Flight("vote", name, node, name, term, back=True, after_ms=after_ms + place * APART_MS)
         for place, name in enumerate(who)
@@ -593,12 +598,12 @@ def _answers(who: Sequence[str], node: str, term: int, after_ms: int = 0) -> tup
 
 
 def _short(entry: Entry) -> str:
-    """Return a command that fits on a flight, or "#7" for entry 7."""
+    """Return the label of an entry in a message: its command, or "#7" if the command is empty or too long."""
     return entry.text if 0 < len(entry.text) <= LONGEST else f"#{entry.index}"
 
 
 def landed(picture: Picture, flight: Flight) -> Picture:
-    """Return a picture after one of several flights has arrived: a vote is counted, or an entry is stored."""
+    """Return the picture after one message has arrived: its vote is counted, or its entry is stored."""
     if flight.is_late:
         return picture
     if flight.kind == "entry":
@@ -620,7 +625,7 @@ def _counted(bar: Bar, name: str) -> Bar:
 def _bars(
     cluster: Cluster, node: str, counted: Collection[str], term: int, what: str = "", coming: Collection[str] = ()
 ) -> tuple[Bar, ...]:
-    """Return a node's majority bar, or two during a joint change: both groups need a majority."""
+    """Return a node's majority bar. During joint consensus, return one bar each for the old and the new voters."""
     found = []
     for title, group in groups(config_of(cluster, node)):
         have = tuple(name for name in counted if name in group)
@@ -631,18 +636,18 @@ def _bars(
 
 
 def _with(picture: Picture, roles: dict[str, str]) -> Picture:
-    """Return the picture with other roles."""
+    """Return the picture with these roles for some nodes. These nodes are no longer dimmed."""
     return _changed(picture, roles, lambda row: replace(row, role=roles[row.name], is_dim=False))
 
 
 def _in_term(picture: Picture, names: Collection[str], term: int) -> Picture:
-    """Return the picture after some followers have heard of a term."""
+    """Return the picture after the followers in `names` have heard of `term`."""
     followers = [name for name in names if not _is_forward(picture, name)]
     return _changed(picture, followers, lambda row: replace(row, term=max(row.term or 0, term)))
 
 
 def _given(picture: Picture, source: str, targets: Collection[str]) -> Picture:
-    """Return the picture after some followers have stored all entries of a leader."""
+    """Return the picture after the nodes in `targets` have copied the log of `source`."""
     log = next((row.log for row in picture.rows if row.name == source), ())
     return _changed(picture, targets, lambda row: replace(row, log=log, last=""))
 
@@ -669,7 +674,7 @@ _CLIENT_WORDS: Final = {
     "client.lost": (tr("must wait"), "", False),
     "watch": (tr("watches {key}"), "{key}", True),
 }
-"""What stands beside the client, what flies, and if it flies to the client."""
+"""Each value has the text beside the client, the label of the message, and True if the client receives it."""
 
 _ACTS: Final[dict[str, Callable[[Director, Beat], Act]]] = {
     **dict.fromkeys(("elect.start", "elect.again", "pre.ask", "pre.again"), Director.ask_votes),

@@ -1,7 +1,7 @@
-"""Colours for pictures: six terms, a dark and a light theme.
+"""Define the colours of pictures: six colours for terms, a dark theme and a light theme.
 
-Gold means leader or majority reached. Red means broken or lost. Nothing else is gold or red. Every text has a contrast
-of at least 4.5 on its ground, and people who see no red or green can tell all terms apart: tests measure both.
+Gold marks only a leader or a majority. Red marks only something broken or lost. Tests check that each text has a
+contrast of at least 4.5. They also check that people with red-green colour blindness can distinguish the six colours.
 """
 
 from __future__ import annotations
@@ -16,7 +16,7 @@ TEXT_ON_TERMS: Final = ("#FFFFFF", "#14110A", "#06140F", "#170B11", "#08131A", "
 
 
 class Theme(Struct, frozen=True):
-    """The colours of a picture. `lines` are the terms' colours for outlines and words on the ground."""
+    """The colours of a picture. `ground` is the background. `lines` has a colour per term, for outlines and text."""
 
     name: str
     ground: str
@@ -47,30 +47,30 @@ THEMES: Final = {theme.name: theme for theme in (DARK, LIGHT)}
 
 
 def term_colour(term: int) -> str:
-    """Return the colour of a term from 1. Term 0 and an unknown term are grey."""
+    """Return the fill colour of a term. Term 0 and an unknown term are grey."""
     return TERMS[(term - 1) % len(TERMS)] if (term or 0) > 0 else "#6B7280"
 
 
 def text_on_term(term: int) -> str:
-    """Return the colour of text on a term's colour."""
+    """Return a text colour that is easy to read on the fill colour of a term."""
     return TEXT_ON_TERMS[(term - 1) % len(TERMS)] if (term or 0) > 0 else "#FFFFFF"
 
 
 def term_line(term: int, theme: Theme) -> str:
-    """Return the colour of a term's outlines and words."""
+    """Return the colour for outlines and texts that belong to a term."""
     return theme.lines[(term - 1) % len(theme.lines)] if (term or 0) > 0 else theme.muted
 
 
 @lru_cache(maxsize=65536)
 def mix(one: str, other: str, part: float) -> str:
-    """Return the one colour with a part (0 to 1) of the other."""
+    """Mix two colours. If `part` is 0, the result is `one`. If it is 1, the result is `other`."""
     mixed = (round(a + (b - a) * part) for a, b in zip(rgb(one), rgb(other), strict=True))
     return "#" + "".join(f"{value:02X}" for value in mixed)
 
 
 @lru_cache(maxsize=4096)
 def rgb(colour: str) -> tuple[int, int, int]:
-    """Return "#0072B2" as (0, 114, 178)."""
+    """Convert a colour such as "#0072B2" to (0, 114, 178)."""
     return int(colour[1:3], 16), int(colour[3:5], 16), int(colour[5:7], 16)
 
 

@@ -30,17 +30,17 @@ DIM: Final = 0.42
 FAINT: Final = 0.25
 _CROWN: Final = (-30, 0, -36, -34, -16, -18, 0, -42, 16, -18, 36, -34, 30, 0, -30, 0)
 OPTION: Final = 660
-"""The width of a question's options. An entry can fly past them."""
+"""The options of a question have this width, so a flying entry doesn't touch them."""
 _WIDE_OPTION: Final = 880
-"""The width of long options, which are in pairs below the picture."""
+"""Long options have this width. They appear in pairs below the picture."""
 _LINE: Final = 108
-"""The height of a pair of options, and the air below it."""
+"""A pair of long options needs this height, including the gap below it."""
 _SMALLEST: Final = 36
-"""No text but a term or a column's number is smaller."""
+"""Labels normally have at least this font size. Terms and column numbers can be smaller."""
 
 
 class Frame(Struct, frozen=True):
-    """The shapes of one moment. `still` is the same object as long as nothing in it moves, so painters can keep it."""
+    """The shapes of one scene. `still` stays the same object until its shapes change, so a painter can cache it."""
 
     still: list[Shape]
     moving: list[Shape]
@@ -50,13 +50,13 @@ class Drawing:
     """Draws the scenes of one show in one theme.
 
     Args:
-        places: returns where everything lies for a number of columns; `narrow` is for phones.
+        places: This function returns the layout for a number of log columns. Use `narrow` for phones.
     """
 
     def __init__(self, theme: Theme, places: Callable[[int], Places] = wide) -> None:
         self.theme = theme
         self._places = places
-        self._lowest = 0.0  # with the options of a long question below the picture, there is less room
+        self._lowest = 0.0  # Options below the picture begin at this y. It is 0 if there are none.
         self._kept: list[tuple[Picture, Picture, list[Shape]]] = []
 
     def frame(self, scene: Scene) -> Frame:
@@ -71,7 +71,7 @@ class Drawing:
         return Frame(nodes.still, [*words, *nodes.moving])
 
     def nodes(self, scene: Scene) -> Frame:
-        """Return the picture of a scene and what flies in it, without the words around it."""
+        """Return the shapes of the cluster and its messages, without the sentence, the question and the clock."""
         after = self._picture(scene.after, scene.after)
         if scene.change >= 1:
             still = after
@@ -83,19 +83,19 @@ class Drawing:
         return Frame(still, flying)
 
     def painting(self, picture: Picture, later: Picture | None = None) -> Painting:
-        """Return the places and shapes of a picture."""
+        """Return the `Painting` that lays out and draws a picture. `later` is the picture that comes next."""
         places = self._places(len(picture.columns))
         if self._lowest:
             places = replace(places, bottom=self._lowest - 90)
         return Painting(self.theme, picture, later or picture, places)
 
     def row_of(self, picture: Picture, name: str) -> tuple[float, float]:
-        """Return the height and the middle of a node's row."""
+        """Return the height of a node's row, and the y of its middle."""
         painting = self.painting(picture)
         return painting.row_height, painting.y[name]
 
     def _picture(self, picture: Picture, later: Picture) -> list[Shape]:
-        """Return a picture's shapes. What the later picture adds waits where it will come from, still invisible."""
+        """Return a picture's shapes. Add invisible shapes for the crowns and votes that will appear in `later`."""
         for one, other, shapes in self._kept:
             if one is picture and other is later:
                 return shapes
@@ -113,7 +113,7 @@ class Drawing:
         return found
 
     def _foot(self, scene: Scene) -> list[Shape]:
-        """Draw one mark for each beat, in its term's colour, and the time."""
+        """Draw the progress bar and the time. The bar has one mark for each beat, in the colour of its term."""
         theme, found, count = self.theme, list[Shape](), len(scene.terms)
         width = (1920 - 144 - 262 - 8 * (count - 1)) / count
         for place, term in enumerate(scene.terms):
@@ -128,16 +128,16 @@ class Drawing:
         return [*found, Text("clock", 1, 1848, 1035, clock, 36, theme.muted, "end", mono=True)]
 
     def _has_room(self, picture: Picture, question: Question) -> bool:
-        """Whether the options can be read in the free place at the left of the picture."""
+        """Return whether the options fit into the free space at the left of the picture."""
         places, count = self._places(len(picture.columns)), len(question.options)
         room = Painting(self.theme, picture, picture, places).free_place()[1]
         longest = max(width_of(option, _SMALLEST, bold=True) for option in question.options)
         return places.columns <= COLUMNS and room >= 84 * count and longest <= OPTION - 136
 
     def _question(self, scene: Scene, question: Question, lowest: float) -> list[Shape]:
-        """Draw the options: one below the other at the left of the picture, or long ones in pairs below it.
+        """Draw the options in a column at the left of the picture. If `lowest` isn't 0, draw them in pairs below it.
 
-        The wrong ones fade when the answer is revealed.
+        The wrong options fade when the answer is revealed.
         """
         theme, found, count = self.theme, list[Shape](), len(question.options)
         if lowest:
@@ -157,7 +157,7 @@ class Drawing:
             key, lit = f"option {place}", place == scene.lit  # not for people
             right = scene.is_revealed and place == question.right
             fill, ink = (theme.ink, theme.ground) if right else (theme.lit, theme.ink)
-            line, line_width = (theme.ink, 9) if lit else (theme.slot, 3)  # a choice must not look like the answer
+            line, line_width = (theme.ink, 9) if lit else (theme.slot, 3)  # A choice must not look like the answer.
             opacity = DIM if scene.is_revealed and not right else 1.0
             middle = y + height / 2
             found += [
@@ -171,10 +171,10 @@ class Drawing:
                 found.append(Text(name, opacity, x + 104, first + number * size * 1.16, line, size, ink, bold=True))
         return found
 
-    # -- what flies -----------------------------------------------------------------------------------------------
+    # -- messages -------------------------------------------------------------------------------------------------
 
     def _flight(self, flying: Flying, picture: Picture) -> list[Shape]:
-        """Draw a flight with the way that it has come."""
+        """Draw a flying message and the trail behind it."""
         flight = flying.flight
         way = self.way(flight, picture)
         if way is None:
@@ -185,18 +185,18 @@ class Drawing:
         return [trail, *moved(self.flyer(flight), *_point(way, flying.progress))]
 
     def way(self, flight: Flight, picture: Picture) -> tuple[float, ...] | None:
-        """Return the curve of a flight as four points, or None if one of its nodes isn't in the picture."""
+        """Return a message's path as the four points of a Bézier curve, or None if its nodes aren't both visible."""
         painting = self.painting(picture)
         if flight.source not in painting.y or flight.target not in painting.y:
             return None
         return painting.way(flight.source, flight.target, back=flight.back)
 
     def way_colour(self, flight: Flight) -> str:
-        """Return the colour of the way that a flight leaves behind."""
+        """Return the colour of the trail behind a message."""
         return self.theme.muted if flight.kind in ("no", "value") else term_line(flight.term, self.theme)
 
     def flyer(self, flight: Flight) -> list[Shape]:
-        """Return what flies, around the point (0, 0)."""
+        """Return the shapes of a message, centred on the point (0, 0)."""
         key, kind, text, term = flight.name, flight.kind, flight.text, flight.term
         theme, colour = self.theme, self.way_colour(flight)
         if kind == "vote":
@@ -217,11 +217,11 @@ class Drawing:
 
 
 class Painting:
-    """One picture's places and shapes."""
+    """Computes the positions and the shapes of one picture."""
 
     def __init__(self, theme: Theme, picture: Picture, later: Picture, places: Places) -> None:
         self.theme, self.picture, self.later, self.places = theme, picture, later, places
-        # With room for fewer entries than there are, the last ones stay, or those up to the entry of the beat.
+        # If not all entries fit, we show the last ones, or those up to the highlighted entry.
         last = picture.lit or max((cell.index for row in picture.rows for cell in row.log), default=0)
         end = picture.columns.index(last) + 1 if last in picture.columns else len(picture.columns)
         self.columns = picture.columns[max(0, end - places.columns) :][: places.columns]
@@ -232,11 +232,10 @@ class Painting:
         self.cell_height = min(80.0, self.row_height * 0.66)
 
     def shapes(self) -> list[Shape]:
-        """Draw the whole picture."""
         found = self._columns()
         for place in self.picture.cuts:
             y = (self.ys[place - 1] + self.ys[place]) / 2
-            # The line leaves out a bar or a crown that it would cross.
+            # The line starts further right if it would cross an option, a crown or a bar.
             left: float = self.places.margin
             if self.picture.is_asked and not self.places.bars_on_top:
                 left += OPTION + 24
@@ -259,7 +258,7 @@ class Painting:
         return found
 
     def free_place(self) -> tuple[float, float]:
-        """Return the top and the height of the largest free place at the left."""
+        """Return the top and the height of the largest free space at the left."""
         busy = [self.y[row.name] for row in self.picture.rows if row.role != "follower"]
         edges = [self.places.top - 110, *sorted(busy), self.places.bottom + 90]
         gaps = [(other - one - 250, one + 130) for one, other in pairwise(edges)]
@@ -269,7 +268,7 @@ class Painting:
     # -- rows -----------------------------------------------------------------------------------------------------
 
     def _columns(self) -> list[Shape]:
-        """Draw the numbers of the entries, and light behind the one that matters."""
+        """Draw the index above each column of entries, and highlight the column that the beat is about."""
         picture, places, theme, found = self.picture, self.places, self.theme, list[Shape]()
         if picture.faint_logs or not any(row.log for row in picture.rows):
             return found
@@ -290,17 +289,17 @@ class Painting:
         return found
 
     def x(self, row: Row) -> float:
-        """Return where a node stands: in the line, or forward."""
+        """Return the x of a node. Followers share one column, and all other nodes are to the left of it."""
         return self.places.line_x if row.role == "follower" else self.places.forward_x
 
     def size(self, row: Row) -> float:
-        """Return a node's radius. Two neighbours that stand forward keep the size of a follower."""
+        """Return a node's radius. A leader or candidate is larger than a follower, unless another one is too close."""
         if row.role == "follower":
             return self.radius
         return self.radius * (1.0 if self._neighbours(row) else 1.22)
 
     def _neighbours(self, row: Row, *, above: bool = False) -> bool:
-        """Whether the next node also stands forward."""
+        """Return whether another leader or candidate is close to this node. With `above`, look only upwards."""
         away = [self.y[row.name] - self.y[it.name] for it in self.picture.rows if it.role != "follower"]
         return any(0 < it < 150 or (not above and -150 < it < 0) for it in away)
 
@@ -332,11 +331,11 @@ class Painting:
         return found if opacity == 1 else self._faded(found, opacity)
 
     def _faded(self, shapes: list[Shape], part: float) -> list[Shape]:
-        """Return shapes that are less to be seen. Texts get the ink's colour, or they would vanish."""
+        """Return the shapes with less opacity. Texts get the main text colour, so that they stay readable."""
         return [faded(replace(it, colour=self.theme.ink) if isinstance(it, Text) else it, part) for it in shapes]
 
     def _cell(self, row: Row, cell: Cell, y: float) -> list[Shape]:
-        """Draw a log entry: filled if it is committed, dashed if it waits."""
+        """Draw a log entry: filled if it is committed, dashed if it isn't, and crossed out if it will be deleted."""
         places, theme, term = self.places, self.theme, cell.term
         x = places.log_x + (cell.index - self.columns[0]) * places.column
         width, height = places.column - 8, self.cell_height
@@ -369,7 +368,7 @@ class Painting:
         return [*found, *self._cell_text(key, cell, x + notch, y, width - notch, ink)]
 
     def _cell_text(self, key: str, cell: Cell, x: float, y: float, room: float, colour: str) -> list[Shape]:
-        """Draw a command."""
+        """Draw the text of an entry, in a size that fits into the width `room`."""
         size = size_to_fit(cell.text, 36, room - 10, mono=True)
         return [Text(f"{key} text", 1, x + room / 2, y + size * 0.35, cell.text, size, colour, "middle", mono=True)]
 
@@ -389,7 +388,7 @@ class Painting:
         ]
 
     def _older(self, row: Row, y: float) -> list[Shape]:
-        """Draw two slivers at the left: older entries exist."""
+        """Draw two thin stripes at the left of a log, to show that it has older entries."""
         term = row.log[0].term if row.log else row.term or 1
         x, top, height = self.places.log_x, y - self.cell_height / 2, self.cell_height
         return [
@@ -425,7 +424,8 @@ class Painting:
             later = self.later.row(row.name)
             ring: list[Shape] = [Circle(key, 1, x, y, radius + 9, "", theme.ink, 5)]
             if later is not None and later.role == "leader":
-                ring.append(faded(self._crown(row, x, y - radius - 100, radius), 0))  # it comes down from there
+                # The crown will come down from this position.
+                ring.append(faded(self._crown(row, x, y - radius - 100, radius), 0))
             return ring
         if row.role == "leader":
             return [Circle(key, 1, x, y, radius + 9, "", theme.ring, 7), self._crown(row, x, y - radius - 16, radius)]
@@ -435,7 +435,7 @@ class Painting:
         return []
 
     def _crown(self, row: Row, x: float, y: float, radius: float) -> Path:
-        """Draw a crown that stands on (x, y). Below a neighbour that stands forward, there is little room for it."""
+        """Draw a crown with its base at (x, y). The crown is smaller if a leader or candidate is directly above it."""
         if self._neighbours(row, above=True):
             y, radius = y + 6, radius * 0.55
         theme = self.theme
@@ -444,7 +444,7 @@ class Painting:
         return Path(f"{row.name} crown", 1, points, line, 4, fill=fill)
 
     def _badge(self, row: Row, x: float, y: float, radius: float) -> list[Shape]:
-        """Draw what has happened to a node: a cross if it has crashed, two bars if it pauses."""
+        """Draw a node's status: a cross if it has crashed, or a pause sign if it is paused."""
         theme, key = self.theme, f"{row.name} badge"  # not for people
         if row.status == "up" or row.never_ran:
             return []
@@ -458,7 +458,7 @@ class Painting:
         return [ground, *moved(sign, x, y)]
 
     def _pill(self, row: Row, x: float, y: float) -> list[Shape]:
-        """Draw a node where rows are low: its name at the left, its term in a darker end."""
+        """Draw a node as a flat box with its name and term. This is for rows that are too low for a circle."""
         theme, key, (width, height) = self.theme, row.name, PILL
         crashed = row.status == "crashed"
         left, top = x - width / 2, y - height / 2
@@ -479,7 +479,7 @@ class Painting:
         number = theme.muted if crashed else ink if row.is_learner else "#FFFFFF"
         found.append(_label(f"{key} term", left + 90, y + 12, _number(row.term), 34, number))
         if row.role in ("leader", "old"):
-            # Directly below another node, the crown stands at the side.
+            # If a leader or candidate is directly above, we draw the crown at the side.
             is_tight = any(0 < y - self.y[it.name] < 110 for it in self.picture.rows if it.role != "follower")
             found.append(self._crown(row, *((x + width / 2 + 48, y - 14, 64) if is_tight else (x, top - 12, 36))))
         return found + self._badge(row, left + width, top, 16)
@@ -487,7 +487,7 @@ class Painting:
     # -- bars -----------------------------------------------------------------------------------------------------
 
     def _bars(self) -> list[Shape]:
-        """Draw all majority bars. Two that are close to each other are lower."""
+        """Draw all majority bars. If two bars are close to each other, all bars are thinner."""
         bars, found = self.picture.bars, list[Shape]()
         if self.places.bars_on_top:
             for place, bar in enumerate(bars[:2]):
@@ -497,7 +497,7 @@ class Painting:
             return found
         middles = [self._bar_y(bar) for bar in bars]
         if len({bar.node for bar in bars}) == 1:
-            middles.sort()  # the old nodes stand above the new ones
+            middles.sort()  # The bar of the old voters goes above the bar of the new voters.
         order = sorted(range(len(bars)), key=lambda place: middles[place])
         for one, other in pairwise(order):
             middles[other] = max(middles[other], middles[one] + 118)
@@ -511,7 +511,7 @@ class Painting:
         return found
 
     def _bar_y(self, bar: Bar) -> float:
-        """Return the middle of a bar: its node's row, or the middle of its voters if the node has two bars."""
+        """Return the y of a bar's node. If the node has two bars, return the average y of the bar's voters."""
         if sum(other.node == bar.node for other in self.picture.bars) > 1:
             rows = [self.y[name] for name in bar.voters if name in self.y]
             if rows:
@@ -519,7 +519,7 @@ class Painting:
         return self.y.get(bar.node, self.places.top + 67)
 
     def _bar(self, bar: Bar, number: int, y: float, height: float, title: str) -> list[Shape]:
-        """Draw a majority bar: it is as long as all voters together, and the line shows what a majority is."""
+        """Draw a majority bar: one slot for each voter, and a vertical line that marks the majority."""
         theme, places, count = self.theme, self.places, len(bar.voters)
         need, gap, line_gap = count // 2 + 1, 6, 22.4
         title = tr("majority") if bar.is_open and title else title
@@ -541,7 +541,7 @@ class Painting:
                     found.append(Box(f"{key} gap", 1, *_inside(x, top, width, height, 4), 9, "", theme.lane, 7))
                     found.append(Box(f"{key} ring", 1, *_inside(x, top, width, height, -1), 13, "", theme.bad, 7))
             elif place < len(bar.counted) + len(coming):
-                # A vote lands from the node's disc. Until then it is invisible there.
+                # A future vote waits invisibly beside the node. From there, it will slide into its slot.
                 name = coming[place - len(bar.counted)]
                 start = self._voice(f"{key} {name}", x, top, width, height, bar, name)
                 found += [faded(shape, 0) for shape in moved(start, places.forward_x - 110 - x - width / 2, 0)]
@@ -572,10 +572,10 @@ class Painting:
         size = size_to_fit(name, 36, width - 8, bold=True)
         return [box, _label(f"{key} text", x + width / 2, y + height / 2 + size * 0.36, name, size, theme.ink)]
 
-    # -- client and ways ------------------------------------------------------------------------------------------
+    # -- client and paths of messages -----------------------------------------------------------------------------
 
     def _client(self, client: Client) -> list[Shape]:
-        """Draw a person at the left, with dots to the node that it asks. On a phone, the person stands at the top."""
+        """Draw the client as a person, with a dotted line to its node."""
         theme, places = self.theme, self.places
         row = self.rows[client.node]
         x, y = self.x(row), self.y[client.node]
@@ -594,8 +594,11 @@ class Painting:
         ]
 
     def way(self, source: str, target: str, *, back: bool) -> tuple[float, ...]:
-        """Return the curve of a flight. It leaves level and arrives level, so it crosses no node. Requests turn early,
-        answers turn late: two lanes."""
+        """Return the path of a message as the four points of a Bézier curve.
+
+        Between two nodes, the curve begins and ends horizontally, so it crosses no other node. It bends near the
+        sender, so a request and its answer take different paths.
+        """
         one, other = self.rows[source], self.rows[target]
         if source == target:
             y, end = self.y[source], self.x(one) - self.size(one) - 70
@@ -610,7 +613,7 @@ class Painting:
         return x1, y1, x1 + out1 * room * early, y1, x2 + out2 * room * late, y2, x2, y2
 
     def _door(self, row: Row) -> tuple[float, int]:
-        """Return where flights leave and reach a node, and to which side."""
+        """Return the x at which messages leave and reach a node, and the side: -1 for left, 1 for right."""
         if row.role == "follower":
             return self.places.line_x - self.radius - 8 - self.places.fan, -1
         return self.places.forward_x + self.size(row) + 14 + self.places.fan, 1
@@ -632,7 +635,7 @@ def _number(term: int | None) -> str:
 def _ballot(
     key: str, theme: Theme, x: float, y: float, width: float, height: float, term: int, name: str
 ) -> list[Shape]:
-    """Draw a voice that counts. It flies, and then it lies in the bar."""
+    """Draw a vote or a confirmation as a box with the voter's name. Messages and majority bars use this box."""
     name = short_name(name)
     size = size_to_fit(name, min(38, height * 0.66), width - 8, bold=True)
     return [
@@ -642,14 +645,14 @@ def _ballot(
 
 
 def _pressed(key: str, x: float, y: float, height: float) -> list[Shape]:
-    """Draw three thin lines: many entries are pressed together here."""
+    """Draw three thin lines, which mark a box as a snapshot."""
     xs = (x + 12 + place * 9 for place in range(3))
     top, bottom = y + 10, y + height - 10
     return [Path(f"{key} line {place}", 0.32, (at, top, at, bottom), "#000000", 4) for place, at in enumerate(xs)]
 
 
 def _point(way: tuple[float, ...], part: float) -> tuple[float, float]:
-    """Return a place on a curve."""
+    """Return the point on a Bézier curve for `part`, which goes from 0 (start) to 1 (end)."""
     rest = 1 - part
     weights = (rest**3, 3 * rest * rest * part, 3 * rest * part * part, part**3)
     return (
@@ -659,5 +662,5 @@ def _point(way: tuple[float, ...], part: float) -> tuple[float, float]:
 
 
 def options_top(question: Question) -> float:
-    """Return where the options begin if they are below the picture."""
+    """Return the y at which the options begin if they are below the picture."""
     return 1000.0 - (len(question.options) + 1) // 2 * _LINE

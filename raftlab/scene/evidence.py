@@ -1,4 +1,4 @@
-"""The picture of a rule that breaks in a recording: the nodes, with the votes and the entry that prove it."""
+"""Make the picture for a broken rule in a recording. It shows the nodes, and the votes or the entry that prove it."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ if TYPE_CHECKING:
 
 
 def first_proven(timeline: Timeline) -> tuple[int, e.InvariantBroken] | None:
-    """Return the first broken rule and its position, if it has proofs."""
+    """Return the position and the event of the first broken rule. Return None if there is none, or it has no proofs."""
     for position in timeline.postings("InvariantBroken")[:1]:
         event = timeline.event(position)
         if isinstance(event, e.InvariantBroken) and event.proofs:
@@ -30,7 +30,7 @@ def first_proven(timeline: Timeline) -> tuple[int, e.InvariantBroken] | None:
 
 
 def evidence(stage: Stage, broken: e.InvariantBroken, position: int) -> Picture:
-    """Return the picture at one of the proofs, or at the broken rule itself."""
+    """Return the picture for an event that proves a broken rule, or for the event that reports it."""
     timeline = stage.timeline
     cluster, node = timeline.state(position), str(timeline.event(position).node)
     term, voters = cluster.nodes[node].current_term, timeline.header.nodes
@@ -52,7 +52,7 @@ def evidence(stage: Stage, broken: e.InvariantBroken, position: int) -> Picture:
     columns, rows = stage.columns(cluster, lit), []
     for row in stage.rows(cluster, position, columns):
         role = "candidate" if row.status == "up" and cluster.nodes[row.name].role is CANDIDATE else row.role
-        if bars and role in ("follower", "candidate"):  # A bar needs its node next to it.
+        if bars and role in ("follower", "candidate"):  # Only the nodes with a bar move to the left, next to it.
             forward = "former" if role == "follower" else role
             role = forward if any(bar.node == row.name for bar in bars) else "follower"
         snapshot_term = 0
@@ -61,7 +61,7 @@ def evidence(stage: Stage, broken: e.InvariantBroken, position: int) -> Picture:
             snapshot_term = broken.snapshot_term if is_wrong else cluster.nodes[row.name].log.snapshot_term or 0
         rows.append(replace(row, role=role, snapshot_term=snapshot_term))
     bars = bars or list(_one_vote(timeline, broken, position))
-    if broken.invariant == "Vote Up To Date":  # Only the last entry counts for a vote. Commands would look like terms.
+    if broken.invariant == "Vote Up To Date":  # Only the last entry counts for a vote, so we hide the others.
         ends = (replace(row, log=(), snapshot=0, last=_end(cluster.nodes[row.name])) for row in rows)
         return Picture(tuple(ends), tuple(bars), only_ends=True)
     return Picture(tuple(rows), tuple(bars), columns, lit, longest=stage.longest)
@@ -80,7 +80,7 @@ def _end(node: Node) -> str:
 
 
 def _one_vote(timeline: Timeline, broken: e.InvariantBroken, position: int) -> tuple[Bar, ...]:
-    """Return the bar of the candidate, if the rule breaks because a vote is wrong, unsaved or forgotten."""
+    """Return the candidate's bar if a wrong, unsaved or forgotten vote breaks the rule. Otherwise return no bar."""
     node, voters = str(broken.node), timeline.header.nodes
     last = timeline.state(broken.proofs[-1][0]).nodes[node]
     first = timeline.state(broken.proofs[0][0]).nodes.get(node, last)
@@ -100,7 +100,7 @@ def _one_vote(timeline: Timeline, broken: e.InvariantBroken, position: int) -> t
 
 
 def _votes(timeline: Timeline, position: int, term: int) -> dict[str, dict[str, None]]:
-    """Return the voters of each candidate in a term so far, in their order."""
+    """Return who has voted for each candidate in `term` up to `position`, in the order of the votes."""
     votes: dict[str, dict[str, None]] = {}
     postings = timeline.postings("VoteGranted")
     for event in map(timeline.event, postings[: bisect_right(postings, position)]):

@@ -1,5 +1,4 @@
-"""What a lecture hall sees besides the scene: a list of scenes, a chosen node, keys at the foot, the rules at the
-end."""
+"""Draw the screens of a lecture: a scene with hints for keys, the list of scenes, and the summary at the end."""
 
 from __future__ import annotations
 
@@ -21,18 +20,22 @@ if TYPE_CHECKING:
     from raftlab.scene.colours import Theme
 
 PLACES: Final = 6
-"""So many scenes are shown at a time to choose from."""
+"""One page of the list shows this many scenes."""
 
 Key = tuple[str, str]
-"""A key and what it does, for the foot of the picture."""
+"""The name of a key and what the key does. Such hints appear at the bottom of the picture."""
 
 
 class View(Struct, frozen=True):
-    """What the hall sees.
+    """The content of the lecture window: a black screen, a `scene`, a list of scenes, or the summary.
 
-    It is black, or a list to choose from (`titles` and `pictures`, of which `first` is the number of the first one), or
-    a `scene`. With a scene, `node` is the row that is lit, `cut` is the row above which the network would be cut, and
-    `keys` stand at the foot. `rules` are the last sentences of all scenes: the last picture of a lecture.
+    Attributes:
+        titles: These scenes are on the current page of the list. `pictures` has their previews.
+        first: This is the number of the first scene on the page, from 0.
+        node: The row of this node is highlighted.
+        cut: The teacher is about to cut the network above this row.
+        keys: These hints appear at the bottom.
+        rules: The summary lists these sentences. Each one sums up a scene.
     """
 
     scene: Scene | None = None
@@ -56,7 +59,7 @@ def scene_corner(place: int) -> tuple[int, int]:
 
 
 class Hall:
-    """Draws views as shapes."""
+    """Draws the content of the lecture window as shapes."""
 
     def __init__(self, theme: Theme) -> None:
         self.theme = theme
@@ -64,7 +67,7 @@ class Hall:
         self._list: tuple[View, Frame] | None = None
 
     def frame(self, view: View) -> Frame:
-        """Return the shapes of a view. A black one has none: the window fills itself."""
+        """Return the shapes of a view. A black view has no shapes, because the window fills itself with black."""
         if view.black:
             return Frame([], [])
         if view.rules:
@@ -79,7 +82,7 @@ class Hall:
         moving = frame.moving
         if view.keys:
             moving = [shape for shape in moving if not shape.key.startswith(("beat", "clock"))] + self._keys(view)
-        has_text = any(shape.key == "text 0" for shape in frame.still)  # it takes the place of the reason
+        has_text = any(shape.key == "text 0" for shape in frame.still)  # A slide's text leaves no room for a reason.
         if view.message and not (has_text and view.keys):
             hidden, y = (("beat", "clock"), 1035) if has_text else (("reason",), 172)
             moving = [shape for shape in moving if not shape.key.startswith(hidden)]
@@ -96,12 +99,12 @@ class Hall:
         return self._drawing.x_of(scene.after, name) - 65, y - height / 2, 130, height
 
     def _lit_row(self, scene: Scene, name: str) -> list[Shape]:
-        """Draw light behind the row of a chosen node."""
+        """Highlight the row of the chosen node."""
         height, y = self._drawing.row_of(scene.after, name)
         return [Box("row", 1, 40, y - height / 2 + 2, 1840, height - 4, 24, self.theme.lit, self.theme.slot, 3)]
 
     def _keys(self, view: View) -> list[Shape]:
-        """Draw keys and their words at the foot."""
+        """Draw the hints for keys at the bottom of the picture."""
         theme, found, x = self.theme, list[Shape](), 72.0
         if view.node is not None:
             found.append(Text("keys node", 1, x, 1035, view.node, 40, theme.ink, bold=True))
@@ -117,7 +120,7 @@ class Hall:
         return found
 
     def _cut(self, view: View, scene: Scene, place: int) -> Frame:
-        """Draw the line where the network would be cut, and what is on each side."""
+        """Draw the line where the teacher wants to cut the network, and count the running nodes on each side."""
         picture = replace(scene.after, cuts=(place,), bars=(), lit=0)
         leader = next((row.name for row in picture.rows if row.role == "leader"), None)
         above, below = picture.rows[:place], picture.rows[place:]
@@ -145,7 +148,7 @@ class Hall:
         title = tr("Scenes with “{typed}”", typed=view.typed) if view.typed else tr("Choose a scene")
         found: list[Shape] = [Text("sentence", 1, 72, 114, title, 60, theme.ink, bold=True)]
         if not view.titles:
-            found.append(Text("reason", 1, 72, 172, tr("No scene has these letters."), 38, theme.muted))
+            found.append(Text("reason", 1, 72, 172, tr("No scene matches this text."), 38, theme.muted))
         if view.total > PLACES:
             page = tr("page {number} of {count}", number=view.first // PLACES + 1, count=(view.total - 1) // PLACES + 1)
             found.append(Text("page", 1, 1600, 114, page, 38, theme.muted))
@@ -167,7 +170,7 @@ class Hall:
         return [*found, *self._keys(View(keys=keys))]
 
     def _rules(self, rules: tuple[str, ...]) -> list[Shape]:
-        """Draw all rules of a lecture, for the photos at the end."""
+        """Draw the summary at the end of a lecture: a numbered list of all its rules."""
         theme = self.theme
         step = min(96.0, 860 / len(rules))
         found: list[Shape] = [Text("sentence", 1, 72, 114, tr("What to remember"), 60, theme.ink, bold=True)]

@@ -1,4 +1,4 @@
-"""How wide a text is, without a font: the widths of Inter's letters in thousandths of the text's size."""
+"""Measure and wrap texts without loading a font. The tables give widths in thousandths of the font size."""
 
 from __future__ import annotations
 
@@ -7,7 +7,7 @@ from typing import Final
 
 from raftlab.core.widths import BREAK, cells
 
-# From " " to "~", measured in assets/fonts. JetBrains Mono has one width.
+# These tables have the widths of the ASCII characters in the font Inter. The font for code has only one width.
 _REGULAR: Final = (
     281, 288, 466, 633, 642, 982, 644, 300, 365, 365, 501, 662, 288, 460, 288, 360, 631, 407, 610, 618, 646, 593, 620,
     566, 619, 620, 288, 302, 662, 662, 662, 511, 966, 690, 654, 730, 722, 601, 590, 746, 743, 269, 571, 672, 565, 903,
@@ -27,7 +27,7 @@ _MONO: Final = 600
 _CHINESE: Final = 1000
 _WORD: Final = rf"(\s*)((?:`[^`]*`|\S)(?:(?!{BREAK})(?:`[^`]*`|\S))*)"
 CODE_SIZE: Final = 0.94
-"""Code in a sentence is a little smaller, so that it looks as large."""
+"""Code in a sentence is scaled by this factor, because its font looks larger than the normal font."""
 
 
 def width_of(text: str, size: float, *, bold: bool = False, mono: bool = False) -> float:
@@ -46,19 +46,19 @@ def width_of(text: str, size: float, *, bold: bool = False, mono: bool = False) 
 
 
 def size_to_fit(text: str, size: float, room: float, *, bold: bool = False, mono: bool = False) -> float:
-    """Return the text's size, or a smaller one that fits into a room."""
+    """Return `size`, or a smaller font size if the text would be wider than `room`."""
     width = width_of(text, size, bold=bold, mono=mono)
     return size if width <= room else size * room / width
 
 
 def two_lines(text: str) -> list[str]:
-    """Return a text in two lines of about the same length. Code stays in one piece."""
+    """Split a text into two lines of about the same width. Never split a word or code in backticks."""
     pairs = [[text[: word.start()], text[word.start(2) :]] for word in re.finditer(_WORD, text) if word.start()]
     return min(pairs, key=lambda pair: abs(width_of(pair[0], 1) - width_of(pair[1], 1)), default=[text])
 
 
 def wrapped(text: str, size: float, room: float) -> list[str]:
-    """Return a text in lines that fit into a room. Code stays in one piece."""
+    """Split a text into lines that fit into the width `room`. Never split a word or code in backticks."""
     lines, used = list[str](), 0.0
     for space, word in re.findall(_WORD, text):
         more = " " * bool(space) + word

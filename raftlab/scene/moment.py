@@ -1,6 +1,6 @@
-"""The picture of any one event of a run.
+"""Make the picture for any single event of a run.
 
-It needs no story of the run, so it is there at once, even if the run has a million events.
+This module doesn't look for beats first. So it is fast even if the run has a million events.
 """
 
 from __future__ import annotations
@@ -31,29 +31,29 @@ if TYPE_CHECKING:
     from raftlab.trace import Timeline
 
 ON_THE_WAY: Final = 0.5
-"""Where a message is drawn that has been sent."""
+"""A message that was just sent appears halfway between its sender and its receiver."""
 PARTITIONS: Final = 8
-"""So many partitions are looked at to find the order of the nodes."""
+"""The order of the rows depends on at most this many partitions."""
 
 
 class Known:
-    """What the nodes of one moment know to be committed."""
+    """Finds out which entries are committed, using only the state of the nodes at one moment."""
 
     def __init__(self) -> None:
         self._logs: list[tuple[int, Log]] = []
 
     def look(self, cluster: Cluster) -> None:
-        """Ask these nodes from now on."""
+        """Use the state of this cluster for the next calls of `has`."""
         nodes = [node for node in cluster.nodes.values() if node.log.last_index is not UNKNOWN]
         self._logs = [(committed_index(cluster, node), node.log) for node in nodes]
 
     def has(self, index: int, term: int, position: int | None = None) -> bool:
-        """Whether a node knows that this entry is committed."""
+        """Return whether any node knows that this entry is committed."""
         return any(index <= committed and log.term_at(index) == term for committed, log in self._logs)
 
 
 class Moments:
-    """Makes the scene of each event of a run. `partitions` are the positions of events that cut the network."""
+    """Makes a scene for any event of a run. `partitions` has the positions of the events that cut the network."""
 
     def __init__(self, timeline: Timeline, partitions: Sequence[int] = ()) -> None:
         self.timeline = timeline
@@ -61,15 +61,15 @@ class Moments:
         self._first = first_proven(timeline) if timeline.header.source == OWN_RAFT else None
         ends = (timeline.index_at(timeline.time_of(position)) for position in partitions[:PARTITIONS])
         names = list(timeline.state(len(timeline) - 1).nodes) or list(timeline.header.nodes)
-        if timeline.header.unit == "clock":  # in log files, the nodes appear in any order
+        if timeline.header.unit == "clock":  # In log files, the nodes appear in any order.
             names.sort()
         order = side_by_side(names, [sides(timeline.state(position)) for position in ends])
         self._stage = Stage(timeline, self._known, order)
 
     def scene(self, position: int, sentence: str, reason: str = "", cluster: Cluster | None = None) -> Scene:
-        """Return what there was after an event, with the votes and the confirmations that are being counted.
+        """Return the scene after an event, with bars for the votes or confirmations that a node is counting.
 
-        Give a `cluster` if you know more about the nodes than the events say.
+        Pass a `cluster` if you know more about the nodes than the events say.
         """
         if position < 0:
             picture = Picture(tuple(Row(name, term=None) for name in self._stage.order))
@@ -80,7 +80,7 @@ class Moments:
         broken = self._proven_by(position, event)
         if broken is not None:
             picture = evidence(self._stage, broken, position)
-            # `cluster` can have crashes that no event shows yet. They must not hide a node of the proof.
+            # `cluster` can know of crashes that no event shows yet. We show them, except for nodes in the proof.
             usual = self._stage.rows(cluster, position, picture.columns)
             about = {self.timeline.event(at).node for at, _ in broken.proofs}
             about |= {bar.node for bar in picture.bars}
@@ -93,7 +93,7 @@ class Moments:
         is_recording = self._stage.is_recording
         is_from_log_files = self.timeline.header.unit == "clock" and not is_recording
         if is_from_log_files and (node := cluster.nodes.get(event.node or "")) and node.status is REMOVED:
-            cluster = cluster.copy()  # A removed node has no row, but its own event needs one.
+            cluster = cluster.copy()  # A removed node normally has no row, but this event is about it.
             cluster.nodes[node.name].status = UP
             e.NodeCrashed(event.at_us, node.name, None, None).evolve(cluster)
         votes = _votes(cluster, event, given=is_recording)
@@ -109,10 +109,10 @@ class Moments:
         )
         if is_from_log_files:
             if all(node.config is UNKNOWN or not node.config.voters for node in cluster.nodes.values()):
-                bars = ()  # The nodes that have appeared so far need not be all voters.
-            # A node that starts logs its voters one by one, so a missing name proves nothing.
+                bars = ()  # The cluster can have voters that no line has named yet.
+            # A starting node logs its voters one by one. So a node that isn't in the list yet can still be a voter.
             learners = {name for node in cluster.nodes for name in config_of(cluster, node).learners}
-            if cluster.leaders():  # The leader can belong to another cluster, so the node's own list must agree.
+            if cluster.leaders():  # The leader can belong to another cluster, so we also check the node's own list.
                 known = (node for node in cluster.nodes.values() if node.config is not UNKNOWN)
                 learners |= {node.name for node in known if node.name not in voters_of(node.config)}
             rows = tuple(replace(row, is_learner=row.is_learner and row.name in learners) for row in rows)
@@ -127,16 +127,16 @@ class Moments:
         return Scene(sentence, reason, picture, picture, 1.0, _flying(event, picture), (), 0, 0)
 
     def _proven_by(self, position: int, event: Event) -> e.InvariantBroken | None:
-        """Return the broken rule of a recording that this event shows."""
+        """Return the broken rule that this event of a recording reports or helps to prove, or None."""
         if isinstance(event, e.InvariantBroken):
             return event if event.proofs else None
         return self._first[1] if self._first and position in dict(self._first[1].proofs) else None
 
 
 def _votes(cluster: Cluster, event: Event, *, given: bool) -> tuple[Bar, ...]:
-    """Return a bar for each candidate that can still win, and for each one that the event is about.
+    """Return a bar of votes for each candidate that can still win, or that the event is about.
 
-    With `given`, a bar has all votes that were given, and not only the counted ones.
+    If `given` is true, a bar also includes the votes that haven't reached the candidate yet.
     """
     won = event.node if isinstance(event, e.BecameLeader) else None
     top = max((node.current_term for node in cluster.leaders()), default=0)
@@ -187,7 +187,7 @@ def _confirmations(cluster: Cluster, event: Event) -> tuple[Bar, ...]:
 
 
 def _for_each_group(cluster: Cluster, bar: Bar) -> tuple[Bar, ...]:
-    """Return the bar, or two bars during a joint change: a majority of all voters together isn't enough."""
+    """Return the bar. During joint consensus, split it in two, because old and new voters each need a majority."""
     found = []
     for title, group in groups(config_of(cluster, bar.node)):
         have = tuple(name for name in bar.counted if name in group)
@@ -214,7 +214,7 @@ def _entry_of(event: Event) -> int:
 
 
 def _flying(event: Event, picture: Picture) -> tuple[Flying, ...]:
-    """Return the message that an event sends."""
+    """Return the message that an event sends, placed halfway to its receiver. Other events give an empty tuple."""
     if not isinstance(event, e.MessageSent):
         return ()
     there = {row.name for row in picture.rows}
@@ -228,7 +228,7 @@ def _flying(event: Event, picture: Picture) -> tuple[Flying, ...]:
 
 
 def _look_of(message: m.Message, node: str) -> tuple[str, str]:
-    """Return how a message is drawn: its kind of flight, and its text."""
+    """Return the `kind` and the `text` of the `Flight` that shows a message."""
     if isinstance(message, m.RequestVote | m.PreVote):
         return "ask", "?"
     if isinstance(message, m.RequestVoteReply | m.PreVoteReply):

@@ -1,4 +1,4 @@
-"""A picture of a cluster as plain values: rows with logs, majority bars, a client. It knows no display."""
+"""Describe a picture of a cluster as plain data: nodes, logs, majority bars and a client. Other modules draw it."""
 
 from __future__ import annotations
 
@@ -28,25 +28,25 @@ if TYPE_CHECKING:
     from raftlab.trace import Timeline
 
 COLUMNS: Final = 5
-"""How many entries of a log there is room for."""
+"""A picture normally shows at most this many entries of each log."""
 MANY: Final = 14
-"""So many narrow ones show only their terms, if a run begins with long logs that are to be compared."""
+"""If a run begins with long logs, a picture shows up to this many entries, with only their terms."""
 LONGEST: Final = 8
-"""The longest command that is shown whole."""
+"""A command with more characters than this is shortened."""
 
 
 MEMBERS: Final = tr_as("entry", "nodes")
 JOINT: Final = tr_as("entry", "old+new")
-"""The texts of membership entries: one group, or two that must both agree."""
+"""Membership entries have these labels. `JOINT` is for an entry with both the old and the new voters."""
 EMPTY_LOG: Final = tr("empty log")
 UNTOLD: Final = tr("log not known")
-"""What stands in place of a node's log if the files don't tell of it."""
+"""A picture shows this text if the log files say nothing about a node's Raft log."""
 
 
 class Cell(Struct, frozen=True):
-    """One entry of a log. States: "committed", "waiting", "lost" (about to be deleted).
+    """One log entry in a picture. Its `state` is "committed", "waiting" or "lost" (about to be deleted).
 
-    `text` is short. `command` is a client's whole command, for a display that has room for it.
+    `text` is a short label. `command` is the client's whole command, for displays that have enough room.
     """
 
     index: int
@@ -58,13 +58,16 @@ class Cell(Struct, frozen=True):
 
 
 class Row(Struct, frozen=True):
-    """One node and its log.
+    """One node and its log in a picture. Followers are drawn in one column, and all other nodes to the left of it.
 
-    Roles: "follower", "candidate", "leader", "old" (a leader that hasn't seen the higher term yet). All but followers
-    step forward. Statuses: "up", "paused", "crashed". `snapshot` is the last entry that a snapshot replaces. `last` is
-    "16 (term 4)" where a log shows only its end. `is_cut`: the leader or candidate can't reach this node.
-    `words` describe a node that doesn't run Raft, for a screen reader. The role "former" is a follower beside the
-    votes that it got as a candidate. `snapshot_term` is set only if the picture is about this term.
+    Attributes:
+        role: This is "follower", "candidate", "leader", "old" (an old leader) or "former" (a former candidate).
+        status: This is "up", "paused" or "crashed".
+        snapshot: The node's snapshot replaces the entries up to this index.
+        last: If no entry is visible, this text says where the log ends, such as "16 (term 4)".
+        is_cut: If true, a link between this node and the leader or candidate is cut.
+        words: A screen reader says this text for a node that doesn't run Raft.
+        snapshot_term: This is 0, unless the picture is about the snapshot's term.
     """
 
     name: str
@@ -83,11 +86,14 @@ class Row(Struct, frozen=True):
 
 
 class Bar(Struct, frozen=True):
-    """A majority bar: a place for each voter, filled in the order of counting.
+    """A bar that shows how near a node is to a majority. It has one slot per voter, and each answer fills a slot.
 
-    `coming` answers are on their way. `blocked` is the leader's term if the answers don't count (5.4.2). `title` stands
-    above the line that the majority must reach. `is_open`: somebody is asked if this is enough, so the bar doesn't
-    tell. `twice` is a voter that also counts in another bar: it is marked red.
+    Attributes:
+        coming: This many answers are still on their way.
+        blocked: This is the leader's term if the answers can't commit the entry (5.4.2). Otherwise it is 0.
+        title: This text appears above the line that marks the majority.
+        is_open: If true, the bar belongs to a question, so it doesn't show whether the answers are enough.
+        twice: This voter has also voted for another candidate, so it is marked red.
     """
 
     node: str
@@ -103,7 +109,7 @@ class Bar(Struct, frozen=True):
 
 
 class Client(Struct, frozen=True):
-    """A client beside the node that it asks."""
+    """A client in a picture. It sends its request to `node`, and `words` appear beside its name."""
 
     name: str
     words: str
@@ -111,12 +117,17 @@ class Client(Struct, frozen=True):
 
 
 class Picture(Struct, frozen=True):
-    """What is to be seen while nothing moves.
+    """A still picture of a cluster.
 
-    `columns` are the indices of the log that are shown, `lit` is the one that the beat is about. `cuts` are the rows
-    above which a red line runs. `faint_logs`: the beat isn't about logs. `without_terms`: learners don't know them yet.
-    `is_asked`: the options of a question stand at the left. `longest`: the letters that the commands of the run need.
-    `only_ends`: there are no columns, and each row says in words where its log ends.
+    Attributes:
+        columns: The entries with these indices are visible.
+        lit: The entry with this index is highlighted.
+        cuts: A red partition line runs above each of these rows.
+        faint_logs: If true, the logs are pale, because the beat isn't about them.
+        without_terms: If true, the terms are hidden, because the lesson hasn't explained them yet.
+        is_asked: If true, the options of a question need room at the left.
+        longest: The longest command at the end of the run has this many characters.
+        only_ends: If true, a row shows no entries. It only says where the log ends.
     """
 
     rows: tuple[Row, ...] = ()
@@ -129,26 +140,26 @@ class Picture(Struct, frozen=True):
     is_asked: bool = False
     client: Client | None = None
     longest: int = 0
-    joint: Config | None = None  # the old and new voters during a joint change
-    is_from_log_files: bool = False  # a node can be down before any line shows it
-    without_roles: bool = False  # every node looks like a follower, even a leader
+    joint: Config | None = None  # During joint consensus, this has the old and the new voters.
+    is_from_log_files: bool = False  # If true, a node can be down before any line shows this.
+    without_roles: bool = False  # If true, every node looks like a follower, even a leader.
     only_ends: bool = False
 
     def row(self, name: str) -> Row | None:
-        """Return a node's row."""
+        """Return a node's row, or None if the node isn't in the picture."""
         return next((row for row in self.rows if row.name == name), None)
 
     def is_cut(self, row: Row) -> bool:
-        """Whether to show that a node can't be reached. If two nodes stand forward, nobody would know by which one."""
+        """Return whether to mark a node as cut off. We do this only if there is exactly one leader or candidate."""
         return row.is_cut and sum(other.role != "follower" for other in self.rows) == 1
 
     def without(self, hidden: Collection[str]) -> Picture:
-        """Return the picture without what learners don't know yet: "crowns", "terms" or "members"."""
+        """Return the picture without the things that a lesson hasn't explained yet: "crowns", "terms" or "members"."""
         rows, columns = self.rows, self.columns
         if "crowns" in hidden:
             rows = tuple(replace(row, role="follower") for row in rows)
         if "members" in hidden:
-            # Only the entries of clients are left, and they get new numbers.
+            # We keep only the entries of clients, and number them again from 1.
             own = {it.index for row in rows for it in row.log if not it.command}
             numbers = {index: place for place, index in enumerate((it for it in columns if it not in own), 1)}
             rows = tuple(
@@ -172,19 +183,19 @@ class Picture(Struct, frozen=True):
 
 
 class Knowledge(Protocol):
-    """Says what was committed when."""
+    """Knows which entries were committed at each position of a run."""
 
     def has(self, index: int, term: int, position: int | None = None) -> bool:
-        """Whether an entry was committed when the event at `position` had happened."""
+        """Return whether an entry was committed at or before `position`."""
 
 
 class Stage:
-    """What all pictures of one run share: the order of the rows, the columns, and what was committed when."""
+    """Keeps what all pictures of one run share: the order of the rows, the number of columns, and the commits."""
 
     def __init__(self, timeline: Timeline, commits: Knowledge, order: Sequence[str] = ()) -> None:
         self.timeline = timeline
         self.commits = commits
-        # You compare the picture of a recording with its lines. So no node is dim, and each has its own commit index.
+        # People compare a recording's picture with its lines. So we dim no node, and use each node's own commit index.
         self.is_recording = timeline.header.source == OWN_RAFT
         self.end = timeline.state(len(timeline) - 1)
         self.order = order or _row_order(timeline, self.end)
@@ -193,8 +204,8 @@ class Stage:
         self.width = _log_width(timeline.state(timeline.index_at(timeline.time_of(0))), self.end, self.longest)
 
     def rows(self, cluster: Cluster, position: int, columns: tuple[int, ...]) -> tuple[Row, ...]:
-        """Return all rows as they are after an event."""
-        # A follower of a higher term shows that the others are old leaders, even after its own leader has crashed.
+        """Return a row for each node, as it is after the event at `position`."""
+        # If a node follows a leader of a higher term, all other leaders are old, even if the new leader has crashed.
         known = (node for node in cluster.nodes.values() if node.leader is not None or node.role is LEADER)
         top = max((node.current_term for node in known if node.current_term is not UNKNOWN), default=0)
         top = max(top, self._last_won_term(position))
@@ -226,7 +237,7 @@ class Stage:
             role = "candidate"
         status = "crashed" if node.status is CRASHED else "paused" if node.status is PAUSED else "up"
         log, cells = node.log, []
-        # With two leaders in one term, the same index and term can stand for two different entries.
+        # If a term has two leaders, two different entries can have the same index and term.
         has_rival = role == "leader" and sum(it.current_term == top for it in cluster.leaders()) > 1
         if columns and log.last_index is not UNKNOWN:
             for entry in log.between(max(columns[0], log.snapshot_index + 1), columns[-1]):
@@ -249,13 +260,13 @@ class Stage:
         )  # fmt: skip
 
     def columns(self, cluster: Cluster, lit: int = 0) -> tuple[int, ...]:
-        """Return the indices of the log to show: the last ones, or those around the entry of the beat."""
+        """Return the indices of the entries to show: the last entries, or the entries around the index `lit`."""
         last = _last_index(cluster)
         last = max(self.width, min(last, lit + 1) if lit else last)
         return tuple(range(max(1, last - self.width + 1), last + 1))
 
     def cuts(self, cluster: Cluster) -> tuple[int, ...]:
-        """Return the rows above which the network is cut. A single crashed node gets no line of its own."""
+        """Return the numbers of the rows that get a partition line above them. One crashed node alone gets no line."""
         side_of = {name: number for number, side in enumerate(sides(cluster)) for name in side}
         present = [name for name in self.order if name in side_of]
         side = [side_of[name] for name in present]
@@ -277,7 +288,7 @@ def _last_index(cluster: Cluster) -> int:
 def _log_width(start: Cluster, end: Cluster, longest: int) -> int:
     """Return how many entries the pictures of a run show. Long commands need wide cells."""
     only_terms = {it.text for node in start.nodes.values() for it in node.log.between(1, COLUMNS)} == {""}
-    if (3 if only_terms else COLUMNS) < _last_index(start) <= MANY:  # 3 wide entries fit on every screen
+    if (3 if only_terms else COLUMNS) < _last_index(start) <= MANY:  # Every screen has room for 3 entries.
         return MANY
     return min(COLUMNS if longest < 6 else 4 if longest == 6 else 3, max(3, _last_index(end) or COLUMNS))
 
@@ -292,7 +303,7 @@ def _longest(cluster: Cluster, short: ShortCommands) -> int:
 
 
 def _command(entry: Entry) -> str:
-    """Return a client's command, or "" for Raft's own entries. Some logs tell only how long a command is."""
+    """Return a client's command, or "" for Raft's own entries. If only the size is known, "12 bytes" becomes "12 B"."""
     return "" if entry.kind in ("config", "noop") else re.sub(r" bytes$", " B", entry.text)
 
 
@@ -314,19 +325,19 @@ def _change(cluster: Cluster, node: Node, entry: Entry) -> str:
 
 
 def shortened(text: str) -> str:
-    """Return the beginning of a long command."""
+    """Return the text, cut to at most `LONGEST` characters. A text that was cut ends with "…"."""
     return text if len(text) <= LONGEST else text[: LONGEST - 1] + "…"
 
 
 def snapshot_text(last: int) -> str:
-    """Return which entries a snapshot replaces: "1–15"."""
+    """Return the range of entries that a snapshot replaces, such as "1–15"."""
     if last is UNKNOWN:
         return "1–?"
     return f"1–{last}" if last > 1 else "1"
 
 
 def short_name(name: str) -> str:
-    """Return a name that fits into a disc: "n1", or "L1" for "leader1". A replacement keeps its "+"."""
+    """Return a node's name in at most 3 characters, such as "L1" for "leader1". A final "+" is kept."""
     if re.fullmatch(r"[1-9a-f][0-9a-f]{11,}\+*", name):  # People know a long id by its start.
         return name[:2] + "+" if name.endswith("+") else name[:3]
     if port := re.fullmatch(r"127\.0\.0\.1:(\d\d)(379|380|\d00)", name):  # etcd uses 12380, 22380 and 32380.
@@ -353,9 +364,10 @@ def _row_order(timeline: Timeline, end: Cluster) -> list[str]:
 
 
 def side_by_side(names: list[str], groups: Sequence[list[list[str]]]) -> list[str]:
-    """Return the nodes in such an order that the sides of each partition are neighbours from the start.
+    """Sort the nodes so that the nodes on the same side of a partition are neighbours.
 
-    If no order fits all partitions, the last one decides: a learner has just made it.
+    If no order works for all partitions, the last partition decides, because the user has just made it. More than 7
+    nodes keep their order.
     """
     if not groups or len(names) > 7:
         return names

@@ -1,4 +1,4 @@
-"""Where everything lies in a picture. All numbers are units: a picture is 1080 units high."""
+"""Compute the layout of a picture. All lengths use a scale on which a full picture is 1080 units high."""
 
 from __future__ import annotations
 
@@ -15,14 +15,15 @@ if TYPE_CHECKING:
 HEIGHT: Final = 1080
 WIDTH: Final = 1920
 GAP: Final = 64
-"""So far apart are the two sides of a cut network."""
+"""A partition adds this much space between two rows."""
 PILL: Final = (113, 58)
 
 
 class Places(Struct, frozen=True):
-    """The table of places for one size. Rows take all the height between `top` and `bottom`.
+    """The layout for one size of picture. The rows share the height between `top` and `bottom`.
 
-    Messages turn within the fan between the two lines of nodes, and keep `fan` units away from the discs.
+    Followers are at `line_x`, and leaders and candidates are at `forward_x`. Messages fly between these two columns.
+    They begin and end about `fan` units away from a node.
     """
 
     width: int
@@ -40,11 +41,11 @@ class Places(Struct, frozen=True):
 
     @property
     def right(self) -> float:
-        """Where the right margin begins."""
+        """Return the x at which the right margin begins."""
         return self.width - self.margin
 
     def rows(self, picture: Picture) -> tuple[float, list[float]]:
-        """Return the height of a row, and the middle of each."""
+        """Return the height of one row, and the y of each row's middle."""
         count = max(1, len(picture.rows))
         height = (self.bottom - self.top - GAP * len(picture.cuts)) / count
         found, y = [], self.top + height / 2
@@ -59,7 +60,7 @@ WIDE: Final = Places(WIDTH, 72, 448, 612, 1076, 1168, 136, 268, 938, 5)
 
 
 def wide(columns: int) -> Places:
-    """Return the places for a wide screen. Few entries get wider cells, many entries get narrow ones."""
+    """Return the layout for a wide screen. The more entries it shows, the narrower they are."""
     if columns <= WIDE.columns:
         return replace(WIDE, columns=columns, column=min(212, WIDE.column * WIDE.columns / max(3, columns)))
     left = 560
@@ -69,9 +70,9 @@ def wide(columns: int) -> Places:
 
 
 def narrow(columns: int) -> Places:
-    """Return the places for a phone: the bars lie across the top, and there is room for two entries.
+    """Return the layout for a phone. The majority bars are at the top, and there is room for two entries.
 
-    Many entries show only their terms, and get narrow cells.
+    If a picture has more than five columns, all its entries appear, but they show only their terms.
     """
     if columns > WIDE.columns:
         return replace(
@@ -85,10 +86,10 @@ def narrow(columns: int) -> Places:
 
 
 def fitted(picture: Picture, *, is_narrow: bool, is_still: bool, is_tall: bool = False) -> Places:
-    """Return places that are only as large as a picture needs, with all its entries.
+    """Return a layout that is just large enough for a picture with all its entries.
 
-    A still picture keeps no room for messages, bars or entries that can come later.
-    A narrow picture that is tall has higher rows. Above them, it has room for only one bar or one client.
+    With `is_still`, the layout keeps no room for messages, bars or later entries.
+    With `is_narrow` and `is_tall`, the rows are higher. Only one bar or one client fits above them.
     """
     cells, columns = [cell for row in picture.rows for cell in row.log], len(picture.columns)
     only_terms = columns > WIDE.columns

@@ -1,4 +1,4 @@
-"""Which nodes run, and which of them reach each other."""
+"""Find out which nodes run, which nodes reach each other, and whether they are a majority."""
 
 from __future__ import annotations
 
@@ -39,7 +39,7 @@ _PHRASES: Final = {
 
 
 def share_in_words(count: int, total: int, kind: str) -> str:
-    """Return a count such as "2 of 5 nodes" for a sentence. In Chinese, it is longer than a label."""
+    """Return a count such as "2 of 5 nodes" for use in a sentence. Chinese needs more words there than in a label."""
     return _PHRASES[kind].format(count=count, total=total)
 
 
@@ -49,36 +49,39 @@ def share_of(count: int, total: int, kind: str = "", **values: object) -> str:
 
 
 def runs(cluster: Cluster, name: str) -> bool:
-    """Whether a node runs. A log that doesn't tell counts as yes."""
+    """Return whether a node runs. If its status is unknown, return True."""
     node = cluster.nodes.get(name)
     return node is not None and (node.status is UP or node.status is UNKNOWN)
 
 
 def has_stopped_leading(cluster: Cluster, name: str) -> bool:
-    """Whether a node certainly isn't a leader now. Its followers learn of that later."""
+    """Return whether we know that a node isn't a leader now. Its followers may not have noticed this yet."""
     node = cluster.nodes.get(name)
     return node is not None and (node.status in (CRASHED, REMOVED) or node.role not in (LEADER, UNKNOWN))
 
 
 def config_of(cluster: Cluster, name: str) -> Config:
-    """Return the configuration by which a node counts votes and confirmations."""
+    """Return the configuration that a node uses to count votes and confirmations."""
     config = cluster.nodes[name].config
     return config if config is not UNKNOWN and config.voters else configuration(cluster)
 
 
 def groups(config: Config) -> list[tuple[str, tuple[str, ...]]]:
-    """Return the voters. During a joint change, there are "old" and "new" ones, and each group needs a majority."""
+    """Return (name, voters) for each group that needs a majority. Two groups are "old" and "new". One has no name."""
     return [("old", config.outgoing), ("new", config.voters)] if config.outgoing else [("", config.voters)]
 
 
 def weakest(config: Config, names: Collection[str]) -> tuple[int, int, str]:
-    """Count some nodes in the group that decides: how many they are, of how many, and "", "old" or "new"."""
+    """Return how many of `names` are voters, the number of all voters, and the name of this group of voters.
+
+    The name is normally "". During joint consensus, count only the group with the worse result: "old" or "new".
+    """
     counts = [(sum(name in names for name in group), len(group), title) for title, group in groups(config)]
     return min(counts, key=lambda it: it[0] - majority(it[1]))
 
 
 def enough(config: Config, names: Sequence[str]) -> list[str]:
-    """Return the first nodes that are a majority together, or all if they aren't."""
+    """Take nodes from the start of `names` until they are a majority, and return them. Without one, return all."""
     counts = range(1, len(names) + 1)
     return list(next((names[:n] for n in counts if is_quorum(config, names[:n])), names))
 
@@ -89,12 +92,12 @@ def members(cluster: Cluster) -> list[str]:
 
 
 def loses_all(link: Link) -> bool:
-    """Whether no message gets through a link."""
+    """Return whether a link loses all messages."""
     return link.cut or (link.model is not None and link.model.loss_ppm >= 1_000_000)
 
 
 def reached(cluster: Cluster, name: str) -> list[str]:
-    """Return the voters and learners that can answer a node, itself included."""
+    """Return the running voters and learners that a node reaches in both directions. A node always reaches itself."""
     return [
         other
         for other in config_of(cluster, name).members()
@@ -104,8 +107,10 @@ def reached(cluster: Cluster, name: str) -> list[str]:
 
 
 def sides(cluster: Cluster, *, only_running: bool = False) -> list[list[str]]:
-    """Return the parts of the network, the smallest first. In one part, all nodes reach each other, perhaps through
-    others."""
+    """Return the parts of the network, the smallest first. Two nodes share a part if a chain of links joins them.
+
+    A link that works in only one direction counts, too.
+    """
     left = [name for name in members(cluster) if not only_running or runs(cluster, name)]
     found = []
     while left:

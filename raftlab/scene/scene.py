@@ -1,7 +1,7 @@
-"""What is to be seen at one moment of a beat.
+"""Compute each frame in the animation of a beat. Such a frame is called a scene.
 
-The sentence comes first. After a time to read it, nodes step forward or back, then messages fly, then the result
-appears, and then the picture rests. All times are in milliseconds since the beat began.
+A beat first shows its sentence, and gives people time to read it. Then the nodes move, the messages fly, and the result
+appears. A pause ends the beat. Times such as `at_ms` count from the start of the beat.
 """
 
 from __future__ import annotations
@@ -26,33 +26,33 @@ if TYPE_CHECKING:
     from raftlab.trace import Timeline
 
 WORD_MS: Final = 150
-"""How long a word takes to read."""
+"""People get this much time to read one word."""
 LEAST_READING_MS: Final = 500
 AFTER_A_KEY_MS: Final = 300
-"""A person who has pressed a key waits for something to move."""
+"""If a key press starts a beat, the animation begins after this short time."""
 STEP_MS: Final = 500
-"""A node steps forward or back, a row moves."""
+"""A node or a row needs this time to move to its new position."""
 FLIGHT_MS: Final = 900
 CHANGE_MS: Final = 350
-"""The result appears."""
+"""The result of a beat fades in during this time."""
 LEAST_REST_MS: Final = 1_000
 
 
 ANSWER_MS: Final = 5_000
-"""So long people can think about a question when a film asks it."""
+"""A film gives people this much time to think about a question."""
 
 
 class Flying(Struct, frozen=True):
-    """A flight and how far it is: 0 when it leaves, 1 when it arrives."""
+    """A message on its way. `progress` is 0 at the sender and 1 at the receiver."""
 
     flight: Flight
     progress: float
 
 
 class Scene(Struct, frozen=True):
-    """One moment. The picture changes from `before` to `after`, and `change` says how far: 0 to 1.
+    """One frame of an animation. While `change` goes from 0 to 1, the picture `before` turns into `after`.
 
-    If the beat is a question, one of its options can be lit, and in the end the right one is revealed.
+    If the beat is a question, `lit` is the highlighted option. `is_revealed` says whether the answer is visible.
     """
 
     sentence: str
@@ -70,11 +70,11 @@ class Scene(Struct, frozen=True):
 
 
 ARRIVED_US: Final = 300_000
-"""After this time, the messages of a beat have arrived."""
+"""We assume that the messages of a beat arrive within this time."""
 
 
 class Show:
-    """The beats of a run, or of a part of it, and what is to be seen at each moment of them."""
+    """Plays the beats of a run, or of a part of a run. It returns the scene for any time in a beat."""
 
     def __init__(
         self,
@@ -105,7 +105,7 @@ class Show:
         self.terms = tuple(self._term(beat) for beat in self.beats)
 
     def ask_at_end(self, asked: Beat) -> None:
-        """Ask the question of another show's beat after the last beat."""
+        """Add a last beat with the question of `asked`, which is a beat of another show."""
         last = self.beats[-1]
         self.beats.append(replace(asked, position=last.position, at_us=last.at_us, facts={"of": last}))
         self.terms += self.terms[-1:]
@@ -115,7 +115,7 @@ class Show:
         return max((node.current_term for node in nodes if isinstance(node.current_term, int)), default=0)
 
     def act(self, number: int) -> Act:
-        """Return what the beat of that number shows, from 0."""
+        """Return the pictures and messages of a beat. The first beat has the number 0."""
         if number not in self._acts:
             act = self._whole_act(number)
             if self.hidden:
@@ -126,25 +126,26 @@ class Show:
         return self._acts[number]
 
     def _with_cuts(self, picture: Picture, number: int) -> Picture:
-        """Return the picture with the partitions that a lecture gives for this beat."""
+        """Return the picture with the partition lines that the lecture's author has set for this beat."""
         above = {node for node, beats in self._cuts if number in beats}
         return replace(picture, cuts=tuple(at for at, row in enumerate(picture.rows[:-1], 1) if row.name in above))
 
     def _whole_act(self, number: int) -> Act:
-        """Return what a beat shows, with all that learners don't know yet."""
+        """Return the pictures and messages of a beat, before `act` removes the hidden details."""
         act = self._director.act(self.beats[number])
         if self.beats[number].kind == "elect.start" and number + 1 < len(self.beats):
-            # A person can act before the next beat. A node that hears the request later must keep its term.
+            # The user can interrupt the run before the next beat.
+            # So a node that hasn't received the vote request by then must keep its old term in the picture.
             nodes = self.timeline.state(self.beats[number + 1].position).nodes
             pairs = ((act.start.row(new.name) or new, new) for new in act.end.rows)
             rows = (
                 old if old.name in nodes and nodes[old.name].current_term == old.term else new for old, new in pairs
             )
             act = replace(act, end=replace(act.end, rows=tuple(rows)))
-        if self._director.stage.is_recording:  # There, a term or a commit index can really fall.
+        if self._director.stage.is_recording:  # In a recording, a term or a commit index can really fall.
             return act
         if number and self._start_us(number) - self.beats[number - 1].at_us < SOON_US:
-            # The beat before has shown what happens a moment later. The picture never goes back.
+            # The previous beat may have shown a slightly later state. The picture must not jump back in time.
             before = (self._whole_act if self.hidden else self.act)(number - 1).end
             act = Act(_not_before(act.start, before, act.end), _not_before(act.end, before, act.end), act.flights)
         return act
@@ -155,13 +156,13 @@ class Show:
         return self.beats[number].at_us if start is None else self.timeline.time_of(start)
 
     def best_scene(self) -> Scene:
-        """Return the result of the beat that matters most, for a small picture of the whole run."""
+        """Return the final scene of the most important beat. It serves as a preview of the whole run."""
         beats = self.beats[:-1] or self.beats
         number = max(range(len(beats)), key=lambda it: (beats[it].question is None, beats[it].weight))
         return self.scene(number, self.result_ms(number))
 
     def landings(self, number: int) -> list[tuple[int, Picture]]:
-        """Return what the picture becomes each time that something lands, and when: after the first one has left."""
+        """Return the time and the new picture for each arrival of messages. Times count from the first send, in ms."""
         if number not in self._landings:
             act, picture, found = self.act(number), self.act(number).start, list[tuple[int, Picture]]()
             times = sorted({flight.after_ms + FLIGHT_MS for flight in act.flights}) or [0]
@@ -174,7 +175,7 @@ class Show:
         return self._landings[number]
 
     def last_of(self, number: int) -> int:
-        """Return the last event that a beat shows, with the messages that arrive in it."""
+        """Return the position of the last event that a beat shows. This includes the arrival of its messages."""
         beat, timeline = self.beats[number], self.timeline
         last = self._director.after(max(beat.position, beat.facts.get("last", 0)))
         if not self.act(number).flights:
@@ -186,11 +187,11 @@ class Show:
         return max(last, arrived)
 
     def moment(self, number: int) -> tuple[Timeline, int] | None:
-        """Return the run of a beat and its last event. None: the beat doesn't show one run."""
+        """Return the timeline of a beat and the position of its last event, or None if it has no single timeline."""
         return self.timeline, self.last_of(number)
 
     def reading_ms(self, number: int, *, by_key: bool = False) -> int:
-        """Return how long the sentence stands before anything moves."""
+        """Return how long people can read the sentence before anything moves."""
         words = words_to_read(self.beats[number].sentence)
         return AFTER_A_KEY_MS if by_key else max(LEAST_READING_MS, WORD_MS * words)
 
@@ -204,11 +205,11 @@ class Show:
         return steps + flights + change
 
     def result_ms(self, number: int, *, by_key: bool = False) -> int:
-        """Return when the movement of a beat is over, and its result is to be seen."""
+        """Return the time at which the animation of a beat ends and its result is visible."""
         return self.reading_ms(number, by_key=by_key) + self.moving_ms(number)
 
     def duration_ms(self, number: int, *, by_key: bool = False) -> int:
-        """Return how long a beat takes, with the time to rest."""
+        """Return how long a beat takes, including the pause at its end."""
         words = words_to_read(self.beats[number].sentence)
         rest = max(LEAST_REST_MS, WORD_MS * words)
         question = self.beats[number].question
@@ -217,7 +218,7 @@ class Show:
         return self.result_ms(number, by_key=by_key) + rest
 
     def shown_before(self, number: int) -> Picture:
-        """Return what is to be seen when a beat begins."""
+        """Return the picture that is on the screen when a beat begins."""
         return self.act(number - 1).end if number else self.act(number).start
 
     def scene(
@@ -229,12 +230,12 @@ class Show:
         lit: int | None = None,
         is_revealed: bool | None = None,
     ) -> Scene:
-        """Return the scene at a time of a beat.
+        """Return the scene `at_ms` milliseconds after the start of a beat.
 
         Args:
-            by_key: a person has begun this beat, so something moves sooner.
-            lit: which option of a question is lit.
-            is_revealed: whether the answer is shown. None: after the time to think.
+            by_key: If true, a key press has started the beat, so the animation begins sooner.
+            lit: This option of the question is highlighted.
+            is_revealed: If true, the answer is visible. With None, it appears after people had time to think.
         """
         beat, act = self.beats[number], self.act(number)
         before = self.shown_before(number)
@@ -271,7 +272,10 @@ class Show:
 
 
 def _not_before(picture: Picture, before: Picture, end: Picture) -> Picture:
-    """Return a picture with all that an earlier one has shown: terms, committed entries, and copies that stay."""
+    """Return `picture` with the progress that the picture `before` has already shown.
+
+    Terms don't fall, and committed entries stay committed. An entry stays visible if both `before` and `end` have it.
+    """
     rows = []
     for row in picture.rows:
         old, last = before.row(row.name), end.row(row.name)
@@ -294,6 +298,6 @@ def _not_before(picture: Picture, before: Picture, end: Picture) -> Picture:
 
 
 def ease(part: float) -> float:
-    """Begin slowly and end slowly."""
+    """Map a progress from 0 to 1 onto a curve that begins slowly and ends slowly."""
     part = min(1.0, max(0.0, part))
     return part * part * (3 - 2 * part)

@@ -1,7 +1,7 @@
-"""The few shapes that pictures are made of, and how one picture turns into the next.
+"""Define the shapes that pictures consist of, and animate the change from one picture to the next.
 
-Each shape has a key that says what it is, such as "n1 disc". Between two pictures, shapes with the same key move and
-change their colour, and the others appear or disappear. So no picture needs a motion of its own.
+Each shape has a key, such as "n1 disc". If a key is in both pictures, its shape moves and changes colour. All other
+shapes fade in or out. So no picture needs its own animation code.
 """
 
 from __future__ import annotations
@@ -22,7 +22,7 @@ DOTTED: Final = 2
 
 
 class Shape(Struct, frozen=True, array_like=True, tag=True):
-    """The base of all shapes. Places and sizes are in units: a picture is 1080 units high."""
+    """The base class of all shapes. Positions and sizes use a scale on which a full picture is 1080 units high."""
 
     key: str
     opacity: float
@@ -55,7 +55,7 @@ class Circle(Shape, frozen=True):
 
 
 class Path(Shape, frozen=True):
-    """A line through some points; `fill` makes it a closed area."""
+    """A line through some points. If `fill` has a colour, the line encloses a filled area."""
 
     points: tuple[float, ...]
     line: str = ""
@@ -65,9 +65,9 @@ class Path(Shape, frozen=True):
 
 
 class Text(Shape, frozen=True):
-    """A text whose baseline begins ("start"), has its middle ("middle") or ends ("end") at (x, y).
+    """A text on the baseline `y`. `align` says whether its "start", "middle" or "end" is at `x`.
 
-    Parts in backticks are code. `bold` is semibold, `mono` a text of code as a whole.
+    Parts in backticks use the font for code. If `mono` is true, the whole text uses this font.
     """
 
     x: float
@@ -81,7 +81,7 @@ class Text(Shape, frozen=True):
 
 
 def between(before: Sequence[Shape], after: Sequence[Shape], part: float) -> list[Shape]:
-    """Return the shapes on the way from one picture to the next; `part` is between 0 and 1."""
+    """Return the shapes at a moment of the change from `before` to `after`. `part` goes from 0 to 1."""
     old = {shape.key: shape for shape in before}
     new = {shape.key for shape in after}
     leaving = max(0.0, 1 - 2 * part)
@@ -100,7 +100,7 @@ def between(before: Sequence[Shape], after: Sequence[Shape], part: float) -> lis
 
 
 def faded(shape: Shape, part: float) -> Shape:
-    """Return a shape with a part of its opacity."""
+    """Return the shape with its opacity multiplied by `part`."""
     return replace(shape, opacity=shape.opacity * part)
 
 
@@ -108,7 +108,7 @@ _LENGTHS: Final = frozenset({"width", "height", "radius", "line_width", "size"})
 
 
 def moved(shapes: Iterable[Shape], x: float, y: float, scale: float = 1, name: str = "") -> list[Shape]:
-    """Return shapes at another place, perhaps smaller, and with another name before their keys."""
+    """Return the shapes scaled by `scale` and then moved by (x, y). Put the prefix `name` before their keys."""
     found: list[Shape] = []
     for shape in shapes:
         values: list[Any] = []
@@ -128,7 +128,7 @@ def moved(shapes: Iterable[Shape], x: float, y: float, scale: float = 1, name: s
 
 
 def _mixed(one: Shape, other: Shape, part: float) -> Shape:
-    """Return a shape between two of the same kind."""
+    """Interpolate between two shapes of the same class. `part` goes from 0 (`one`) to 1 (`other`)."""
     values: list[Any] = []
     for field in other.__struct_fields__:
         a, b = getattr(one, field), getattr(other, field)

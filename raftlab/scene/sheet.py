@@ -1,4 +1,4 @@
-"""A sheet: what a lesson shows that isn't a running cluster, as plain values. It knows no display."""
+"""Describe a sheet as plain data. A lesson uses a sheet to show a table or nodes without a running cluster."""
 
 from __future__ import annotations
 
@@ -19,10 +19,10 @@ ENTRY_LOOKS = ("filled", "dashed")
 
 
 class Box(Struct, frozen=True):
-    """One field of a table.
+    """One cell of a table.
 
-    "filled" and "dashed" look like log entries of the term `colour`. A "bar" is `part` (0 to 1) of the longest
-    possible one, and its text follows it.
+    With the look "filled" or "dashed", the cell looks like a log entry of the term `colour`.
+    With the look "bar", it shows a bar and then its text. `part` is the bar's length, from 0 to 1.
     """
 
     text: str = ""
@@ -32,14 +32,14 @@ class Box(Struct, frozen=True):
 
 
 Rows = tuple[tuple[Box, ...], ...]
-"""A table. The last text of a row can run through the columns after it."""
+"""The rows of a table. The last text of a row can extend into the following columns."""
 
 
 class Sheet(Struct, frozen=True):
-    """A sentence and its reason, above nodes that move (`act`), above a table. One of the two can be missing.
+    """A sentence and its reason, then animated nodes (`act`), then a table. The nodes or the table can be missing.
 
-    `cursor` is the row that the learner points at. A long table scrolls, so that this row is always seen.
-    `moves` has a move for each row, which puts the cursor there.
+    `cursor` is the row that the user has selected. A long table scrolls to keep this row visible.
+    `moves` has a command for each row. This command puts the cursor on the row.
     """
 
     sentence: str = ""
@@ -51,7 +51,7 @@ class Sheet(Struct, frozen=True):
 
 
 class SheetShow(Show):
-    """Sheets that follow each other, with the same times and movements as the beats of a run."""
+    """Plays a series of sheets with the same timing and animation as the beats of a run."""
 
     def __init__(self, sheets: Sequence[Sheet]) -> None:
         self.sheets = sheets

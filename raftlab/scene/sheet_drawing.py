@@ -16,14 +16,14 @@ if TYPE_CHECKING:
     from raftlab.scene.sheet import Sheet
 
 ROW: Final = 52
-"""The height that a row needs for text of the usual size."""
+"""A row needs this height for text of the normal size."""
 _SIZE: Final = 36
 _LEAST_BAR: Final = 500
 _LETTERS: Final = 80
 
 
 def draw_table(sheet: Sheet, theme: Theme, width: float, height: float) -> list[Shape]:
-    """Return a table that begins at (0, 0) and fits into a room. A long one shows the rows around its cursor."""
+    """Return the shapes of a table at (0, 0), scaled to fit. A long table shows only the rows near the cursor."""
     count = len(sheet.rows) if sheet.cursor is None else max(3, int(height / ROW / 0.85))
     first = max(0, min((sheet.cursor or 0) - count // 2, len(sheet.rows) - count))
     rows = sheet.rows[first : first + count]
@@ -65,5 +65,5 @@ def draw_table(sheet: Sheet, theme: Theme, width: float, height: float) -> list[
 
 
 def _short(text: str) -> str:
-    """Return the beginning of a long text, which would make the whole table too small."""
+    """Shorten a long text. Otherwise the whole table would have to shrink too much."""
     return cut(text, _LETTERS)

@@ -1,4 +1,4 @@
-"""Short texts for recorded commands that are dicts or structs. Their first letters are mostly the same."""
+"""Shorten recorded commands that are dicts or structs. Cutting off their ends would make them all look the same."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ _WORD: Final = re.compile(r"""("[^"]*"|'[^']*'|[^\s,:=(){}\[\]]+)([:=]?)""")
 
 
 class ShortCommands:
-    """Leaves out the names of fields, and the values that the first commands of a recording all share."""
+    """Shortens a command. It removes the names of fields, and the values that are equal in all early commands."""
 
     def __init__(self, timeline: Timeline) -> None:
         self._is_recording = timeline.header.source == OWN_RAFT
@@ -32,7 +32,7 @@ class ShortCommands:
         self._shared = samples[0].intersection(*samples) if samples else set()
 
     def __call__(self, text: str) -> str:
-        """Return "x 7" for "{'op': 'put', 'key': 'x', 'value': 7}". A plain command stays as it is."""
+        """Shorten "{'op': 'put', 'key': 'x', 'value': 7}" to "x 7" if all commands are puts. Keep a plain command."""
         values = _values(text) if self._is_recording else []
         own = [it for place, it in enumerate(values) if (place, it) not in self._shared]
         return " ".join(own or values).strip() or text

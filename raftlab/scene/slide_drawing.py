@@ -1,4 +1,4 @@
-"""Draw a slide as shapes. From the top: sentence, text, title, nodes, table, and the options of a question."""
+"""Draw a slide as shapes. From top to bottom, it has a sentence, text, a title, nodes, a table and options."""
 
 from __future__ import annotations
 
@@ -24,11 +24,11 @@ if TYPE_CHECKING:
 
 _ROOM: Final = WIDTH - 144
 _ABOVE: Final = 64
-"""The room above the first node, for its crown and the numbers of the entries."""
+"""The first node needs this much room above it, for its crown and the indices of the entries."""
 _BELOW: Final = 48
-"""The room below the last node, for the count of its bar."""
+"""The last node needs this much room below it, for the label of its majority bar."""
 _READABLE: Final = 0.8
-"""A question keeps the whole text only if nodes and table keep this part of their size."""
+"""If the nodes and the table would shrink below this scale, a slide with a question hides its paragraphs."""
 
 
 def _height(picture: Picture) -> float:
@@ -38,12 +38,12 @@ def _height(picture: Picture) -> float:
 
 
 class SlideDrawing(Drawing):
-    """Draws slides, and all other scenes as `Drawing` does."""
+    """Draws slides. It draws all other scenes in the same way as `Drawing`."""
 
     def __init__(self, theme: Theme) -> None:
         super().__init__(theme)
         self._nodes: Drawing | None = None
-        self._room = (0.0, 0.0, 1.0)  # the top, the bottom and the scale of the nodes
+        self._room = (0.0, 0.0, 1.0)  # These are the top, the bottom and the scale of the area for the nodes.
         self._still: tuple[object, list[Shape]] = (None, [])
 
     def frame(self, scene: Scene) -> Frame:
@@ -84,7 +84,7 @@ class SlideDrawing(Drawing):
         return WIDTH * (1 - scale) / 2 + drawing.painting(picture).x(row) * scale
 
     def _nodes_in(self, top: float, bottom: float, scale: float) -> Drawing:
-        """Return a drawing whose nodes fill this room after they are scaled."""
+        """Return a `Drawing` whose nodes fill the space from `top` to `bottom` after they are scaled by `scale`."""
         scale = max(0.1, scale)
         top, bottom = top / scale + _ABOVE, bottom / scale - _BELOW
         if self._nodes is None or self._room != (top, bottom, scale):
@@ -93,7 +93,7 @@ class SlideDrawing(Drawing):
         return self._nodes
 
     def _words(self, slide: Slide, text: Sequence[str]) -> tuple[list[Shape], float]:
-        """Return the text and the titles of a slide, and where they end."""
+        """Return the shapes of a slide's text and titles, and the y at which they end."""
         found, y = list[Shape](), 144.0 if text and not slide.question else 184.0
         for paragraph in (*text, *slide.items):
             is_code = paragraph.startswith(" ")
@@ -116,7 +116,7 @@ class SlideDrawing(Drawing):
         for place, (_, whole) in enumerate(slide.clusters):
             picture = replace(whole, bars=(), client=None)
             places = replace(narrow(len(picture.columns)), top=top, bottom=bottom)
-            if 2 < len(picture.columns) <= COLUMNS:  # nothing flies here, so there is room for one more entry
+            if 2 < len(picture.columns) <= COLUMNS:  # No messages fly here, so one more entry fits.
                 places = replace(places, line_x=250, log_x=342, columns=3)
             shapes = Painting(self.theme, picture, picture, places).shapes()
             key = f"cluster {place} "  # not for people

@@ -1,4 +1,4 @@
-"""Slides: a step of a lesson as a lecture hall sees it. They know no display."""
+"""Describe slides as plain data. A slide shows one step of a lesson in a lecture."""
 
 from __future__ import annotations
 
@@ -20,11 +20,13 @@ if TYPE_CHECKING:
 
 
 class Slide(Struct, frozen=True):
-    """A sheet, with the paragraphs of `text` above its nodes. A paragraph that begins with spaces is a line of code.
+    """A sheet with the paragraphs of `text` above its nodes. A paragraph that begins with spaces is a line of code.
 
-    `items` are the parts of a question, such as sentences to put in order. `title` names the nodes or the table.
-    `clusters` are shown side by side with their titles, in place of the sheet's nodes.
-    `moment` is the run and the event that the nodes show. A teacher can go on from there.
+    Attributes:
+        title: This is the heading of the nodes or of the table.
+        moment: The nodes show this timeline at this position. A teacher can continue the run from there.
+        clusters: These pictures appear side by side with their titles, instead of the sheet's nodes.
+        items: These texts belong to a question, such as sentences to put in order.
     """
 
     sheet: Sheet
@@ -37,13 +39,13 @@ class Slide(Struct, frozen=True):
 
 
 class SlideScene(Scene, frozen=True, kw_only=True):
-    """One moment of a slide."""
+    """One frame in the animation of a slide."""
 
     slide: Slide
 
 
 class SlideShow(SheetShow):
-    """Slides that follow each other, one for each beat."""
+    """Plays a series of slides. Each slide is one beat."""
 
     def __init__(self, slides: Sequence[Slide]) -> None:
         super().__init__([it.sheet for it in slides])
@@ -57,7 +59,7 @@ class SlideShow(SheetShow):
         return self.slides[number].moment
 
     def _goes_on(self, number: int) -> bool:
-        """Whether a slide tells more about the nodes of the slide before it."""
+        """Return whether a slide continues the animation of the previous slide."""
         slide, before = self.slides[number], self.slides[number - 1]
         return bool(number and slide.sheet.act and before.sheet.act and slide.title == before.title and not slide.text)
 
@@ -73,6 +75,6 @@ class SlideShow(SheetShow):
         slide = self.slides[number]
         if self._goes_on(number) and at_ms < self.result_ms(number, by_key=by_key):
             before = self.sheets[number - 1]
-            if len(before.rows) == len(slide.sheet.rows):  # the table must not tell the result before the nodes do
+            if len(before.rows) == len(slide.sheet.rows):  # The table must not show the result before the nodes do.
                 slide = replace(slide, sheet=before)
         return SlideScene(*astuple(super().scene(number, at_ms, by_key=by_key, **answer)), slide=slide)

@@ -1,7 +1,7 @@
-"""Tables below a lesson's cluster: what the state machines have, and what the clients know.
+"""Make the tables below a lesson's cluster, such as the values on each node or the answers that clients got.
 
-A table has one row for each name that the lesson gives it. So its height never changes, and the picture stays in place.
-Each row is clear without the heading, because a small screen has no room for headings.
+A table has one row for each name that the lesson lists. So its height never changes, and the picture doesn't jump. Each
+row must be clear without the heading, because a small screen has no room for headings.
 """
 
 from __future__ import annotations
@@ -29,14 +29,17 @@ _DOWN: Final = tr_as("node", "down")
 
 
 class Table(Struct, frozen=True):
-    """One of KINDS, for some keys or clients. After `timeout_us` without an answer, a client stops listening."""
+    """A table of one of the `KINDS`, with a row for each key, node or client in `names`.
+
+    If a client gets no answer within `timeout_us`, its row shows a timeout.
+    """
 
     kind: str
     names: tuple[str, ...]
     timeout_us: int | None = None
 
     def rows(self, timeline: Timeline, position: int, *, heading: bool = False) -> Rows:
-        """Return the table as it is after an event."""
+        """Return the rows of the table after the event at `position`."""
         title, make = KINDS[self.kind]
         names = (tr(it) if self.kind == "round-trips" else tr("you") if it == "you" else it for it in self.names)
         rows = [(Box(name), *row) for name, row in zip(names, make(self, timeline, position), strict=True)]
@@ -98,7 +101,7 @@ def _hears(table: Table, timeline: Timeline, position: int) -> Iterator[tuple[Bo
 def _times(
     table: Table, cluster: Cluster, time_us: Callable[[Node], int | None], full_us: int = 1
 ) -> Iterator[tuple[Box, ...]]:
-    """Yield a bar for each node. A name can say more after the node: "n1 in Paris"."""
+    """Yield a row with a time bar for each node. In a name such as "n1 in Paris", the first word is the node."""
     nodes = [cluster.nodes.get(name.partition(" ")[0]) for name in table.names]
     times = [time_us(node) if node and runs(cluster, node.name) else None for node in nodes]
     full_us = max([full_us, *filter(None, times)])
@@ -165,7 +168,7 @@ def _time_left(cluster: Cluster, lease: str) -> str:
 
 
 class _Request(Struct):
-    """A request, its last try, and the answer to this try."""
+    """A client's request: its first try, its last try, and the answer to the last try."""
 
     first: e.ClientAsked
     last: e.ClientAsked
@@ -191,7 +194,7 @@ def _requests(timeline: Timeline, position: int) -> list[_Request]:
             case e.EntriesApplied():
                 outcomes.update(enumerate((result.outcome for result in event.results), event.first))
             case e.ClientAnswered() | e.ReadAnswered() if request := found.get((event.client, event.sequence)):
-                # An old leader can give up a try after the new one has answered the next try.
+                # An old leader can report a failure after the new leader has answered a later try. We keep the success.
                 if request.answer is None or request.answer.look == "bad":
                     request.answer, request.answered_us = _answer(event, outcomes), event.at_us
     return list(found.values())
@@ -245,7 +248,7 @@ def _clients(table: Table, timeline: Timeline, position: int) -> Iterator[tuple[
 
 
 _IN_ONE_ROW: Final = {"timers": tr("timers"), "disks": tr("disks"), "round-trips": tr("round trips")}
-"""On a small screen, these tables have only numbers, and no bars."""
+"""On a small screen, each of these tables becomes one row of numbers without bars."""
 KINDS: Final = {
     "timers": (tr("The time until each election timer runs out"), _timers),
     "disks": (tr("The time that each disk needs for an fsync"), _disks),
@@ -257,4 +260,4 @@ KINDS: Final = {
     "hears": (tr("The links that work"), _hears),
     "clients": (tr("What the clients know"), _clients),
 }
-"""The word in lesson.yaml for each table, its heading, and the function that makes its rows."""
+"""This maps a table's name in lesson.yaml to its heading and to the function that makes its rows."""

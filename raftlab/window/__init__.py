@@ -1,4 +1,4 @@
-"""The window for a lecture hall, and pictures and films in files. Only this package knows pygame."""
+"""Show lectures in a window, and write pictures and films to files. Only this package uses pygame."""
 
 import os
 

@@ -1,6 +1,7 @@
-"""Pictures and films in files, without a display: .png, .gif, .mp4, and storyboards as .png or .pdf.
+"""Write pictures and films to .png, .gif and .mp4 files, and storyboards to .png or .pdf. This needs no display.
 
-A film is written while it is drawn, so its length doesn't matter. The same run gives the same film.
+Each frame is written as soon as it is drawn, so even a long film needs little memory. The same run always gives the
+same film.
 """
 
 from __future__ import annotations
@@ -18,7 +19,7 @@ from raftlab.language import tr
 from raftlab.scene.slide_drawing import SlideDrawing
 from raftlab.window.paint import Painter
 
-# Set before pygame is used: nothing here needs a display.
+# Nothing here needs a display. We must set this variable before pygame starts.
 os.environ.setdefault("SDL_VIDEODRIVER", "dummy")
 
 import pygame
@@ -38,10 +39,10 @@ _ON_A_PAGE: Final = 8
 
 
 def check_export(path: Path, endings: tuple[str, ...]) -> None:
-    """Refuse a file that can't be written, before any work is done.
+    """Check the name and the folder of an output file before the slow drawing begins.
 
     Raises:
-        RaftlabError: its ending isn't known, there is no folder, or a film needs ffmpeg and there is none.
+        RaftlabError: The name has the wrong ending, the folder doesn't exist, or ffmpeg is missing for an .mp4 file.
     """
     if path.suffix.lower() not in endings:
         raise RaftlabError(
@@ -59,7 +60,7 @@ def check_export(path: Path, endings: tuple[str, ...]) -> None:
 
 
 def _ffmpeg() -> str:
-    """Return the program that writes films: the system's own, or the one of the extra `video`."""
+    """Return the path of ffmpeg. Prefer the system's program to the one in the package `imageio-ffmpeg`."""
     found = shutil.which("ffmpeg")
     if found is None:
         try:
@@ -73,7 +74,7 @@ def _ffmpeg() -> str:
 
 
 class Film:
-    """Draws the moments of a show, one after the other."""
+    """Draws the frames of a show on a pygame surface."""
 
     def __init__(self, show: Show, theme: Theme, size: tuple[int, int]) -> None:
         self.show = show
@@ -82,12 +83,12 @@ class Film:
         self._surface = pygame.Surface(size)
 
     def picture(self, beat: int, at_ms: float) -> pygame.Surface:
-        """Return one moment. The same surface is used again for the next one."""
+        """Draw the frame at `at_ms` in a beat, and return the surface. The next call overwrites this surface."""
         self._painter.paint(self._drawing.frame(self.show.scene(beat, at_ms)), self._surface)
         return self._surface
 
     def frames(self, fps: int, progress: Progress | None = None) -> Iterator[pygame.Surface]:
-        """Return all pictures of a film. `progress` gets the part of the film that is done."""
+        """Yield all frames of the film. Before each frame, call `progress` with a number from 0 to 1."""
         lengths = [self.show.duration_ms(number) for number in range(len(self.show.beats))]
         total, before, number = sum(lengths), 0, 0
         for place in range(round(total * fps / 1000)):
@@ -103,10 +104,10 @@ class Film:
 def export(
     show: Show, path: Path, theme: Theme, size: tuple[int, int], fps: int = 30, progress: Progress | None = None
 ) -> None:
-    """Draw a show into a file: a film, or the last picture as .png.
+    """Write a show to a .gif or .mp4 file as a film, or write its last picture to a .png file.
 
     Raises:
-        RaftlabError: the file can't be written.
+        RaftlabError: The file can't be written.
     """
     check_export(path, ENDINGS)
     film = Film(show, theme, size)
@@ -132,14 +133,14 @@ def _new_file(path: Path) -> Iterator[IO[bytes]]:
 
 
 def _write_gif(film: Film, file: IO[bytes], fps: int, progress: Progress | None) -> None:
-    """Write the part of each picture that has changed. Pillow's own writer keeps all pictures in memory."""
+    """Write a GIF frame by frame, with only the area that changed. Pillow's own writer keeps all frames in memory."""
     before = None
     for image in map(_image, film.frames(fps, progress)):
         box = (0, 0, *image.size) if before is None else ImageChops.difference(before, image).getbbox() or (0, 0, 1, 1)
         part = image.crop(box).quantize(255, dither=Image.Dither.NONE)
         if before is None:
             file.writelines(GifImagePlugin.getheader(part, info={"loop": 0})[0])
-        duration_ms = round(100 / fps) * 10  # GIF counts in hundredths of a second
+        duration_ms = round(100 / fps) * 10  # A GIF counts time in hundredths of a second.
         file.writelines(GifImagePlugin.getdata(part, box[:2], duration=duration_ms, include_color_table=True))
         before = image
     file.write(b";")
@@ -161,7 +162,7 @@ def _write_mp4(frames: Iterator[pygame.Surface], file: IO[bytes], path: Path, si
             process.stdin.write(surface.get_buffer())  # type: ignore[call-overload]
         process.stdin.close()
     except BrokenPipeError:
-        pass  # ffmpeg has stopped, and says why
+        pass  # ffmpeg has stopped. We report its error message below.
     except BaseException:
         process.kill()
         raise
@@ -176,10 +177,10 @@ def _write_mp4(frames: Iterator[pygame.Surface], file: IO[bytes], path: Path, si
 
 
 def storyboard(shows: Sequence[Show], path: Path, theme: Theme) -> None:
-    """Put the result of each beat of some shows on pages, for a handout.
+    """Write a handout with the final picture of each beat of these shows, two pictures in each row.
 
     Raises:
-        RaftlabError: the file can't be written.
+        RaftlabError: The file can't be written.
     """
     check_export(path, STORYBOARDS)
     width, height, gap = 960, 540, 40

@@ -1,7 +1,7 @@
-"""Put the shapes of a frame onto a pygame surface.
+"""Paint the shapes of a frame on a pygame surface.
 
-Round things and texts are drawn four times as large and scaled down once, and then kept. What stands still is painted
-once and kept as a whole, so most frames cost one copy and a few small pieces.
+To get smooth edges, we draw shapes and texts four times as large, scale them down, and cache them. We also cache the
+part of the frame that doesn't move. So most frames need only one large copy and a few small ones.
 """
 
 from __future__ import annotations
@@ -31,16 +31,16 @@ if TYPE_CHECKING:
     from raftlab.scene.shapes import Shape
 
 FINE: Final = 4
-"""How many times larger a piece is drawn before it is scaled down."""
+"""A shape is drawn this many times larger and then scaled down, so that its edges are smooth."""
 KEPT: Final = 3_000
 _CHINESE: Final = re.compile(f"({CHINESE}+)")
 
 
 def check_pygame() -> None:
-    """Make sure that pygame is pygame-ce: other packages replace it with classic pygame without a word.
+    """Check that pygame is pygame-ce. Installing another package can silently replace it with classic pygame.
 
     Raises:
-        RaftlabError: it is classic pygame.
+        RaftlabError: Classic pygame is installed.
     """
     if not getattr(pygame, "IS_CE", False):
         raise RaftlabError(
@@ -69,9 +69,8 @@ class Painter:
         self._background = pygame.Surface(size)
 
     def paint(self, frame: Frame, surface: pygame.Surface) -> None:
-        """Paint a frame."""
         if frame.still is self._again and frame.still is not self._still:
-            # The same picture for the second time: it stands still, so keep it.
+            # These shapes are the same as in the last frame, so we cache their image.
             self._background.fill(rgb(self.ground))
             self._shapes(frame.still, self._background)
             self._still = frame.still
@@ -89,7 +88,7 @@ class Painter:
                 _PAINT[type(shape)](self, shape, surface)
 
     def _put(self, surface: pygame.Surface, piece: pygame.Surface, x: float, y: float, opacity: float) -> None:
-        """Blit a piece whose left upper corner is at (x, y) in units."""
+        """Copy `piece` onto the surface, with its top left corner at (x, y) in picture units."""
         piece.set_alpha(round(255 * opacity))
         surface.blit(piece, (round(self.left + x * self.scale), round(self.top + y * self.scale)))
 
@@ -145,7 +144,7 @@ class Painter:
         self._put(surface, piece, circle.x - half, circle.y - half, circle.opacity)
 
     def _ring(self, big: pygame.Surface, middle: float, radius: int, line: int, circle: Circle) -> None:
-        """Draw a ring whose line has its middle on the radius."""
+        """Draw the outline of a circle. Half of the line's width is inside the radius, and half is outside."""
         colour = rgb(circle.line)
         if circle.style == SOLID:
             pygame.draw.circle(big, colour, (middle, middle), radius + line / 2, line)
@@ -237,7 +236,7 @@ class Painter:
                 part_size = size if text.mono or not code else size * CODE_SIZE
                 font = self._font(_font_file(part, bold=text.bold, mono=code), part_size)
                 if _CHINESE.match(part) and font.metrics("\u9fff")[0] in font.metrics(part):
-                    font = self._font("NotoSansSC-Regular.otf", part_size)  # the bold font lacks a character
+                    font = self._font("NotoSansSC-Regular.otf", part_size)  # The bold font lacks a character.
                 key = ("text", part, text.bold, code, round(part_size * self.scale * FINE), text.colour)
                 pieces.append((self._kept(key, lambda font=font, part=part: _word(font, part, text.colour)), font))  # type: ignore[misc]
         width = sum(piece.get_width() for piece, _ in pieces)
@@ -261,14 +260,14 @@ def _word(font: pygame.font.Font, text: str, colour: str) -> pygame.Surface:
 
 
 def _clear(size: tuple[int, int], colour: str) -> pygame.Surface:
-    """Return an empty surface. Its invisible pixels have a colour, since scaling mixes it into the edges."""
+    """Return a transparent surface. Its pixels still get a colour, because scaling mixes them into a shape's edges."""
     surface = pygame.Surface(size, pygame.SRCALPHA)
     surface.fill((*rgb(colour), 0))
     return surface
 
 
 def _cut_gaps(frame: pygame.Surface, line: int, dash: int, gap: int, radius: int) -> None:
-    """Make an outline dashed. The corners stay whole."""
+    """Cut gaps into a rectangle's outline to make it dashed. The corners get no gaps."""
     width, height = frame.get_size()
     clear = (*frame.get_at((width // 2, height // 2))[:3], 0)
     for length, across in ((width, True), (height, False)):

@@ -1,6 +1,6 @@
-"""The window for a lecture hall: it shows what the presenter says, and tells it which keys are pressed.
+"""Run the window of a lecture. It draws the views of a `Presenter`, and passes key presses to it.
 
-It draws sixty times a second while something moves, and not at all while nothing does.
+The window draws 60 frames per second during an animation. Otherwise it draws only after an event, such as a key press.
 """
 
 from __future__ import annotations
@@ -26,7 +26,7 @@ if TYPE_CHECKING:
 
 FRAMES_PER_S: Final = 60
 NAP_S: Final = 0.025
-"""The window sleeps so long between two looks for keys while nothing moves: 0.4% of a core."""
+"""While nothing moves, the window sleeps this long between two checks for keys. It then uses 0.4% of a core."""
 _DISPLAYS: Final = ("DISPLAY", "WAYLAND_DISPLAY", "SDL_VIDEODRIVER", "SDL_VIDEO_DRIVER")
 _NAMES: Final = {  # not for people
     "page down": "pagedown", "page up": "pageup", "return": "enter", "[enter]": "enter", "[.]": ".",
@@ -34,15 +34,15 @@ _NAMES: Final = {  # not for people
 
 
 def check_display() -> None:
-    """Make sure that there is a display: without one, SDL draws to nowhere without a word.
+    """Check that there is a display. Without a display, SDL would draw an invisible window and report no error.
 
     Raises:
-        RaftlabError: there is none, or pygame isn't pygame-ce.
+        RaftlabError: There is no display, or pygame isn't pygame-ce.
     """
     check_pygame()
     try:
         if sys.platform == "linux" and not any(name in os.environ for name in _DISPLAYS):
-            raise pygame.error  # SDL would try them all, and complain on standard error
+            raise pygame.error  # SDL would try every video driver, and print errors.
         pygame.display.init()
         driver = pygame.display.get_driver()
     except pygame.error:
@@ -58,10 +58,10 @@ def check_display() -> None:
 
 
 class Window:
-    """A window and its loop.
+    """The lecture window and its event loop.
 
     Args:
-        told: gets the number of each scene when it begins, for the teacher's notes.
+        told: When a scene begins, the window calls this function with its number, to show the teacher's notes.
     """
 
     def __init__(
@@ -81,7 +81,7 @@ class Window:
         self._part = -1
         pygame.display.init()
         pygame.display.set_caption("raftlab")
-        pygame.key.set_repeat(0)  # a key that is held must not race through the beats
+        pygame.key.set_repeat(0)  # Holding a key down must not skip many beats.
         desktop = pygame.display.get_desktop_sizes()[0]
         scale = min(1.0, desktop[0] / size[0], desktop[1] / size[1])
         self._windowed = (int(size[0] * scale), int(size[1] * scale))
@@ -96,7 +96,7 @@ class Window:
 
     def run(self) -> None:
         """Show the lecture until the window is closed."""
-        # A KeyboardInterrupt could come anywhere, also in the middle of an import.
+        # We handle Ctrl+C ourselves, because a KeyboardInterrupt could occur anywhere, even during an import.
         before = signal.signal(signal.SIGINT, lambda *_: self.close())
         clock = pygame.time.Clock()
         try:
@@ -104,7 +104,7 @@ class Window:
             while self.open:
                 moving = self.presenter.moving
                 if moving:
-                    # A frame that comes late doesn't make the story jump.
+                    # We limit the time step, so that a late frame doesn't make the animation jump.
                     self.presenter.tick(min(100, clock.tick(FRAMES_PER_S)))
                 events = pygame.event.get()
                 changed = [self.handle(event) for event in events]
@@ -118,11 +118,11 @@ class Window:
             pygame.quit()
 
     def close(self) -> None:
-        """End the loop."""
+        """End the event loop, which closes the window."""
         self.open = False
 
     def draw(self) -> None:
-        """Paint what the hall sees now."""
+        """Paint the presenter's current view."""
         if self._surface.get_size() != self._painter.size:
             self._painter = Painter(self._surface.get_size(), self._hall.theme.ground)
         view = self.presenter.view()
@@ -138,7 +138,7 @@ class Window:
                 self._told(self._part)
 
     def handle(self, event: pygame.event.Event) -> bool:
-        """Take one event. Return whether the picture changes."""
+        """Handle one pygame event. Return whether the window must be drawn again."""
         if event.type == pygame.QUIT:
             self.close()
         elif event.type == pygame.KEYDOWN:

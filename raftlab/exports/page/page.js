@@ -1,4 +1,4 @@
-// Shows the beats of a run: one key, one step. Each beat has an address: #beat=3.
+// Shows the beats of a run. Each key press goes to another beat. Each beat has an address, such as #beat=3.
 const story = JSON.parse(document.getElementById("story").textContent);
 const $ = (name) => document.getElementById(name);
 const canvas = $("picture"), context = canvas.getContext("2d");

@@ -32,7 +32,7 @@ function mixed(one, other, part) {
   return part >= 0.5 ? other : one;
 }
 
-// The same key moves and changes its colour. All others appear or disappear.
+// A shape whose key is in both pictures moves and changes its colour. All other shapes fade in or out.
 function between(before, after, part) {
   if (part <= 0) return before;
   if (part >= 1) return after;
@@ -100,7 +100,7 @@ function pointOf(way, part) {
   return [0, 1].map((axis) => weights.reduce((sum, weight, at) => sum + weight * way[2 * at + axis], 0));
 }
 
-// What flies, with the way that it has come.
+// Returns the shapes of a flying message and of the trail behind it.
 function flying(flight, part, shapes) {
   const [x, y] = pointOf(flight.way, part);
   const points = Array.from({ length: 25 }, (_, at) => pointOf(flight.way, (part * at) / 24)).flat();

@@ -1,4 +1,4 @@
-"""A scene as character cells, for terminals. `CellDrawing` draws, and a `Canvas` is what comes out."""
+"""Draw a scene with characters, for a terminal. `CellDrawing` does the work and returns a `Canvas`."""
 
 from raftlab.scene.cells.canvas import BOLD, UNDERLINE, Canvas
 from raftlab.scene.cells.drawing import CellDrawing

@@ -25,18 +25,16 @@ _SHARED_LABELS: Final = {
     "pre-votes": (tr("{count} of {total} pre-votes each"), tr("{node}: {count} of {total} pre-votes")),
     "reaches": (tr("each reaches {count} of {total}"), tr("{node} reaches {count} of {total}")),
 }
-"""The label of neighbouring bars if their counts are the same, and if they differ."""
+"""Neighbouring bars share one label. The first text is for equal counts, and the second is for different counts."""
 
 
 class Bars:
-    """All majority bars of a picture."""
-
     def __init__(self, canvas: Canvas, places: Places, picture: Picture, palette: Palette) -> None:
         self.canvas, self.places, self.picture, self.palette = canvas, places, picture, palette
         self.y = {row.name: y for row, y in zip(picture.rows, places.ys, strict=True)}
 
     def paint(self) -> None:
-        """Draw all majority bars. Bars in neighbouring rows share one line, one title and one count."""
+        """Draw all majority bars. Bars in neighbouring rows share one title and one label."""
         high = self.places.high
         room = 5 if high else 3
         found = sorted(((self._bar_y(bar), place, bar) for place, bar in enumerate(self.picture.bars)))
@@ -56,7 +54,7 @@ class Bars:
             start = place + 1
 
     def _together(self, bars: list[Bar], ys: list[int], away: int, *, is_titled: bool) -> None:
-        """Draw neighbouring bars with one title above them and one count below. At the foot, the count is above."""
+        """Draw neighbouring bars with one title above and one label below. If the label doesn't fit, put it above."""
         fits = ys[-1] + away <= self.places.bottom
         for bar, y in zip(bars, ys, strict=True):
             self._bar(bar, y, bar.title if is_titled and fits and y == ys[0] else "")
@@ -65,9 +63,9 @@ class Bars:
         self.canvas.text(MARGIN, y, f"{label} " if label else "", self.palette.ink, style=BOLD)
 
     def _bar_y(self, bar: Bar) -> int:
-        """Return the line of a bar: its node's row, or the middle of its voters if the node has two bars.
+        """Return the y of a bar's node. If the node has two bars, return the average y of the bar's voters.
 
-        In a cut network, two bars stay on their node's side as far as there is room.
+        During a partition, the two bars stay on their node's side if there is enough room.
         """
         if sum(other.node == bar.node for other in self.picture.bars) > 1:
             places, y = self.places, self.y.get(bar.node, 0)
@@ -112,17 +110,17 @@ class Bars:
 
 
 def ballot(canvas: Canvas, x: int, y: int, width: int, name: str, term: int, palette: Palette, *, high: bool) -> None:
-    """Draw a voice that counts. It flies, and then it lies in the bar."""
+    """Draw a vote or a confirmation as a block with the voter's name. Messages and majority bars use this block."""
     canvas.block(x, y, width, palette.fills[term], high=high)
     name = name[-width:]
     canvas.text(x + (width - len(name)) // 2, y, name, palette.on_fills[term], style=BOLD)
 
 
 def _label(bars: list[Bar], nearest: int) -> str:
-    """Return one count for bars that are too near to each other for a count each.
+    """Return one label for bars that are too close together to have a label each.
 
-    If the counts differ, this is the count of the bar beside the label, with the name of its node.
-    Kinds of counts that are not in `_SHARED_LABELS` keep the label of that bar.
+    If their counts differ, the label has the count of `bars[nearest]` and the name of its node.
+    If `_SHARED_LABELS` has no text for this kind of count, return the normal label of that bar.
     """
     labels = [share_of(len(it.counted), len(it.voters), "nodes") if it.is_open else it.label for it in bars]
     if len(labels) == 1 or not all(labels):

@@ -1,7 +1,7 @@
-"""A rectangle of character cells, and the three shapes that all pictures in a terminal consist of.
+"""Provide a grid of character cells, and draw texts, filled blocks and outlines on it.
 
-Half blocks fill from the middle of one line to the middle of another, and box lines run through the same middles. So a
-block and a frame have exactly the same size: text in the centre line, half a line above and half a line below.
+The edge of a block is made of half blocks ("▄"), so it ends in the middle of a line. Box-drawing characters also run
+through the middle of a line. So a block and an outline have exactly the same size.
 """
 
 from __future__ import annotations
@@ -17,7 +17,7 @@ if TYPE_CHECKING:
 
 BOLD, UNDERLINE = 1, 2
 Cell = tuple[str, str, str, int]
-"""A letter, its ink, the ground behind it, and its style: BOLD, UNDERLINE or both."""
+"""A cell has a character, a text colour, a background colour and a style: 0, BOLD, UNDERLINE or both."""
 
 CROWN: Final = "▐▄█▄▌"
 ASCII: Final = str.maketrans(
@@ -27,29 +27,29 @@ ASCII: Final = str.maketrans(
 
 
 class Canvas:
-    """Rows of cells. What would lie outside is left out."""
+    """A grid of character cells. Anything that is drawn outside the grid is cut off."""
 
     def __init__(self, width: int, height: int, palette: Palette) -> None:
         self.width, self.height = width, height
         self.rows: list[list[Cell]] = [[(" ", palette.ink, palette.ground, 0)] * width for _ in range(height)]
 
     def copy(self) -> Canvas:
-        """Return a canvas of its own with the same cells."""
+        """Return an independent copy of the canvas."""
         twin = Canvas.__new__(type(self))
         twin.width, twin.height, twin.rows = self.width, self.height, [row[:] for row in self.rows]
         return twin
 
     def text(self, x: int, y: int, text: str, ink: str, ground: str = "", style: int = 0) -> None:
-        """Write a text. Without a ground, the letters take the one that is there."""
+        """Write a text in the colour `ink`. If `ground` is empty, the cells keep their background colour."""
         if not 0 <= y < self.height:
             return
         row = self.rows[y]
         for letter in screen_text(text):
             if letter >= "\u0300" and combining(letter):
-                continue  # it has no cell of its own
+                continue  # A combining character has no cell of its own.
             wide = letter >= "\u1100" and east_asian_width(letter) in "WF"
             if 0 <= x < self.width - wide:
-                if not row[x][0]:  # half of a wide letter can't stay
+                if not row[x][0]:  # We overwrite half of a wide character, so its other half must go, too.
                     row[x - 1] = (" ", *row[x - 1][1:])
                 if (after := x + 1 + wide) < self.width and not row[after][0]:
                     row[after] = (" ", *row[after][1:])
@@ -59,33 +59,32 @@ class Canvas:
             x += 1 + wide
 
     def is_free(self, x: int, y: int, width: int) -> bool:
-        """Return whether some cells are empty."""
+        """Return whether the `width` cells that begin at (x, y) are all empty."""
         return all(cell[0] == " " for cell in self.rows[y][x : x + width])
 
     def fill(self, x: int, y: int, width: int, height: int, ground: str) -> None:
-        """Give a rectangle another ground. Its letters go away."""
+        """Fill a rectangle with a background colour, and erase its characters."""
         for line in range(y, y + height):
             self.text(x, line, " " * width, ground, ground)
 
     def block(self, x: int, y: int, width: int, colour: str, *, high: bool = True, lines: int = 1) -> None:
-        """Fill a shape around the line `y`. It is 2 lines high, or 1. More `lines` of text add to its foot."""
+        """Draw a filled block over `lines` lines, starting at `y`. With `high`, add half a line above and below."""
         if high:
             self.text(x, y - 1, "▄" * width, colour)
             if 0 <= y + lines < self.height:
-                # The upper half of a cell is drawn as its lower half in the ground's colour: above "▀" some fonts
-                # leave a seam.
+                # We draw the lower edge as "▄" with swapped colours, because some fonts leave a thin gap above "▀".
                 row = self.rows[y + lines]
                 for place in range(max(0, x), min(self.width, x + width)):
                     letter, ink, ground, _ = row[place]
                     if letter != " ":
-                        self.text(place, y + lines, " ", ink)  # this removes both halves of a wide letter
+                        self.text(place, y + lines, " ", ink)  # This removes both halves of a wide character.
                     row[place] = ("▄", ink if letter == "▄" else ground, colour, 0)
         self.fill(x, y, width, lines, colour)
 
     def frame(
         self, x: int, y: int, width: int, ink: str, *, high: bool = True, dashed: bool = False, lines: int = 1
     ) -> None:
-        """Draw an outline that is as large as a block."""
+        """Draw an outline with the same size as the block that `block` would draw."""
         level, side = ("╌", "┆") if dashed else ("─", "│")
         if high:
             self.text(x, y - 1, f"┌{level * (width - 2)}┐", ink)
@@ -97,11 +96,11 @@ class Canvas:
             self.text(x, line, f"{side}{' ' * (width - 2)}{side}", ink)
 
     def lines(self) -> list[str]:
-        """Return the letters alone."""
+        """Return the text of each line, without colours and styles."""
         return ["".join(cell[0] for cell in row).rstrip() for row in self.rows]
 
     def to_ascii(self) -> None:
-        """Replace all letters that a terminal without UTF-8 can't show."""
+        """Replace all characters that a terminal without UTF-8 can't show."""
         for row in self.rows:
             letters = "".join(cell[0] or "?" for cell in row).replace(CROWN, " WWW ").translate(ASCII)
             for x, (letter, cell) in enumerate(zip(letters, row, strict=True)):
@@ -110,8 +109,8 @@ class Canvas:
 
 
 def between(one: Canvas, other: Canvas, part: float) -> Canvas:
-    """Return a canvas on the way from one to the other: what differs fades. Both need colours that can be mixed."""
-    found, part = one.copy(), round(part * 8) / 8  # few steps, so that mixed colours are found again
+    """Fade from one canvas to the other while `part` goes from 0 to 1. All colours must have the form "#RRGGBB"."""
+    found, part = one.copy(), round(part * 8) / 8  # With only 8 steps, `mix` often finds a colour in its cache.
     for row, later in zip(found.rows, other.rows, strict=True):
         if row == later:
             continue
@@ -122,7 +121,7 @@ def between(one: Canvas, other: Canvas, part: float) -> Canvas:
 
 
 def _between(cell: Cell, target: Cell, part: float) -> Cell:
-    if {cell[0], target[0]} == {" ", "▄"}:  # an empty cell is a half block in the colour of its ground
+    if {cell[0], target[0]} == {" ", "▄"}:  # We treat an empty cell as a half block in the background colour.
         cell, target = ((it if it[0] == "▄" else ("▄", it[2], it[2], it[3])) for it in (cell, target))
     ground = mix(cell[2], target[2], part)
     if cell[0] == target[0]:

@@ -27,11 +27,10 @@ class CellDrawing:
     """Draws scenes for one size and one kind of terminal.
 
     Args:
-        width: columns. 80 is the least that all pictures fit in.
-        height: lines. 13 is the least. From 18 on, there is room for the marks of the beats.
-        theme: dark or light.
-        colours: what the terminal can show: "true", "256", "16" or "none".
-        ascii: the terminal can't show box lines and blocks.
+        width: All pictures fit if there are at least 80 columns.
+        height: A picture needs at least 13 lines. With 18 or more lines, it also gets a progress bar.
+        colours: The terminal can show these colours: "true", "256", "16" or "none".
+        ascii: If true, the picture uses no box-drawing characters and no blocks.
     """
 
     def __init__(self, width: int, height: int, theme: Theme, colours: str = "true", *, ascii: bool = False) -> None:
@@ -39,7 +38,7 @@ class CellDrawing:
         self.palette = palette(theme, colours)
 
     def draw(self, scene: Scene) -> Canvas:
-        """Return what is to be seen at one moment. It depends on the scene only."""
+        """Return a new canvas with the scene on it. The result doesn't depend on earlier calls."""
         before, after, part = scene.before, scene.after, scene.change
         nearer = after if part >= 0.5 else before
         if part in (0, 1) or before == after:
@@ -60,7 +59,7 @@ class CellDrawing:
         return Painting(canvas, places(picture, self.width, self.height, flat=self.ascii), picture, self.palette)
 
     def _on_the_way(self, before: Picture, after: Picture, part: float) -> Painting:
-        """Paint two pictures that turn into each other. Nodes walk forward or back, and the rest fades."""
+        """Paint a moment in the change between two pictures. Nodes slide to their new column, and the rest fades."""
         walking = _walking(before, after)
         nearer = after if part >= 0.5 else before
         if self.palette.mixes:
@@ -77,10 +76,10 @@ class CellDrawing:
         return painting
 
     def _words(self, canvas: Canvas, scene: Scene) -> None:
-        """Write the sentence and its reason. In a low picture, the second line of a reason needs a free place."""
+        """Write the sentence and its reason. Below 18 lines, a reason wraps only if the picture leaves room for it."""
         width, roomy = self.width - 2 * MARGIN, self.height >= 18
         sentence, reason_x = _fitting(scene.sentence, width, 1), MARGIN
-        if sentence[0].endswith("…"):  # The rest can share the second line with a short reason.
+        if sentence[0].endswith("…"):  # The sentence is too long. Its end can share line 2 with a short reason.
             first, *rest = _fitting(scene.sentence, width, 2)
             if rest and cells(rest[0]) + GAP + cells(scene.reason) <= width:
                 sentence, reason_x = [first, *rest], MARGIN + cells(rest[0]) + GAP
@@ -95,7 +94,7 @@ class CellDrawing:
             self._beats(canvas, scene)
 
     def _beats(self, canvas: Canvas, scene: Scene) -> None:
-        """Draw one mark for each beat, in its term's colour, and the time."""
+        """Draw the progress bar and the time. The bar has one mark for each beat, in the colour of its term."""
         palette, y, clock = self.palette, self.height - 1, f"{scene.at_us / 1e6:.3f} s"
         width = max(1, (self.width - 2 * MARGIN - 12) // max(1, len(scene.terms)) - 1)
         for place, term in enumerate(scene.terms):
@@ -109,13 +108,13 @@ class CellDrawing:
 
 
 def _walking(before: Picture, after: Picture) -> Collection[str]:
-    """Return the nodes that step forward or back between two pictures."""
+    """Return the nodes that become followers or stop being followers. These nodes move to the other column."""
     old = {row.name: row.role == "follower" for row in before.rows}
     return [row.name for row in after.rows if old.get(row.name, row.role == "follower") != (row.role == "follower")]
 
 
 def _fitting(text: str, width: int, lines: int) -> list[str]:
-    """Return a text in a few lines. What doesn't fit goes away: whole sentences first."""
+    """Wrap a text into at most `lines` lines. If it is too long, drop its last sentences, and then cut it with "…"."""
     text = text.replace("`", "")
     found = wrap(text, width)
     while len(found) > lines and (shorter := re.match(r".*(\.(?= )|。(?=.))", text)):

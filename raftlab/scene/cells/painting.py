@@ -1,4 +1,4 @@
-"""Paint one picture with character cells: rows with nodes and logs, a client, a question, a cut network."""
+"""Paint one picture with character cells: the nodes, their logs, a client, a question and partition lines."""
 
 from __future__ import annotations
 
@@ -29,7 +29,7 @@ if TYPE_CHECKING:
 DIM: Final = 0.42
 FAINT: Final = 0.28
 LEAST_WAY: Final = 10
-"""The columns between a client's words and its node. A request flies there."""
+"""At least this many columns stay free between a client's text and its node, so that a request can fly there."""
 SHORTER: Final = {
     JOINT: tr_as("entry", "joint"),
     tr_as("entry", "joint"): tr_as("entry", "both"),
@@ -39,8 +39,6 @@ LAST: Final = re.compile(r"(\d+)\D+(\d+)\D*")
 
 
 class Painting:
-    """Paints a picture on a canvas."""
-
     def __init__(self, canvas: Canvas, places: Places, picture: Picture, palette: Palette) -> None:
         self.canvas, self.places, self.picture, self.palette = canvas, places, picture, palette
         self.y = {row.name: y for row, y in zip(picture.rows, places.ys, strict=True)}
@@ -49,7 +47,7 @@ class Painting:
         self.client = self._client_with_room()
 
     def paint(self, without: Collection[str] = ()) -> None:
-        """Paint everything but some nodes: those are on their way forward or back."""
+        """Paint the picture, except the nodes in `without`. The caller paints those nodes while they move."""
         self._columns()
         if len(self.picture.columns) <= COLUMNS:
             Bars(self.canvas, self.places, self.picture, self.palette).paint()
@@ -62,13 +60,13 @@ class Painting:
             self._client(self.client)
 
     def x(self, row: Row) -> int:
-        """Return where a node stands: in the line, or forward."""
+        """Return the x of a node. Followers share one column, and all other nodes are to the left of it."""
         return self.places.line_x if row.role == "follower" else self.places.forward_x
 
     # -- logs -----------------------------------------------------------------------------------------------------
 
     def _columns(self) -> None:
-        """Write the numbers of the entries, and light up the one that matters."""
+        """Write the index above each column of entries, and highlight the column that the beat is about."""
         picture, places, palette = self.picture, self.places, self.palette
         if picture.faint_logs or picture.columns == (1,) or not any(row.log or row.snapshot for row in picture.rows):
             return
@@ -106,7 +104,7 @@ class Painting:
             self.canvas.text(places.log_x, y, "…", palette.lines[hue(row.log[0].term)])
 
     def _last_entry(self, row: Row, y: int, palette: Palette) -> None:
-        """Draw the end of a log. If no log is known as a whole, the ends stand in a column of their own."""
+        """Show where a log ends. If no row shows any entries, draw the last entry as a box under a heading."""
         canvas, x = self.canvas, self.places.log_x
         told = LAST.fullmatch(row.last)
         if told is None or self.picture.only_ends or any(other.log for other in self.picture.rows):
@@ -120,7 +118,7 @@ class Painting:
         canvas.text(x, self.places.ys[0] - (3 if self.places.high else 1), tr("last entry"), self.palette.muted)
 
     def _entry(self, cell: Cell, x: int, y: int, palette: Palette) -> None:
-        """Draw an entry: filled if it is committed, dashed if it waits, crossed out if it will be deleted."""
+        """Draw an entry: filled if it is committed, dashed if it isn't, and with a cross if it will be deleted."""
         canvas, term, high, width = self.canvas, hue(cell.term), self.places.high, self.places.column - 1
         tag = str(cell.term)[-2:] if cell.starts_term or cell.text == "–" or cell.index == self.columns[0] else ""
         text, filled, lost = cell.command or cell.text, cell.state == "committed", cell.state == "lost"
@@ -135,14 +133,15 @@ class Painting:
             canvas.block(x, y, width, palette.fills[term], high=high, lines=len(lines))
             canvas.block(x, y, len(tag), palette.ends[term], high=high, lines=len(lines))
         else:
-            needs_gap = cell.text in SHORTER and cells(text) == width - start  # The right edge moves into the gap.
+            needs_gap = cell.text in SHORTER and cells(text) == width - start  # The frame then uses the gap, too.
             canvas.frame(x, y, width + needs_gap, rim, high=high, dashed=True, lines=len(lines))
         canvas.text(x, y, tag, palette.on_ends[term] if filled else rim, style=_style(cell.term))
         ink = palette.on_fills[term] if filled else palette.muted if lost else palette.ink
         for down, line in enumerate(lines):
             canvas.text(x + max(start, (width - max(map(cells, lines)) + 1) // 2), y + down, line, ink)
         if lost:
-            is_full = cells(lines[0]) >= width - max(start, 1)  # then the cross stands in the gap after the entry
+            # If the text fills the entry, the cross goes into the gap after the entry.
+            is_full = cells(lines[0]) >= width - max(start, 1)
             canvas.text(x + width - (2 if high else int(not is_full)), y - int(high), "×", palette.bad, style=BOLD)
 
     def _lines_at(self, y: int) -> int:
@@ -152,7 +151,7 @@ class Painting:
         return max(1, min([4, *(end - y - 1 for end in ends if end > y)])) if places.high else 1
 
     def _snapshot(self, row: Row, y: int, palette: Palette) -> None:
-        """Draw the entries that a snapshot replaces as one block, with the edges of pressed pages at its left."""
+        """Draw the entries that a snapshot replaces as one block."""
         places = self.places
         count = sum(index <= row.snapshot for index in self.columns)
         term = row.snapshot_term or (row.log[0].term if row.log else row.term or 1)
@@ -163,7 +162,7 @@ class Painting:
         self.snapshot(places.log_x, y, width, text, hue(term), palette)
 
     def snapshot(self, x: int, y: int, width: int, text: str, term: int, palette: Palette) -> None:
-        """Draw a pressed block: in a log, or on its way."""
+        """Draw a snapshot as a block with thin lines at its left. Logs and messages both use this block."""
         edges = max(0, min(3, width - cells(text) - 1))
         self.canvas.block(x, y, width, palette.fills[term], high=self.places.high)
         if edges:
@@ -178,7 +177,7 @@ class Painting:
         return self.palette.dim(DIM) if row.is_dim else self.palette
 
     def node(self, row: Row, x: int) -> None:
-        """Draw a node: its name on its term's colour, and the term on the darker end."""
+        """Draw a node as a block in its term's colour. The name is at the left, and the term is in a darker part."""
         palette, y, places = self._palette(row), self.y[row.name], self.places
         canvas, term, high = self.canvas, hue(row.term), places.high
         forward = x == places.forward_x
@@ -213,7 +212,7 @@ class Painting:
             canvas.text(x + width - 2 + int(not high), y - int(high), "║", palette.ground, palette.ink)
 
     def _ring(self, row: Row, x: int, y: int, palette: Palette) -> None:
-        """Draw what tells a candidate, a leader and an old leader apart: a ring, and a crown."""
+        """Draw the outline that marks a candidate, a leader or an old leader. Both kinds of leader also get a crown."""
         canvas, width = self.canvas, self.places.forward_width
         colour = {"leader": palette.gold, "old": palette.muted}.get(row.role, palette.ink)
         near = {self.y[other.name] - y for other in self.picture.rows if other.role != "follower"}
@@ -231,16 +230,16 @@ class Painting:
         if row.role != "candidate" and (self.places.high or -1 not in near):
             crown = palette.crown if row.role == "leader" else palette.slot
             is_tight = self.places.high and above
-            if is_tight:  # the crown takes the node's own first line, not its neighbour's last one
+            if is_tight:  # The crown replaces this node's top line, so that it doesn't cover the node above.
                 canvas.fill(x, y - 1, width + 1, 1, palette.ground)
             canvas.text(x + width // 2 - 2, y - (2 if self.places.high and not is_tight else 1), CROWN, crown)
 
     # -- questions ------------------------------------------------------------------------------------------------
 
     def question(self, question: Question, lit: int | None, *, is_revealed: bool) -> None:
-        """Write the options in the largest free place at the left. A chosen one is marked, the right one is filled.
+        """Write the options in the largest free space at the left. Mark the chosen option, and a revealed answer.
 
-        In a low picture there may be no such place. Then the screen has to show them below.
+        If the options don't fit, write nothing. Then the caller must show them below the picture.
         """
         (top, room), count = self._free_place(), len(question.options)
         if room < count:
@@ -258,7 +257,7 @@ class Painting:
             y += step
 
     def _free_place(self) -> tuple[int, int]:
-        """Return the first line and the height of the largest place at the left that nothing takes."""
+        """Return the first line and the height of the largest free space at the left."""
         around = 3 if self.places.high else 1
         busy = set(self.places.cuts)
         for row in self.picture.rows:
@@ -273,7 +272,7 @@ class Painting:
     # -- client and network ---------------------------------------------------------------------------------------
 
     def _client_with_room(self) -> Client | None:
-        """Return the client with words that end before its node, or None if there is no room at the node's left."""
+        """Return the client with its text cut to fit at the left of its node. Return None if no client can be shown."""
         client = self.picture.client
         if client is None or client.node not in self.rows:
             return None
@@ -286,7 +285,7 @@ class Painting:
         return replace(client, words=words)
 
     def _client(self, client: Client) -> None:
-        """Write who asks, with dots to the node."""
+        """Write the client's name and text, with a dotted line to its node."""
         canvas, palette, y = self.canvas, self.palette, self.y[client.node]
         canvas.text(MARGIN, y, client.name, palette.ink, style=BOLD)
         words_x, words_y = (MARGIN, y + 1) if self.places.high else (MARGIN + cells(client.name) + 1, y)
@@ -295,7 +294,7 @@ class Painting:
         canvas.text(start, y, "┈" * (self.x(self.rows[client.node]) - 1 - start), palette.muted)
 
     def _cuts(self) -> None:
-        """Draw a red line through a cut network, and say once what it means. The line leaves room for a bar."""
+        """Draw a red line for each partition, and label the first line. A line doesn't cross a majority bar."""
         for place, y in enumerate(self.places.cuts):
             x = MARGIN if y >= self.places.height or self.canvas.is_free(MARGIN, y, BAR) else MARGIN + BAR + 4
             width = self.places.width - MARGIN - x
@@ -305,16 +304,16 @@ class Painting:
 
 
 def client_end(client: Client, *, high: bool) -> int:
-    """Return the first column after a client's name and words. They stand in two lines, or in one."""
+    """Return the first column after a client's name and text. With `high`, they use two lines instead of one."""
     name, words = cells(client.name), cells(client.words)
     return MARGIN + 1 + (max(name, words) if high else name + 1 + words)
 
 
 @lru_cache(maxsize=1024)
 def _wrapped(text: str, width: int, most: int) -> list[str]:
-    """Return a command in a few lines. A word that is too long breaks after its "="."""
+    """Wrap a command into at most `most` lines. If a word is too long, break it after its "="."""
     if most == 1 and width < len(text) <= LONGEST and text.isascii() and " " not in text:
-        return ["…" + text[1 - width :]]  # the value tells such entries apart
+        return ["…" + text[1 - width :]]  # We keep the end, because such entries differ in their value.
     if most > 1:
         text = " ".join(re.sub("(=+)", r"\1 ", word) if cells(word) > width else word for word in text.split())
         text = " ".join(_with_number_apart(word, width) for word in text.split())
@@ -323,7 +322,7 @@ def _wrapped(text: str, width: int, most: int) -> list[str]:
 
 
 def _with_number_apart(word: str, width: int) -> str:
-    """Return a word that breaks before the number at its end. In two lines, a number would look like two numbers."""
+    """If a word is too long, put a space before its final number. This prevents a line break inside the number."""
     start = word.rstrip("0123456789")
     number = word[len(start) :]
     if cells(word) <= width or not number:
@@ -332,7 +331,7 @@ def _with_number_apart(word: str, width: int) -> str:
 
 
 def _shown(picture: Picture, count: int) -> tuple[int, ...]:
-    """Return the entries that there is room for: the last ones that exist, with the one that the beat is about."""
+    """Return the indices of the last `count` entries, or of earlier entries if the highlighted one would be hidden."""
     columns = picture.columns
     last = max((cell.index for row in picture.rows for cell in row.log), default=0)
     last = max([last, *(row.snapshot for row in picture.rows)])
@@ -343,5 +342,5 @@ def _shown(picture: Picture, count: int) -> tuple[int, ...]:
 
 
 def _style(term: int | None) -> int:
-    """After six terms the colours begin again, so the numbers of the next six are underlined."""
+    """Return a term's text style. The colours repeat, so terms 7 to 12, 19 to 24 and so on are underlined."""
     return BOLD | (UNDERLINE if term and (term - 1) // 6 % 2 else 0)

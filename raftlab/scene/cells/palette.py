@@ -1,10 +1,10 @@
-"""The colours of cells, for terminals with 16 million, 256, 16 or no colours.
+"""Define the colours for terminals with 16 million, 256, 16 or no colours.
 
-Each kind of terminal has a table of its own. The nearest colour is never taken: the nearest to orange is red, and the
-nearest to a dark blue is grey.
+Each kind of terminal has its own table. Choosing the nearest colour wouldn't work: orange would become red, and dark
+blue would become grey.
 
-A colour is "#0072B2", the number of one of the terminal's colours ("25"), or one of three words: "ground" and "ink" are
-the terminal's own, and "dim" is its ink with less light.
+A colour is a string such as "#0072B2", or the number of a terminal colour such as "25". It can also be "ground" or
+"ink", for the terminal's default background and text colour. "dim" is the default text colour, but paler.
 """
 
 # not for people
@@ -27,8 +27,8 @@ KINDS: Final = ("true", "256", "16", "none")
 class Palette(Struct, frozen=True):
     """All colours that a drawing uses.
 
-    `fills` are the terms' colours, `ends` their darker ends, `lines` their outlines. Each has 7 values: for "no term",
-    and for terms 1 to 6.
+    `fills` has the colour of each term. `ends` has darker versions, and `lines` has versions for outlines. Each tuple
+    has 7 colours: one for "no term", and then one for each of the terms 1 to 6.
     """
 
     ground: str
@@ -49,16 +49,16 @@ class Palette(Struct, frozen=True):
 
     @property
     def mixes(self) -> bool:
-        """Whether colours between two others exist."""
+        """Return whether the colours are RGB values, which can be mixed."""
         return self.ground.startswith("#")
 
     def dim(self, part: float) -> Palette:
-        """Return the same colours with only a part of their strength."""
+        """Return a paler palette. For RGB colours, `part` is the strength, from 0 (invisible) to 1 (unchanged)."""
         return self.dimmed or _weaker(self, part)
 
 
 def hue(term: int | None) -> int:
-    """Return the place of a term's colours. After six terms they begin again. An unknown term is grey."""
+    """Return the number of a term's colour, from 1 to 6. Term 7 gets 1 again. Term 0 and an unknown term get 0."""
     return (term - 1) % len(TERMS) + 1 if term else 0
 
 
@@ -96,7 +96,7 @@ def _true(theme: Theme) -> Palette:
 
 
 def _table(words: str, fills: str, on_fills: str, ends: str, on_ends: str, lines: str, dimmed: str) -> Palette:
-    """Read a table. `dimmed`: the colours of dim text, outlines and fills."""
+    """Build a palette from lists of colours, separated by spaces. `dimmed` has the pale text, outline and fill."""
     ground, ink, muted, faint, lit, slot, gold, crown, bad = words.split()
     fill, on_fill, end, on_end, line = (tuple(text.split()) for text in (fills, on_fills, ends, on_ends, lines))
     strong = Palette(ground, ink, muted, faint, lit, slot, gold, crown, bad, fill, on_fill, end, on_end, line)
@@ -110,7 +110,7 @@ def _table(words: str, fills: str, on_fills: str, ends: str, on_ends: str, lines
     )  # fmt: skip
 
 
-# words: ground, ink, muted, faint, lit, slot, gold, crown, bad
+# The first string of each table has the colours ground, ink, muted, faint, lit, slot, gold, crown and bad.
 _MANY: Final = {
     "dark": _table(
         "233 255 248 238 235 242 221 221 203", "243 25 172 36 175 74 186", "231 231 16 16 16 16 16",
@@ -135,4 +135,4 @@ _NONE: Final = _table(
     "ground ink dim dim ground dim ink ink ink", "ink " * 7, "ground " * 7, "ink " * 7, "ground " * 7, "ink " * 7,
     "dim dim dim",
 )  # fmt: skip
-"""Without colours, filled is reversed and dim is faint. The numbers tell the terms."""
+"""Without colours, filled shapes use reverse video. Only the numbers show the terms."""

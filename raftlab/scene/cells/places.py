@@ -1,4 +1,4 @@
-"""Where everything lies in a picture of character cells: columns from the left, lines from the top, from 0."""
+"""Compute the layout of a picture in a terminal. Columns and lines count from 0, starting at the top left corner."""
 
 from __future__ import annotations
 
@@ -15,17 +15,20 @@ if TYPE_CHECKING:
 
 MARGIN: Final = 2
 BAR: Final = 28
-"""A majority bar is as long for 3 voters as for 9, so "more than half" is a length that one can see."""
+"""Every majority bar has this width, for 3 voters as for 9. So "more than half" always looks about the same."""
 LEAST_FAN: Final = 11
 MOST_FAN: Final = 26
-"""The room in which messages fly."""
+"""`LEAST_FAN` and `MOST_FAN` limit the width of the space in which messages fly."""
 
 
 class Places(Struct, frozen=True):
-    """The table of places for one size, one number of nodes and one number of entries.
+    """The layout for one size of terminal, one number of nodes and one number of entries.
 
-    `high`: shapes are 2 lines high. `ys` are the rows' middles, `cuts` the lines between two sides of the network.
-    `column` is the width of an entry with its gap.
+    Attributes:
+        column: An entry has this width, including the gap after it.
+        high: If true, shapes are 2 lines high. Otherwise they are 1 line high.
+        ys: This has the middle line of each row.
+        cuts: The partitions are drawn on these lines.
     """
 
     width: int
@@ -44,36 +47,29 @@ class Places(Struct, frozen=True):
 
     @property
     def fan(self) -> tuple[int, int]:
-        """The first and the last column between a node that has stepped forward and the line of nodes."""
+        """Return the first and the last column of the space between a leader or candidate and the followers."""
         return self.forward_x + self.forward_width + 1, self.line_x - 2
 
     @property
     def bottom(self) -> int:
-        """The last line that a picture can use."""
+        """Return the last line that a picture can use."""
         return self.foot - 1 if self.foot else self.height - 1
 
 
 def places(picture: Picture, width: int, height: int, *, flat: bool = False) -> Places:
-    """Return the places of a picture. They only change if nodes come or go, or if the network is cut.
-
-    Args:
-        picture: what is to be drawn.
-        width: columns.
-        height: lines.
-        flat: all shapes are 1 line high.
-    """
+    """Return the layout of a picture for `width` columns and `height` lines. With `flat`, shapes are 1 line high."""
     narrow, gap = width < 84, 1 if width < 100 else 2
     wanted = max(1, len(picture.columns))
-    many = wanted > COLUMNS  # then the entries show only their terms, and there are no bars
+    many = wanted > COLUMNS  # If true, the entries show only their terms, and there are no bars.
     forward_x, forward_width, line_width = MARGIN + (0 if many else BAR + gap), 7 if narrow else 9, 6 if narrow else 7
     room = width - MARGIN - (forward_x + forward_width + 1) - (line_width + gap)
     least = 4 if many else 7 if narrow else 8
-    if picture.longest > 5 and not many:  # fewer entries, so that one can read their commands
+    if picture.longest > 5 and not many:  # We show fewer entries, so that long commands stay readable.
         least = max(least, min(picture.longest + 4, (room - LEAST_FAN) // (2 if narrow else 3)))
     fewest = 2 if room >= 3 * least else 1  # It takes two entries to show where logs begin to differ.
     columns = min(wanted, max(fewest, (room - LEAST_FAN) // least))
     column = max(least, min(11, (room - 20) // columns))
-    if picture.only_ends:  # One column takes the words. It grows only for very long numbers, so the nodes stay still.
+    if picture.only_ends:  # One column has the text. It grows only for very long numbers, so the nodes rarely move.
         column = 1 + max(cells(tr("last {last}", last=it)) for it in (" " * 13, *(row.last for row in picture.rows)))
     line_x = forward_x + forward_width + 1 + min(MOST_FAN, room - columns * column + 1)
 
@@ -83,7 +79,7 @@ def places(picture: Picture, width: int, height: int, *, flat: bool = False) -> 
     free, steps = last - first, max(1, count - 1)
     pitch = (free - 2) // steps if (free - 2) // steps >= 3 else free // steps
     pitch = min(pitch, 7 if count < 4 else 5)
-    high = pitch >= 3 and not flat and free + 1 >= 3 * steps + len(picture.cuts)  # each cut needs its own line
+    high = pitch >= 3 and not flat and free + 1 >= 3 * steps + len(picture.cuts)  # Each partition needs its own line.
     if not high:
         first -= 1
         free = last + 1 - first

@@ -17,7 +17,7 @@ if TYPE_CHECKING:
 
 
 def draw_sheet(sheet: Sheet, width: int, height: int, palette: Palette, *, flat: bool = False) -> Canvas:
-    """Return the words and the table of a sheet. `flat`: all shapes are one line high."""
+    """Return a canvas with the texts and the table of a sheet. With `flat`, all shapes are one line high."""
     canvas = Canvas(width, height, palette)
     top = 0
     for text, ink, style in ((sheet.sentence, palette.ink, BOLD), (sheet.reason, palette.muted, 0)):
@@ -25,7 +25,8 @@ def draw_sheet(sheet: Sheet, width: int, height: int, palette: Palette, *, flat:
             canvas.text(MARGIN, top, line, ink, style=style)
             top += 1
     if top:
-        top = max(top, 4 if height >= 18 or sheet.cursor is not None else 3)  # the table stays when the words change
+        # This minimum keeps the table in the same place when the texts above it change.
+        top = max(top, 4 if height >= 18 or sheet.cursor is not None else 3)
     _Table(canvas, palette, sheet.rows).draw(top, sheet.cursor, flat=flat)
     return canvas
 
@@ -44,11 +45,11 @@ class _Table:
         self.bar_words = max((cells(box.text) for row in rows for box in row if box.look == "bar"), default=0)
 
     def draw(self, top: int, cursor: int | None, *, flat: bool) -> None:
-        """Paint the rows that there is room for, around the cursor."""
+        """Paint as many rows as fit, around the row of the cursor."""
         canvas, room = self.canvas, self.canvas.height - top
         heights = [3 if any(box.look in (*ENTRY_LOOKS, "bar") for box in row) else 1 for row in self.rows]
         if flat or sum(heights) > room:
-            # Bars that touch each other look like one shape.
+            # We keep a gap between bars if we can, because bars that touch look like one shape.
             heights = [2 if self.bar_words and 2 * len(heights) <= room else 1] * len(heights)
         if len(heights) > room:
             room = max(1, room - 1)

@@ -1,4 +1,4 @@
-"""What flies in character cells, and its way: level, then up or down, then level again."""
+"""Draw flying messages with character cells. A message moves sideways, then up or down, then sideways again."""
 
 from __future__ import annotations
 
@@ -21,15 +21,15 @@ if TYPE_CHECKING:
 
 Point = tuple[int, int]
 TURN: Final = 3
-"""Requests turn so many columns after the node that has stepped forward, answers so many before the line of nodes."""
+"""A message turns up or down this many columns away from its sender."""
 
 UP, DOWN, LEFT, RIGHT = 1, 2, 4, 8
 _CORNERS: Final = " │││─╯╮┤─╰╭├─┴┬┼"
-"""The line through a cell that is open to some sides."""
+"""This has the box-drawing character for each combination of UP, DOWN, LEFT and RIGHT."""
 
 
 def way(painting: Painting, flight: Flight) -> list[Point]:
-    """Return the cells that a flight comes through, one after the other."""
+    """Return the cells on the path of a message, from the sender to the receiver."""
     places, picture = painting.places, painting.picture
     source, target = painting.y[flight.source], painting.y[flight.target]
     first, last = places.fan
@@ -51,12 +51,15 @@ def way(painting: Painting, flight: Flight) -> list[Point]:
 
 
 def _steps(start: int, end: int) -> range:
-    """Return all numbers from the start to the one before the end."""
+    """Return the numbers from `start` up or down to `end`, without `end`."""
     return range(start, end, 1 if end > start else -1)
 
 
 def place_on(points: Sequence[Point], part: float) -> int:
-    """Return how many cells of a way are behind a flight. A line is as high as two columns are wide."""
+    """Return the index of the point that a message has reached when its progress is `part` (0 to 1).
+
+    A vertical step counts twice, because a cell is twice as high as it is wide.
+    """
     costs = [1, *(1 if one[1] == other[1] else 2 for one, other in pairwise(points))]
     rest = sum(costs) * part
     for place, cost in enumerate(costs):
@@ -67,7 +70,7 @@ def place_on(points: Sequence[Point], part: float) -> int:
 
 
 def paint_flights(painting: Painting, flying: Sequence[Flying]) -> None:
-    """Draw all flights with the ways behind them. Those that are still together are drawn once."""
+    """Draw all flying messages with their trails. If messages would overlap, draw only one of them."""
     lines: dict[Point, int] = {}
     inks: dict[Point, str] = {}
     heads: list[tuple[Flight, Point, int, int]] = []
@@ -101,18 +104,18 @@ def paint_flights(painting: Painting, flying: Sequence[Flying]) -> None:
 
 
 def _sides(one: Point, other: Point) -> tuple[int, int]:
-    """Return to which side the first cell is open, and to which the second."""
+    """Return the direction from `one` to its neighbour `other`, and the opposite direction."""
     if one[1] == other[1]:
         return (RIGHT, LEFT) if other[0] > one[0] else (LEFT, RIGHT)
     return (DOWN, UP) if other[1] > one[1] else (UP, DOWN)
 
 
 def _width(flight: Flight) -> int:
-    """Return how wide the thing that flies is. A voice is as wide as a cell of the bar."""
+    """Return the width of a flying message, in columns."""
     if flight.kind == "vote":
         return 4
     width = max(7 if flight.kind in ("entry", "snapshot") else 4, cells(flight.text) + 2)
-    return width + (width - cells(flight.text)) % 2  # so the text stands in the middle
+    return width + (width - cells(flight.text)) % 2  # This lets us centre the text exactly.
 
 
 def _paint(painting: Painting, flight: Flight, x: int, y: int, width: int) -> None:

@@ -1,7 +1,7 @@
-"""Turn the events of a run into a story of 4 to 15 beats.
+"""Turn the events of a run into a short story. A story has up to about 15 beats, which are its important moments.
 
-`Walk` reads all events once, and a few observers note what a reader might want to know: each note is a `Beat`. Then
-`choose` keeps the beats that matter most and writes their sentences.
+`Walk` reads all events once. It passes them to observers such as `Elections`, which create a `Beat` for each
+interesting moment. Then `choose` keeps the most important beats and writes their sentences.
 """
 
 from __future__ import annotations

@@ -1,4 +1,4 @@
-"""A beat: one sentence, one thing that moves."""
+"""Define a beat: one important moment of a run, with one sentence and one animation."""
 
 from __future__ import annotations
 
@@ -7,11 +7,11 @@ from typing import Any, Final
 from msgspec import Struct
 
 LETTERS: Final = "ABCDEFGHIJKLMNOPQRSTUVWXYZ"
-"""The names of a question's options."""
+"""These letters label the options of a question."""
 
 
 class Question(Struct, frozen=True):
-    """A question to the learner or to the hall: its options, the number of the right one from 0, and the reason."""
+    """A multiple-choice question. `right` is the index of the right option, and `because` explains the answer."""
 
     options: tuple[str, ...]
     right: int
@@ -19,10 +19,13 @@ class Question(Struct, frozen=True):
 
 
 class Beat(Struct):
-    """One step of a story.
+    """One important moment in the story of a run.
 
-    `kind` is a line of the table in `words`, such as "elect.win". `position` is the event that the beat is about.
-    `facts` fill the sentence, and the picture needs them, too. `weight` says how much the beat matters in this story.
+    Attributes:
+        kind: Most kinds are keys of `words.TEXTS`, such as "elect.win".
+        position: The beat is about the event at this position.
+        facts: These values fill the placeholders of the sentence. The picture uses them, too.
+        weight: The higher the weight, the more important the beat is.
     """
 
     kind: str
@@ -35,5 +38,5 @@ class Beat(Struct):
     question: Question | None = None
 
     def is_about(self, *kinds: str) -> bool:
-        """Whether the kind is one of these, or begins with one that ends in a dot, such as "elect."."""
+        """Return whether the beat has one of these kinds. "elect." matches all kinds that begin with "elect."."""
         return any(self.kind == kind or (kind.endswith(".") and self.kind.startswith(kind)) for kind in kinds)

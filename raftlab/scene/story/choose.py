@@ -34,12 +34,12 @@ if TYPE_CHECKING:
     from raftlab.trace import Timeline
 
 MOST: Final = 14
-"""How many beats a story has at most, and one more: the last one says what stays."""
+"""A story normally has at most this many beats, plus a last beat that describes the final state."""
 ENOUGH: Final = 6
-"""A beat of less weight is left out."""
+"""A story leaves out all beats whose weight is lower than this."""
 
 _SETUP: Final = {"elect.win": 8, "entry.send": 6, "entry.yes": 6, "entry.commit": 7}
-"""Before the first action, it is enough to tell who leads and how an entry is committed."""
+"""Before the first fault or other special event, a story shows only these kinds of beats, with these weights."""
 _BY_ITSELF: Final = (
     "elect.",
     "entry.send",
@@ -50,30 +50,30 @@ _BY_ITSELF: Final = (
     "disk.wait",
     "client.ask",
 )
-"""Kinds that happen without an action."""
+"""These kinds of beats also occur in a normal run without any faults."""
 _CAUSES: Final = {
     "elect.split": "elect.two", "elect.pair": "elect.two", "elect.no": "elect.start", "elect.votes": "elect.start",
     "entry.yes": "entry.send", "entry.send": "entry.yes", "entry.copy": "entry.old",
 }  # fmt: skip
-"""Without its cause, such a beat can't be understood. The way of the first entry is told whole, or in one beat."""
+"""Some kinds of beats need another beat. For example, a story keeps "elect.no" only if it keeps "elect.start"."""
 
 
 _BY_RULES: Final = ("elect.win", "elect.pair", "elect.split", "elect.lost", "entry.", "conf.", "read.", "log.drop")
-"""Kinds whose reasons rely on the rules of Raft."""
+"""The reasons of these kinds of beats are true only if the nodes follow the rules of Raft."""
 
 
 class Story(Struct, frozen=True):
-    """The beats of a run, and what was committed when."""
+    """The beats of a run, and a record of when each entry was committed."""
 
     beats: list[Beat]
     commits: Commits
 
 
 def recite(timeline: Timeline, lines: Sequence[StoryLine]) -> Story:
-    """Return a story that an author has written as a whole.
+    """Return a story that has only the beats that the author lists in `lines`.
 
     Raises:
-        ScenarioError: there is no such beat, or a line's `check` doesn't hold.
+        ScenarioError: A line names a beat that doesn't exist, or its `check` is false.
     """
     found, walk, cluster, end = _find(timeline, 0, len(timeline))
     found.append(Beat("stays", end, timeline.time_of(end), {"text": status(cluster), "because": ""}, 99))
@@ -92,12 +92,12 @@ def tell(
     """Return the story of a run, or of a part of it.
 
     Args:
-        topic: what the scenario is about. Its kinds of beats weigh more.
-        teaches: the scenario's own two sentences, for the last beat.
-        lines: beats that the author has added.
-        most: how many beats there are at most, without the last one. Whole elections of `etcd up` can add more.
-        start: the first event of the part.
-        stop: the event after its last one. None: the part goes to the end.
+        topic: Beats about this topic get a higher weight.
+        teaches: The last beat shows these two sentences of the scenario.
+        lines: The scenario's author has added these beats.
+        most: This limits the number of beats before the last beat. For `etcd up`, elections can add more beats.
+        start: The part begins with the event at this position.
+        stop: The part ends before this position. With None, it goes to the end of the run.
     """
     if (
         timeline.header.source == OWN_RAFT
@@ -112,7 +112,7 @@ def tell(
     first = timeline.event(start) if 0 < start < len(timeline) else None
     _weigh(found, about, has_setup=not (isinstance(first, e.CommandGiven) and isinstance(first.command, SetTimer)))
     _lift_causes(found)
-    # The scenario's own two sentences fit as a sentence and a reason. They tell of the run with all rules.
+    # `teaches` becomes the sentence and the reason of the last beat. It can be false if a rule is off.
     text, *rest = (
         re.split(r"(?<=\.) |(?<=。)", teaches, maxsplit=1) if teaches and not cluster.off else [status(cluster)]
     )
@@ -129,7 +129,7 @@ def tell(
 
 
 def _why_it_leads(cluster: Cluster) -> str:
-    """Say what a leader needs, and whether this one has it."""
+    """Return a text that explains why the leader can or can't lead. Return "" if there is no simple explanation."""
     leader = cluster.leader()
     if leader is None:
         return tr("To become the leader, a node needs a majority: more than half of the votes.")
@@ -149,7 +149,10 @@ def _why_it_leads(cluster: Cluster) -> str:
 
 
 def _whole_elections(found: list[Beat], kept: list[Beat]) -> list[Beat]:
-    """Add the start and the end of each election. Before a win, add the last candidate whose log was behind."""
+    """Return `kept` with the missing beats of its elections, so that each election has a start and a result.
+
+    Before a win, also add the last election that a candidate lost because its log was behind.
+    """
     told = [it for it in kept if it.is_about("elect.start", "elect.win")]
     behind: list[Beat] = []
     for beat in found:
@@ -164,7 +167,7 @@ def _whole_elections(found: list[Beat], kept: list[Beat]) -> list[Beat]:
 
 
 def _explain_terms(beats: list[Beat], timeline: Timeline) -> list[Beat]:
-    """Say what a term is, and that it wins no vote. A user of `etcd up` has perhaps seen no lesson."""
+    """Explain in some beats what a Raft term means. A user of `etcd up` has perhaps seen no lesson."""
     for number, win in enumerate(it for it in beats if it.kind == "elect.win"):
         leaders = timeline.state(win.position).leaders()
         if old := next((it for it in leaders if it.current_term < win.facts["term"]), None):
@@ -182,9 +185,9 @@ def _explain_terms(beats: list[Beat], timeline: Timeline) -> list[Beat]:
 
 
 def _way_to_broken_rule(timeline: Timeline, start: int, position: int, broken: e.InvariantBroken) -> Story:
-    """Tell a recording up to its first broken rule: the last things that happened, and the proofs."""
+    """Return the story of a recording up to its first broken rule: the last few beats, and then the proofs."""
     found, walk, cluster, _ = _find(timeline, start, position)
-    # The proofs tell their own lines. The usual reasons can be false there.
+    # We drop normal beats for the lines that are proofs, because their usual reasons can be false there.
     told = {timeline.origin(at) for at, _ in broken.proofs}
     kinds = (
         "fault",
@@ -211,7 +214,7 @@ def _way_to_broken_rule(timeline: Timeline, start: int, position: int, broken: e
 
 
 def _find(timeline: Timeline, start: int, stop: int) -> tuple[list[Beat], Walk, Cluster, int]:
-    """Return all beats of a run, the walk, its last state, and where it ends for a reader."""
+    """Return all possible beats, the `Walk`, the final state, and the position at which the story ends."""
     walk = Walk(timeline, start, stop)
     faults, elections, changes = Faults(walk), Elections(walk), Members(walk)
     end = stop - 1
@@ -236,7 +239,7 @@ def _find(timeline: Timeline, start: int, stop: int) -> tuple[list[Beat], Walk, 
 
 
 def _without_roles(walk: Walk) -> None:
-    """Tell a run without roles, such as a write-ahead log: who got a majority of votes, and what was committed."""
+    """Add beats for won elections and for commits, if the source shows no roles. A write-ahead log is such a source."""
     votes: dict[tuple[int, str], list[str]] = defaultdict(list)
     committed = 0
     last: Beat | None = None
@@ -262,7 +265,7 @@ def _without_roles(walk: Walk) -> None:
 
 
 def _without_shutdown(found: list[Beat], end: int) -> tuple[list[Beat], int]:
-    """A recording ends when somebody stops all nodes. That isn't part of the story."""
+    """Remove the beats of the final shutdown of all nodes. Return the other beats and the new last position."""
     alive = max((beat.position for beat in found if beat.is_about("elect.win", "entry.", "elect.seen")), default=0)
     stop = next((beat for beat in found if beat.kind == "fault" and beat.position > alive), None)
     if stop is None:
@@ -273,7 +276,7 @@ def _without_shutdown(found: list[Beat], end: int) -> tuple[list[Beat], int]:
 
 
 def _merge_unrest(found: list[Beat], actions: Sequence[int]) -> list[Beat]:
-    """Between two actions, the third new leader and all later ones become one beat."""
+    """If 4 or more elections are won between two faults, merge all but the first two into one beat."""
     for start, stop in zip([0, *actions], [*actions, 1 << 62], strict=True):
         wins = [beat for beat in found if beat.kind == "elect.win" and start <= beat.position < stop]
         if len(wins) < 4:
@@ -292,9 +295,9 @@ def _merge_unrest(found: list[Beat], actions: Sequence[int]) -> list[Beat]:
 
 
 def _weigh(found: list[Beat], about: tuple[str, ...], *, has_setup: bool) -> None:
-    """Give each beat a weight: by its kind, by the topic, and less for each repetition.
+    """Give each beat a weight. It depends on the beat's kind and on the topic, and it falls with each repetition.
 
-    With `has_setup`, the first election only prepares the story. This is not so if a person has started it.
+    With `has_setup`, the first election is only an introduction and gets few beats. Pass False if the user started it.
     """
     action = next((beat.position for beat in found if not beat.is_about(*_BY_ITSELF)), None)
     contested = any(
@@ -307,16 +310,16 @@ def _weigh(found: list[Beat], about: tuple[str, ...], *, has_setup: bool) -> Non
         lasting = kind in ("elect.win", "fault")
         repeated = min(2, seen[kind]) if lasting else min(4, 2 * seen[kind])
         beat.weight = TEXTS[kind][0] + 3 * beat.is_about(*about) - repeated
-        seen[kind] += kind != "conf.new"  # Each change of the voters is news.
+        seen[kind] += kind != "conf.new"  # Every change of the voters is important, even a repeated one.
         if kind == "fault":
-            # After an action, an election is news again.
+            # After a fault or a repair, an election no longer counts as a repetition.
             for other in seen:
                 if not other.startswith(("fault", "entry", "read", "log")):
                     seen[other] = 0
                 elif other != "fault":
                     seen[other] = min(1, seen[other])
             if beat.facts["back"]:
-                beat.weight = max(ENOUGH, beat.weight - 4)  # what follows from a restart matters more
+                beat.weight = max(ENOUGH, beat.weight - 4)  # The results of a restart matter more than the restart.
         if (kind == "entry.more" and beat.facts["count"] < 2) or (
             beat.is_about("elect.start", "elect.again", "pre.") and beat.facts["is_alone"]
         ):
@@ -327,7 +330,7 @@ def _weigh(found: list[Beat], about: tuple[str, ...], *, has_setup: bool) -> Non
 
 
 def _lift_causes(found: list[Beat]) -> None:
-    """A result is worth nothing without its cause, so the cause weighs as much."""
+    """Give the cause of each important beat at least the same weight, so that the story doesn't lose the cause."""
     for beat in found:
         if beat.weight < ENOUGH:
             continue
@@ -341,8 +344,8 @@ def _lift_causes(found: list[Beat]) -> None:
             causes.append([it for it in faults if it.facts["network"] or nodes & set(it.facts["who"])])
         if beat.is_about("read.no", "read.answer"):
             asked = [it for it in earlier if it.kind == "read.ask" and it.facts["key"] == beat.facts["key"]]
-            causes.append([it for it in asked if it.facts["node"] == node] or asked)  # a follower can forward a read
-        if beat.kind == "conf.yes":  # after "That isn't enough", the story must say when it is enough
+            causes.append([it for it in asked if it.facts["node"] == node] or asked)  # A follower can forward a read.
+        if beat.kind == "conf.yes":  # After "That isn't enough", the story must also show when it is enough.
             later = (it for it in found if it.kind == beat.kind and it.position > beat.position)
             causes.append([it for it in later if it.facts["index"] == beat.facts["index"]])
         for latest, *_ in filter(None, causes):
@@ -350,11 +353,11 @@ def _lift_causes(found: list[Beat]) -> None:
 
 
 def _best(found: list[Beat], most: int) -> list[Beat]:
-    """Return the heaviest beats in their order. A beat whose cause is left out is left out, too."""
+    """Return the `most` beats with the highest weights, in their original order. Drop beats that lack their cause."""
 
     def makes_sense(beat: Beat, among: list[Beat]) -> bool:
         cause = _CAUSES.get(beat.kind)
-        if beat.kind == "elect.two":  # two candidates without their result are no story
+        if beat.kind == "elect.two":  # Two rival candidates are interesting only together with the result.
             return any(
                 it.is_about("elect.split", "elect.lost") and it.facts["term"] == beat.facts["term"] for it in among
             )
@@ -371,11 +374,12 @@ def _best(found: list[Beat], most: int) -> list[Beat]:
         lost = [beat for beat in kept if not makes_sense(beat, kept)]
         if not lost:
             return sorted(kept, key=found.index)
-        best = [beat for beat in best if not any(beat is it for it in lost)]  # the next ones take their places
+        # The next best beats replace the lost ones.
+        best = [beat for beat in best if not any(beat is it for it in lost)]
 
 
 def status(cluster: Cluster) -> str:
-    """Say what the picture shows when all is quiet."""
+    """Return a short summary of the cluster: which node leads, and whether the other nodes have its log."""
     leader = cluster.leader()
     if leader is None:
         return tr("There is no leader.")
@@ -419,7 +423,7 @@ def status(cluster: Cluster) -> str:
         )
     if leader.log.last_index == 0:
         return tr("{leader} leads.", leader=leader.name)
-    # With all rules, the same last entry means the same log (5.3).
+    # If no rule is off, two logs with the same last entry are equal (5.3).
     if cluster.off and any(leader.log.entry(it.index) not in (None, it) for log in logs.values() for it in log):
         return tr("{leader} leads, but the logs have different entries.", leader=leader.name)
     caught_up = [cluster.nodes[name] for name in voters if cluster.nodes[name].last_applied == leader.last_applied]
@@ -439,7 +443,7 @@ def status(cluster: Cluster) -> str:
 
 
 def _written(beats: list[Beat], cluster: Cluster) -> list[Beat]:
-    """Fill the sentences and reasons of beats, where their author has written none."""
+    """Write the sentence and the reason of each beat that has no sentence yet. Return the beats."""
     told = {beat.facts["index"] for beat in beats if beat.kind == "entry.yes"}
     reasons: set[str] = set()
     for beat in beats:
@@ -452,12 +456,12 @@ def _written(beats: list[Beat], cluster: Cluster) -> list[Beat]:
             if beat.reason in reasons:
                 beat.reason = ""
             elif not any(map(str.isdigit, beat.reason)):
-                reasons.add(beat.reason)  # a rule without numbers needs to be said only once
+                reasons.add(beat.reason)  # A reason without numbers is general, so the story says it only once.
     return beats
 
 
 def _times(again: Beat, beats: list[Beat]) -> str:
-    """Say whether a candidate has tried once or more often since the last beat about its elections."""
+    """Return the sentence that a node asks "again", or "again and again" after several tries since its last beat."""
     node = again.facts["node"]
     told = [
         beat.position
@@ -488,7 +492,7 @@ def _write(beat: Beat, cluster: Cluster) -> None:
         beat.sentence = beat.sentence[0].upper() + beat.sentence[1:]
     elif LANGUAGE == "en" and beat.sentence[0].islower() and beat.sentence[1:2] in (" ", ","):
         several = beat.sentence[1] == "," or beat.sentence[2:].startswith("and ")
-        beat.sentence = f"Node{'s' * several} {beat.sentence}"  # A node "a" looks like the word "a".
+        beat.sentence = f"Node{'s' * several} {beat.sentence}"  # The name "a" would look like an English word.
     # A reason that relies on a rule can be false when a rule is off.
     unsure = bool(cluster.off) and beat.is_about(*_BY_RULES)
     if beat.reason or unsure or facts.get("yes") is UNKNOWN:

@@ -1,4 +1,4 @@
-"""Elections and leaders. Who lost an election is known only at the end, so elections become beats there."""
+"""Find the beats about elections and leaders. Most are created at the end of the run, when all results are known."""
 
 from __future__ import annotations
 
@@ -33,11 +33,11 @@ _LOST: Final = {
     "old": (tr("{node} has only {yes} of {n} old voters' votes."), tr("It needs {need} old voters' votes.")),
     "new": (tr("{node} has only {yes} of {n} new voters' votes."), tr("It needs {need} new voters' votes.")),
 }
-"""The words for each group of voters that can decide."""
+"""These texts describe a lost election. The key is the group of voters in which the candidate has too few votes."""
 
 
 class Refusal(Struct, frozen=True):
-    """A node does not vote for a candidate. `logs` compares their logs, if that is the reason."""
+    """A node's refusal to vote for a candidate. If the logs are the reason, `logs` has a text that compares them."""
 
     node: str
     reason: str
@@ -46,7 +46,7 @@ class Refusal(Struct, frozen=True):
 
 
 class Election(Struct):
-    """One try of one node. `yes` are its voters in the order of counting, `no` are the refusals."""
+    """One node's attempt to become the leader. `yes` has the nodes that voted for it, and `no` has the refusals."""
 
     node: str
     term: int
@@ -60,17 +60,18 @@ class Election(Struct):
     last_vote: int = 0
     won: int = 0
     end_us: int = _NEVER
-    is_held: bool = False  # its vote requests still wait for its disk
+    is_held: bool = False  # If true, the vote requests still wait for the candidate's disk.
 
 
 class Elections:
-    """Follows each candidate, its votes and its end."""
+    """Observes all elections of a run, and creates beats for them and for leaders that step down."""
 
     def __init__(self, walk: Walk) -> None:
         self.walk = walk
         self._all: list[Election] = []
         self._running: dict[str, Election] = {}
-        self._tries: dict[str, list[tuple[int, int]]] = defaultdict(list)  # where each node asked, and in which term
+        # For each node, `_tries` has the position and the term of all its elections.
+        self._tries: dict[str, list[tuple[int, int]]] = defaultdict(list)
         self._leads: dict[str, int] = {
             name: node.current_term for name, node in walk.cluster.nodes.items() if node.role is LEADER
         }
@@ -90,9 +91,9 @@ class Elections:
         }
 
     def start(self, event: e.BecameCandidate | e.BecamePreCandidate) -> None:
-        """A node asks for votes."""
+        """Record a new election or PreVote round, and why the node started it."""
         name, walk = str(event.node), self.walk
-        is_live = walk.timeline.header.source == LIVE_ETCD  # No lesson has explained the timer there.
+        is_live = walk.timeline.header.source == LIVE_ETCD  # A user of `etcd up` may not know about timers.
         cause = tr("Its timer has run out.")
         waited = tr("Each node waits a random time for a leader, and {node} has waited long enough.", node=name)
         trigger = None if event.cause is None else walk.timeline.event(event.cause)
@@ -120,7 +121,7 @@ class Elections:
         return bool(self._leads) or any(node.log.last_index for node in self.walk.cluster.nodes.values())
 
     def hold(self, event: e.MessageHeld | e.HeldReleased) -> None:
-        """A node's messages begin or stop to wait for its disk."""
+        """Record whether a candidate's vote requests are waiting for its disk."""
         election = self._running.get(event.node or "")
         if election is not None and self.walk.cluster.nodes[event.node].role is CANDIDATE:
             was_held = election.is_held
@@ -128,12 +129,12 @@ class Elections:
                 isinstance(it.message, RequestVote) for it in self.walk.cluster.nodes[event.node].held
             )
             is_late = event.at_us - election.at_us > self.walk.cluster.parameters.election_timeout_min_us // 2
-            if was_held and not election.is_held and is_late:  # the wait is a beat of its own
+            if was_held and not election.is_held and is_late:  # A long wait gets its own beat.
                 self._note("elect.held", election.position, election)
                 election.position, election.at_us = self.walk.position, event.at_us
 
     def count(self, event: e.VoteCounted) -> None:
-        """A candidate counts a vote."""
+        """Record a vote that a candidate has counted."""
         election = self._running.get(str(event.node))
         if election is None or election.won or election.is_pre_vote != event.pre or event.voter in election.yes:
             return
@@ -142,24 +143,24 @@ class Elections:
             election.last_vote = self.walk.position
 
     def refuse(self, event: e.VoteRefused) -> None:
-        """A node refuses to vote for a candidate."""
+        """Record that a node refuses to vote for a candidate, and why."""
         election = self._running.get(event.candidate)
         if election is None or election.is_pre_vote != event.pre or election.won:
             return
         if not event.pre and event.term not in (UNKNOWN, election.term):
-            return  # the request is from an earlier try
+            return  # The request belongs to an earlier election.
         if event.node not in [it.node for it in election.no]:
             voter, candidate = (self.walk.cluster.nodes[name] for name in (event.node, event.candidate))
             reason = event.reason
             if reason == "log" and candidate.role is FOLLOWER:
-                return  # the request is late, and the candidate's log can have changed since then
+                return  # The request is late, and the candidate's log may have changed since then.
             if reason == "lease" and (voter.role is LEADER or (voter.heard_us is None and voter.leader is None)):
                 reason = "leads" if voter.role is LEADER else "restarted"
             logs = _compare(voter, candidate) if reason == "log" else ""
             election.no.append(Refusal(voter.name, reason, self.walk.position, logs))
 
     def win(self, event: e.BecameLeader) -> None:
-        """A candidate becomes the leader."""
+        """Record that a node has become the leader."""
         name, walk = str(event.node), self.walk
         self._leads[name] = walk.cluster.nodes[name].current_term
         election = self._running.get(name)
@@ -170,20 +171,20 @@ class Elections:
         walk.situation += 1
 
     def end(self, event: e.Event) -> None:
-        """A new term or a crash ends the node's last try."""
+        """Record the end of the node's election, for example after a crash or a higher term."""
         election = self._running.pop(str(event.node), None)
         if election is not None:
             election.end_us = min(election.end_us, event.at_us)
 
     def observe(self, event: e.NodeObserved) -> None:
-        """A log shows that a leader has stepped down."""
+        """Add a beat if a log file shows that a node is no longer the leader."""
         now = self.walk.cluster.nodes[event.node].role
         if self.walk.before.role is LEADER and now is not LEADER and now is not UNKNOWN:
             self.walk.note("down.seen", node=event.node)
             self.walk.situation += 1
 
     def follow(self, event: e.BecameFollower) -> None:
-        """A leader steps down, or another node follows a leader."""
+        """Add a beat if a leader steps down, or if a node of `etcd up` finds its leader late."""
         if self.walk.before.role is not LEADER:
             self._follow_late(event)
             return
@@ -200,19 +201,19 @@ class Elections:
         walk.situation += 1
 
     def _follow_late(self, event: e.BecameFollower) -> None:
-        """A node of `etcd up` finds a leader that it had lost or has never known."""
+        """Add a beat if a node of `etcd up` starts to follow a leader that won before the last fault or repair."""
         walk, name = self.walk, str(event.node)
         if walk.timeline.header.source != LIVE_ETCD or event.cause is None or event.leader not in self._leads:
             return
         election = self._running.get(event.leader)
         if election is not None and election.won > max(walk.actions, default=0):
-            return  # The election has just been told.
+            return  # The beats of this election already show the new leader.
         before, term = walk.timeline.state(event.cause).nodes[name], walk.cluster.nodes[name].current_term
         if before.role is not FOLLOWER or before.current_term != term:
             walk.note("down.follow", node=name, leader=event.leader, term=term)
 
     def _sender(self, event: e.Event) -> str | None:
-        """Return who sent the message that led to an event."""
+        """Return the sender of the message that caused an event, or None if no message caused it."""
         cause = event.cause
         while cause is not None:
             before = self.walk.timeline.event(cause)
@@ -222,7 +223,7 @@ class Elections:
         return None
 
     def transfer(self, event: e.TransferStarted) -> None:
-        """A leader hands over, or gives it up."""
+        """Add a beat when a leader starts or cancels a leadership transfer."""
         if event.target:
             self.walk.note("transfer", node=event.node, target=event.target)
         else:
@@ -245,7 +246,7 @@ class Elections:
         for election in self._all:
             if election.is_pre_vote:
                 self._pre_vote(election, tries)
-                split = 0  # with PreVote, the first timeout doesn't always start the next election
+                split = 0  # With PreVote, the first timeout doesn't always start the next election.
                 continue
             if election.is_held:
                 last = tries.get(election.node)
@@ -256,9 +257,9 @@ class Elections:
             rivals = [it for it in group if it is not election]
             last = tries.get(election.node)
             if last is not None and last.kind == "elect.held":
-                last = None  # it hasn't asked yet, so it doesn't ask "again"
+                last = None  # The node hasn't sent its requests yet, so it doesn't ask "again".
             if self.walk.timeline.header.source == LIVE_ETCD and any(it.reason == "log" for it in election.no):
-                last = None  # "again" would hide why it loses
+                last = None  # A beat that says "again" would hide why the node loses.
             if election.won:
                 tries = {}
             if last is not None and not election.won and not rivals and self._nothing_done(last, election):
@@ -276,16 +277,16 @@ class Elections:
                     )
                 tries[election.node] = self._alone(election, rivals)
                 if election.won:
-                    del tries[election.node]  # its next election is a new try
+                    del tries[election.node]  # The winner's next election won't count as a repetition.
 
     @property
     def _is_random(self) -> bool:
-        """Whether the nodes wait for different times."""
+        """Return whether the election timeouts are random."""
         parameters = self.walk.cluster.parameters
         return parameters.election_timeout_min_us < parameters.election_timeout_max_us
 
     def _is_rival(self, one: Election, other: Election) -> bool:
-        """Whether two tries of one term happen at the same time."""
+        """Return whether two elections of the same term start close together and overlap."""
         first, last = sorted((one, other), key=lambda it: it.position)
         close_us = self.walk.cluster.parameters.election_timeout_min_us // 2
         return last.at_us <= first.end_us and last.at_us - first.at_us < close_us
@@ -301,7 +302,7 @@ class Elections:
         return self.walk.note(kind, position, **{**shared, **facts})
 
     def _pre_vote(self, election: Election, tries: dict[str, Beat]) -> None:
-        """A node that asks again and again without a rising term is one beat."""
+        """Add a beat for a PreVote round. Repeated rounds that fail in the same term share one beat."""
         later = next((it for it in self._all if it.node == election.node and it.position > election.position), None)
         last = tries.get(election.node)
         if later is not None and not later.is_pre_vote:
@@ -312,7 +313,7 @@ class Elections:
             tries[election.node] = self._note("pre.ask", election.position, election)
 
     def _again(self, last: Beat, election: Election) -> Beat:
-        """One more try without a winner."""
+        """Return the "asks again" beat for a repeated election without a winner. Reuse `last` if it is such a beat."""
         if last.kind != "elect.again":
             last = self._note("elect.again", election.position, election, tries=self._tries[election.node])
         last.facts["term"] = election.term
@@ -320,7 +321,7 @@ class Elections:
         return last
 
     def _split(self, group: list[Election]) -> None:
-        """Several candidates of one term, and no winner."""
+        """Add the beats of a split vote: several candidates ask in the same term, and none wins."""
         first = group[0]
         counted = {it.node: it.yes for it in group}
         start = max(it.position for it in group)
@@ -348,7 +349,7 @@ class Elections:
             )
             self._note("elect.pair", end, first, text=text, candidates=counted)
         if end + 1 == len(self.walk.timeline):
-            return  # the run ends here, so nobody knows the result yet
+            return  # The run ends here, so the result is unknown.
         if len({weakest(it.config, it.yes) for it in group}) == 1:
             wait = tr("After a timeout, the candidates can ask again in a new term.")
             if self._is_random:
@@ -360,19 +361,20 @@ class Elections:
             self._lost(end + 1, max(group, key=lambda it: len(it.yes)))
 
     def _alone(self, election: Election, rivals: list[Election]) -> Beat:
-        """One candidate, or the winner among several."""
+        """Add the beats of one candidate's election, if it isn't a split vote. Return the first beat."""
         text, needs = tr("{node} asks the others for their votes.", node=election.node), need_words(election.config)
         if any(it.position < election.position for it in rivals):
             text = tr("{node} asks the others for their votes, too.", node=election.node)
         because = sentences(election.cause, tr("{node} needs {needs} votes.", node=election.node, needs=needs))
         start = self._note("elect.start", election.position, election, text=text, because=because)
-        # In a race, the winner's votes say already who has voted.
+        # We skip nodes that voted for a rival who won, because the rival's beats already show these votes.
         won = max((rival.won for rival in rivals), default=0)
         names = [rival.node for rival in rivals]
         no = [it for it in election.no if it.node not in names and (it.reason != "voted" or it.position > won)]
         self._refusals(election, no)
         is_recording = self.walk.timeline.header.source == OWN_RAFT
-        if election.won and is_recording and not is_quorum(election.config, election.yes):  # some lines are missing
+        # The recording lacks the lines of some votes.
+        if election.won and is_recording and not is_quorum(election.config, election.yes):
             self._note("elect.win", election.won, election, yes=UNKNOWN, voters=[election.node])
         elif election.won:
             yes = enough(election.config, election.yes)
@@ -390,14 +392,14 @@ class Elections:
 
     def _lost(self, position: int, election: Election) -> None:
         if is_quorum(election.config, election.yes):
-            return  # it has enough votes, but its own vote can still wait for the disk
+            return  # The candidate has enough votes, but perhaps its own vote isn't on disk yet.
         yes, n, group = weakest(election.config, election.yes)
         text, needs = (it.format(node=election.node, yes=yes, n=n, need=majority(n)) for it in _LOST[group])
         because = sentences(needs if n > 1 else "", tr("After a timeout, it can ask again in a new term."))
         self._note("elect.lost", position, election, text=text, because=because, voters=election.yes)
 
     def _refusals(self, election: Election, no: list[Refusal]) -> None:
-        """Note the refusals, one beat for each reason. A winner's refusals matter only if they tell about logs."""
+        """Add one beat for each reason why nodes refused to vote. For a winner, skip the reasons "voted" and "term"."""
         for reason in dict.fromkeys(it.reason for it in no):
             if election.won and reason in ("voted", "term"):
                 continue
@@ -409,7 +411,7 @@ class Elections:
 
 
 def _compare(voter: Node, candidate: Node) -> str:
-    """Say why a voter's log is newer than a candidate's: by its last term, or by its length."""
+    """Return a text that shows why the voter's log is newer than the candidate's. Return "" if a log is unknown."""
     log, other = voter.log, candidate.log
     if log.last_index is UNKNOWN or other.last_index is UNKNOWN:
         return ""
@@ -429,7 +431,7 @@ def _compare(voter: Node, candidate: Node) -> str:
             other_last_term=other.last_term,
         )
     return tr(
-        "{voter}'s log ends with entry {last_index}, {candidate}'s with entry {other_last_index}.",
+        "{voter}'s log ends with entry {last_index}, but {candidate}'s log ends with entry {other_last_index}.",
         voter=voter.name,
         last_index=log.last_index,
         candidate=candidate.name,
@@ -438,7 +440,7 @@ def _compare(voter: Node, candidate: Node) -> str:
 
 
 def _why_refused(reason: str, who: list[str], election: Election) -> str:
-    """Say why some nodes refuse to vote. An unknown reason gives ""."""
+    """Return a sentence that says why some nodes refuse to vote, or "" for an unknown reason."""
     count = len(who)
     return {
         "voted": tr_count(
@@ -459,8 +461,8 @@ def _why_refused(reason: str, who: list[str], election: Election) -> str:
         ),
         "restarted": tr("Perhaps the old leader still runs."),
         "learner": tr_count(
-            "In its own log, {nodes} has no vote yet.",
-            "In their own log, {nodes} have no vote yet.",
+            "The log of {nodes} says that it isn't a voter yet.",
+            "The logs of {nodes} say that they aren't voters yet.",
             count,
             nodes=listed(who),
         ),

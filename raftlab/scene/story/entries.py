@@ -1,4 +1,4 @@
-"""Entries: stored, sent, committed, deleted, caught up, and replaced by snapshots."""
+"""Find the beats about log entries: how nodes store, send, commit and delete them, and how snapshots replace them."""
 
 from __future__ import annotations
 
@@ -40,19 +40,22 @@ _OF_VOTERS: Final = (
     tr("{copies} voters have confirmed this new entry, so it is safe."),
     tr("{needs} voters are enough to commit {what}."),
 )
-"""The counts leave out learners, so with learners the sentences say "voters"."""
+"""Learners don't count for a majority. So if a cluster has learners, the sentences say "voters" instead of "nodes"."""
 
 
 class Entries:
-    """Follows the entries of all leaders."""
+    """Observes the logs of all nodes, and creates beats about their entries."""
 
     def __init__(self, walk: Walk) -> None:
         self.walk = walk
-        self._waiting: dict[tuple[int, int], tuple[str, Entry, int]] = {}  # (index, term): who stored it, and where
-        self._told_in = -1  # the situation in which the last commit was told
-        self._more: Beat | None = None  # counts the commits that look like the one before
-        self._stored: dict[str, tuple[int, int]] = {}  # where a follower last got entries, and in which term
-        self._missing: dict[str, tuple[int, int, str]] = {}  # who catches up: its last entry, since when, from whom
+        # `_waiting` maps an uncommitted entry's (index, term) to (leader, entry, position of the storing event).
+        self._waiting: dict[tuple[int, int], tuple[str, Entry, int]] = {}
+        self._told_in = -1  # This is the value of `walk.situation` at the last commit that got its own beat.
+        self._more: Beat | None = None  # This beat counts further commits that happen in the same way.
+        # `_stored` has the position and the term at which each follower last got entries.
+        self._stored: dict[str, tuple[int, int]] = {}
+        # `_missing` maps a node that is catching up to (its old last index, the start position, its leader).
+        self._missing: dict[str, tuple[int, int, str]] = {}
         self.handlers: dict[type[e.Event], Any] = {
             e.EntryAppended: self.store,
             e.EntriesAppended: self.store,
@@ -66,7 +69,7 @@ class Entries:
         }
 
     def store(self, event: e.EntryAppended | e.EntriesAppended) -> None:
-        """A leader stores new entries, or a node gets entries that it has missed."""
+        """Record that a leader stores new entries, or that a follower receives entries."""
         entries = event.entries if isinstance(event, e.EntriesAppended) else (event.entry,)
         node = self.walk.cluster.nodes[event.node]
         if self.walk.before.role is LEADER:
@@ -81,7 +84,7 @@ class Entries:
             self._catch_up(node)
 
     def _blocked(self, leader: Node, entry: Entry) -> None:
-        """A leader that reaches no majority can't commit."""
+        """Add a beat if a leader reaches no majority, and so can't commit its new entry."""
         walk, name = self.walk, leader.name
         near, config = reached(walk.cluster, name), config_of(walk.cluster, name)
         near = [it for it in near if it == name or walk.cluster.nodes[it].stalled_us <= walk.now_us]
@@ -109,12 +112,12 @@ class Entries:
             )
 
     def _catch_up(self, node: Node) -> None:
-        """A node that was away has all entries of its leader again."""
+        """Add a beat when a node that has missed entries has caught up with its leader."""
         walk = self.walk
         leader = walk.cluster.leader()
         if leader is None or leader.log.last_index is UNKNOWN or walk.before.last_index is UNKNOWN:
             return
-        if node.leader not in (None, UNKNOWN, leader.name):  # these entries are from an old leader
+        if node.leader not in (None, UNKNOWN, leader.name):  # These entries are from an old leader.
             self._missing.pop(node.name, None)
             return
         self._missing.setdefault(node.name, (walk.before.last_index, walk.position - 1, leader.name))
@@ -124,7 +127,7 @@ class Entries:
         last_index, start, sender = self._missing.pop(node.name)
         count = node.log.last_index - last_index
         del walk.returned[node.name]
-        if sender != leader.name:  # two leaders have sent them
+        if sender != leader.name:  # Two different leaders have sent the entries.
             return
         replaced = [beat for beat in walk.noted("log.drop")[-4:] if node.name in beat.facts["nodes"]]
         if count < 2 or last_index >= missed or any(walk.now_us - beat.at_us < 200_000 for beat in replaced):
@@ -140,7 +143,7 @@ class Entries:
             )  # fmt: skip
 
     def commit(self, event: e.CommitAdvanced) -> None:
-        """A leader commits entries."""
+        """Add beats for the client entries that a leader commits."""
         walk = self.walk
         leader = walk.cluster.nodes[event.node]
         if event.index is UNKNOWN or walk.before.role is not LEADER:
@@ -154,7 +157,11 @@ class Entries:
             self._tell_commit(leader, entry, position)
 
     def _tell_commit(self, leader: Node, entry: Entry, stored_at: int) -> None:
-        """Tell the first commit in three beats, the first one of a new situation in one, and count the others."""
+        """Add the beats of a commit.
+
+        The first commit of a run gets up to three beats. The first commit after a fault or a new leader gets one beat.
+        Later commits are only counted.
+        """
         walk = self.walk
         config = config_of(walk.cluster, leader.name)
         voters = voters_of(config)
@@ -162,7 +169,7 @@ class Entries:
         have = [leader.name] if leader.name in voters and on_disk else []
         progress = leader.progress.items()
         have += [name for name, it in progress if name in voters and _matches(it.match_index, entry.index)]
-        if walk.timeline.header.source == OWN_RAFT:  # It shows the copies, but no answers.
+        if walk.timeline.header.source == OWN_RAFT:  # A recording shows who has the entry, but not who confirmed it.
             logs = {name: it.log for name, it in walk.cluster.nodes.items() if name != leader.name}
             have = [*enough(config, [*have, *(it for it in logs if logs[it].term_at(entry.index) == entry.term)])]
         others = [name for name in have if name != leader.name]
@@ -196,7 +203,7 @@ class Entries:
             known = walk.timeline.state(walk.position - 1).nodes[leader.name].commit_index
             older = () if known is UNKNOWN else leader.log.between(max(known + 1, entry.index - 1), entry.index)
             with_older = any(it.term != entry.term for it in older)
-            if with_older or not is_own:  # copies of an older entry don't count by themselves (5.4.2)
+            if with_older or not is_own:  # Copies alone don't commit an entry of an older term (5.4.2).
                 because = tr(
                     "{leader} commits an entry of term {current_term}, and all entries before it.",
                     leader=leader.name,
@@ -215,7 +222,7 @@ class Entries:
             walk.note("entry.can", **facts, nodes=others, text=text, because=because)
             self._told_in, self._more = walk.situation, None
         elif not is_own:
-            return  # an entry of an older term isn't committed "in the same way" (5.4.2)
+            return  # An entry of an older term isn't committed "in the same way" (5.4.2).
         elif self._more is not None:
             count = self._more.facts["count"] + 1
             self._more.facts.update(
@@ -226,7 +233,7 @@ class Entries:
             self._more = walk.note("entry.more", count=1, text=tr("One more entry follows in the same way."), **facts)
 
     def progress(self, event: e.ProgressChanged) -> None:
-        """An entry of an older term is on a majority, but its leader can't commit it (5.4.2, Figure 8)."""
+        """Add a beat if a majority has an entry of an older term, but the leader can't commit it (Figure 8)."""
         walk = self.walk
         leader = walk.cluster.nodes[event.node]
         index = event.match_index
@@ -241,7 +248,7 @@ class Entries:
         enough = is_quorum(config, have)
         told = walk.commits.has(index, entry.term) or walk.has("entry.old", index=index, node=leader.name)
         if enough and not told:
-            # The leader hasn't heard from all that have it.
+            # More nodes can have the entry than the leader knows of.
             logs = {name: walk.cluster.nodes[name].log for name in voters_of(config) if name not in have}
             have += [
                 name for name, log in logs.items() if log.last_index is not UNKNOWN and log.term_at(index) == entry.term
@@ -250,7 +257,7 @@ class Entries:
             dropped = any(
                 event.peer in it.facts["nodes"] and it.facts["index"] <= index for it in walk.noted("log.drop")
             )
-            if term == leader.current_term and not dropped:  # else it has come with the deletion
+            if term == leader.current_term and not dropped:  # A "log.drop" beat would already show this copy.
                 walk.note(
                     "entry.copy", stored_at, node=leader.name, to=event.peer, nodes=[event.peer],
                     what=entry_name(entry), index=index, term=leader.current_term,
@@ -276,7 +283,7 @@ class Entries:
             )  # fmt: skip
 
     def _can_be_replaced(self, entry: Entry, config: Config) -> bool:
-        """Whether a voter without this entry has a log that can win an election."""
+        """Return whether a voter that lacks this entry could win an election with its log."""
         logs = {name: self.walk.cluster.nodes[name].log for name in voters_of(config)}
         ends = {name: (log.last_term, log.last_index) for name, log in logs.items() if log.last_index is not UNKNOWN}
         return any(
@@ -286,14 +293,14 @@ class Entries:
         )
 
     def refuse(self, event: e.AppendRefused) -> None:
-        """A follower refuses entries, because its log differs before them."""
+        """Add a beat if a follower refuses entries because its log doesn't match the leader's log."""
         walk = self.walk
         if event.reason == "log":
             who = subject([str(event.node)])
             walk.once("log.refuse", "situation", **who, node=event.leader, situation=walk.situation)
 
     def delete(self, event: e.LogTruncated) -> None:
-        """A follower deletes entries that conflict with the leader's."""
+        """Add a beat when a follower deletes entries that conflict with the leader's log."""
         walk, name = self.walk, str(event.node)
         deleted = walk.before.deleted
         lost = [entry for entry in deleted if entry.kind == "normal"]
@@ -327,28 +334,28 @@ class Entries:
         )  # fmt: skip
 
     def take_snapshot(self, event: e.SnapshotTaken) -> None:
-        """The first snapshot of a run is news."""
+        """Add a beat for the first snapshot that replaces entries in a log."""
         index = event.index if event.compacted_index is UNKNOWN else event.compacted_index
-        if index:  # 0: the log keeps all its entries
+        if index:  # The index is 0 if the log keeps all its entries.
             self.walk.once("snap.take", node=event.node, index=index)
 
     def send(self, event: e.MessageSent) -> None:
-        """A leader sends a snapshot."""
+        """Add a beat if the message is a snapshot for a running node."""
         walk, message = self.walk, event.message
         if isinstance(message, m.InstallSnapshot) and runs(walk.cluster, event.to):
             facts: dict[str, Any] = {"node": event.node, "target": event.to, "index": message.last_index}
             walk.once("snap.send", "target", "situation", **facts, situation=walk.situation)
 
     def install_snapshot(self, event: e.SnapshotInstalled) -> None:
-        """A follower goes on from a snapshot."""
-        self._missing.pop(str(event.node), None)  # these entries don't come from the leader's log
+        """Add a beat when a follower installs a snapshot."""
+        self._missing.pop(str(event.node), None)  # The node gets its missing entries from the snapshot instead.
         self.walk.note("snap.have", node=event.node, index=event.index)
 
 
 def _wait_words(
     leader: str, entries: list[Entry], near: list[str], config: Config, parameters: Parameters
 ) -> dict[str, Any]:
-    """Say that a leader reaches too few nodes to commit its entries."""
+    """Return the sentence and the reason for a leader that reaches too few nodes to commit its entries."""
     what = tr("{count} entries", count=len(entries)) if len(entries) > 2 else listed([entry_name(it) for it in entries])
     text = tr("{leader} sends {what}, but nobody can answer.", leader=leader, what=what)
     # With these settings, the leader perhaps never sends some of the entries.
@@ -382,7 +389,7 @@ def _matches(match_index: int, index: int) -> bool:
 
 
 def _add_node(beat: Beat, name: str, position: int) -> None:
-    """Let a beat tell of one more node."""
+    """Add a node to the nodes that a beat is about, and move the beat to `position`."""
     if name not in beat.facts["nodes"]:
         beat.facts["nodes"].append(name)
     beat.position = position

@@ -1,5 +1,4 @@
-"""What is done to the cluster: crashes, restarts, cuts, slow links and disks. All that happens at one time is one
-beat."""
+"""Find the beats about faults and repairs, such as crashes, restarts, partitions, and slow links or disks."""
 
 from __future__ import annotations
 
@@ -50,15 +49,15 @@ _ON_LINKS: Final = {
         tr("Messages on {count} links take {value:g} ms now."),
     ),
 }
-"""The sentences for one direction, for both directions, and for any other links."""
+"""Each change has three sentences: for one direction, for both directions between two nodes, and for other cases."""
 _BACK: Final = (e.NodeRestarted, e.NodeResumed)
 _SETTINGS: Final = {"pre_vote": "PreVote", "check_quorum": "CheckQuorum"}
 _WORDS: Final = {field: word for word, setting in PARAMETERS.items() for field in setting.fields}
-"""For each parameter, this table has the word that scenarios use."""
+"""This maps the name of each parameter to the key that scenario files use for it."""
 
 
 class Faults:
-    """Collects the actions of one moment, and notes them when the next moment comes."""
+    """Collects the faults and repairs that happen at the same time, and makes one beat of them."""
 
     def __init__(self, walk: Walk) -> None:
         self.walk = walk
@@ -75,23 +74,23 @@ class Faults:
         }
 
     def collect(self, event: e.Event) -> None:
-        """Keep an action until its moment is over."""
+        """Remember a fault or a repair until the time moves on."""
         if not self._now:
             self._first, self._config = self.walk.position, configuration(self.walk.cluster)
         self._last = self.walk.position
         if isinstance(event, e.NodeCrashed) and event.never_ran:
             self._unstarted.add(str(event.node))
         if isinstance(event, _BACK):
-            self.walk.note_return(str(event.node))  # at once: a node that was paused now reads old messages
+            self.walk.note_return(str(event.node))  # This can't wait: a resumed node reads its old messages at once.
         self._now.append((event, self.walk.before.role))
 
     def parameter(self, event: e.ParameterSet) -> None:
-        """A rule that is turned off again is no news."""
+        """Remember a changed parameter, unless it was switched off."""
         if event.value is not False:
             self.collect(event)
 
     def link(self, event: e.LinkChanged) -> None:
-        """A cut or repaired link is an action. A slower one has words of its own."""
+        """Remember a link that was cut or repaired. A change of its delay or loss rate gets a separate beat."""
         before = self.walk.before.link
         if before is None or event.cut != before.cut:
             self.collect(event)
@@ -99,12 +98,12 @@ class Faults:
             self._note_slow(event, before.model)
 
     def tick(self, at_us: int) -> None:
-        """The time moves on: note what was done at the last moment."""
+        """If `at_us` is a new time, make the beat for the faults and repairs that were collected before."""
         if self._now and at_us != self.walk.now_us:
             self.finish()
 
     def finish(self) -> None:
-        """Note the actions of this moment as one beat."""
+        """Make one beat of all collected faults and repairs."""
         if not self._now:
             return
         now, self._now = self._now, []
@@ -130,12 +129,13 @@ class Faults:
         self.walk.situation += 1
 
     def _nodes(self, now: list[tuple[e.Event, Role | None]]) -> tuple[list[str], str]:
-        """Say what happened to nodes, and what it means for the majority."""
+        """Return sentences that say what happened to nodes, and a reason that says what this means for the majority."""
         cluster, said, because = self.walk.cluster, [], ""
-        about_them = ""  # begins with "It" or "They", so it fits only the nodes of the last sentence
+        about_them = ""  # This text begins with "It" or "They", so it must be about the nodes of the last sentence.
         kinds: list[type[e.Event]] = list(_DONE_TO_NODES)
         if any(isinstance(event, _BACK) and not runs(cluster, str(event.node)) for event, _ in now):
-            kinds.sort(key=lambda kind: kind not in _BACK)  # a node has stopped again at once
+            # A node restarted and stopped again, so the restart comes first.
+            kinds.sort(key=lambda kind: kind not in _BACK)
         for kind in kinds:
             hit = {event.node for event, _ in now if isinstance(event, kind)}
             who = [name for name in cluster.nodes if name in hit]
@@ -143,7 +143,7 @@ class Faults:
                 said.append(_first_start(kind, new))
                 who = [name for name in who if name not in new]
                 self._unstarted -= hit if kind is e.NodeRestarted else set()
-            if kind is e.NodeCrashed:  # the story tells only the restart if the time of the crash is unknown
+            if kind is e.NodeCrashed:  # If the time of a crash is unknown, the story shows only the restart.
                 untimed = {it.node for it, _ in now if isinstance(it, e.NodeCrashed) and it.earlier}
                 who = [name for name in who if name not in untimed]
             if not who:
@@ -184,12 +184,16 @@ class Faults:
         return said, _lost_entries([event for event, _ in now if isinstance(event, e.NodeCrashed)]) or because
 
     def _still_votes(self, name: str) -> bool:
-        """A real node stops itself when its removal is committed. The others can learn of that later."""
+        """Return whether a removed node still counts as a voter.
+
+        A real node stops itself when its removal is committed, perhaps before the others know. So we also check the
+        node's own list of voters.
+        """
         timeline, own = self.walk.timeline, config_of(self.walk.cluster, name)
         return name in self.walk.voters and (timeline.origin(self._last) is None or name in voters_of(own))
 
     def _network(self, links: list[e.LinkChanged]) -> tuple[str, str]:
-        """Say who still reaches whom."""
+        """Return a sentence and a reason that describe the network after these links have changed."""
         cluster = self.walk.cluster
         self.walk.note_return(*(event.target for event in links if not event.cut))
         parts = sides(cluster)
@@ -207,9 +211,10 @@ class Faults:
         return self._some_links(links)
 
     def _cut_off(self, away: list[str], rest: list[str]) -> tuple[str, str]:
-        """A few nodes are cut off from the others."""
+        """Return a sentence and a reason for a partition that separates the nodes `away` from the `rest`."""
         cluster = self.walk.cluster
-        voters = voters_of(configuration(self.walk.timeline.state(self._first), rest))  # this side's list at the cut
+        # We use the list of voters that the `rest` had when the partition began.
+        voters = voters_of(configuration(self.walk.timeline.state(self._first), rest))
         away = [name for name in away if runs(cluster, name)] or away
         text = tr_count(
             "{nodes} is cut off from the others.", "{nodes} are cut off from the others.", len(away), nodes=listed(away)
@@ -241,7 +246,7 @@ class Faults:
         return text, "" if joint else sentences(side, end)
 
     def _some_links(self, links: list[e.LinkChanged]) -> tuple[str, str]:
-        """Some links are cut, but all nodes still reach each other through others."""
+        """Return a sentence and a reason for cut links that separate no node from the others."""
         cluster = self.walk.cluster
         new = [(event.source, event.target) for event in links if event.cut]
         sources, targets = (list(dict.fromkeys(ends)) for ends in zip(*new, strict=True))
@@ -262,7 +267,7 @@ class Faults:
         return _on_links(new, "cut"), ""
 
     def _machines(self, now: list[tuple[e.Event, Role | None]]) -> list[str]:
-        """Say what happened to clocks, disks and settings."""
+        """Return sentences that say what happened to clocks, disks and settings."""
         disks: dict[int, list[str]] = {}
         for event, _ in now:
             if isinstance(event, e.DiskChanged) and event.model and event.model.fsync_us:
@@ -309,7 +314,7 @@ class Faults:
         return [*said, tr("The cluster now uses {settings}.", settings=listed(on))] if on else said
 
     def _note_slow(self, event: e.LinkChanged, before: LinkModel) -> None:
-        """Links that change in the same way at one time are one beat."""
+        """Add a beat for a new delay or loss rate. Links with the same change at the same time share one beat."""
         model = event.model or before
         if model.loss_ppm != before.loss_ppm:
             what = ("loss" if model.loss_ppm else "no-loss", model.loss_ppm / 10_000)
@@ -342,7 +347,7 @@ def _first_start(kind: type[e.Event], who: list[str]) -> str:
 
 
 def _only(best: list[str], near: list[str], total: int) -> str:
-    """Say which nodes reach more nodes than the others do. The first one reaches those in `near`."""
+    """Return a sentence such as "Now only n1 reaches all nodes". `near` has the nodes that `best[0]` reaches."""
     nodes, most = listed(best), len(near)
     if most == total - 1:
         return tr_count(
@@ -360,7 +365,7 @@ def _only(best: list[str], near: list[str], total: int) -> str:
 
 
 def _on_links(links: list[tuple[str, str]], change: str, value: float = 0) -> str:
-    """Say what happens to the messages on some links."""
+    """Return a sentence that says what happens to the messages on these links."""
     sources, targets = (list(dict.fromkeys(ends)) for ends in zip(*links, strict=True))
     one_way, both_ways, text = _ON_LINKS[change]
     if len(sources) == 1 or len(targets) == 1:
@@ -381,13 +386,13 @@ def _is_enough(enough: bool) -> str:
 
 
 def _cuts(event: e.LinkChanged, name: str, others: list[str]) -> bool:
-    """Return whether a link between a node and the others is cut now."""
+    """Return whether the event cuts a link between the node `name` and one of the `others`."""
     ends = {event.source, event.target} - {name}
     return event.cut and name not in others and len(ends) == 1 and ends <= set(others)
 
 
 def _repaired(cluster: Cluster, links: list[e.LinkChanged]) -> str:
-    """Say which node reaches others again, if it is one."""
+    """Return a sentence about repaired links. If they all belong to one node, name the nodes that it reaches again."""
     common = set.intersection(*({event.source, event.target} for event in links))
     name = next((event.source for event in links if event.source in common), None)
     links = [event for event in links if not loses_all(cluster.link(event.source, event.target))]
@@ -400,7 +405,7 @@ def _repaired(cluster: Cluster, links: list[e.LinkChanged]) -> str:
 
 
 def _lost_entries(crashes: list[e.NodeCrashed]) -> str:
-    """Say which entries are lost because they were not on disk."""
+    """Return a sentence that says which crashed nodes lose entries, or "" if none do."""
     lost = [event for event in crashes if event.last_index is not UNKNOWN]
     if not lost:
         return ""
@@ -434,14 +439,17 @@ def _voters_in_change(cluster: Cluster) -> set[str]:
 
 
 def _who_is_left(cluster: Cluster, config: Config, more: bool) -> str:
-    """Say how many voters run after a crash, and whether they are a majority. `more`: others have just restarted."""
+    """Return a text that says how many voters run after a crash, and whether they are a majority.
+
+    `more` is true if other nodes have restarted at the same time.
+    """
     live = [name for name in voters_of(config) if runs(cluster, name)]
     if not live:
         return tr("No voter runs any more.")
     parts = sides(cluster, only_running=True)
     works = any(is_quorum(config, part) for part in parts)
     for part in parts:
-        own = configuration(cluster, part)  # a part can have missed a membership change
+        own = configuration(cluster, part)  # A part may have missed a membership change.
         if not works and is_quorum(own, part):
             who = [name for name in part if name in voters_of(own)]
             known = tr_count(

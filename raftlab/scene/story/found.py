@@ -1,4 +1,4 @@
-"""Tell a run that a search has found. It is a shortest run, so each step matters, and so does each lost message."""
+"""Make the beats for a run that a search has found. No shorter run exists, so every step and lost message matters."""
 
 from __future__ import annotations
 
@@ -29,7 +29,7 @@ Kind = TypeVar("Kind", bound=e.Event)
 
 
 def is_found(timeline: Timeline, stop: int) -> bool:
-    """Return whether the events before `stop` are from a search. A person can let such a run go on."""
+    """Return whether a search found all events before `stop`. Later events exist if the user continued the run."""
     if timeline.header.scenario != FOUND_RUN or not stop:
         return False
     first = timeline.event(0)
@@ -42,7 +42,7 @@ def found_beats(timeline: Timeline, stop: int) -> list[Beat]:
     beats = _told(steps)
     beats += _mistake(steps, beats)
     findings = [broken for step in steps for broken in step.all(e.InvariantBroken)]
-    # One step can break several guarantees. The story ends with the one that the answer of the search names.
+    # One step can break several invariants. The story ends with the invariant that the search has reported.
     for broken in ([it for it in findings if it.invariant == timeline.header.found] or findings)[-1:]:
         sentence, facts = tr("This run breaks {invariant}.", invariant=shown(broken.invariant)), {"node": broken.node}
         reason = broken_reason(timeline, stop - 1, broken)
@@ -51,7 +51,7 @@ def found_beats(timeline: Timeline, stop: int) -> list[Beat]:
 
 
 def broken_reason(timeline: Timeline, position: int, broken: e.InvariantBroken) -> str:
-    """Say how a guarantee breaks. The checker speaks of revisions, but the picture shows none."""
+    """Return a text that explains how an invariant broke. Avoid revisions, because the picture doesn't show them."""
     if broken.invariant == "Linearizable Read":
         return _old_answer(timeline, position)
     if broken.invariant == "Log Matching" and broken.node:
@@ -61,7 +61,7 @@ def broken_reason(timeline: Timeline, position: int, broken: e.InvariantBroken) 
 
 
 def _old_answer(timeline: Timeline, position: int) -> str:
-    """Name the newest command that the last read has missed, if a client knew of it."""
+    """Return a text that says why the answer to the last read is old. If possible, name a command that it missed."""
     events, missed = timeline.events(0, position + 1), ""
     for read in [it for it in events if isinstance(it, e.ReadAnswered)][-1:]:
         reader = timeline.state(position).nodes.get(read.node or "")
@@ -80,7 +80,7 @@ def _old_answer(timeline: Timeline, position: int) -> str:
 
 
 def _log_differences(timeline: Timeline, position: int, name: str) -> Iterator[str]:
-    """Say where another log has the node's last entry, but a different command before it."""
+    """Find logs that share this node's last entry. Yield a sentence for each earlier command that differs."""
     nodes = timeline.state(position).nodes
     log = nodes[name].log
     for other in [it for it in nodes.values() if it.log.entry(log.last_index) == log.entry(log.last_index)]:
@@ -99,7 +99,7 @@ def _log_differences(timeline: Timeline, position: int, name: str) -> Iterator[s
 
 
 def step_beats(timeline: Timeline, start: int, stop: int) -> list[Beat]:
-    """Return beats that only say what the nodes do. They name no broken rule. No message of this run can be late."""
+    """Return beats that only say what the nodes do, and name no broken rule. Assume that no message is late."""
     return _told(_steps(timeline, start, stop), is_on_time=True)
 
 
@@ -123,7 +123,7 @@ def _told(steps: list[NodeStep], *, is_on_time: bool = False) -> list[Beat]:
 
 
 class NodeStep:
-    """The events of one step, with the node `before` and `after` them."""
+    """The events of one step of a node. `before` and `after` are the node's states before and after the step."""
 
     def __init__(self, timeline: Timeline, start: int, stop: int) -> None:
         self.timeline, self.start, self.last = timeline, start, stop - 1
@@ -143,13 +143,13 @@ class NodeStep:
         return several + [event.entry for event in self.all(e.EntryAppended)]
 
     def beat(self, sentence: str, *notes: str, kind: str = "found", **facts: Any) -> Beat:
-        """Return a beat about this step. Its reason will have as many `notes` as fit."""
+        """Return a beat about this step. Later, `_told` builds its reason from as many `notes` as fit."""
         facts = {"node": self.name, "start": self.start, "arrivals": [], "notes": list(notes), **facts}
         return Beat(kind, self.last, self.at_us, facts, 99, tight(sentence))
 
 
 def _tell(step: NodeStep, beats: list[Beat], *, is_on_time: bool) -> None:
-    """Add the beats of a step. A request that arrives at once belongs to the beat that sends it."""
+    """Add the beats of a step to `beats`. If the last beat sent the arriving message, extend that beat instead."""
     first = step.events[0]
     if not isinstance(first, e.MessageReceived):
         words = _own_step(step)
@@ -219,7 +219,7 @@ def _own_step(step: NodeStep) -> tuple[str, ...]:
 
 
 def _missing(step: NodeStep) -> Iterator[str]:
-    """Say which messages of a step don't arrive."""
+    """Yield sentences about the messages of a step that are lost, are slow, or wait for the disk."""
     sent = [] if step.all(e.BecameLeader) else step.all(e.MessageSent)
     lost = sorted({it.to for it in sent} - {it.to for it in sent if it.fate == "deliver"})
     if lost:
@@ -250,10 +250,10 @@ def _arrival(event: e.MessageReceived, *, is_copy: bool, is_late: bool) -> str:
 
 
 def _effects(step: NodeStep) -> Iterator[str]:
-    """Say what a message or a restart does to a node."""
+    """Yield sentences that say how a message or a restart changes a node."""
     name, old, new = step.name, step.before, step.after
     if step.all(e.BecameLeader) and old.role is not LEADER:
-        return  # the win has its own beat
+        return  # The win has its own beat.
     steps_down = old.role is LEADER and new.role is not LEADER
     if steps_down and new.current_term > old.current_term:
         yield tr("{name} steps down.", name=name)
@@ -307,7 +307,7 @@ def _effects(step: NodeStep) -> Iterator[str]:
 
 
 def _results(step: NodeStep) -> Iterator[Beat]:
-    """Return a beat for a new leader, for a commit, and for the answer to a read."""
+    """Yield a beat if the node becomes the leader, commits entries, or answers a read."""
     name, old, new = step.name, step.before, step.after
     if step.all(e.BecameLeader) and old.role is LEADER:
         yield step.beat(
@@ -371,7 +371,7 @@ def _results(step: NodeStep) -> Iterator[Beat]:
 
 
 def _commit_sentence(step: NodeStep, entries: Iterable[Entry]) -> str:
-    """Name the entries that a leader commits. Leave out those that another node has already committed."""
+    """Return a sentence that names the entries that a leader commits. Prefer entries that no node had committed yet."""
     nodes = step.timeline.state(step.start - 1).nodes.values()
     known = {entry for node in nodes for entry in node.log.between(node.log.snapshot_index + 1, node.commit_index)}
     new = [entry for entry in entries if entry not in known]
@@ -379,7 +379,7 @@ def _commit_sentence(step: NodeStep, entries: Iterable[Entry]) -> str:
 
 
 def _mistake(steps: list[NodeStep], beats: list[Beat]) -> Iterator[Beat]:
-    """Return a beat for each broken rule: after the last step in which the true rule would do something else."""
+    """Yield a "makes a mistake" beat for each broken rule, at a step in which correct Raft would act differently."""
     off = steps[0].timeline.header.modified if steps else ()
     for variant in [it for rule in RULES for it in rule.variants if it.id in off]:
         others = tuple(it for it in off if it != variant.id)
@@ -393,18 +393,18 @@ def _mistake(steps: list[NodeStep], beats: list[Beat]) -> Iterator[Beat]:
 
 
 def _played(step: NodeStep, off: tuple[str, ...]) -> list[e.Event]:
-    """Return the events of a step if these variants are broken."""
-    from raftlab.engine import Rules  # here, because other stories open without the engine
+    """Replay a step with the rules in `off` turned off, and return its events. Return no events if the replay fails."""
+    from raftlab.engine import Rules  # We import this late, because other stories don't need the engine.
     from raftlab.sim import Simulation
 
     events: list[e.Event] = []
     try:
         Simulation.resume(step.timeline.state(step.start - 1), events.append, done=step.events[:1], rules=Rules(off))
     except (AssertionError, IndexError, KeyError, RaftlabError):
-        return []  # The true rules can't go on from every broken state, and a file can contain anything.
+        return []  # Correct rules can fail in a broken state, and a file can contain anything.
     return events
 
 
 def _named(entries: Iterable[Entry]) -> str:
-    """Return "`x=1` and entry 2"."""
+    """Return the names of some entries as one text, such as "`x=1` and entry 2"."""
     return listed([entry_name(entry) for entry in dict.fromkeys(entries)] or [tr_as("entries", "nothing")], 99)

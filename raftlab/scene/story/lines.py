@@ -1,4 +1,4 @@
-"""Beats that an author writes: added to a scenario's story, or the whole story of a lecture."""
+"""Make the beats that an author writes. They extend a scenario's story, or they are the whole story of a lecture."""
 
 from __future__ import annotations
 
@@ -17,14 +17,14 @@ if TYPE_CHECKING:
     from raftlab.trace import Timeline
 
 WRITTEN = 90
-"""What an author writes weighs more than all that rules find."""
+"""An author's beats get this weight. It is higher than the weight of normal beats, so the story keeps them."""
 
 
 def add_lines(found: list[Beat], lines: Sequence[StoryLine], timeline: Timeline) -> list[Beat]:
-    """Return the beats that rules have found, with an author's beats among them.
+    """Return the automatic beats in `found` together with the author's beats, in the order of the run.
 
     Raises:
-        ScenarioError: there is no such beat, or a line's `check` doesn't hold.
+        ScenarioError: A line names a beat that doesn't exist, or its `check` is false.
     """
     for line in lines:
         if line.skip:
@@ -44,16 +44,16 @@ def add_lines(found: list[Beat], lines: Sequence[StoryLine], timeline: Timeline)
 
 
 def follow(found: Sequence[Beat], lines: Sequence[StoryLine], timeline: Timeline) -> list[Beat]:
-    """Return one beat for each line.
+    """Return one beat for each of the author's lines, except for lines with `skip`.
 
     Raises:
-        ScenarioError: there is no such beat, or a line's `check` doesn't hold.
+        ScenarioError: A line names a beat or a message that doesn't exist, or its `check` is false.
     """
     beats: list[Beat] = []
     start, position = timeline.time_of(0), -1
     for line in lines:
         if line.skip:
-            continue  # `add_lines` has done it, and a story of lines alone has nothing to skip
+            continue  # `add_lines` handles `skip`. A story that has only the author's lines has nothing to skip.
         after = start + (line.at_us or 0)
         last = beats[-1] if beats else None
         if line.see:

@@ -1,4 +1,4 @@
-"""Membership changes, reads, clients, disks, and broken invariants."""
+"""Find the beats about membership changes, reads, clients, disks and broken invariants."""
 
 from __future__ import annotations
 
@@ -21,15 +21,16 @@ if TYPE_CHECKING:
 
 
 class Members:
-    """Follows the configuration that the leader uses."""
+    """Observes the leader's configuration, and creates beats about membership changes."""
 
     def __init__(self, walk: Walk) -> None:
         self.walk = walk
-        self._voters = walk.voters  # a part of a run begins with the voters of that moment
+        self._voters = walk.voters  # If the story starts in the middle of a run, the cluster already has voters.
         self._joint: tuple[int, Config] | None = None
-        self._counted: list[str] = []  # the leader, and who has confirmed its joint configuration
-        self._own: tuple[str, ...] = ()  # the leader, if its disk had that entry at the last confirmation
-        self._half: Beat | None = None  # only one of the two groups has a majority
+        # The leader comes first, then the nodes that have confirmed its joint configuration.
+        self._counted: list[str] = []
+        self._own: tuple[str, ...] = ()  # `_own` has the leader's name if the joint configuration is on its disk.
+        self._half: Beat | None = None  # This beat says that only the old or only the new voters have a majority.
         self.handlers: dict[type[e.Event], Any] = {
             e.ClusterCreated: self.begin,
             e.ConfigChanged: self.change,
@@ -41,11 +42,11 @@ class Members:
         }
 
     def begin(self, event: e.ClusterCreated) -> None:
-        """The run starts with these voters."""
+        """Remember the voters with which the run starts."""
         self._voters = tuple(name for name in event.nodes if name not in event.learners)
 
     def change(self, event: e.ConfigChanged) -> None:
-        """A leader uses a new configuration."""
+        """Add a beat when a leader starts to use a new configuration."""
         config, walk = event.config, self.walk
         if walk.before.role is not LEADER or not event.index:
             return
@@ -98,10 +99,10 @@ class Members:
         walk.situation += 1
 
     def finish(self) -> None:
-        """Look ahead: a beat must not show a result that comes much later, or never."""
+        """After the last event, correct the beats that would show a result that comes much later or never."""
         walk, timeline = self.walk, self.walk.timeline
         if timeline.header.source != "raftlab":
-            return  # log files don't show every commit
+            return  # Log files don't show every commit.
         for beat in walk.noted("conf.learn"):
             facts, nodes = beat.facts, timeline.state(self._end_of(beat)).nodes
             facts["reached"] = [name for name in facts["nodes"] if nodes[name].log.last_index >= facts["up_to"]]
@@ -117,12 +118,12 @@ class Members:
                 facts["because"] = tr("This change isn't committed yet. Nodes without this entry use an older list.")
 
     def _end_of(self, beat: Beat) -> int:
-        """Return the position of the next fault, leader or membership change."""
+        """Return the position of the next fault, new leader or membership change after a beat, or the last position."""
         news = (it.position for kind in ("fault", "elect.win", "conf.new", "conf.end") for it in self.walk.noted(kind))
         return min((it for it in news if it > beat.position), default=self.walk.stop - 1)
 
     def progress(self, event: e.ProgressChanged) -> None:
-        """A node confirms the joint configuration. It is news when only one of the two groups has a majority."""
+        """Count a confirmation of the joint configuration. Add a beat if only one of its two groups has a majority."""
         name, joint = str(event.node), self._joint
         if joint is None or event.match_index < joint[0] or not self._leads_with(name, joint[1]):
             return
@@ -152,7 +153,7 @@ class Members:
         )  # fmt: skip
 
     def commit(self, event: e.CommitAdvanced) -> None:
-        """Both groups have agreed to a joint configuration."""
+        """Add a beat for the last confirmations when the leader commits a joint configuration."""
         joint = self._joint
         if joint is None or joint[0] > event.index or not self._leads_with(str(event.node), joint[1]):
             return
@@ -168,12 +169,12 @@ class Members:
         self._joint = None
 
     def refuse(self, event: e.ConfigRefused) -> None:
-        """A node refuses a membership change."""
+        """Add a beat when a node refuses a membership change."""
         if event.reason in CHANGE_REFUSED:
             self.walk.note("conf.no", node=event.node, because=CHANGE_REFUSED[event.reason])
 
     def catch_up(self, event: e.CatchUpStarted) -> None:
-        """New nodes get the log before they can vote. It is no news if they have it, or can't get it now."""
+        """Add a beat when new nodes start to get the log. Skip nodes that already have it, or can't get it now."""
         cluster, leader = self.walk.cluster, str(event.node)
         new = [
             name
@@ -187,12 +188,12 @@ class Members:
         for name in new:
             self.walk.returned.pop(name, None)
         for beat in self.walk.noted("conf.learner")[-1:]:
-            if beat.at_us == event.at_us:  # the leader has made them learners by itself
+            if beat.at_us == event.at_us:  # The leader has added these learners as part of the same change.
                 self.walk.forget("conf.learner", beat)
         self.walk.note("conf.learn", node=event.node, up_to=event.up_to, reached=new, **subject(new))
 
     def give_up(self, event: e.CatchUpEnded) -> None:
-        """A new node doesn't catch up, so it gets no vote."""
+        """Add a beat if the leader gives up a membership change, because a new node doesn't catch up."""
         if event.outcome != "done":
             node = event.new_node or tr("A new node")
             because = tr("{node} is too slow to catch up.", node=node)
@@ -202,7 +203,7 @@ class Members:
 
 
 def _has_two_lists(config: Config) -> bool:
-    """Return whether old and new voters differ. They are equal in a joint change of learners only."""
+    """Return whether a configuration has old and new voters that differ. They are equal if only learners change."""
     return bool(config.outgoing) and set(config.outgoing) != set(config.voters)
 
 
@@ -217,7 +218,7 @@ def _confirming(who: list[str], *, too: bool = False) -> dict[str, Any]:
 
 
 def _half_confirmed(config: Config, counted: list[str]) -> str:
-    """Say that only one group of a joint configuration has a majority. Return "" if none has, or both."""
+    """Return a text if exactly one group of a joint configuration has a majority. Otherwise return ""."""
     ready = short = ""
     for title, group in groups(config):
         have = len(set(counted) & set(group))
@@ -229,13 +230,14 @@ def _half_confirmed(config: Config, counted: list[str]) -> str:
 
 
 class Clients:
-    """Follows requests, reads and their answers."""
+    """Observes requests, reads and their answers, and creates beats about them."""
 
     def __init__(self, walk: Walk) -> None:
         self.walk = walk
         self._asked: dict[tuple[str, int], e.ClientAsked] = {}
         self._refused: set[tuple[str, int]] = set()
-        self._newest: dict[tuple[str, int], tuple[int, str | None]] = {}  # the revision and value when a read began
+        # `_newest` has the key's value and the highest revision at the start of each read.
+        self._newest: dict[tuple[str, int], tuple[int, str | None]] = {}
         self.handlers: dict[type[e.Event], Any] = {
             e.ClientAsked: self.ask,
             e.ReadStarted: self.start_read,
@@ -247,7 +249,7 @@ class Clients:
         }
 
     def ask(self, event: e.ClientAsked) -> None:
-        """A client reads a key, or repeats a request. A person such as Alice is also seen at her first request."""
+        """Add a beat for a read, for a repeated request, or for the first request of a named client such as Alice."""
         before = self._asked.get((event.client, event.sequence))
         if event.reads:
             self.walk.note("read.ask", node=event.node or tr("the cluster"), key=event.text, client=event.client)
@@ -268,25 +270,25 @@ class Clients:
         self._asked[event.client, event.sequence] = event
 
     def start_read(self, event: e.ReadStarted) -> None:
-        """A leader proves that it still leads. A follower first asks the leader for its commit index."""
+        """Add a beat if a leader checks that it still leads before a read, or a follower asks for the commit index."""
         cluster = self.walk.cluster
         node = cluster.nodes[str(event.node)]
         if node.role is not LEADER:
             if node.leader and not has_stopped_leading(cluster, node.leader):
                 self.walk.once("read.index", node=event.node, leader=node.leader)
         elif "read-at-once" in cluster.off:
-            return  # this leader asks nobody
+            return  # With this broken rule, the leader asks no other node.
         elif cluster.parameters.read_mode == "read_index" and not is_quorum(config_of(cluster, node.name), [node.name]):
             self.walk.once("read.proof", "situation", node=event.node, situation=self.walk.situation)
 
     def store_read(self, event: e.RequestAccepted) -> None:
-        """A leader puts a read in its log."""
+        """Add a beat if a leader stores a read as an entry in its log."""
         asked = self._asked.get((event.client, event.sequence))
         if asked is not None and asked.reads and not self.walk.has("entry.wait", node=event.node, index=event.index):
             self.walk.once("read.log", node=event.node, index=event.index, key=asked.text)
 
     def begin_term(self, event: e.EntryAppended) -> None:
-        """A new leader needs a committed entry of its own term before it can answer a read (section 8)."""
+        """Add a beat if a read makes a new leader store an empty entry. It must commit this entry first (section 8)."""
         cause = event.cause if event.entry.kind == "noop" else None
         if cause is None or not event.node or is_quorum(config_of(self.walk.cluster, event.node), [event.node]):
             return
@@ -294,10 +296,10 @@ class Clients:
             self.walk.once("read.noop", node=event.node, index=event.entry.index, term=event.entry.term)
 
     def answer_read(self, event: e.ReadAnswered) -> None:
-        """A node answers a read."""
+        """Add a beat when a node answers a read. Its reason says whether the value can be old."""
         revision, newest = self._newest.get((event.client, event.sequence), (0, None))
         if self.walk.timeline.header.source != "raftlab":
-            revision = 0  # raftlab doesn't know the keys of a real cluster
+            revision = 0  # raftlab doesn't know the keys of a real cluster.
         because = tr("{node} has applied all entries that were committed when the client asked.", node=event.node)
         if event.consistency != "linearizable":
             because = tr(
@@ -314,7 +316,7 @@ class Clients:
         self._tell_answer(event, event.key, event.value, because)
 
     def _may_miss_commits(self, name: str) -> bool:
-        """With a lease and a slow clock, a node can answer after a new leader has committed entries."""
+        """Return whether a node that reads with a lease may have missed commits, for example with a slow clock."""
         cluster = self.walk.cluster
         applied = cluster.nodes[name].last_applied
         return cluster.parameters.read_mode == "lease" and (applied is UNKNOWN or applied < self.walk.commits.highest)
@@ -336,10 +338,10 @@ class Clients:
             walk.note("read.answer", **facts, because=because, situation=walk.situation, client=client)
             return
         for asked in [it for it in walk.noted("read.ask") if it.facts["key"] == key][-1:]:
-            walk.forget("read.ask", asked)  # the same question has the same answer as before
+            walk.forget("read.ask", asked)  # The story has already shown this read with the same answer.
 
     def answer(self, event: e.ClientAnswered) -> None:
-        """A client gets an answer, or none."""
+        """Add a beat if a client gets a value, a refusal or no answer."""
         asked = self._asked.get((event.client, event.sequence))
         if asked is None:
             return
@@ -382,7 +384,7 @@ class Clients:
             because = tr("{name} can't prove that it leads, so its value could be old.", name=name)
         elif node is not None and outcome == "refused" and self.walk.cluster.parameters.read_mode == "log":
             because = tr("It isn't the leader.")
-        # The reason comes first: in the same step, the leader steps down.
+        # The leader can step down later in this step. That is the cause, so this beat must come after it.
         last = min(self.walk.position + 1, self.walk.stop - 1)
         if self.walk.timeline.event(last).starts_step:
             last = self.walk.position
@@ -392,12 +394,12 @@ class Clients:
         self.walk.note("read.no", last, node=name, text=text, key=key, because=because)
 
     def notify(self, event: e.WatchNotified) -> None:
-        """A client that watches a key hears of a change."""
+        """Add a beat when a client hears that a watched key has changed."""
         self.walk.note("watch", client=_title(event.client), key=event.key, node=event.node)
 
 
 class Others:
-    """Disks, and broken invariants."""
+    """Creates beats about disks and broken invariants."""
 
     def __init__(self, walk: Walk) -> None:
         self.walk = walk
@@ -408,10 +410,10 @@ class Others:
         }
 
     def broken(self, event: e.InvariantBroken) -> None:
-        """Note a broken invariant, and what makes this run unsafe."""
+        """Add a beat for a broken invariant. If a disabled rule or a lease can explain it, say so in the reason."""
         cluster, because = self.walk.cluster, ""
         text = tr("{sentence}.", sentence=shown(event.text))
-        if event.invariant == "Linearizable Read":  # the checker names revisions, but the picture shows none
+        if event.invariant == "Linearizable Read":  # The checker's text names revisions, but the picture shows none.
             text = tr("{node} answers a read from an old state.", node=event.node)
         if set(cluster.off) == {"no-pre-vote"}:
             because = tr("PreVote, an extension of Raft, is off in this run.")
@@ -422,7 +424,7 @@ class Others:
         self.walk.note("broken", node=event.node, text=text, because=because)
 
     def hold(self, event: e.MessageHeld) -> None:
-        """A node saves an entry before it confirms it."""
+        """Add a beat the first time that a node must save an entry before it can confirm it."""
         node = self.walk.cluster.nodes[event.node]
         last = node.log.tail(1)
         is_answer = isinstance(event.message, m.AppendEntriesReply)
@@ -431,7 +433,7 @@ class Others:
 
 
 def _title(client: str) -> str:
-    """Return a client's name as a subject: "Alice", or "The client" for one without a name."""
+    """Return a client's name for the start of a sentence: "Alice", or "The client" if it has no real name."""
     return client.capitalize() if _has_name(client) else tr("The client")
 
 

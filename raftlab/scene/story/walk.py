@@ -1,4 +1,4 @@
-"""Read all events of a run once, and let observers note beats."""
+"""Read all events of a run once, and pass them to the observers that create beats."""
 
 from __future__ import annotations
 
@@ -24,13 +24,13 @@ if TYPE_CHECKING:
 
 
 _LAST: Final = 100
-"""So many commits before a part of a run are looked at. The newest ones tell of all that was committed."""
+"""If a story starts in the middle of a run, we read this many of the commit events before its start."""
 _SLICE: Final = 4_096
-"""So many events are read at a time."""
+"""We read this many events at a time."""
 
 
 class Before:
-    """What an event has changed: the node's role and configuration, the end of its log, deleted entries, a link."""
+    """Keeps the values that the current event has replaced, such as the node's old role or its deleted entries."""
 
     role: Role | None = None
     config: Config = Config()
@@ -40,9 +40,9 @@ class Before:
 
 
 class Commits:
-    """What the cluster had committed, and when. It is enough that one node knew it.
+    """Records which entries were committed, and when. An entry counts as committed as soon as one node knows this.
 
-    `earlier` returns committed entries from an index on, if snapshots replaced them before the story began.
+    The function `earlier` gets an index. It returns the committed entries from there on that a snapshot has replaced.
     """
 
     def __init__(self, earlier: Callable[[int], tuple[Entry, ...]] | None = None) -> None:
@@ -50,21 +50,22 @@ class Commits:
         self._positions: list[int] = []
         self._indices: list[int] = []
         self._terms: dict[int, int] = {}
-        self._second: dict[tuple[int, int], int] = {}  # a second entry of the same index, if a rule of Raft is off
+        # If a rule of Raft is off, a second entry can be committed at the same index.
+        self._second: dict[tuple[int, int], int] = {}
 
     @property
     def highest(self) -> int:
-        """The index of the newest committed entry."""
+        """Return the index of the newest committed entry, or 0."""
         return self._indices[-1] if self._indices else 0
 
     def add(self, position: int, log: Log, index: int) -> None:
-        """A node's commit index rises."""
+        """Record that the commit index of the node with this `log` rises to `index`."""
         highest = self.highest
         if 0 < log.snapshot_index <= index and log.snapshot_term:
             self._terms.setdefault(log.snapshot_index, log.snapshot_term)
         at = min(index, highest)
         while at and (term := log.term_at(at)) and (self._terms.get(at) != term or at - 1 not in self._terms):
-            if self._terms.setdefault(at, term) != term:  # this log can know terms that a snapshot has hidden
+            if self._terms.setdefault(at, term) != term:  # Another term was committed at this index.
                 self._second.setdefault((at, term), position)
             at -= 1
         if index <= highest:
@@ -75,11 +76,11 @@ class Commits:
         self._indices.append(index)
 
     def has(self, index: int, term: int, position: int | None = None) -> bool:
-        """Whether an entry was committed when the event at `position` had happened, or at all."""
+        """Return whether an entry was committed at or before `position`. With None, look at all events so far."""
         if self._earlier and index <= self.highest and index not in self._terms:
             for entry in self._earlier(index):
                 self._terms.setdefault(entry.index, entry.term)
-        if self._terms.get(index, term) != term:  # log files don't show the term of every entry
+        if self._terms.get(index, term) != term:  # Log files don't show the term of every entry.
             second = self._second.get((index, term))
             return second is not None and (position is None or second <= position)
         place = len(self._positions) if position is None else bisect_right(self._positions, position)
@@ -96,11 +97,13 @@ def _before_snapshot(timeline: Timeline, index: int) -> tuple[Entry, ...]:
 
 
 class Walk:
-    """The place in the run, and the beats so far.
+    """Goes through the events of a run, and collects the beats that the observers create.
 
-    `cluster` is the state after the current event, `before` what the event has changed. `situation` counts the actions
-    and the new leaders: after each of them, the next commit is news again. `returned` are the nodes that may have
-    missed entries, each with the last index that it can have missed.
+    Attributes:
+        cluster: This is the state after the current event.
+        before: This has some values from before the current event.
+        situation: This number rises with each fault, repair, change of leader and membership change.
+        returned: These nodes may have missed entries. Each value is the highest index that the node may lack.
     """
 
     def __init__(self, timeline: Timeline, start: int = 0, stop: int | None = None) -> None:
@@ -119,7 +122,7 @@ class Walk:
         for node in self.cluster.nodes.values():
             if node.commit_index is not UNKNOWN:
                 self.commits.add(start - 1, node.log, node.commit_index)
-        # A node that has crashed since then can be the only one that knew.
+        # A node forgets its commit index when it crashes. So we also read the last commit events.
         postings = timeline.postings("CommitAdvanced")
         for position in postings[max(0, bisect_left(postings, start) - _LAST) : bisect_left(postings, start)]:
             event = timeline.event(position)
@@ -135,39 +138,39 @@ class Walk:
         return beat
 
     def once(self, kind: str, *same: str, **facts: Any) -> None:
-        """Note a beat that is news only the first time. It is news again if a fact named in `same` is different."""
+        """Add a beat, unless a beat of this kind exists that has the same values for the facts named in `same`."""
         if not self.has(kind, **{name: facts[name] for name in same}):
             self.note(kind, **facts)
 
     def forget(self, kind: str, beat: Beat) -> None:
-        """Take back a beat: it was a matter of a moment, so it is no story."""
+        """Remove a beat that has turned out to be unimportant."""
         self.beats.remove(beat)
         self._kinds[kind].remove(beat)
 
     def note_return(self, *names: str) -> None:
-        """Remember that these nodes can have missed the entries that exist now."""
+        """Remember that these nodes may have missed the entries that exist now."""
         ends = [node.log.last_index for node in self.cluster.nodes.values() if node.log.last_index is not UNKNOWN]
         self.returned.update(dict.fromkeys(names, max(ends, default=0)))
 
     def noted(self, kind: str) -> list[Beat]:
-        """Return all beats that were noted as this kind."""
+        """Return all beats that were created with this kind."""
         return self._kinds[kind]
 
     def has(self, kind: str, **facts: Any) -> bool:
-        """Whether there is already a beat of this kind with these facts."""
+        """Return whether there is already a beat of this kind with these facts."""
         return any(facts.items() <= beat.facts.items() for beat in reversed(self._kinds[kind]))
 
     @property
     def voters(self) -> tuple[str, ...]:
-        """All nodes whose votes count now."""
+        """Return all nodes whose votes count now."""
         return voters_of(configuration(self.cluster))
 
     def run(self, handlers: dict[type[e.Event], list[Handler]], tick: Callable[[int], None]) -> None:
-        """Go through all events.
+        """Go through all events, and call their handlers.
 
         Args:
-            handlers: which functions get which events, after the cluster has changed.
-            tick: gets the time of each event before the cluster changes.
+            handlers: These functions get the events of their type, after the event has changed the cluster.
+            tick: This function gets the time of each event, before the event changes the cluster.
         """
         cluster = self.cluster
         for first in range(self.start, self.stop, _SLICE):

@@ -1,7 +1,7 @@
-"""What each kind of beat says: (weight, sentence, reason). `{...}` are facts of the beat.
+"""List the weight, the sentence and the reason for each kind of beat. The beat's facts fill the `{...}` fields.
 
-A sentence says what moves. The result is seen in the picture, and the next sentence can name it. A sentence has at most
-57 characters, a reason at most 85.
+A sentence describes the action that the animation shows. The result is visible in the picture, and the next sentence
+can name it. A sentence has at most 57 characters, and a reason has at most 85.
 """
 
 from __future__ import annotations
@@ -168,7 +168,7 @@ TEXTS: Final[dict[str, tuple[int, str, str]]] = {
         tr("Perhaps {node} has confirmed entries that it doesn't have any more."),
     ),
     "watch": (6, tr("{client} hears that `{key}` has changed."), ""),
-    # What is done to the cluster
+    # Faults, broken invariants and the end of the story
     "fault": (11, "{text}", "{because}"),
     "link": (7, "{text}", ""),
     "broken": (10, "{text}", "{because}"),
@@ -182,13 +182,13 @@ SEVERAL: Final = {
     "log.catchup": tr("{who} get their missing entries."),
     "conf.learner": tr("{who} join as learners."),
 }
-"""The sentences for beats that have more than one name in the fact `nodes`."""
+"""A beat uses these sentences if its fact `nodes` has more than one name."""
 ONE_ENTRY: Final = {
     "entry.seen": tr("Entry {index} is committed."),
     "snap.take": tr("{node} replaces entry 1 with a snapshot."),
     "snap.have": tr("{node} continues from the snapshot."),
 }
-"""The sentences for beats that would say "entries 1 to 1"."""
+"""A beat uses these sentences if it is about only one entry, to avoid "entries 1 to 1"."""
 CHANGE_REFUSED: Final = {
     "pending": tr("Another change isn't finished yet."),
     "own term": tr("It must first commit an entry of its own term."),  # not for people
@@ -210,7 +210,7 @@ ABOUT: Final = {  # not for people
     "broken rules": ("elect.", "entry."),
     "first steps": ("elect.", "entry.", "log."),
 }
-"""The kinds of beats that a scenario of each topic is about."""
+"""This lists the kinds of beats that are important for each topic of a scenario."""
 
 
 def listed(names: Sequence[str], most: int = 3) -> str:
@@ -221,16 +221,16 @@ def listed(names: Sequence[str], most: int = 3) -> str:
 
 
 def tight(text: str) -> str:
-    """Remove the spaces around a value that is Chinese itself, such as the name of an entry."""
+    """Remove spaces between Chinese characters. They appear when a Chinese value fills a placeholder."""
     return re.sub(r"(?<=[\u3000-\u9fff\uff00-\uffef]) (?=[\u4e00-\u9fff])", "", text)
 
 
 def subject(names: list[str]) -> dict[str, Any]:
-    """Return the facts for a sentence that begins like "{who} confirms"."""
+    """Return the facts `who` and `nodes` for a sentence such as "{who} confirms the entry"."""
     return {"who": listed(names), "nodes": names}
 
 
 def entry_name(entry: Entry) -> str:
-    """Return a short command such as "`x=5`", else "entry 5"."""
+    """Return the entry's command if it is short, such as "`x=5`". Otherwise return a name such as "entry 5"."""
     short = entry.kind == "normal" and 0 < len(entry.text) <= 10 and "bytes" not in entry.text
     return f"`{entry.text}`" if short else tr("entry {index}", index=entry.index)
