@@ -1,7 +1,7 @@
 """raftlab: learn, teach and debug the Raft consensus algorithm.
 
-Whatever happens to a cluster is a sequence of small immutable events, and the cluster's state is the fold of those
-events. Importing this package costs nothing: ask for the part that you need.
+Everything that happens in a cluster is a small event. Applying the events in order gives the cluster's state.
+This file imports nothing, so that raftlab starts quickly.
 """
 
 from __future__ import annotations

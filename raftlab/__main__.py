@@ -1,4 +1,4 @@
-"""`python -m raftlab` is `raftlab`."""
+"""Run the command `raftlab` as `python -m raftlab`."""
 
 from __future__ import annotations
 

@@ -1,7 +1,6 @@
-"""The files that a user names: which of them may be read, and how all others are written.
+"""Read and write the user's files safely.
 
-Every writer of raftlab goes through `whole_file`. So no crash, full disk or Ctrl+C leaves half a file, or takes an old
-file away.
+Write files with `whole_file`. Then a crash, a full disk or Ctrl+C can't leave half a file or destroy the old file.
 """
 
 from __future__ import annotations
@@ -22,12 +21,12 @@ from raftlab.core.errors import Located, RaftlabError, TraceError
 from raftlab.language import tr
 
 EXPORTED_PAGE: Final = r'(?s:<!doctype html>.*<meta name="generator" content="raftlab">)'  # not for people
-"""A page with a story begins like this."""
+"""This pattern matches the beginning of an HTML page that raftlab has exported."""
 JSON_ERRORS = (MsgspecError, RecursionError, UnicodeDecodeError)
 """The errors that damaged JSON can cause."""
 STANDARD_OUTPUT: Final = ("-", "/dev/stdout", "/dev/fd/1", "/proc/self/fd/1")
 MOST_TEXT_BYTES: Final = 16 << 20
-"""How long a text file may be that people write by hand, such as a scenario. Real ones have some kilobytes."""
+"""The size limit for a file that people write by hand, such as a scenario."""
 
 _MOST_SAVED_BYTES: Final = 256 << 20
 _MANY_UNPACKED: Final = 72 << 20
@@ -40,9 +39,9 @@ _FULL: Final = (errno.ENOSPC, errno.EDQUOT)
 
 
 def check_readable(path: Path | str, error: type[Located]) -> None:
-    """Refuse what isn't a file or a directory: a pipe waits for ever, and a device such as /dev/zero never ends.
+    """Raise `error` for a pipe or a device, because reading from these can take for ever.
 
-    A path that doesn't exist passes: whoever opens it knows better what to say.
+    A missing file is no error here. The code that opens the file can give a better message.
     """
     path = Path(path)
     with suppress(OSError, ValueError):
@@ -54,12 +53,10 @@ def check_readable(path: Path | str, error: type[Located]) -> None:
 
 
 def check_unpacked(unpacked: int, packed: int, file: str) -> None:
-    """Refuse a packed file that grows without end when it is unpacked: it would fill the memory or the disk.
+    """Raise a TraceError if a compressed file grows so much that it could fill the memory or the disk.
 
-    Logs and traces shrink to a tenth or a fiftieth. Only zeros shrink more, and etcd's WAL has up to 64 MB of them.
-
-    Args:
-        unpacked, packed: the bytes that came out so far, and those of the whole file.
+    Log files and traces normally grow 10 to 50 times. Only zeros grow more, and etcd's WAL has up to 64 MB of zeros.
+    `unpacked` is the number of bytes unpacked so far. `packed` is the size of the compressed file.
     """
     if unpacked > _MANY_UNPACKED and unpacked > _MOST_TIMES * packed:
         raise TraceError(
@@ -73,7 +70,7 @@ def check_unpacked(unpacked: int, packed: int, file: str) -> None:
 
 
 def read_saved_file(path: Path) -> bytes:
-    """Read a file that raftlab has saved. Raises OSError also for a pipe, a device or a huge file."""
+    """Read a file that raftlab has saved. Raise an OSError if it is unreadable, huge, a pipe or a device."""
     if path.stat().st_size > _MOST_SAVED_BYTES:
         raise OSError(errno.EFBIG, os.strerror(errno.EFBIG), str(path))
     if not path.is_file() and not path.is_dir():
@@ -85,8 +82,8 @@ def read_text_file(path: Path | str, error: type[Located]) -> str:
     """Return the text of a file that somebody wrote by hand.
 
     Raises:
-        OSError: as Path.read_text does.
-        error: it is a pipe, a device, much too long, or not UTF-8.
+        OSError: The file can't be read.
+        error: The file is a pipe or a device, is too large, or is not UTF-8.
     """
     check_readable(path, error)
     with Path(path).open("rb") as file:
@@ -111,10 +108,9 @@ def read_text_file(path: Path | str, error: type[Located]) -> str:
 
 
 def refuse_input(output: Path | str | None, inputs: Iterable[Path | str | None]) -> None:
-    """Refuse to write over a file that this command reads, whatever name or link leads to it.
+    """Raise a RaftlabError if writing `output` would replace an input file, even through a link.
 
-    Raises:
-        RaftlabError: the output is one of the inputs, or is in a directory that is one.
+    All files in an input folder count as input files. An empty name for `output` is an error, too.
     """
     if output == "":
         raise RaftlabError(tr("the name of the output file is empty. Name a file to write to"))
@@ -125,7 +121,7 @@ def refuse_input(output: Path | str | None, inputs: Iterable[Path | str | None])
         if name is None:
             continue
         source = Path("/dev/stdin" if name == "-" else name)
-        with suppress(OSError, ValueError):  # the file doesn't exist: nothing can be lost
+        with suppress(OSError, ValueError):  # If the input doesn't exist, nothing can be lost.
             if not target.is_file():
                 return
             if source.samefile(target):
@@ -147,7 +143,11 @@ def refuse_input(output: Path | str | None, inputs: Iterable[Path | str | None])
 
 
 def output_target(path: Path | str) -> Path:
-    """Return the file that an output name leads to. Raises OSError if no file can have this name."""
+    """Return the path of an output file, with all links resolved.
+
+    Raises:
+        OSError: The path is a folder, is in a folder that doesn't exist, or is a link to itself.
+    """
     target = Path(os.path.realpath(path))
     if target.is_symlink():
         raise OSError(errno.ELOOP, tr("this link leads back to itself. Choose another name"), str(path))
@@ -162,12 +162,12 @@ def output_target(path: Path | str) -> Path:
 
 @contextmanager
 def whole_file(path: Path | str) -> Iterator[IO[bytes]]:
-    """Hand out a file to write to. It takes its place when the block ends, and only if nothing went wrong.
+    """Yield a temporary file to write to. If the `with` block ends without an error, rename the file to `path`.
 
-    The new file has the permissions of the old one. Standard output, pipes and devices are written to directly.
+    A replaced file keeps its permissions. Standard output, pipes and devices get the data directly.
 
     Raises:
-        OSError: the file can't be written; `strerror` says what to do.
+        OSError: The file can't be written. `strerror` gives the reason.
     """
     if str(path) in STANDARD_OUTPUT:
         sys.stdout.flush()
@@ -203,16 +203,19 @@ def whole_file(path: Path | str) -> Iterator[IO[bytes]]:
 
 
 def _part_start(target: Path) -> str:
-    """Return how the names of half-written files begin. A process id means something on one computer only."""
+    """Return the start of the name of a temporary file.
+
+    The name includes the computer's name, because two computers can use the same process ID.
+    """
     return f".{target.name[:32]}.{os.uname().nodename if hasattr(os, 'uname') else ''}-"
 
 
 def _remove_abandoned(target: Path) -> None:
-    """Remove the half-written files of processes that were killed while they wrote this file."""
+    """Delete the temporary files that killed processes have left next to `target`."""
     if os.name == "nt":
-        return  # there, os.kill(..., 0) would end the process
+        return  # On Windows, `os.kill(..., 0)` would end the process.
     name = re.compile(re.escape(_part_start(target)) + r"(\d{1,9})-[0-9a-f]{8}\.part")
-    with suppress(OSError):  # a folder that can't be tidied up can perhaps be written to
+    with suppress(OSError):  # Even if the cleanup fails, writing the new file can still work.
         for part in target.parent.iterdir():
             if (found := name.fullmatch(part.name)) and not _is_running(int(found[1])):
                 part.unlink()
@@ -224,7 +227,7 @@ def _is_running(process: int) -> bool:
     except ProcessLookupError:
         return False
     except PermissionError:
-        pass  # it is the process of another user
+        pass  # The process exists, but belongs to another user.
     return True
 
 
@@ -232,13 +235,12 @@ def _is_running(process: int) -> bool:
 
 
 def change_file(path: Path, change: Callable[[bytes | None], bytes]) -> None:
-    """Change a small file, and keep what other raftlab processes have written there.
+    """Read, change and write a small file, while other raftlab processes wait.
 
-    Args:
-        change: gets what the file holds now (None: there is no file), and returns what it should hold.
+    `change` gets the old content and returns the new content. If the file doesn't exist, `change` gets None.
 
     Raises:
-        OSError: the file can't be written. It is unchanged.
+        OSError: The file can't be read or written. The file stays unchanged.
     """
     path.parent.mkdir(parents=True, exist_ok=True)
     with locked(Path(os.path.realpath(path)).parent):
@@ -248,7 +250,10 @@ def change_file(path: Path, change: Callable[[bytes | None], bytes]) -> None:
 
 
 def refuse_other_kind(path: Path, beginning: str) -> None:
-    """Raise a RaftlabError if a file has text that doesn't begin with this pattern. `-o *.json` can name a log file."""
+    """Raise a RaftlabError if the file has content that doesn't start with the regular expression `beginning`.
+
+    This protects other files from a typing mistake. For example, the shell can turn `-o *.json` into a log file's name.
+    """
     if os.path.isfile(path):
         with path.open(encoding="utf-8", errors="replace") as file:
             old = file.read(2000)
@@ -258,12 +263,12 @@ def refuse_other_kind(path: Path, beginning: str) -> None:
 
 
 def set_aside(path: Path) -> Path:
-    """Rename a damaged file, so that nothing is written over it, and return its new name."""
+    """Rename a damaged file to protect it from being overwritten. Return the new path."""
     return path.rename(free_name(path, "damaged"))
 
 
 def free_name(path: Path, ending: str) -> Path:
-    """Return the first name of the form PATH.ENDING-1 that no file has."""
+    """Return the first unused name among PATH.ENDING-1, PATH.ENDING-2 and so on."""
     number = 1
     while os.path.lexists(name := path.with_name(f"{path.name}.{ending}-{number}")):
         number += 1
@@ -272,7 +277,10 @@ def free_name(path: Path, ending: str) -> Path:
 
 @contextmanager
 def locked(directory: Path) -> Iterator[None]:
-    """Let other raftlab processes wait. Some systems and network disks have no locks: there, go on without one."""
+    """Lock a folder, so that other raftlab processes wait.
+
+    If the system has no locks, or the folder is still locked after two seconds, continue without a lock.
+    """
     try:
         import fcntl
 
@@ -281,7 +289,7 @@ def locked(directory: Path) -> Iterator[None]:
         yield
         return
     try:
-        for _ in range(100):  # not for ever: a process that was stopped with Ctrl+Z keeps its lock
+        for _ in range(100):  # Limit the wait, because a process that was stopped with Ctrl+Z keeps its lock.
             try:
                 fcntl.flock(descriptor, fcntl.LOCK_EX | fcntl.LOCK_NB)
                 break

@@ -1,7 +1,7 @@
-"""The reader's language. Every text for people goes through this module, as one whole sentence with named values.
+"""Translate the texts for people. Each text is a whole sentence with named values, such as `{node}`.
 
-A process has one language from its start, so tables can be translated when their module loads. English is the source,
-and `assets/languages` has a gettext catalog for each other language.
+The language doesn't change while a process runs. So a module can translate its texts when it is imported. The code has
+the English texts. `assets/languages` has a gettext catalog for each other language.
 """
 
 from __future__ import annotations
@@ -22,11 +22,11 @@ from raftlab.content import data_path
 
 LANGUAGES: Final = {"en": "English", "zh": "中文"}
 STORED: Final = "in a trace"
-"""The context of the texts that events store."""
+"""In the catalog, the texts of `stored` have this gettext context."""
 
 
 def choose(arguments: Sequence[str], environment: Mapping[str, str]) -> str:
-    """Return the language of `--lang`, or of `RAFTLAB_LANG`, or of the system."""
+    """Return the language to use. `--lang` comes first, then `RAFTLAB_LANG`, and then the system's language."""
     ours = "\0".join(("", *arguments)).partition("\0--\0")[0]
     wishes = re.findall(r"\0--lang[=\0]([^\0]+)", ours)[::-1]
     wishes += [environment.get(name) for name in ("RAFTLAB_LANG", "LANGUAGE", "LC_ALL", "LC_MESSAGES", "LANG")]
@@ -36,11 +36,11 @@ def choose(arguments: Sequence[str], environment: Mapping[str, str]) -> str:
 
 WANTED: Final = choose(sys.argv[1:], os.environ)
 LANGUAGE: Final = WANTED if (getattr(sys.stdout, "encoding", None) or "utf").lower().startswith("utf") else "en"
-"""Without UTF-8, the screens have only ASCII letters. So such a terminal gets English."""
+"""The language in use. A terminal without UTF-8 always gets English."""
 
 
 def tr(text: str, /, **values: object) -> str:
-    """Return a text in the reader's language. Without values, its `{names}` stay as they are."""
+    """Translate a text and fill in the values. If you give no values, placeholders such as `{node}` stay."""
     if LANGUAGE == "en" or not text:
         return text.format_map(values) if values else text
     found = _catalog().gettext(text)
@@ -48,12 +48,12 @@ def tr(text: str, /, **values: object) -> str:
 
 
 def tr_count(one: str, many: str, count: int, /, **values: object) -> str:
-    """Return the text for one or for many. `{count}` is the number."""
+    """Translate the singular or the plural form of a text, depending on `count`. The text can contain `{count}`."""
     return _filled(_catalog().ngettext(one, many, count), {"count": count, **values})
 
 
 def _filled(text: str, values: Mapping[str, object]) -> str:
-    """Return a text with its values. A Chinese sentence has no space next to a Chinese value."""
+    """Fill in the values. In a Chinese sentence, remove the spaces between Chinese values and Chinese words."""
     for name, value in values.items() if text.endswith(("。", "？")) else ():
         if isinstance(value, str) and not value.isascii():
             if "\u4e00" <= value[0] <= "\u9fff":
@@ -64,35 +64,38 @@ def _filled(text: str, values: Mapping[str, object]) -> str:
 
 
 def tr_as(context: str, text: str, /, **values: object) -> str:
-    """Return a short text that has several meanings, such as "log". The context says which one."""
+    """Translate a short text that has several meanings, such as "log". `context` selects the meaning."""
     found = _catalog().pgettext(context, text)
     return found.format(**values) if values else found
 
 
 def listed(names: Iterable[str]) -> str:
-    """Return "n1, n2 and n3"."""
+    """Join names as in a sentence, such as "n1, n2 and n3"."""
     *others, last = list(names) or [""]
     return tr("{others} and {last}", others=tr_as("list", ", ").join(others), last=last) if others else last
 
 
 def sentences(*texts: str) -> str:
-    """Return whole sentences one after the other. A Chinese full stop needs no space after it."""
+    """Join sentences with spaces, but put no space after a Chinese sentence."""
     return re.sub("(?<=[。？！]) ", "", " ".join(filter(None, texts)))
 
 
 def stored(text: str, /, **values: object) -> str:
-    """Return a text for an event. It stays English, so a trace is the same in all languages. `shown` translates it."""
+    """Return an English text to store in an event, so that a trace is the same in all languages.
+
+    `shown` translates the text later.
+    """
     return text.format(**values) if values else text
 
 
 @lru_cache(maxsize=4096)
 def shown(text: str) -> str:
-    """Return a text of `stored` in the reader's language. Any other text, such as a log line, stays as it is."""
+    """Translate a text that `stored` has made. Return other texts, such as log lines, unchanged."""
     for pattern, translation in _stored_patterns() if len(text) < 500 else ():
         if found := pattern.fullmatch(text):
             parts = Formatter().parse(translation)
             return "".join(words + (_shown_value(found[name]) if name else "") for words, name, _, _ in parts)
-    return tr(text) if text.istitle() else text  # a name such as "Election Safety"
+    return tr(text) if text.istitle() else text  # This translates names such as "Election Safety".
 
 
 def _shown_value(value: str) -> str:
@@ -102,39 +105,40 @@ def _shown_value(value: str) -> str:
 
 @cache
 def _stored_patterns() -> list[tuple[re.Pattern[str], str]]:
-    """Return a pattern for each stored text. Those with the most words come first."""
+    """Return a regular expression and the translation for each text of `stored`. Longer texts come first."""
     found = []
     for key, translation in getattr(_catalog(), "_catalog", {}).items():
         context, _, text = str(key).partition("\x04")
         if context == STORED:
             pattern, length = "", 0
             for words, name, _, _ in Formatter().parse(text):
-                letter = r"\S" if name in ("term", "index", "vote") else "."  # so that fewer log lines match by chance
+                # A term, an index or a vote has no spaces. With this limit, fewer log lines match by accident.
+                letter = r"\S" if name in ("term", "index", "vote") else "."
                 value = f"(?P={name})" if f"<{name}>" in pattern else f"(?P<{name}>{letter}*?)"
                 pattern, length = pattern + re.escape(words) + (value if name else ""), length + len(words)
             found.append((-length, pattern, translation))
-            if text.endswith("."):  # an event stores a sentence without its full stop
+            if text.endswith("."):  # An event can store a sentence without its full stop.
                 found.append((1 - length, pattern.removesuffix(r"\."), translation.removesuffix("。")))
     return [(re.compile(pattern), translation) for _, pattern, translation in sorted(found)]
 
 
 def compiled(language: str) -> bytes:
-    """Return a catalog in the fast format of gettext. Compiling takes 0.2 s, so the result is kept."""
+    """Return the catalog of a language in gettext's .mo format. Compiling takes 0.2 s, so the result is cached."""
     source = data_path("assets", "languages", f"{language}.po")
-    if not source.exists():  # the site has only the compiled catalog
+    if not source.exists():  # The website has only the compiled catalog.
         return source.with_suffix(".mo").read_bytes()
     from zlib import crc32
 
-    # Importing platformdirs would make each command start later.
+    # This doesn't use platformdirs, because importing that package would slow down the start of each command.
     folder = Path(os.environ.get("XDG_CACHE_HOME") or os.path.expanduser("~/.cache"), "raftlab")
     kept = folder / f"{language}-{crc32(source.read_bytes()):08x}.mo"
     with suppress(OSError):
-        if catalog := kept.read_bytes():  # after a power cut, the file can be empty
+        if catalog := kept.read_bytes():  # After a power cut, the file can be empty.
             return catalog
     from babel.messages import mofile, pofile
 
     mofile.write_mo(result := io.BytesIO(), pofile.read_po(io.BytesIO(source.read_bytes())))
-    with suppress(OSError):  # without a cache, raftlab only starts more slowly
+    with suppress(OSError):  # Without a cache, raftlab still works, but starts more slowly.
         kept.parent.mkdir(parents=True, exist_ok=True)
         new = kept.with_suffix(f".{os.getpid()}")
         new.write_bytes(result.getvalue())

@@ -1,11 +1,11 @@
-"""Random draws that can be repeated: the same seed, purpose, owner and number give the same draw on every computer.
+"""Make random numbers ("draws") that are the same in every run and on every computer.
 
-No generator has to be stored. The number of a draw is already in the state of the cluster: how many timeouts a node has
-drawn, or how many messages a link has carried. So a simulation can continue from any position of a trace, and one more
-message changes nothing but the draws of its own link.
+A draw is a hash of four things: the seed, a purpose, an owner and a counter. The owner is a node or a link, for
+example. The counter is part of the cluster's state, such as the number of messages on a link. So a simulation can
+continue from any position of a trace. And an extra message on one link doesn't change the draws of other links.
 
-Draws come from BLAKE2b in blocks of eight 64-bit words, so one digest is enough for eight draws in a row. This module
-must not use a clock, `random`, or the hash of a string (which differs between processes).
+One BLAKE2b hash gives a block of eight draws, each with 64 bits. Don't use a clock, `random` or `hash()` in this
+module: their results differ between runs.
 """
 
 from __future__ import annotations
@@ -15,22 +15,22 @@ from struct import Struct
 
 _WORDS = Struct("<8Q").unpack
 WORD = 1 << 64
-"""One more than the largest draw."""
+"""Every draw is smaller than this number."""
 
 
 class Stream:
-    """The draws for one purpose and owner. `words` are the eight draws of block `number`."""
+    """The random numbers for one purpose and one owner. `words` caches the eight numbers of block `number`."""
 
     __slots__ = ("_begun", "number", "words")
 
     def __init__(self, key: bytes, purpose: str, who: str) -> None:
-        # All blocks of a stream begin with the same bytes, so hash these only once.
+        # The hash of each block begins with the same bytes, so hash these bytes only once.
         self._begun = blake2b(f"{purpose}\0{who}\0".encode(), key=key)
         self.number = -1
         self.words: tuple[int, ...] = ()
 
     def turn(self, number: int) -> tuple[int, ...]:
-        """Make block `number` the current block, and return its eight draws."""
+        """Compute the eight random numbers of block `number`, cache them, and return them."""
         begun = self._begun.copy()
         begun.update(b"%d" % number)
         self.number = number
@@ -39,7 +39,7 @@ class Stream:
 
 
 class Chance:
-    """The draws for one seed."""
+    """The source of all random numbers for one seed."""
 
     __slots__ = ("_key", "_streams")
 
@@ -48,7 +48,7 @@ class Chance:
         self._streams: dict[str, dict[str, Stream]] = {}  # The outer key is `purpose`, the inner key is `who`.
 
     def stream(self, purpose: str, who: str) -> Stream:
-        """Return the stream of a purpose and an owner. Keep the stream if you need many draws."""
+        """Return the Stream for a purpose and an owner (`who`). For many draws, using the Stream directly is faster."""
         owners = self._streams.setdefault(purpose, {})
         found = owners.get(who)
         if found is None:
@@ -56,7 +56,7 @@ class Chance:
         return found
 
     def word(self, purpose: str, who: str, ordinal: int) -> int:
-        """Return draw number `ordinal` (from 0) for a purpose and an owner, uniform in [0, 2**64)."""
+        """Return a random integer from 0 to 2**64 - 1. The same arguments always give the same integer."""
         try:
             stream = self._streams[purpose][who]
         except KeyError:

@@ -1,4 +1,4 @@
-"""Clients: how they send requests, and which answers they wait for (dissertation 6)."""
+"""The clients of a simulated cluster, and their requests (dissertation 6)."""
 
 from __future__ import annotations
 
@@ -6,11 +6,13 @@ from msgspec import Struct
 
 
 class Workload(Struct, frozen=True):
-    """A client that sends requests at a steady pace. `{n}` in `text` is the number of the request, from 1.
+    """A client that sends a request every `every_us` microseconds.
 
-    With `reads` ("linearizable" or "serializable"), it reads the key `text` instead of writing. With `retry_us`, it
-    opens a session, sends one request at a time, follows hints to the leader, and repeats a request that gets no answer
-    within `retry_us` (dissertation 6.3). It sends its requests to `node` (None: to the leader).
+    In `text`, `{n}` stands for the number of the request, from 1. If `reads` is "linearizable" or "serializable", the
+    client reads the key `text` instead of writing. The requests go to `node`, or to the leader if `node` is None.
+
+    If `retry_us` is set, the client has a session and sends one request at a time (dissertation 6.3). If a node names
+    the leader, the client asks that leader. Without an answer, the client repeats the request after `retry_us`.
     """
 
     every_us: int
@@ -23,9 +25,10 @@ class Workload(Struct, frozen=True):
 
 
 class Request(Struct, frozen=True, gc=False):
-    """A request without an answer, and the node that the client chose last without a hint (`asked`).
+    """A request that has no answer yet.
 
-    The client repeats the request after `retry_us` (None: never).
+    `asked` is the node that got the latest attempt first, before any redirect to the leader. The client repeats the
+    request after `retry_us`, or never if `retry_us` is None.
     """
 
     sequence: int
@@ -36,7 +39,7 @@ class Request(Struct, frozen=True, gc=False):
 
 
 class Client(Struct, frozen=True, gc=False):
-    """The state of a client: its number of requests, its unanswered requests, and the times of its next attempts."""
+    """The state of a client. `sequence` numbers its latest request. `outstanding` has its unanswered requests."""
 
     sequence: int = 0
     outstanding: tuple[Request, ...] = ()

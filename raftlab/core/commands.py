@@ -1,7 +1,7 @@
 """The commands that a person, a lesson or a scenario can give to a cluster.
 
-A command only asks for something. The events after its CommandGiven show what happened. `node=None` means the leader
-that clients find. Durations are in microseconds. The groups of a partition are lists of node names.
+A command can fail. In a trace, the events after CommandGiven show what really happened. If `node` is None, the command
+goes to the current leader. Durations are in microseconds. The groups of a partition are lists of node names.
 """
 
 from __future__ import annotations
@@ -18,8 +18,8 @@ class Command(Struct, frozen=True, tag_field="do", tag=True, omit_defaults=True)
 class Propose(Command, frozen=True):
     """A client asks a node to write `text` (such as "x=3").
 
-    With `retry_us`, the client has a session and repeats the request if no answer comes within this time (dissertation
-    6.3).
+    If `retry_us` is set, the client has a session (dissertation 6.3). It repeats the request if no answer comes within
+    `retry_us`.
     """
 
     text: str
@@ -29,7 +29,7 @@ class Propose(Command, frozen=True):
 
 
 class Read(Command, frozen=True):
-    """A client asks a node for a key. `consistency` is "linearizable" or "serializable"."""
+    """A client asks a node for the value of a key. `consistency` is "linearizable" or "serializable"."""
 
     key: str
     node: str | None = None
@@ -40,7 +40,7 @@ class Read(Command, frozen=True):
 class Crash(Command, frozen=True):
     """Crash a node. The data on its disk survives, except for the last `lose` entries.
 
-    With `never_ran`, a new node is called "not started". For Raft, this makes no difference.
+    If `never_ran` is set, raftlab shows the node as "not started" instead of "crashed".
     """
 
     node: str
@@ -67,7 +67,7 @@ class Resume(Command, frozen=True):
 
 
 class Partition(Command, frozen=True):
-    """Cut all links between the groups, in both directions. A node in no group is alone."""
+    """Cut all links between the groups, in both directions. A node in no group is cut off from all others."""
 
     groups: tuple[tuple[str, ...], ...]
 
@@ -77,7 +77,7 @@ class Heal(Command, frozen=True):
 
 
 class SetLink(Command, frozen=True):
-    """Change one direction of a link, or `both`. Settings that aren't given stay the same."""
+    """Change the link from `source` to `target`, or both directions if `both` is set. Other settings don't change."""
 
     source: str
     target: str
@@ -93,22 +93,19 @@ class SetLink(Command, frozen=True):
 
 
 class DropMessage(Command, frozen=True):
-    """Lose one message on its way. `flight` is the position of the event that sent the message."""
+    """Drop a message that is on its way. `flight` is the trace position of the event that sent the message."""
 
     flight: int
 
 
 class DuplicateMessage(Command, frozen=True):
-    """Let one message on its way arrive twice."""
+    """Deliver a message twice. `flight` is the trace position of the event that sent the message."""
 
     flight: int
 
 
 class SetTimer(Command, frozen=True):
-    """Let a running timer of a node fire `after_us` from now.
-
-    This time replaces the random timeout. The rest of the node's state stays the same.
-    """
+    """Make a node's running timer fire `after_us` microseconds from now, instead of at its planned time."""
 
     node: str
     after_us: int
@@ -116,7 +113,7 @@ class SetTimer(Command, frozen=True):
 
 
 class SetParameters(Command, frozen=True):
-    """Change parameters of the cluster, all at once: some values are possible only together."""
+    """Change several parameters in one step, because some values are valid only together."""
 
     values: dict[str, int | bool | str]
 
@@ -128,10 +125,10 @@ class TransferLeadership(Command, frozen=True):
 
 
 class ChangeMembers(Command, frozen=True):
-    """Ask the leader for a membership change (section 6). A name that no node has creates a new node.
+    """Ask the leader for a membership change (section 6). A new name in the lists creates a new node.
 
-    `mode` is "joint" or "single" (dissertation 4.3, 4.1); None takes the cluster's parameter. With `leave` "explicit",
-    a joint configuration stays until LeaveJoint.
+    `mode` is "joint" (dissertation 4.3) or "single" (dissertation 4.1). If `mode` is None, the parameter `membership`
+    decides. If `leave` is "explicit", a joint configuration stays until the command LeaveJoint.
     """
 
     voters: tuple[str, ...]
@@ -151,7 +148,7 @@ class Remove(Command, frozen=True):
 
 
 class SetClock(Command, frozen=True):
-    """Let a node's clock run faster or slower, in parts per million of true time."""
+    """Change the speed of a node's clock. A `rate_ppm` of 1_000_000 is normal, and 2_000_000 is twice as fast."""
 
     node: str
     rate_ppm: int
@@ -167,14 +164,14 @@ class SetDisk(Command, frozen=True):
 
 
 class StallDisk(Command, frozen=True):
-    """Let a node's disk hang for a while."""
+    """Make a node's disk hang for `for_us` microseconds."""
 
     node: str
     for_us: int
 
 
 class Watch(Command, frozen=True):
-    """A client watches a key on a node (as in etcd). With `*` at the end, it watches all keys with this prefix."""
+    """A client watches a key on a node, as in etcd. A key such as `a*` means all keys that begin with `a`."""
 
     key: str
     node: str | None = None
@@ -182,13 +179,13 @@ class Watch(Command, frozen=True):
 
 
 class KeepAlive(Command, frozen=True):
-    """A client renews a lease with the leader (etcd's lease)."""
+    """A client asks the leader to renew an etcd lease."""
 
     lease: str
 
 
 class TakeSnapshot(Command, frozen=True):
-    """Ask a node to compact its log (section 7)."""
+    """Ask a node to take a snapshot and delete old entries from its log (section 7)."""
 
     node: str
 

@@ -1,7 +1,7 @@
 """Errors for the mistakes that people make in lessons, scenarios, traces and queries.
 
-The command line prints each of them as one message on standard error, with exit code 2. Our own mistakes are assertions
-and crashes instead.
+The command line prints each of them as one message on standard error, with exit code 2. A bug in raftlab raises other
+exceptions, so the program crashes.
 """
 
 from __future__ import annotations
@@ -16,10 +16,8 @@ class RaftlabError(Exception):
 class Located(RaftlabError):
     """A mistake at a place in a file.
 
-    Args:
-        message: what is wrong, then what to do.
-        file: the name of the file, as the person wrote it.
-        line, column: counted from 1; None when only the file is known.
+    `message` says what is wrong, and then what to do. `file` is the file's name as the user wrote it. `line` and
+    `column` count from 1, and are None if they are unknown.
     """
 
     def __init__(
@@ -39,7 +37,7 @@ class ScenarioError(Located):
 
 
 class TraceError(Located):
-    """A trace, or a foreign log, can't be read."""
+    """A trace or a log file can't be read."""
 
 
 class UnknownFormatError(TraceError):
@@ -47,7 +45,7 @@ class UnknownFormatError(TraceError):
 
 
 class SeveralClustersError(TraceError):
-    """Log files name different clusters. `clusters` has the files of each cluster ID."""
+    """The log files come from different clusters. `clusters` lists the files for each cluster ID."""
 
     def __init__(self, message: str, *, file: str, clusters: dict[str, list[str]]) -> None:
         super().__init__(message, file=file)
@@ -59,7 +57,7 @@ class QueryError(RaftlabError):
 
 
 class CommandError(RaftlabError):
-    """The cluster can't run a command. An event can store the English message, `args[0]`."""
+    """The cluster can't run a command. `args[0]` is the English message, and `str()` translates it."""
 
     def __str__(self) -> str:
         return shown(super().__str__())

@@ -1,4 +1,4 @@
-"""The settings of etcd that raftlab compares. No other flag gets into a trace, because it could hold a secret."""
+"""The settings of etcd that raftlab compares. Other flags could contain secrets, so a trace never stores them."""
 
 from typing import Final
 

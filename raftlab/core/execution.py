@@ -3,8 +3,8 @@
 The result depends only on the entry and on the state of the machine. That is why the machines of all nodes stay equal
 (5.3). An invalid command raises no exception: it gives a result with the outcome "error".
 
-A client that gets no answer repeats its request, so the log can contain the request twice. That is why the machine
-remembers the last request of each client and its answer, and doesn't apply a request again (dissertation 6.3).
+A client that gets no answer repeats its request, so the log can contain the request twice. So the machine remembers the
+last request of each client, and the answer. The machine doesn't apply this request again (dissertation 6.3).
 """
 
 from __future__ import annotations
@@ -90,9 +90,10 @@ def _transaction(machine: Machine, transaction: Transaction) -> Result:
 
 
 def _all_of(machine: Machine, outcome: str, operations: tuple[Simple, ...]) -> Result:
-    """Do all operations in one revision, or none of them. A get sees the earlier writes of its transaction.
+    """Return the result of several operations that share one revision. If one operation fails, nothing changes.
 
-    The answer to one get is its value. The answer to several gets looks like `x=3; y missing`.
+    A `get` sees the earlier writes of its transaction. The answer to one `get` is the key's value. The answer to
+    several looks like `x=3; y missing`.
     """
     changes: dict[str, Change] = {}
     read: list[tuple[str, str | None]] = []
@@ -117,7 +118,7 @@ def _all_of(machine: Machine, outcome: str, operations: tuple[Simple, ...]) -> R
 
 def _grant(machine: Machine, grant: Grant) -> Result:
     if machine.lease_ttl_us(grant.lease) is not None:
-        return Result("error", stored("there is a lease {lease} already", lease=grant.lease))
+        return Result("error", stored("the lease {lease} already exists", lease=grant.lease))
     return Result("ok", None, lease=LeaseChange(grant.lease, grant.ttl_us))
 
 
@@ -142,7 +143,10 @@ def _compact(machine: Machine, compact: Compact) -> Result:
     if compact.revision <= machine.compacted_revision:
         return Result(
             "error",
-            stored("compacted up to {compacted_revision} already", compacted_revision=machine.compacted_revision),
+            stored(
+                "the store is already compacted up to revision {compacted_revision}",
+                compacted_revision=machine.compacted_revision,
+            ),
         )
     return Result("ok", None, compacted=compact.revision)
 

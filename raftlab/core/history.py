@@ -1,17 +1,16 @@
-"""All results of a state machine in the order of its log. The machines of all nodes share one History.
+"""Store the results of all applied entries, in the order of the log. The state machines of all nodes share them.
 
-A History only grows. It stores the results, and all versions of each key, as etcd does: a change adds a version with
-its revision and never overwrites one. For each client, lease and compaction, it stores the positions of their results.
-A Machine (see machine.py) knows how many of the results are its own, and finds by bisection the value of a key at its
+A History only grows. As in etcd, changing a key adds a new version and keeps the old versions. A Machine (see
+machine.py) remembers only its revision and how many results it has applied. To read a key, it searches the History for
+the version at that revision.
+
+Positions in `results` count from 0. An empty store has revision 1. Each result that changes keys adds 1 to the
 revision.
 
-Positions count from 0. Revisions count from 1 (an empty store), and each result that changes a key makes the next
-revision.
-
-One thread can write while others read, because a result is added to `results` last. If two threads want to write at the
-same time, only the thread that takes the token from the list `pen` can write. The other thread continues with its own
-copy. If an interrupt stops a thread in the middle of a result, the token is never returned. So no thread writes after
-an incomplete result.
+One thread can write while other threads read, because the writer appends to `results` as its last step. The list `pen`
+works as a lock: it contains one token, and a thread must take this token before it writes. A thread that finds no token
+continues with its own copy of the History. If Ctrl+C interrupts a writer, the token never comes back. So no thread can
+write after a half-written result.
 """
 
 from __future__ import annotations
@@ -38,7 +37,7 @@ class Change(Struct, frozen=True, gc=False, array_like=True, omit_defaults=True)
 
 
 class LeaseChange(Struct, frozen=True, gc=False, array_like=True, omit_defaults=True):
-    """A lease begins and lasts ttl_us microseconds. If ttl_us is None, the lease ends."""
+    """A lease begins and lasts `ttl_us` microseconds. If `ttl_us` is None, the lease ends."""
 
     lease: str
     ttl_us: int | None
@@ -47,10 +46,16 @@ class LeaseChange(Struct, frozen=True, gc=False, array_like=True, omit_defaults=
 class Result(Struct, frozen=True, gc=False, array_like=True, omit_defaults=True):
     """The changes that one applied entry made, and the answer for the client.
 
-    The outcome is "ok", "else" (a comparison of the transaction was false), "repeated" (the client's request had been
-    applied before, so nothing changes and the stored answer comes back), "nothing" (noop and config entries) or "error"
-    (`answer` says why). `revision` is the new revision of the store (0: no new one). `client` and `sequence` name the
-    request whose answer is stored. `compacted` is the revision that was compacted.
+    `outcome` is one of these words:
+    - "ok": The command worked.
+    - "else": A comparison of the transaction was false.
+    - "repeated": The request was applied before, so nothing changes.
+    - "nothing": The entry has no command. It is an empty entry or a configuration.
+    - "error": The command failed, and `answer` says why.
+
+    `revision` is the store's revision after the entry, or 0 for an entry without a command. If the client has a
+    session, `client` and `sequence` name its request. After a `compact` command, `compacted` is the oldest readable
+    revision.
     """
 
     outcome: str = "ok"
@@ -70,8 +75,8 @@ NOTHING: Final = Result("nothing")
 class KeyValue(Struct, frozen=True, gc=False, array_like=True):
     """One version of a key, with the numbers that etcd gives it.
 
-    `create_revision` created the key, and `mod_revision` changed it last. `version` counts the writes since the key was
-    created, from 1. A deleted key has version 0.
+    The key was created at `create_revision`, and last changed at `mod_revision`. `version` counts the writes since the
+    key was created, from 1. A deleted key has version 0.
     """
 
     value: str
@@ -93,7 +98,7 @@ class History:
     )  # fmt: skip
 
     def __init__(self, base: int = 1, versions: dict[str, list[KeyValue]] | None = None) -> None:
-        """Begin with a store at revision `base`. `versions` are its keys, each with one version."""
+        """Start at revision `base`. `versions` has the keys that exist then, with one version for each key."""
         self.pen = [True]
         self.base = base
         self.born_empty = True  # A history that begins with a snapshot sets this to False.
@@ -126,7 +131,7 @@ class History:
         return found if found.version else None
 
     def last(self, positions: list[int] | None, length: int) -> Result | None:
-        """Return the last result at one of these positions and before position `length`."""
+        """Return the latest result among those at `positions`, or None. Only the first `length` results count."""
         if not positions:
             return None
         place = positions[-1]
@@ -154,7 +159,7 @@ class History:
         self.results.append(result)
 
     def put(self, key: str, value: str, revision: int) -> None:
-        """Add the result of a plain put at the end. The caller must have the token from `pen`."""
+        """Add the result of a simple write such as `x=3`. The caller must have the token from `pen`."""
         result = Result("ok", None, (Change(key, value),), revision)
         versions = self.versions.get(key)
         if versions is None:
@@ -171,14 +176,14 @@ class History:
         self.results.append(result)
 
     def remember(self, start: int, entries: Sequence[Entry]) -> None:
-        """Store the entries of the results from position `start` on. The caller must have the token from `pen`."""
+        """Remember which entries gave the results from position `start` on. The caller needs the token from `pen`."""
         missing = start - len(self.entries)
         if missing > 0:
             self.entries.extend([None] * missing)
         self.entries[start : start + len(entries)] = entries
 
     def fork(self, length: int, revision: int) -> History:
-        """Return a copy of the first `length` results, up to `revision`."""
+        """Return a new History with only the first `length` results. `revision` is the revision after these results."""
         twin = History(self.base)
         twin.born_empty = self.born_empty
         twin.results = self.results[:length]
@@ -222,6 +227,6 @@ def _mod_revision(found: KeyValue) -> int:
 
 
 def _before(positions: dict[str, list[int]], length: int) -> dict[str, list[int]]:
-    """Return the positions before `length` for each name, without names that have none."""
+    """Return a copy of the table with only the positions below `length`. Leave out the names without a position."""
     kept = {name: found[: bisect_left(found, length)] for name, found in list(positions.items())}
     return {name: found for name, found in kept.items() if found}

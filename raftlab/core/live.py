@@ -18,11 +18,11 @@ class Live(Protocol):
         """Give a command to the cluster at the time `at_us`.
 
         Raises:
-            CommandError: the command is not possible.
+            CommandError: The command is not possible.
         """
 
     def run(self, until_us: int) -> None:
         """Let the cluster run until the time `until_us`."""
 
     def next_due_us(self) -> int | None:
-        """Return the time of the next event if nobody gives a command, or None if there is none."""
+        """Return the time of the next planned event, or None if no event is planned."""

@@ -1,13 +1,13 @@
 """The Raft log: the list of entries that the nodes replicate (section 5.3).
 
-Several Logs can share one list of entries, so a copy costs the same for ten entries as for a million. This makes saved
-states cheap. Sharing is safe because a Log never reads past its own length. When a Log appends an entry, the list can
-already have an entry in that place. If the two entries are equal, the Log keeps sharing the list. Otherwise, the Log
-copies its part of the list first.
+Several Logs can share one list of entries, so a copy costs the same for ten entries as for a million. This makes copies
+of a cluster's state cheap. Sharing is safe because a Log never reads past its own length. When a Log appends an entry,
+the list can already have an entry in that place. If the two entries are equal, the Log keeps sharing the list.
+Otherwise, the Log copies its part of the list first.
 
 Indices count from 1. A snapshot has replaced the entries up to `snapshot_index` (section 7). An imported log can have
-holes, if the source showed only entries 7 and 12. So each entry knows its own index, and `last_index` and `last_term`
-are what the source says about the end of the log.
+holes: for example, a log file may show only entries 7 and 12. So each entry stores its own index. `last_index` and
+`last_term` can describe an entry that is not in the list.
 """
 
 from __future__ import annotations
@@ -22,9 +22,9 @@ if TYPE_CHECKING:
     from collections.abc import Iterator
 
 UNKNOWN: Final[Any] = msgspec.UNSET
-"""Marks a value that the source of a trace doesn't give. Such a value is left out of JSON and never guessed.
+"""Marks a value that a log file or another source doesn't give. raftlab never guesses such a value.
 
-None is different: it is a known value, and means "nobody".
+None is different: it is a known value. For example, a vote of None means that the node has not voted.
 """
 
 
@@ -43,7 +43,7 @@ class Entry(Struct, frozen=True, gc=False, array_like=True, omit_defaults=True):
 
 
 class Log:
-    """The entries from snapshot_index + 1 to last_index."""
+    """The log of one node. It has the entries after `snapshot_index`, up to `last_index`."""
 
     __slots__ = ("_entries", "_length", "last_index", "last_term", "snapshot_index", "snapshot_term")
 
@@ -67,7 +67,7 @@ class Log:
         return twin
 
     def __len__(self) -> int:
-        """Return the number of entries, without those that a snapshot replaced or that are unknown."""
+        """Return the number of stored entries. Entries in a snapshot and unknown entries don't count."""
         return self._length
 
     def __eq__(self, other: object) -> bool:
@@ -117,7 +117,7 @@ class Log:
         stop = start + last - first + 1
         entries = self._entries
         if start >= 0 and stop <= self._length and entries[start].index == first and entries[stop - 1].index == last:
-            return tuple(entries[start:stop])  # The range has no holes. Simulated logs never have any.
+            return tuple(entries[start:stop])  # The range has no holes. This is always true in a simulation.
         return tuple(self._entries[self._place(first) : min(self._place(last + 1), self._length)])
 
     def tail(self, count: int) -> tuple[Entry, ...]:
@@ -129,7 +129,7 @@ class Log:
         entries, length = self._entries, self._length
         if length == len(entries):
             entries.append(entry)
-            # Another thread can have appended to the shared list first. Then the new entry is in the wrong place.
+            # Perhaps another thread appended to the shared list first. Then this Log needs its own list.
             if entries[length] is not entry and entries[length] != entry:
                 self._entries = [*entries[:length], entry]
         elif entries[length] != entry:
@@ -177,19 +177,19 @@ class Log:
             self.last_index, self.last_term = index, term
 
     def observe_end(self, last_index: int, last_term: int) -> None:
-        """Set the end of the log to the values that a source reports. Entries after that end are deleted."""
+        """Set the last index and term to the values from a log file. Delete the entries after this index."""
         if last_index is not UNKNOWN:
             self._length = min(self._place(last_index + 1), self._length)
             self.last_index, self.last_term = last_index, last_term
 
     def _place(self, index: int) -> int:
-        """Return the position in the list at which the entry of `index` is, or would be."""
+        """Return the position of the entry `index` in `_entries`. For a missing entry, return where it would be."""
         entries, length = self._entries, self._length
         place = index - self.snapshot_index - 1
         if place < 0:
             return 0
         if place < length and entries[place].index == index:
-            return place  # The log has no holes before this index. Simulated logs never have any.
+            return place  # The log has no holes before this index. This is always true in a simulation.
         if length == 0 or entries[length - 1].index < index:
             return length
         return bisect_left(entries, index, 0, length, key=_index_of)

@@ -5,9 +5,12 @@ So a copy costs the same for ten keys as for a hundred thousand. All nodes apply
 usually in the History already, and the Machine only moves forward. If another result is there, the Machine continues
 with its own copy of the History.
 
-`plan` returns the results that entries would have, an event carries these results, and `record` stores them. `record`
-decides nothing, so a trace from a file leads to the same machine. `plan` already writes its results to the shared
-History, where the next node finds them. A Machine doesn't see these results until it has recorded them.
+Applying entries takes two steps. First `plan` computes the results, and the engine puts them into an event. Then the
+event calls `record`, which stores the results in the Machine. `record` computes nothing, so a saved trace always gives
+the same Machine.
+
+`plan` also writes its results to the shared History, so that other nodes can reuse them. But a Machine sees these
+results only after its own call of `record`.
 """
 
 from __future__ import annotations
@@ -30,7 +33,7 @@ _SNAPSHOTS_KEPT = 8
 
 
 class Lease(Struct, frozen=True, gc=False):
-    """A lease: how many microseconds it lasts, and the keys that are deleted with it, sorted."""
+    """An etcd lease. It lasts `ttl_us` microseconds. When it ends, its `keys` are deleted."""
 
     ttl_us: int
     keys: tuple[str, ...] = ()
@@ -39,7 +42,8 @@ class Lease(Struct, frozen=True, gc=False):
 class Refusal(Struct, frozen=True, gc=False):
     """The reason why a revision can't be read.
 
-    For "compacted", `revision` is the oldest revision that is left. For "future", it is the current revision.
+    If `reason` is "compacted", `revision` is the oldest readable revision. If `reason` is "future", `revision` is the
+    current revision.
     """
 
     reason: str
@@ -47,7 +51,7 @@ class Refusal(Struct, frozen=True, gc=False):
 
 
 class Store:
-    """The store at one revision."""
+    """A read-only view of the keys and values at one revision."""
 
     __slots__ = ("_history", "revision")
 
@@ -60,7 +64,7 @@ class Store:
         return self._history.key_value(key, self.revision)
 
     def value(self, key: str) -> str | None:
-        """Return the value of a key, or None if it didn't exist."""
+        """Return the value of a key, or None if the key doesn't exist."""
         found = self._history.key_value(key, self.revision)
         return None if found is None else found.value
 
@@ -77,7 +81,7 @@ class Store:
 
 
 class Machine(Store):
-    """The state machine of one node. An empty one is at revision 1, and the first put makes revision 2.
+    """The state machine of one node. It starts at revision 1, and the first write makes revision 2.
 
     Two machines are equal if their keys, leases, sessions and revisions are equal. Older revisions don't count, because
     a snapshot doesn't contain them.
@@ -104,8 +108,8 @@ class Machine(Store):
     def restarted(self) -> Machine:
         """Return an empty machine for a node that restarts.
 
-        The node will apply the same entries again. The machine shares this history if possible, and finds their results
-        there.
+        The node will apply the same entries again. So the new machine shares this History if possible, and reuses the
+        results.
         """
         twin = Machine()
         if self._history.born_empty:
@@ -114,7 +118,7 @@ class Machine(Store):
 
     @property
     def has_leases(self) -> bool:
-        """Whether any machine with this history ever had a lease. This is faster than `leases`."""
+        """Whether any machine that shares this History ever had a lease. This check is faster than calling `leases`."""
         return bool(self._history.leases)
 
     def __len__(self) -> int:
@@ -122,7 +126,7 @@ class Machine(Store):
         return self._history.sizes[self.revision - self._history.base]
 
     def __bool__(self) -> bool:
-        """Return True, also for a machine without keys."""
+        """Return True. Otherwise, a machine without keys would be false, because its length is 0."""
         return True
 
     def __eq__(self, other: object) -> bool:
@@ -162,11 +166,11 @@ class Machine(Store):
         return tuple(history.results[start:stop])
 
     def plan_without_sessions(self, entries: Sequence[Entry]) -> tuple[Result, ...]:
-        """Return the results without client sessions, so a repeated request is applied again."""
+        """Return the results as `plan` does, but ignore client sessions. So a repeated request is applied again."""
         return self.plan([Entry(entry.index, entry.term, entry.kind, entry.text) for entry in entries])
 
     def record(self, results: Sequence[Result]) -> None:
-        """Store results. Only events can call this."""
+        """Update the machine with the results of applied entries. Only events can call this."""
         if not results:
             return
         start = self._length
@@ -181,7 +185,7 @@ class Machine(Store):
                 break
 
     def record_one(self, result: Result) -> None:
-        """Store one result, as `record` does. This is faster in the usual case."""
+        """Update the machine with one result. This does the same as `record`, but is usually faster."""
         start, standing = self._length, self._history.results
         if start < len(standing) and standing[start] is result:
             self._length = start + 1
@@ -197,7 +201,7 @@ class Machine(Store):
         for entry in entries:
             if entry.client is None and entry.kind == "normal":
                 key, _, value = entry.text.partition("=")
-                # This shortcut for a put such as `x=3` does the work of `execute` and `write`.
+                # For speed, handle a simple write such as `x=3` here, without `execute`.
                 if key.isalnum() and value.isalnum():
                     self.revision += 1
                     self._length += 1
@@ -250,7 +254,7 @@ class Machine(Store):
         return history.last(history.sessions.get(client), self._length)
 
     def sessions(self) -> dict[str, tuple[int, str | None]]:
-        """Return the number of each client's last request and its answer, sorted by client."""
+        """Return, for each client, the sequence number of its last request and the answer. The clients are sorted."""
         found = ((client, self.last_result(client)) for client in sorted(self._history.sessions))
         return {client: (last.sequence, last.answer) for client, last in found if last is not None}
 
@@ -265,7 +269,7 @@ class Machine(Store):
         return tuple(key for key in once if (found := self.get(key)) is not None and found.lease == lease)
 
     def leases(self) -> dict[str, Lease]:
-        """Return all leases, sorted."""
+        """Return all leases, sorted by name."""
         found = ((lease, self.lease_ttl_us(lease)) for lease in sorted(self._history.leases))
         return {lease: Lease(ttl_us, self.lease_keys(lease)) for lease, ttl_us in found if ttl_us is not None}
 
@@ -274,8 +278,8 @@ class Machine(Store):
     def dump(self) -> str:
         """Return the machine as compact JSON, without older revisions. Equal machines give equal text.
 
-        etcd's snapshots contain every revision since the last compaction. Here a snapshot must be smaller than the log
-        that it replaces.
+        etcd's snapshots contain every revision since the last compaction. raftlab leaves them out to keep snapshots
+        small.
         """
         if self._text is None:
             self._text = _encoder.encode(self._content()).decode()
@@ -284,10 +288,10 @@ class Machine(Store):
 
     @classmethod
     def load(cls, text: str) -> Machine:
-        """Return the machine of a snapshot, with its own history.
+        """Build a machine from the text of a snapshot. The machine gets its own History.
 
         Raises:
-            msgspec.MsgspecError: the text is no snapshot.
+            msgspec.MsgspecError: The text is not a snapshot.
         """
         content = _decoder.decode(text)
         machine = cls.__new__(cls)
@@ -295,7 +299,7 @@ class Machine(Store):
         for key, found in content.keys:
             if found.lease is not None:
                 history.attached.setdefault(found.lease, {})[key] = None
-        # A history looks up leases, sessions and compactions in its results. So make up one result for each of them.
+        # A History finds leases, sessions and compactions in its results. So create a result for each of them.
         told = [Result("nothing", lease=LeaseChange(lease, ttl_us)) for lease, ttl_us in content.leases]
         told += [Result("nothing", answer, (), 0, client, number) for client, number, answer in content.sessions]
         if content.compacted:
@@ -313,10 +317,10 @@ class Machine(Store):
     def install(self, text: str) -> None:
         """Replace the state of this machine with a snapshot (section 7). Only events can call this.
 
-        If the snapshot came from this history, the history stays shared.
+        If a machine with the same History made the snapshot recently, the two machines keep sharing this History.
 
         Raises:
-            msgspec.MsgspecError: the text is no snapshot.
+            msgspec.MsgspecError: The text is not a snapshot.
         """
         known = self._history.snapshots.get(text)
         if known is None:
@@ -338,7 +342,7 @@ class Machine(Store):
 
 
 class _Content(Struct):
-    """The content of a snapshot. Each key knows its lease."""
+    """The content of a snapshot. The lease of a key is stored with the key, not in `leases`."""
 
     revision: int
     compacted: int
@@ -361,7 +365,7 @@ def _take(pen: list[bool]) -> bool:
 
 
 def _keep(history: History, text: str, machine: Machine) -> None:
-    """Remember the machine of a snapshot for later installations. Only a few are kept, because they need memory."""
+    """Cache the machine of a snapshot, so that `install` doesn't have to parse the text. The cache is small."""
     if len(history.snapshots) >= _SNAPSHOTS_KEPT:
         history.snapshots.clear()
     history.snapshots[text] = machine.copy()

@@ -4,7 +4,7 @@ The paper has RequestVote and AppendEntries with their answers (Figure 2), and I
 dissertation adds PreVote (9.6), TimeoutNow (3.10) and ReadIndex (6.4). etcd adds a separate heartbeat and a forwarded
 command. The event that carries a message knows the sender and the receiver.
 
-A field that a source doesn't tell is UNKNOWN. Log indices count from 1.
+If a log file doesn't give the value of a field, the field is UNKNOWN. Log indices count from 1.
 """
 
 from __future__ import annotations
@@ -21,7 +21,7 @@ class Message(Struct, frozen=True, gc=False, tag_field="type", tag=True, omit_de
 
     @property
     def is_routine(self) -> bool:
-        """Whether such messages come all the time, so that lists of events can hide them."""
+        """Whether this is a routine message, such as a heartbeat. Lists of events can hide routine messages."""
         return False
 
 
@@ -53,7 +53,7 @@ class PreVoteReply(Message, frozen=True, gc=False):
 
 
 class AppendEntries(Message, frozen=True, gc=False):
-    """A leader sends the entries after (prev_log_index, prev_log_term), or none as a heartbeat (5.3, 5.2).
+    """A leader sends the entries that follow `prev_log_index` (5.3). A message without entries is a heartbeat (5.2).
 
     `clock_us` is the time on the leader's own clock. The answer repeats this time, and so proves that the follower
     still accepted the leader then (dissertation 6.4).
@@ -73,10 +73,12 @@ class AppendEntries(Message, frozen=True, gc=False):
 class AppendEntriesReply(Message, frozen=True, gc=False):
     """A follower's answer (5.3).
 
-    On success, `match_index` is the last index up to which this message has checked the logs. On a refusal,
-    `rejected_index` is the prev_log_index that didn't fit. The conflict fields let the leader skip a whole term: they
-    are the follower's term at that index, and the first index of this term. If the follower's log is too short,
-    conflict_term is 0 and conflict_index is the first missing index. `clock_us` comes from the leader's message.
+    On success, both logs are equal up to `match_index`. `clock_us` is copied from the leader's message.
+
+    In a refusal, `rejected_index` is the `prev_log_index` of the refused message. `conflict_term` is the term of the
+    follower's entry at this index. `conflict_index` is the follower's first index with this term. With these two
+    fields, the leader can skip a whole term. If the follower's log is too short, `conflict_term` is 0 and
+    `conflict_index` is the first missing index.
     """
 
     success: bool = False
@@ -107,7 +109,11 @@ class InstallSnapshot(Message, frozen=True, gc=False):
 
 
 class InstallSnapshotReply(Message, frozen=True, gc=False):
-    """A follower has `stored` characters of a snapshot, or has all entries up to match_index (section 7)."""
+    """A follower's answer to InstallSnapshot (section 7).
+
+    `stored` counts the characters of the snapshot that have arrived. When the follower needs no more pieces,
+    `match_index` says how far its log matches.
+    """
 
     match_index: int = 0
     stored: int = 0
@@ -119,7 +125,7 @@ class TimeoutNow(Message, frozen=True, gc=False):
 
 
 class Heartbeat(Message, frozen=True, gc=False):
-    """The heartbeat of etcd, which carries no entries. `context` names a waiting read."""
+    """The heartbeat of etcd, which carries no entries. `context` can be the ID of a waiting read."""
 
     leader_commit: int = UNKNOWN
     context: str = ""
@@ -150,7 +156,7 @@ class ReadIndex(Message, frozen=True, gc=False):
 class ReadIndexReply(Message, frozen=True, gc=False):
     """The leader names the last entry that a follower must apply before a read (dissertation 6.4).
 
-    `read_index` is UNKNOWN if the leader can't name the entry yet.
+    `read_index` is UNKNOWN if the leader doesn't know this index yet.
     """
 
     read_index: int = UNKNOWN
@@ -168,7 +174,7 @@ class Proposal(Message, frozen=True, gc=False):
 
 
 class OtherMessage(Message, frozen=True, gc=False):
-    """A kind of message that only another system has. `name` is the name that this system uses."""
+    """A message of another system that raftlab has no class for. `name` is that system's name for the message."""
 
     name: str = ""
 

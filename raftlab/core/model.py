@@ -1,14 +1,14 @@
 """The state of a cluster: the nodes, the links between them, and the messages on their way.
 
-A Cluster has everything that the future depends on. So a simulation can continue from any Cluster, and a trace can fork
-at any position. Only an event's `evolve` changes a Cluster. Other modules get a copy (`Cluster.copy`), which never
-changes by itself.
+A Cluster contains everything that a simulation needs to continue. So you can start a different run from any position of
+a trace. Only an event's `evolve` changes a Cluster. Other modules get a copy (`Cluster.copy`), which never changes by
+itself.
 
-None and UNKNOWN are different: None means nobody (no vote, no leader), and UNKNOWN means that the source can't tell.
-UNKNOWN has the type Any on purpose: in a simulation nothing is unknown, and the engine doesn't have to check.
+None and UNKNOWN are different. None means "nobody", as in no vote or no leader. UNKNOWN means that a log file doesn't
+give the value. UNKNOWN has the type Any, so that the engine needs no checks: in a simulation, every value is known.
 
-Times are integer microseconds since the start (imported traces: since the Unix epoch, or steps). Raft indices
-count from 1, positions in a trace from 0.
+Times are integer microseconds since the start. Imported traces count from the Unix epoch, or count steps instead. Log
+indices count from 1, and positions in a trace count from 0.
 """
 
 from __future__ import annotations
@@ -55,11 +55,11 @@ __all__ = [
 
 
 _NONE: Final[dict[str, Any]] = {}
-"""An empty table. All nodes can share it, because a node replaces such a table and never changes it."""
+"""An empty dict that all nodes share. Never change it."""
 
 
 class Role(Enum):
-    """The role of a running node (5.1; pre_candidate: dissertation 9.6)."""
+    """The role of a node (5.1). Only PreVote uses PRE_CANDIDATE (dissertation 9.6)."""
 
     FOLLOWER = "follower"
     PRE_CANDIDATE = "pre_candidate"
@@ -68,7 +68,7 @@ class Role(Enum):
 
 
 class Status(Enum):
-    """Whether a node's process runs."""
+    """The state of a node's process."""
 
     UP = "up"
     CRASHED = "crashed"
@@ -88,35 +88,45 @@ REMOVED: Final = Status.REMOVED
 
 
 class Scheduled(Struct, frozen=True):
-    """A command of the script, and its time."""
+    """A command in a scenario's script, with the time at which it runs."""
 
     at_us: int
     command: AnyCommand
 
 
 class Node(Struct):
-    """One node. The first half of the fields belongs to the algorithm (Figure 2), the second half to its machine.
+    """The state of one node.
 
-    `config` is the configuration that the node uses. `config_index` is the index of its entry, or 0 for the first
-    configuration and for one from a snapshot.
-    `votes` has the answers that a candidate has counted, with its own vote. `acked[peer]` is when this leader sent the
-    latest message that the peer has answered, on the leader's own clock. If `lease_broken` is set, the leader has
-    started a transfer in this term, so another node can lead before the lease is over. `started_us` is when the process
-    started, and `heard_us` when the node last heard a leader of any term (both in simulated time).
-    `active_us[peer]` is when the peer's answer arrived or the peer became a voter. `blocked_us` is when this node last
-    refused a candidate whose log was behind (both in simulated time, too). Only messages that the leader sent after
-    `lease_after_us`, on its own clock, give it a read lease.
-    `committed_at_crash` is the commit index that the node forgot in a crash. Only pictures need it.
-    `reads` and `watches` have the pending reads and the watches, by their IDs. Only a leader has a `catch_up`.
-    `waiting` has the requests that a leader will answer, by log index, and `leases` the end of each lease.
+    Raft:
+    - `config` is the configuration in use, and `first_config` is the configuration at the start.
+    - `config_index` is the log index of `config`. It is 0 if `config` is the first one or comes from a snapshot.
+    - `votes` has the answers that a candidate has counted, including its own vote.
+    - `committed_at_crash` is the commit index just before the last crash. Only pictures need it.
 
-    `first_config` is the configuration at the start. `timers` are the running timers by name ("election", "heartbeat",
-    "quorum", "transfer", "batch", "lease"). `disk` is None if writes are durable at once. `disk_model` is None if the
-    disk is like all others. Until `stalled_us` the disk does nothing. `held` are the messages that wait for the disk.
-    `sent` has three values for each outgoing link: the number of messages, the due time of the last message, and the
-    time when the link is free again.
-    The node's clock shows `clock_us + (now - clock_set_us) * clock_rate_ppm // 1_000_000`.
-    Tables that change rarely (reads, watches, leases, held) are replaced, never changed.
+    Clients:
+    - `reads` and `watches` have the waiting reads and the watches, by ID.
+    - `waiting` has the requests that a leader must still answer, by log index.
+    - `leases` has the time when each etcd lease ends.
+
+    Read leases (the times are on the leader's own clock):
+    - `acked[peer]` is when the leader sent the latest message that `peer` has answered.
+    - Only messages that the leader sent after `lease_after_us` count for its lease.
+    - `lease_broken` is set if the leader has started a transfer in this term. Then the lease is not safe.
+
+    Simulated times:
+    - `started_us` is when the node last restarted.
+    - `heard_us` is when the node last heard from a leader.
+    - `active_us[peer]` is when the last answer of `peer` arrived, or when `peer` became a voter.
+    - `blocked_us` is when the node last refused a candidate whose log was behind.
+
+    Timers, disk and network:
+    - `timers` has the running timers by name: "election", "heartbeat", "quorum", "transfer", "batch" or "lease".
+    - `disk` is None if each write is on disk at once. `disk_model` is None if the cluster's parameters apply.
+    - The disk hangs until `stalled_us`. `held` has the messages that wait for the disk.
+    - `sent[peer]` has the number of messages to `peer`, the last arrival time, and the time when the link is free.
+
+    Copies of a node share `reads`, `watches`, `leases` and `held`. So replace these fields, and never change them in
+    place.
     """
 
     name: str
@@ -167,7 +177,7 @@ class Node(Struct):
 
     @classmethod
     def blank(cls, name: str, config: Config) -> Node:
-        """Return a new node: term 0 and an empty log."""
+        """Return a new node with term 0 and an empty log."""
         return cls(
             name, log=Log(), config=config, first_config=config, votes={}, progress={}, acked={}, timers={},
             machine=Machine(), waiting={}, sent={}, active_us={},
@@ -175,7 +185,7 @@ class Node(Struct):
 
     @classmethod
     def unseen(cls, name: str) -> Node:
-        """Return a node that has only a name. Its term, role, log and other Raft state are UNKNOWN."""
+        """Return a node of which only the name is known. Its term, role, log and other Raft state are UNKNOWN."""
         log = Log()
         log.last_index = log.last_term = UNKNOWN
         node = cls.blank(name, UNKNOWN)
@@ -185,7 +195,7 @@ class Node(Struct):
         return node
 
     def copy(self) -> Node:
-        """Return a copy that shares nothing that can change."""
+        """Return an independent copy of the node."""
         twin = copy(self)
         twin.log = self.log.copy()
         twin.votes = self.votes.copy()
@@ -199,7 +209,7 @@ class Node(Struct):
         return twin
 
     def clock(self, now_us: int) -> int:
-        """Return the time on this node's own clock at a moment of simulated time."""
+        """Return the time that this node's own clock shows at the simulated time `now_us`."""
         return self.clock_us + (now_us - self.clock_set_us) * self.clock_rate_ppm // 1_000_000
 
     @property
@@ -231,12 +241,12 @@ class Nodes(dict[str, Node]):
 class Cluster:
     """The state of the whole cluster after the events of a trace, up to some position.
 
-    `position` is the position of the next event, and so the number of events so far. `flights` are the messages on
-    their way, by the position of the event that sent or duplicated them. `links[a][b]` is the link from a to b. When a
-    link changes, the table is replaced, never changed. `link_model` describes the links that are not in the table.
-    `script[script_done:]` are the commands that have not been given yet.
+    `position` is the position of the next event, and so the number of events so far. `flights` has the messages that
+    are on their way. Its keys are the positions of the events that sent or duplicated them. `links[a][b]` is the link
+    from a to b. Copies share `links`, so a change must replace the whole table. `link_model` describes the links that
+    are not in the table. `script[script_done:]` are the commands that have not been given yet.
 
-    This is a plain class with slots, because every event writes here. Setting an attribute of a Struct takes five times
+    This is a plain class with slots, because every event sets its attributes. With a Struct, this would take five times
     as long.
     """
 
@@ -266,7 +276,7 @@ class Cluster:
         return cls()
 
     def copy(self) -> Cluster:
-        """Return a copy that shares nothing that can change. It takes some microseconds."""
+        """Return an independent copy of the cluster. This takes only a few microseconds."""
         twin = Cluster.__new__(Cluster)
         for name in Cluster.__slots__:
             setattr(twin, name, getattr(self, name))
@@ -286,7 +296,7 @@ class Cluster:
         return f"Cluster(at {self.now_us}, before event {self.position}, {', '.join(map(repr, self.nodes.values()))})"
 
     def disk_model(self, node: Node) -> DiskModel | None:
-        """Return how a node's disk behaves (None: each write is durable at once)."""
+        """Return the speed of a node's disk, or None if each write is on disk at once."""
         if node.disk_model is not None:
             return node.disk_model
         it = self.parameters
@@ -295,12 +305,12 @@ class Cluster:
         return DiskModel(it.disk_write_us, it.disk_fsync_us, it.disk_fsync_jitter_us)
 
     def spin_up(self, node: Node) -> None:
-        """Give a node a Disk with its term, vote and log, if its disk needs time and the node has no Disk yet."""
+        """Create `node.disk` if it is missing and the node's disk has delays. The current state counts as saved."""
         if node.disk is None and (node.stalled_us or self.disk_model(node) is not None):
             node.disk = Disk(node.current_term, node.voted_for, node.log.last_index)
 
     def fold(self, events: Iterable[Event]) -> None:
-        """Let events change this state, in order."""
+        """Apply the events to this state, in order."""
         position = self.position
         for event in events:
             event.evolve(self)
@@ -319,11 +329,10 @@ class Cluster:
         return Link(self.link_model) if found is None else found
 
     def is_cut(self, source: str, target: str) -> bool:
-        """Return whether the link from source to target is cut."""
         return self.link(source, target).cut
 
     def leaders(self) -> list[Node]:
-        """Return the leaders that are up or paused, highest term first and unknown terms last."""
+        """Return the running and paused leaders. The highest term comes first, and unknown terms come last."""
         found = [node for node in self.nodes.values() if node.role is LEADER and node.status in (UP, PAUSED)]
         return sorted(found, key=lambda node: -1 if node.current_term is UNKNOWN else node.current_term, reverse=True)
 

@@ -1,4 +1,4 @@
-"""The parts of a node's state, such as its configuration, timers and disk. A part is replaced, never changed."""
+"""The parts of a node's state, such as its configuration, timers and disk. All these classes are immutable."""
 
 from __future__ import annotations
 
@@ -22,11 +22,12 @@ class Link(Struct, frozen=True):
 
 
 class Config(Struct, frozen=True, gc=False):
-    """The nodes of the cluster and their votes (section 6).
+    """A configuration: which nodes are voters, and which are learners (section 6).
 
-    `outgoing` are the old voters in a joint configuration. `learners` get entries and have no vote. `learners_next`
-    still vote as old voters, and become learners at the end of the joint configuration. With `auto_leave`, the leader
-    ends the joint configuration by itself. `learners_next` and `auto_leave` come from etcd.
+    `learners` get entries but have no vote. In a joint configuration, `voters` are the new voters and `outgoing` are
+    the old voters. `learners_next` are old voters that become learners when the joint configuration ends. If
+    `auto_leave` is set, the leader ends the joint configuration by itself. `learners_next` and `auto_leave` come from
+    etcd.
     """
 
     voters: tuple[str, ...] = ()
@@ -36,11 +37,11 @@ class Config(Struct, frozen=True, gc=False):
     auto_leave: bool = False
 
     def members(self) -> tuple[str, ...]:
-        """Return all nodes that get entries, each once, voters first."""
+        """Return all voters and learners without duplicates. The voters come first."""
         return tuple(dict.fromkeys(self.voters + self.outgoing + self.learners + self.learners_next))
 
     def text(self) -> str:
-        """Return the text of the log entry: "voters n1,n2 outgoing n1,n3 learners n4 auto"."""
+        """Return the configuration as text for an entry, such as "voters n1,n2 outgoing n1,n3 learners n4 auto"."""
         parts = [f"{field} {','.join(names)}" for field in _FIELDS if (names := getattr(self, field))]
         return " ".join([*parts, "auto"] if self.auto_leave else parts)
 
@@ -58,10 +59,12 @@ _FIELDS = ("voters", "outgoing", "learners", "learners_next")
 
 
 class Progress(Struct, frozen=True, gc=False):
-    """What a leader knows about another node: nextIndex and matchIndex (Figure 2), and the last entry that it sent.
+    """What a leader knows about another node: nextIndex, matchIndex (Figure 2) and the last index that it has sent.
 
-    `state` is "probe" (one message at a time), "replicate" (many messages at once) or "snapshot" (the node is getting
-    the snapshot up to `pending_snapshot`). `inflight` has the last index of each message without an answer.
+    `inflight` has the last index of each message that has no answer yet. `state` is one of these words:
+    - "probe": The leader sends one message at a time.
+    - "replicate": The leader sends many messages without waiting for answers.
+    - "snapshot": The leader is sending the snapshot that ends at index `pending_snapshot`.
     """
 
     match_index: int = 0
@@ -73,7 +76,7 @@ class Progress(Struct, frozen=True, gc=False):
 
 
 class Timer(Struct, frozen=True, gc=False):
-    """A running timer: when it fires, the position of the event that set it, and the time of that event."""
+    """A running timer that fires at `due_us`. The event at `position` set the timer at the time `since_us`."""
 
     due_us: int
     position: int
@@ -90,7 +93,7 @@ class Snapshot(Struct, frozen=True, gc=False):
 
 
 class Receiving(Struct, frozen=True, gc=False):
-    """A snapshot that arrives in pieces: its last entry, and its text so far (section 7)."""
+    """A snapshot that is arriving in pieces (section 7). `text` has the pieces so far."""
 
     index: int
     term: int
@@ -98,7 +101,7 @@ class Receiving(Struct, frozen=True, gc=False):
 
 
 class Fsync(Struct, frozen=True, gc=False):
-    """A running fsync: when it ends, the position of its event, and what will be on disk then."""
+    """A running fsync that ends at `due_us`. It saves `term`, `vote` and the log up to the index `up_to`."""
 
     due_us: int
     position: int
@@ -116,7 +119,7 @@ class Disk(Struct, frozen=True, gc=False):
     pending: Fsync | None = None
 
     def without(self, from_index: int) -> Disk:
-        """Return the disk after the log has dropped its entries from an index on."""
+        """Return a copy of this Disk without the entries from `from_index` on."""
         pending = self.pending
         if pending is not None and pending.up_to >= from_index:
             pending = Fsync(pending.due_us, pending.position, from_index - 1, pending.term, pending.vote)
@@ -139,8 +142,8 @@ class PendingRead(Struct, frozen=True, gc=False):
     """A read that waits for an answer.
 
     First the leader must prove that it was still the leader at `since_us` on its own clock. Then the node must apply
-    the entries up to `index`. `origin` is the follower that asked for the index (None: the client asked this node).
-    `asked_us` is when the read began, or when a follower last asked the leader about the read (simulated time).
+    the entries up to `index`. If a follower has forwarded the read, `origin` names this follower. `asked_us` is when
+    the read began, or when a follower last asked the leader about the read (simulated time).
     """
 
     key: str
@@ -155,8 +158,8 @@ class PendingRead(Struct, frozen=True, gc=False):
 class CatchUp(Struct, frozen=True, gc=False):
     """New nodes that copy the log before they get a vote (dissertation 4.2.1).
 
-    `target` is the configuration that comes next. `rounds` has for each new node the number of its round, the last
-    entry of this round, and the time when the round began.
+    `target` is the configuration that comes next. `rounds` has three values for each new node: the round's number, its
+    last index, and its start time.
     """
 
     target: Config
@@ -164,7 +167,7 @@ class CatchUp(Struct, frozen=True, gc=False):
 
 
 class Watch(Struct, frozen=True, gc=False):
-    """A client that watches a key (or all keys with a prefix, if the key ends in *)."""
+    """A client that watches a key. A key such as `a*` means all keys that begin with `a`."""
 
     key: str
     client: str

@@ -1,20 +1,27 @@
-"""The language of commands to the state machine: what the text of an entry can say.
+"""Parse the commands for the state machine. The text of an entry can have these forms:
 
-    x=3                  put              x=3 @L1          put, attached to the lease L1
-    get x                read through the log              del x            delete
-    add x 1              add to an integer (a missing key counts as 0)
-    x=3; del y           several at once, in one revision
-    if x==3 and y exists then x=4; y=5 else z=1            compare, then one of two branches (`else` may be left out)
-    lease grant L1 10s   lease revoke L1  compact 5
+    x=3                  Write a value.
+    x=3 @L1              Write a value, and attach the key to the lease L1.
+    get x                Read a key through the log.
+    del x                Delete a key.
+    add x 1              Add to an integer. A missing key counts as 0.
+    x=3; del y           Do several operations in one revision.
+    if x==3 and y exists then x=4; y=5 else z=1        Run a transaction. The `else` part is optional.
+    lease grant L1 10s   Create a lease.
+    lease revoke L1      End a lease, and delete its keys.
+    compact 5            Make the revisions before 5 unreadable.
 
-A comparison asks for a value (`x==3`; also != < > <= >=; as numbers when both are integers, else as text), for the
-revision of a key's last change (`rev(x)==7`; 0 for a missing key), or whether there is one (`x exists`, `x missing`).
-Keys are letters, digits and _ . / : # - without spaces. A value can contain spaces, but no `;`, and in a transaction
-no ` then ` or ` else `. White space around the parts doesn't matter.
+There are three kinds of comparisons:
+- `x==3` compares the value, and so do != < > <= >=. Two integers are compared as numbers, other values as text.
+- `rev(x)==7` compares the revision of the key's last change. A missing key has revision 0.
+- `x exists` and `x missing` test whether the key exists.
+
+A key consists of letters, digits and the characters `_./:#-`. A value can contain spaces, but no `;`. In a transaction,
+a value can't contain ` then ` or ` else `. Spaces around keys and values are ignored.
 
 Scenarios and imported logs can contain any text. Text that doesn't look like an operation is `Opaque` and changes
-nothing. Text that begins like an operation but continues wrongly is `Malformed`, and says what to write. Parsing never
-raises an error: every node must come to the same result, so a mistake is a result, too.
+nothing. Text that begins like an operation but has a mistake is `Malformed`. Parsing never raises an error, because
+every node must be able to apply every entry.
 """
 
 from __future__ import annotations
@@ -75,9 +82,9 @@ class Comparison(Struct, frozen=True, gc=False):
     operand: str = ""
 
     def holds(self, value: str | None, revision: int) -> bool:
-        """Return whether the comparison is true for a key with this value (None: missing) and this last revision.
+        """Return whether the comparison is true for a key's value and last revision. A missing key has the value None.
 
-        As in etcd, every comparison with the value of a missing key is false, also !=.
+        As in etcd, every comparison with the value of a missing key is false, even `!=`.
         """
         compare = _RELATIONS[self.relation]
         if self.subject == "existence":
@@ -93,7 +100,7 @@ class Comparison(Struct, frozen=True, gc=False):
 
 
 class Transaction(Struct, frozen=True):
-    """Do the operations in `then` if all comparisons are true, else those in `otherwise`, in one revision."""
+    """Run `then` if all comparisons are true, and `otherwise` if not. All changes share one revision."""
 
     comparisons: tuple[Comparison, ...]
     then: tuple[Simple, ...]
@@ -137,7 +144,7 @@ _RELATIONS: Final[dict[str, Callable[[Any, Any], bool]]] = {
 }  # fmt: skip
 _MOST_DIGITS: Final = 100
 _LONGEST_US: Final = 2**53
-"""Some JSON readers lose digits beyond this number. In microseconds, it is 285 years."""
+"""Some JSON readers round integers above this limit. The limit is about 285 years."""
 
 _OPAQUE: Final = Opaque()
 _KEY = r"([\w./:#-]+)"
@@ -150,9 +157,9 @@ _key = re.compile(_KEY)
 
 
 def plain_put(text: str) -> tuple[str, str] | None:
-    """Return key and value of the simplest text, such as `x=3` in letters, digits and _, or None for any other text.
+    """Return the key and the value of a simple write such as `x=3`, or None for any other text.
 
-    Most entries look like this, and a regular expression would double the time to apply them.
+    Most entries are simple writes. With a regular expression, applying them would take twice as long.
     """
     key, equals, value = text.partition("=")
     if equals and value.isalnum() and (key.isalnum() or (key.isascii() and key.isidentifier())):
@@ -174,7 +181,7 @@ def parse(text: str) -> AnyOperation:
 
 
 def as_integer(text: str) -> int | None:
-    """Return the integer in a text, or None if there is none or it has too many digits."""
+    """Return the text as an integer, or None if the text is not an integer or has too many digits."""
     digits = text.removeprefix("-")
     if digits.isascii() and digits.isdecimal() and len(digits) <= _MOST_DIGITS:
         return int(text)
@@ -182,7 +189,7 @@ def as_integer(text: str) -> int | None:
 
 
 def _simple(text: str) -> Simple | None:
-    """Return a put, delete or get, which a transaction can contain, or None."""
+    """Parse `x=3`, `del x` or `get x`. Return None for any other text."""
     found = _put.fullmatch(text)
     if found is not None:
         return Put(found[1], found[2].strip(), found[3])
@@ -280,7 +287,9 @@ def _operations(text: str) -> tuple[Simple, ...] | Malformed:
             return Malformed(stored("{part!r} can't be in a transaction: write `x=3`, `del x` or `get x`", part=part))
         if not isinstance(operation, Get):
             if operation.key in written:
-                return Malformed(stored("one transaction writes {key} twice: keep one", key=operation.key))
+                return Malformed(
+                    stored("the transaction writes {key} twice: remove one of the writes", key=operation.key)
+                )
             written.add(operation.key)
         found.append(operation)
     return (

@@ -7,13 +7,13 @@ from typing import Final
 from msgspec import Struct
 
 OWN_RAFT: Final = "state-lines"
-"""The format of a recording of somebody's own Raft."""
+"""A trace has this source if it comes from a recording of a user's own Raft."""
 LIVE_ETCD: Final = "etcd-live"
-"""A trace of `raftlab etcd up` names this source. The log files behind it are deleted with the cluster."""
+"""A trace has this source if it comes from `raftlab etcd up`. Its log files are deleted with the cluster."""
 
 
 class Origin(Struct, frozen=True, gc=False):
-    """A place in a log file: the name of the file as given, the line (from 1), and the unchanged time stamp."""
+    """A place in a log file. `line` counts from 1. `stamp` is the time stamp exactly as the line has it."""
 
     file: str
     line: int
@@ -21,4 +21,4 @@ class Origin(Struct, frozen=True, gc=False):
 
 
 FOUND_RUN = "shortest run"  # not for people
-"""A run that a search has found has this scenario name. Such a run follows a plan, not random draws."""
+"""The scenario name of a run that `raftlab explore` has found. Such a run follows fixed steps and is not random."""

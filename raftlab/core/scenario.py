@@ -29,12 +29,18 @@ TOPICS: Final = (  # not for people
 class StoryLine(Struct, frozen=True):
     """An author's instruction for one beat of a scenario or a lecture. A beat is one picture with its caption.
 
-    `see` is the kind of the next beat to show, such as "elect.win"; `at_us` is a time to show instead. `message` is a
-    sender and a receiver: the next message between them that arrives. `say` and `why` replace the words of the beat.
-    With `ask`, the beat is a question with `options`. `right` is the number of the right option, from 1, and `because`
-    explains the answer.
-    `check` is a condition that must hold in the picture, so that no sentence becomes false. `skip` leaves out the beats
-    of a kind, such as "elect.votes" or "elect.". With `at_us`, it leaves out only the next such beat.
+    These fields choose the beat:
+    - `see` is the kind of the next beat to show, such as "elect.win".
+    - `at_us` is a time to show.
+    - `message` names a sender and a receiver. The beat shows the next message that arrives on this link.
+
+    `say` and `why` replace the beat's caption. `ask` turns the beat into a question with `options`. `right` is the
+    number of the right option, from 1, and `because` explains the answer.
+
+    `check` is a condition that must be true in the picture. It makes sure that the author's words still match the run.
+
+    `skip` leaves out all beats of a kind, such as "elect.votes" or "elect.". Together with `at_us`, it leaves out only
+    the next such beat.
     """
 
     see: str = ""
@@ -54,9 +60,10 @@ class Scenario(Struct, frozen=True):
     """The description of a run to simulate.
 
     `teaches` says in two sentences what the run shows. `topic` is one of TOPICS, or "". Nodes can start with a term, a
-    vote and a log (`histories`). `script` has the commands in the order of their times. The run ends at `end_us` (None:
-    it has no end). `off` names the broken variants. `links`, `clocks` and `disks` list only the links, clocks and disks
-    with their own settings. `beats` are added to the story that raftlab tells by itself.
+    vote and a log (`histories`). `script` has the commands in the order of their times. The run ends at `end_us`, or
+    never if `end_us` is None. `off` names the broken rules that the nodes use. `links`, `clocks` and `disks` list only
+    the links, clocks and disks with their own settings. `beats` has the author's changes to the story that raftlab
+    makes from the run.
     """
 
     name: str = "scenario"
@@ -104,7 +111,7 @@ class Scenario(Struct, frozen=True):
         """Return the scenario with another number of nodes.
 
         Raises:
-            ScenarioError: the number is not allowed, or the script names nodes that would be missing.
+            ScenarioError: The number is not allowed, or the scenario names nodes that would be missing.
         """
         if not 1 <= count <= MOST_NODES:
             raise ScenarioError(
@@ -126,13 +133,16 @@ class Scenario(Struct, frozen=True):
 
 
 def is_alias(name: str) -> bool:
-    """Return whether a name is `leader`, `follower-N` or `crashed-N`. Such a name gets its node when a command runs."""
+    """Return whether a name is `leader`, `follower-N` or `crashed-N`.
+
+    Such a name is replaced by a real node's name when the command runs.
+    """
     kind, _, number = name.partition("-")
     return name == "leader" or (kind in ("follower", "crashed") and number.isdecimal())
 
 
 def names_in(scenario: Scenario) -> set[str]:
-    """Return the nodes that a scenario names, without new ones that a membership change creates."""
+    """Return the node names that a scenario uses, except for nodes that a membership change adds."""
     names = {*scenario.histories, *scenario.learners, *scenario.clocks, *scenario.disks, *scenario.links}
     for ways in scenario.links.values():
         names.update(ways)

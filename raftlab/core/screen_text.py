@@ -1,7 +1,7 @@
 """Make text from outside safe to show on a screen.
 
-A log or a trace can contain control characters. A terminal would obey them: clear the screen, change its title, reverse
-the text. raftlab cleans a text only when it sends the text to a screen.
+A log or a trace can contain control characters. These characters can make a terminal clear the screen, change its title
+or reverse the text. raftlab cleans a text only when it sends the text to a screen.
 """
 
 from __future__ import annotations

@@ -1,7 +1,7 @@
-"""The settings of a cluster: parameters, links and disks. The presets are the paper's and etcd's.
+"""The settings of a cluster: parameters, links and disks. There are presets for the paper and for etcd.
 
-Names are etcd's where etcd has one (documents write them with hyphens: heartbeat-interval). Durations are integer
-microseconds.
+If etcd has the same setting, raftlab uses etcd's name. In YAML files, names have hyphens, as in `heartbeat-interval`.
+Durations are integer microseconds.
 """
 
 from __future__ import annotations
@@ -20,27 +20,43 @@ if TYPE_CHECKING:
 class Parameters(Struct, frozen=True):
     """The parameters of a cluster. Scenarios and `--set` change them by these names.
 
-    The defaults are the paper's: election timeouts of 150-300 ms (section 9.3), no empty entry at the start of a term,
-    and nothing that the dissertation or etcd added. `ETCD` has the defaults of etcd. Only `vote_heeds_leader` is off
-    here and on in `PAPER`: a script must be able to start an election at any time.
+    The defaults follow the paper, with election timeouts of 150-300 ms (section 9.3). They differ from `PAPER` in one
+    point: `vote_heeds_leader` is off, so that a script can start an election at any time. `ETCD` has etcd's defaults.
 
-    Elections: `pre_vote` (dissertation 9.6). With `pre_vote_heeds_leader`, a node that hears a leader refuses a PreVote
-    (dissertation 9.6; etcd does this only with check_quorum). With `vote_heeds_leader`, a node that hears a leader
-    ignores vote requests (end of section 6; dissertation 4.2.3). With `check_quorum`, a leader without a majority steps
-    down (dissertation 6.2), and nodes ignore vote requests as with vote_heeds_leader (etcd). With `noop_on_election`, a
-    new leader starts with an empty entry (dissertation 6.4; etcd).
-    Replication: a leader sends up to `max_inflight` messages to a node before the first one is answered. With 0,
-    nextIndex moves only with the answers, as in the paper. A leader waits `batch_delay_us` for more commands before it
-    sends. With `separate_heartbeats` (as in etcd), heartbeats carry no entries and skip the consistency check.
-    Membership: `membership` is "joint" or "single". With `auto_leave`, a joint configuration ends by itself.
-    `catch_up_rounds` says how many rounds a new node can take before it gets its vote (0: it votes at once).
-    `config_on` says when a node starts to use a configuration: at the "append" of its entry (the paper) or at the
-    "apply" (etcd).
-    Reads: `read_mode` is "log", "read_index" or "lease". A lease allows for clocks that differ by `clock_drift_ppm`.
-    Log: a node takes a snapshot after `snapshot_count` applied entries (0: never). `catch_up_entries` of them stay in
-    the log. A message carries `snapshot_chunk` characters of a snapshot (0: all). `max_request_bytes` limits a command.
-    Disk: writing one entry takes `disk_write_us`. An fsync takes `disk_fsync_us`, plus a random time of up to
-    `disk_fsync_jitter_us`. With all three at 0, everything is on disk at once.
+    Elections:
+    - With `pre_vote`, a node asks if it could win before it starts an election (dissertation 9.6).
+    - With `pre_vote_heeds_leader`, a node that hears from a leader refuses a PreVote. In etcd, this needs CheckQuorum.
+    - With `vote_heeds_leader`, a node that hears from a leader ignores vote requests (dissertation 4.2.3).
+    - With `check_quorum`, a leader without a majority steps down (dissertation 6.2). As in etcd, this setting also has
+      the effect of `vote_heeds_leader`.
+    - With `noop_on_election`, a new leader starts its term with an empty entry (dissertation 6.4).
+
+    Replication:
+    - A leader sends up to `max_inflight` messages to a node without waiting for an answer. If this is 0, nextIndex
+      changes only after an answer, as in the paper.
+    - Before a leader sends new entries, it waits `batch_delay_us` for more commands.
+    - With `separate_heartbeats`, heartbeats carry no entries and skip the consistency check, as in etcd.
+
+    Membership:
+    - `membership` is "joint" or "single". With `auto_leave`, a joint configuration ends by itself.
+    - A new node gets at most `catch_up_rounds` rounds to copy the log. If this is 0, the node becomes a voter at once.
+    - If `config_on` is "append", a node uses a new configuration as soon as it stores the entry, as in the paper.
+      If it is "apply", the node waits until it applies the entry, as in etcd.
+
+    Reads:
+    - `read_mode` is "log", "read_index" or "lease".
+    - A read lease is safe if the speeds of the clocks differ by at most `clock_drift_ppm`.
+
+    Log:
+    - A node takes a snapshot after `snapshot_count` applied entries, or never if this is 0.
+    - After a snapshot, the last `catch_up_entries` applied entries stay in the log.
+    - One message carries `snapshot_chunk` characters of a snapshot, or the whole snapshot if this is 0.
+    - `max_request_bytes` limits the size of a command.
+
+    Disk:
+    - Writing one entry takes `disk_write_us`.
+    - An fsync takes `disk_fsync_us`, plus a random time of up to `disk_fsync_jitter_us`.
+    - If all three are 0, each write is on disk at once.
     """
 
     election_timeout_min_us: int = 150_000
@@ -75,11 +91,17 @@ class Parameters(Struct, frozen=True):
 class LinkModel(Struct, frozen=True):
     """How one direction of a link behaves.
 
-    A message takes latency_us and a random part. `loss_ppm` and `duplicate_ppm` are the probabilities that the link
-    loses or repeats a message. They are in parts per million, so that no result depends on a float. Messages keep their
-    order unless `reorder` is set. The random part's `distribution` is "uniform" (up to jitter_us), "exponential"
-    (jitter_us on average), "normal" (jitter_us is the deviation) or "pareto" (a few messages take much longer than
-    jitter_us). `bandwidth` is in bytes per second (0: no limit): a message waits until the ones before it are sent.
+    The delay of a message is `latency_us` plus a random time. `distribution` describes the random time:
+    - "uniform": The time is at most `jitter_us`.
+    - "exponential": The time is `jitter_us` on average.
+    - "normal": The standard deviation is `jitter_us`.
+    - "pareto": A few messages take much longer than `jitter_us`.
+
+    `loss_ppm` and `duplicate_ppm` are the probabilities that the link loses or repeats a message. They are in parts per
+    million, so that no result depends on a float. Messages keep their order unless `reorder` is set.
+
+    `bandwidth` is in bytes per second, and 0 means no limit. With a limit, a message waits until the earlier messages
+    are sent.
     """
 
     latency_us: int = 10_000
@@ -92,7 +114,7 @@ class LinkModel(Struct, frozen=True):
 
 
 class DiskModel(Struct, frozen=True, gc=False):
-    """The speed of a disk: the time to write one entry, the time of an fsync, and its longest random delay."""
+    """The speed of a disk. Writing one entry takes `write_us`. An fsync takes `fsync_us`, plus up to `jitter_us`."""
 
     write_us: int = 0
     fsync_us: int = 0
@@ -100,9 +122,9 @@ class DiskModel(Struct, frozen=True, gc=False):
 
 
 def wrong_together(it: Parameters, values: Mapping[str, object]) -> str:
-    """Return why parameters can't have these new values together with the others, or "" if they can.
+    """Return why the new `values` are not valid together with the other parameters, or "" if they are valid.
 
-    `documents.settings` checks more, and knows the places in a file.
+    For YAML files, `documents.settings` does more checks and reports line numbers.
     """
     for name, value in values.items():
         if name not in it.__struct_fields__:
@@ -140,7 +162,7 @@ CHOICES: Final = {
 """Some parameters take a word as their value. This table has the allowed words."""
 
 PAPER: Final = Parameters(vote_heeds_leader=True)
-"""The paper's parameters: election timeouts of 150-300 ms, and nothing that came after the paper."""
+"""The parameters of the paper. Later additions, such as PreVote, are off."""
 
 ETCD: Final = Parameters(
     election_timeout_min_us=1_000_000,
@@ -166,12 +188,12 @@ ETCD: Final = Parameters(
 )
 """The defaults of etcd 3.6.
 
-heartbeat-interval is 100 and election-timeout 1000: a follower waits for one to two seconds. snapshot-count is 10,000
-(etcd 3.2 to 3.5: 100,000). PreVote and CheckQuorum are on, 512 messages can be unanswered, 5,000 entries stay in the
-log after a snapshot, and max-request-bytes is 1.5 MiB. A new voter votes at once. raftlab chooses the size of a message
-and the speed of the disk itself: etcd limits a message by bytes, not by entries, and the speed of the disk depends on
-your machine.
+`heartbeat-interval` is 100 ms and `election-timeout` is 1000 ms, so a follower waits for one to two seconds.
+`snapshot-count` is 10,000, but it was 100,000 in etcd 3.2 to 3.5.
+
+Two settings are raftlab's own choice. The first is the number of entries in a message, because etcd limits bytes
+instead. The second is the speed of the disk.
 """
 
 PRESETS: Final = {"paper": PAPER, "etcd": ETCD}
-"""The presets, by the name that documents use after `preset:`."""
+"""The presets, by the name that a YAML file gives after `preset:`."""

@@ -1,7 +1,8 @@
-"""Read and write times.
+"""Parse and format times.
 
 raftlab's own times are integer microseconds since the start. People type them as `12.345s`, `250ms`, `40us` or a bare
-integer (microseconds). Times from other clocks are microseconds since the Unix epoch, typed as ISO 8601 with a zone.
+integer (microseconds). Times from real systems are microseconds since the Unix epoch. People type them in ISO 8601,
+with a time zone.
 """
 
 from __future__ import annotations
@@ -18,7 +19,7 @@ def parse_duration(text: str) -> int:
     """Return the microseconds in `12.345s`, `250ms`, `40us`, `2m` or a bare integer.
 
     Raises:
-        ValueError: the text is no time. The message says what to write.
+        ValueError: The text is not a time. The message says what to write.
     """
     found = _DURATION.fullmatch(text)
     if found is None or (found[2] is None and "." in found[1]):
@@ -30,14 +31,14 @@ def parse_duration(text: str) -> int:
 
 
 def format_us(time_us: int) -> str:
-    """Return a time since the start for people, such as 12.430 s, with three or six decimal places."""
+    """Format a time in seconds with three or six decimal places, such as "12.430 s"."""
     seconds, rest = divmod(time_us, 1_000_000)
     digits = f"{rest:06d}"
     return f"{seconds}.{digits[:3] if digits.endswith('000') else digits} s"
 
 
 def format_span(span_us: int) -> str:
-    """Return a duration in a fitting unit: 40 us, 71 ms, 1.3 s."""
+    """Format a duration with a suitable unit, such as "40 us", "71 ms" or "1.3 s"."""
     if span_us and span_us < 1_000:
         return f"{span_us} us"  # not for people
     if span_us < 1_000_000:

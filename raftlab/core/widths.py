@@ -17,14 +17,14 @@ _SECOND_CELL: Final = "\uffff"
 
 
 def cells(text: str) -> int:
-    """Return how many cells of a terminal a text takes."""
+    """Return the width of a text in terminal cells."""
     if text.isascii():
         return len(text)
     return sum(1 + (east_asian_width(letter) in "WF") for letter in text if not combining(letter))
 
 
 def cut(text: str, width: int, mark: str = "…") -> str:
-    """Return a text in at most `width` cells. If the text had to be cut, it ends with `mark`."""
+    """Shorten a text to at most `width` terminal cells. A shortened text ends with `mark`."""
     if cells(text) <= width:
         return text
     text = text[: max(0, width - len(mark))]
@@ -34,12 +34,12 @@ def cut(text: str, width: int, mark: str = "…") -> str:
 
 
 def padded(text: str, width: int) -> str:
-    """Return a text with spaces after it, in at least `width` cells."""
+    """Add spaces to the end of a text until it is at least `width` terminal cells wide."""
     return text + " " * (width - cells(text))
 
 
 def wrap(text: str, width: int, **options: Any) -> list[str]:
-    """Return a text in lines of at most `width` cells. The options are those of `textwrap.wrap`."""
+    """Split a text into lines of at most `width` terminal cells. The `options` go to `textwrap.TextWrapper`."""
     wrapper = TextWrapper if text.isascii() else _CellWrapper
     return [line.replace(_SECOND_CELL, "") for line in wrapper(width, **options).wrap(text)]
 
@@ -51,6 +51,6 @@ class _CellWrapper(TextWrapper):
 
 
 def words_to_read(text: str) -> int:
-    """Return the number of words. Three Chinese characters take as long to read as two English words."""
+    """Count the words of a text, to estimate its reading time. Three Chinese characters count as two words."""
     rest, characters = (text, 0) if text.isascii() else re.subn(CHINESE, " ", text)
     return len(rest.split()) + round(characters * 2 / 3)

@@ -136,14 +136,14 @@ def test_keys_of_leases_and_of_revisions_are_left_out_and_it_is_said_why() -> No
     assert history.operations() == [wrote("1", 5, None, key="z")]
     assert history.left_out() == {
         "v": "a transaction compares revisions", "w": "a transaction compares revisions",
-        "x": "it ends with a lease", "y": "it ends with a lease",
+        "x": "attached to a lease", "y": "attached to a lease",
     }  # fmt: skip
 
 
 def test_keys_that_a_transaction_attaches_to_a_lease_are_left_out() -> None:
     history = history_of(asked(1, "x=1; y=2 @L1"), answered(1), asked(2, "z=1"))
 
-    assert history.left_out() == {"x": "it ends with a lease", "y": "it ends with a lease"}
+    assert history.left_out() == {"x": "attached to a lease", "y": "attached to a lease"}
     assert history.operations() == [wrote("1", 2, None, key="z")]
 
 

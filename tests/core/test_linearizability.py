@@ -219,19 +219,19 @@ def test_values_of_what_was_in_flight_or_lost_were_possible_too() -> None:
         (read(None, 0, 1), "c2 read x = nothing"),
         (deleted(True, 0, 1), "c4 deleted x"),
         (deleted(None, 0, None), "c4 deleted x"),
-        (deleted(False, 0, 1), "c4 deleted x and heard that the key didn't exist"),
+        (deleted(False, 0, 1), "c4 tried to delete x, but the key didn't exist"),
         (added(2, "3", 0, 1), "c3 added 2 to x and got the answer 3"),
         (replace(added(2, "3", 0, None), output=UNSET), "c3 added 2 to x"),
         (replace(added(2, "3", 0, 1), succeeded=False), "c3 tried to add 2 to x, but x was not an integer"),
         (swapped(None, "2", True, 0, 1), "c5 swapped x from nothing to 2"),
         (swapped("1", "2", False, 0, 1), "c5 failed to swap x from 1 to 2"),
         (swapped("1", "2", None, 0, None), "c5 tried to swap x from 1 to 2"),
-        (transacted("x=1; get x", 0, 1, "1"), "c6 asked `x=1; get x` and got the answer 1"),
+        (transacted("x=1; get x", 0, 1, "1"), "c6 sent `x=1; get x` and got the answer 1"),
         (
             transacted("if x==1 then x=2", 0, 1, None, True),
-            "c6 asked `if x==1 then x=2` (the condition was true) and got no value",
+            "c6 sent `if x==1 then x=2` (the condition was true) and got no value",
         ),
-        (transacted("if x==1 then x=2", 0, 1, UNSET, False), "c6 asked `if x==1 then x=2` (the condition was false)"),
+        (transacted("if x==1 then x=2", 0, 1, UNSET, False), "c6 sent `if x==1 then x=2` (the condition was false)"),
     ],
 )
 def test_what_a_client_did_in_words(operation: Operation, words: str) -> None:

@@ -85,11 +85,11 @@ def test_a_key_carries_the_numbers_of_etcd() -> None:
         (["x=2"], "del x; del y", Result("ok", None, (Change("x", None),), 3)),
         (["x=2"], "y=1; x=3 @L", Result("error", "there is no lease L", (), 2)),
         ([], "lease grant L 2s", Result("ok", None, (), 1, None, 0, LeaseChange("L", 2_000_000))),
-        (["lease grant L 2s"], "lease grant L 3s", Result("error", "there is a lease L already", (), 1)),
+        (["lease grant L 2s"], "lease grant L 3s", Result("error", "the lease L already exists", (), 1)),
         ([], "lease revoke L", Result("error", "there is no lease L", (), 1)),
         (["x=1"], "compact 2", Result("ok", None, (), 2, None, 0, None, 2)),
         (["x=1"], "compact 3", Result("error", "revision 3 doesn't exist yet. The latest revision is 2", (), 2)),
-        (["x=1", "compact 2"], "compact 2", Result("error", "compacted up to 2 already", (), 2)),
+        (["x=1", "compact 2"], "compact 2", Result("error", "the store is already compacted up to revision 2", (), 2)),
     ],
 )
 def test_what_a_command_does(before: list[str], text: str, result: Result) -> None:

@@ -68,7 +68,7 @@ class Model:
 
     def grant(self, lease: str) -> tuple[str, str | None]:
         if lease in self.leases:
-            return "error", f"there is a lease {lease} already"
+            return "error", f"the lease {lease} already exists"
         self.leases[lease] = 5_000_000
         return "ok", None
 
@@ -84,7 +84,7 @@ class Model:
         if revision > self.revision:
             return "error", f"revision {revision} doesn't exist yet. The latest revision is {self.revision}"
         if revision <= self.compacted:
-            return "error", f"compacted up to {self.compacted} already"
+            return "error", f"the store is already compacted up to revision {self.compacted}"
         self.compacted = revision
         return "ok", None
 

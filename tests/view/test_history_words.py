@@ -30,8 +30,8 @@ def test_what_isnt_known_is_never_called_linearizable() -> None:
 
 
 def test_keys_that_cant_be_told_of_are_named_the_first_few() -> None:
-    said = histories_line([], {f"k{number}": "it ends with a lease" for number in range(6)})
+    said = histories_line([], {f"k{number}": "attached to a lease" for number in range(6)})
 
     assert (
-        said == "client histories: nothing to check; not checked: keys k0, k1, k2, k3 and 2 more (it ends with a lease)"
+        said == "client histories: nothing to check; not checked: keys k0, k1, k2, k3 and 2 more (attached to a lease)"
     )

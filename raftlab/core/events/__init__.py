@@ -1,18 +1,19 @@
 """The events of a cluster. Each kind of event has a small class that says how the event changes the state.
 
-An event records a decision and its result. For example, the event that sets a timer contains the timeout that was
-drawn. So `evolve` never decides, draws or counts votes. It only writes down what happened. The cluster's state is the
-result of all events up to a moment, in our own runs and in traces of real systems. Importers use the same classes, and
+An event records the result of a decision. For example, the event that sets a timer contains the random timeout. So an
+event's `evolve` method never decides anything. It only copies the result into the cluster's state. Applying all events
+up to a moment gives the state at that moment. Importers create the same events from the log files of real systems.
 UNKNOWN marks a value that a log file doesn't give.
 
-Every event has four fields. `at_us` is its time, which never goes back along a trace. `node` is the node that it
-belongs to, or None for the whole cluster. `cause` is the position of the event that led to it, if known. `rule` is the
-rulebook's name of the rule that the node followed, or None if no rule decided (a person's command, the network, a
-foreign log).
+Every event has four fields:
+- `at_us` is the time. An event is never earlier than the event before it.
+- `node` is the name of the event's node, or None for an event of the whole cluster.
+- `cause` is the position of the event that led to this event, or None.
+- `rule` names the rule in the rulebook that the node followed. It is None for commands, the network and log files.
 """
 
-# A new event needs a class in one of these modules and a sentence in raftlab/view/describe, nothing else: each module
-# exports all its classes, so there is no list to update.
+# A new event needs only a class in one of these modules and a sentence in raftlab/view/describe.
+# Each module exports all its classes, so there is no list to update.
 # ruff: noqa: F403
 from __future__ import annotations
 

@@ -13,7 +13,7 @@ DETAIL: Final = 1
 STEP: Final = 2
 TURN: Final = 3
 ALARM: Final = 4
-"""How much an event matters to a reader.
+"""These five levels say how important an event is for a reader.
 
 Timers and heartbeats are NOISE. A message or a counted vote is a DETAIL. A stored entry or a vote is a STEP. An
 election, a commit or a fault is a TURN. A broken invariant is an ALARM.
@@ -23,8 +23,8 @@ election, a commit or a fault is a TURN. A broken invariant is an ALARM.
 class Event(Struct, frozen=True, gc=False, tag_field="kind", tag=True, omit_defaults=True):
     """The base of all events.
 
-    Three class variables describe a kind of event. `weight` says how much the kind matters (NOISE to ALARM). `section`
-    is its section in the paper. `follows` names its rule, if only one rule can cause this kind of event.
+    Each subclass can set three class variables. `weight` is the importance, from NOISE to ALARM. `section` is the
+    section in the paper. If only one rule can cause the event, `follows` names that rule.
     """
 
     weight: ClassVar[int] = DETAIL
@@ -41,20 +41,20 @@ class Event(Struct, frozen=True, gc=False, tag_field="kind", tag=True, omit_defa
 
     @property
     def starts_step(self) -> bool:
-        """Whether this event begins a step. The other events of the step are its effects, at the same moment."""
+        """Whether this event begins a step. A step is one event together with its immediate effects."""
         return False
 
     def importance(self) -> int:
-        """Return how much this single event matters to a reader, from NOISE to ALARM."""
+        """Return the importance of this event, from NOISE to ALARM. By default, this is the `weight` of its class."""
         return self.weight
 
     def rule_id(self) -> str:
-        """Return the rule that this event follows, or "" if there is none. Foreign logs don't name their rules."""
+        """Return the name of the rule that caused this event, or "" if no rule is known."""
         return self.rule or self.follows
 
 
 def name_of(event: Event) -> str:
-    """Return the node of an event that always has one."""
+    """Return the name of the event's node. The event must have a node."""
     name = event.node
     assert name is not None, f"{type(event).__name__} needs a node"
     return name

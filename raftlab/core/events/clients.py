@@ -1,4 +1,4 @@
-"""Clients: their requests and the answers that they get (dissertation 6)."""
+"""The events for the requests of clients, and for the answers (dissertation 6)."""
 
 from __future__ import annotations
 
@@ -10,12 +10,11 @@ from raftlab.core.model import Client, Cluster, PendingRead, Request, Watch
 class ClientAsked(Event, frozen=True, gc=False):
     """A client asks `node` to run the command `text`, or to read the key `text`.
 
-    If `node` is None, the client knows no node to ask.
+    If `node` is None, the client has found no node to ask. `reads` is "linearizable" or "serializable" for a read, and
+    None for a command. A repeated request keeps its `sequence` number.
 
-    `reads` is the consistency of a read ("linearizable" or "serializable"), or None for a command. A sequence number
-    that was used before is a retry. `retry_us` is how long the client waits before it asks again, or None if it never
-    does. `next_due_us` is when its workload sends the next request. `sent_by` is the node that the client chose
-    itself, if hints have led it from there to `node`.
+    The client asks again after `retry_us`, or never if `retry_us` is None. `next_due_us` is the time of the workload's
+    next request. If another node has sent the client to `node`, `sent_by` is the node that the client asked first.
     """
 
     weight = STEP
@@ -61,9 +60,13 @@ class RequestAccepted(Event, frozen=True, gc=False):
 class ClientAnswered(Event, frozen=True, gc=False):
     """A client gets an answer. `answer` is the result of the state machine.
 
-    Outcomes: "ok", "refused" (this node isn't the leader; `leader` names the leader, if known), "unknown" (the node
-    stopped leading before it could tell if the command takes effect), "nobody" (the client found no leader), "too
-    large", "transferring" (a leadership transfer is under way).
+    `outcome` is one of these words:
+    - "ok": The command was applied.
+    - "refused": This node isn't the leader. `leader` names the leader, if the node knows it.
+    - "unknown": The node stopped leading, and doesn't know if the command will be committed.
+    - "nobody": The client found no leader, or the node that it asked isn't running.
+    - "too large": The command is larger than `max_request_bytes`.
+    - "transferring": The leader is transferring its leadership.
     """
 
     client: str
@@ -143,8 +146,8 @@ class ReadStarted(Event, frozen=True, gc=False):
     Before the node answers, the leader must prove that it still leads. The node must also apply all entries up to
     `read_index` (dissertation 6.4).
 
-    `since_us` is the time on the leader's own clock. The leader must prove that it still led at this time. `origin` is
-    the follower that asked for its client.
+    The proof must be for the time `since_us` on the leader's own clock. If a follower has forwarded the read, `origin`
+    names this follower. `context` is the ID of the read.
     """
 
     weight = STEP
@@ -186,7 +189,7 @@ class ReadConfirmed(Event, frozen=True, gc=False):
 
 
 class ReadForwarded(Event, frozen=True, gc=False):
-    """A leader has sent the read index to the follower that asked, so its own part is done (dissertation 6.4)."""
+    """A leader has sent the read index to a follower. The follower will answer the client (dissertation 6.4)."""
 
     section = "dissertation 6.4"
 
@@ -197,7 +200,7 @@ class ReadForwarded(Event, frozen=True, gc=False):
 
 
 class ReadAbandoned(Event, frozen=True, gc=False):
-    """A node gives up a read, because it can no longer find out if the leader still led (dissertation 6.4)."""
+    """A node gives up a read, because the leadership can no longer be confirmed (dissertation 6.4)."""
 
     weight = STEP
     section = "dissertation 6.4"
@@ -209,7 +212,7 @@ class ReadAbandoned(Event, frozen=True, gc=False):
 
 
 class ReadAnswered(Event, frozen=True, gc=False):
-    """A client gets the value of a key, as of the node's revision `revision`."""
+    """A client gets the value of a key. `revision` is the revision of the node's store at this moment."""
 
     weight = STEP
     section = "dissertation 6.4"
@@ -228,7 +231,7 @@ class ReadAnswered(Event, frozen=True, gc=False):
 
 
 class WatchStarted(Event, frozen=True, gc=False):
-    """A client watches a key at `node` (etcd's watch). A `*` at the end means all keys with this prefix."""
+    """A client starts to watch a key on `node`, as in etcd. A key such as `a*` means all keys that begin with `a`."""
 
     weight = STEP
     section = "etcd"
@@ -243,7 +246,7 @@ class WatchStarted(Event, frozen=True, gc=False):
 
 
 class WatchNotified(Event, frozen=True, gc=False):
-    """A watching client hears that a key has changed. If `value` is None, the key was deleted."""
+    """A node tells a client that a watched key has changed. If `value` is None, the key was deleted."""
 
     section = "etcd"
     follows = "notify_watches"
@@ -273,7 +276,7 @@ class LeaseRenewed(Event, frozen=True, gc=False):
 
 
 class LeaseExpired(Event, frozen=True, gc=False):
-    """The time of an etcd lease is over on the leader's clock. Its keys stay until an entry deletes them."""
+    """An etcd lease runs out on the leader's clock. The lease's keys stay until an entry deletes them."""
 
     section = "etcd"
 

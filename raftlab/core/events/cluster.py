@@ -32,7 +32,7 @@ from raftlab.core.model import (
 
 
 class History(Struct, frozen=True):
-    """What a node's disk contains at the start. Figure 7, for example, starts with seven different logs."""
+    """The term, the vote and the log that a node starts with. A scenario can set these values."""
 
     term: int = 0
     vote: str | None = None
@@ -42,8 +42,9 @@ class History(Struct, frozen=True):
 class ClusterCreated(Event, frozen=True, gc=False):
     """The first event of every trace: the nodes and all settings.
 
-    `links`, `clocks` and `disks` list only the exceptions. `links` has models by source and target. `clocks` has rates
-    in parts per million, and `disks` has models, both by node. `learners` are the nodes that begin as learners.
+    `links`, `clocks` and `disks` list only the settings that differ from the default. `links[a][b]` describes the link
+    from a to b. `clocks[a]` is the speed of a's clock, in parts per million. `disks[a]` describes a's disk. `learners`
+    are the nodes that begin as learners.
     """
 
     weight = STEP
@@ -69,7 +70,7 @@ class ClusterCreated(Event, frozen=True, gc=False):
         whole = Link(self.link)
         cluster.link_model = self.link
         cluster.nodes = Nodes({name: Node.blank(name, config) for name in self.nodes})
-        shared = Machine()  # All nodes apply the same entries, so they share one history.
+        shared = Machine()  # All nodes apply the same entries, so their state machines can share the results.
         for node in cluster.nodes.values():
             node.machine = shared.copy()
         cluster.links = {a: {b: whole for b in self.nodes if b != a} for a in self.nodes}
@@ -98,7 +99,7 @@ class ClusterCreated(Event, frozen=True, gc=False):
 
 
 class NodeJoined(Event, frozen=True, gc=False):
-    """A new node is set up: an empty disk, term 0, and the configuration that it was started with."""
+    """A new node starts with an empty disk, term 0 and the configuration `config`."""
 
     weight = STEP
 
@@ -121,7 +122,10 @@ class NodeJoined(Event, frozen=True, gc=False):
 
 
 class CommandGiven(Event, frozen=True, gc=False):
-    """A person or the scenario (`scripted`) does something to the cluster. `refused` says why nothing happens."""
+    """A person gives a command. If `scripted` is set, the command comes from the scenario instead.
+
+    If the command is not possible, `refused` gives the reason.
+    """
 
     weight = TURN
 
@@ -166,8 +170,8 @@ class ParameterSet(Event, frozen=True, gc=False):
         cluster.parameters = Parameters(**{**values, self.name: self.value})
         for node in cluster.nodes.values():
             if node.leader == node.name and self.name in ("election_timeout_min_us", "read_mode"):
-                # A follower's earlier answer promised to wait under the old setting, which can be a shorter time.
-                # So only answers to later messages count for the lease.
+                # With each answer, a follower promised not to vote for a while. The old setting defined how long.
+                # That time can be too short now. So only answers to new messages count for the read lease.
                 node.lease_after_us = node.clock(self.at_us)
             cluster.spin_up(node)
 
@@ -180,7 +184,7 @@ class NodeCrashed(Event, frozen=True, gc=False):
     If `torn` is set, the disk lost data after an fsync, so the node won't start again (see DiskFoundTorn).
     If `never_ran` is set, this is no real crash: nobody has started the node yet.
     If `stopped` is set, this is no real crash either: the process got a signal to stop.
-    If `earlier` is set, only the restart shows the crash, so the real time of the crash is unknown.
+    If `earlier` is set, the log file shows only the restart. The crash happened at an unknown time before it.
     """
 
     weight = TURN
@@ -212,7 +216,7 @@ class NodeCrashed(Event, frozen=True, gc=False):
 
 
 class NodeRestarted(Event, frozen=True, gc=False):
-    """A node starts from its disk, as a follower (5.2). Its commit index starts again at its snapshot."""
+    """A node restarts as a follower, with only the state that it has saved on disk (5.2)."""
 
     weight = TURN
     section = "5.5"
@@ -235,7 +239,7 @@ class NodePaused(Event, frozen=True, gc=False):
 
 
 class NodeResumed(Event, frozen=True, gc=False):
-    """A paused node goes on: first with the messages that waited, then with the timers that ran out."""
+    """A paused node continues. It handles the waiting messages first, and then the timers that have run out."""
 
     weight = TURN
 
@@ -271,7 +275,7 @@ class LinkChanged(Event, frozen=True, gc=False):
 
 
 class ClockChanged(Event, frozen=True, gc=False):
-    """A node's clock gets another speed, in parts per million of true time."""
+    """The speed of a node's clock changes. A `rate_ppm` of 1_000_000 is the normal speed."""
 
     weight = STEP
 
@@ -288,7 +292,7 @@ class ClockChanged(Event, frozen=True, gc=False):
 
 
 def _forget_volatile(node: Node, cluster: Cluster) -> None:
-    """Forget Figure 2's volatile state. If the commit index was UNKNOWN, it stays UNKNOWN.
+    """Reset the state that a node doesn't save on disk (Figure 2). An UNKNOWN commit index stays UNKNOWN.
 
     With `config_on: apply` (etcd), the node stores its commit index together with each new configuration. Otherwise, a
     restarted leader could start a second membership change too early.

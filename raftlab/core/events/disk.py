@@ -1,4 +1,4 @@
-"""The disk: what is saved, and which messages wait for it (Figure 2: save first, then respond)."""
+"""The events of a node's disk. A node must save its state before it answers a message (Figure 2)."""
 
 from __future__ import annotations
 
@@ -11,9 +11,9 @@ from raftlab.core.model import Cluster, Disk, DiskModel, Fsync, Held
 
 
 class FsyncStarted(Event, frozen=True, gc=False):
-    """A node starts an fsync for its term, its vote and its log up to an index.
+    """A node starts an fsync that saves its term, its vote and its log up to the index `up_to`.
 
-    Data that the node writes during this fsync waits for the next one. This is called group commit.
+    Data that the node writes during this fsync waits for the next fsync. This is called group commit.
     """
 
     weight = NOISE
@@ -33,7 +33,7 @@ class FsyncStarted(Event, frozen=True, gc=False):
 
 
 class FsyncDone(Event, frozen=True, gc=False):
-    """An fsync ends: all that the node had written at its start is on disk now."""
+    """An fsync ends. All data that the node wrote before the fsync began is on disk now."""
 
     weight = NOISE
     follows = "persist"
@@ -54,8 +54,10 @@ class FsyncDone(Event, frozen=True, gc=False):
 
 
 class DiskFoundTorn(Event, frozen=True, gc=False):
-    """A node does not start, because its disk lost data after an fsync. The node may have voted or confirmed entries
-    that are lost now. (etcd stops, too, with a CRC error.)"""
+    """A node does not start, because its disk lost data after an fsync.
+
+    The lost data can include a vote or confirmed entries. In this case, etcd stops with a CRC error.
+    """
 
     weight = TURN
 
@@ -79,7 +81,7 @@ class MessageHeld(Event, frozen=True, gc=False):
 
 
 class HeldReleased(Event, frozen=True, gc=False):
-    """The node sends the messages that waited for the last fsync. The others wait for the next one."""
+    """A node sends the messages that waited for the finished fsync. Other messages wait for the next fsync."""
 
     weight = NOISE
     follows = "persist"
@@ -90,7 +92,7 @@ class HeldReleased(Event, frozen=True, gc=False):
 
 
 class DiskChanged(Event, frozen=True, gc=False):
-    """A node's disk gets other speeds. The disk hangs until `stalled_us`."""
+    """A node's disk changes its speed, or hangs until the time `stalled_us`."""
 
     weight = STEP
 

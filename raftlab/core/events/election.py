@@ -1,4 +1,4 @@
-"""Terms, roles and votes (5.1, 5.2, 5.4.1; PreVote and transfer: the dissertation)."""
+"""The events for terms, roles and votes (5.1, 5.2, 5.4.1; dissertation 3.10, 9.6)."""
 
 from __future__ import annotations
 
@@ -8,7 +8,7 @@ from raftlab.core.model import CANDIDATE, FOLLOWER, LEADER, PRE_CANDIDATE, Clust
 
 
 class TermAdvanced(Event, frozen=True, gc=False):
-    """A node's current term rises; in the new term it has voted for nobody and knows no leader (5.1)."""
+    """A node moves to a higher term. In this term, the node has not voted yet and knows no leader (5.1)."""
 
     section = "5.1"
 
@@ -22,7 +22,7 @@ class TermAdvanced(Event, frozen=True, gc=False):
 
 
 class BecameFollower(Event, frozen=True, gc=False):
-    """A node becomes, or starts as, a follower (5.1, 5.2)."""
+    """A node becomes a follower, or starts as a follower (5.1, 5.2)."""
 
     section = "5.2"
 
@@ -64,7 +64,7 @@ class BecamePreCandidate(Event, frozen=True, gc=False):
 
 
 class BecameCandidate(Event, frozen=True, gc=False):
-    """A follower starts an election: it becomes a candidate in its current term (5.2)."""
+    """A node becomes a candidate and starts an election (5.2). A separate event has already raised its term."""
 
     weight = TURN
     section = "5.2"
@@ -112,7 +112,7 @@ class LeaderLearned(Event, frozen=True, gc=False):
 
 
 class VoteGranted(Event, frozen=True, gc=False):
-    """A node votes for a candidate, perhaps for itself (5.2). A pre-vote doesn't count as its vote of this term."""
+    """A node votes for a candidate, perhaps for itself (5.2). If `pre` is set, this is only a yes to a PreVote."""
 
     weight = STEP
     section = "5.2"
@@ -130,11 +130,15 @@ class VoteGranted(Event, frozen=True, gc=False):
 
 
 class VoteRefused(Event, frozen=True, gc=False):
-    """A node refuses to vote for a candidate.
+    """A node refuses to vote for a candidate. `term` is the candidate's term, which can be higher than the node's.
 
-    Reasons: "voted" (the node has voted for another candidate in this term), "log" (the candidate's log is older),
-    "term" (the request has an older term), "lease" (the node still hears a leader), "learner", "unknown".
-    `term` is the term of the request, which can be higher than the node's own.
+    `reason` is one of these words:
+    - "voted": The node has voted for another candidate in this term.
+    - "log": The candidate's log is behind.
+    - "term": The request has an older term.
+    - "lease": The node still hears from a leader.
+    - "learner": The node is a learner.
+    - "unknown": The log file gives no reason.
     """
 
     weight = STEP
@@ -172,7 +176,7 @@ class VoteCounted(Event, frozen=True, gc=False):
 
 
 class TransferStarted(Event, frozen=True, gc=False):
-    """A leader starts to transfer its leadership. If `target` is None, it gives up (dissertation 3.10)."""
+    """A leader starts to transfer its leadership. If `target` is None, the transfer ends (dissertation 3.10)."""
 
     weight = TURN
     section = "dissertation 3.10"

@@ -12,8 +12,8 @@ from raftlab.core.model import CatchUp, Cluster, Config
 class ConfigChanged(Event, frozen=True, gc=False):
     """A node uses another configuration from now on (section 6).
 
-    `index` is the entry of the configuration, or 0 for the node's first configuration and for one from a snapshot. If
-    `starting` is set, a new process is repeating its old membership changes.
+    `index` is the log index of the configuration's entry. It is 0 for a node's first configuration, and for a
+    configuration from a snapshot. If `starting` is set, the node is only replaying old changes while it starts.
     """
 
     weight = STEP
@@ -27,7 +27,7 @@ class ConfigChanged(Event, frozen=True, gc=False):
     def evolve(self, cluster: Cluster) -> None:
         node = cluster.nodes[self.node]
         if "quorum" in node.timers and node.config is not UNKNOWN:
-            # A new voter has had no time to answer, so it counts as active at the next check (etcd).
+            # A new voter has had no time to answer. So CheckQuorum counts it as active once, as in etcd.
             node.active_us.update({name: self.at_us for name in self.config.voters if name not in node.config.voters})
         node.config, node.config_index = self.config, self.index
 
@@ -35,11 +35,15 @@ class ConfigChanged(Event, frozen=True, gc=False):
 class ConfigRefused(Event, frozen=True, gc=False):
     """A node refuses a membership change.
 
-    Reasons: "pending" (another change isn't committed yet), "leader" (this node isn't the leader; `leader` names the
-    leader, if known), "own term" (the leader hasn't committed an entry of its own term yet), "several" (without joint
-    consensus, only one voter can change at a time), "joint" (the cluster must leave the joint configuration first),
-    "same" (nothing would change), "empty" (no voter would be left), "transferring" (a leadership transfer is under
-    way).
+    `reason` is one of these words:
+    - "pending": Another change isn't committed yet.
+    - "leader": This node isn't the leader. `leader` names the leader, if the node knows it.
+    - "own term": The leader hasn't committed an entry of its own term yet.
+    - "several": Without a joint configuration, only one voter can change at a time.
+    - "joint": The cluster must leave the joint configuration first.
+    - "same": Nothing would change.
+    - "empty": No voter would be left.
+    - "transferring": The leader is transferring its leadership.
     """
 
     weight = TURN
@@ -50,7 +54,7 @@ class ConfigRefused(Event, frozen=True, gc=False):
     leader: str | None = None
 
     def rule_id(self) -> str:
-        """Return the rule for the reason, if there is one. That rule is more exact than the field `rule`."""
+        """Return the rule that belongs to `reason`. If there is none, return the more general rule of the event."""
         rules = {  # not for people
             "pending": "one_change_pending", "several": "one_at_a_time", "own term": "commit_before_change",
             "joint": "leave_joint",
@@ -59,10 +63,10 @@ class ConfigRefused(Event, frozen=True, gc=False):
 
 
 class CatchUpStarted(Event, frozen=True, gc=False):
-    """A leader sends its log to new nodes before they can vote, in rounds (dissertation 4.2.1).
+    """A leader starts to send its log to new nodes, which can't vote yet (dissertation 4.2.1).
 
-    A round ends when the new nodes have all entries that the log had at its start. After the last round, the leader
-    proposes the configuration `target`.
+    The leader sends the log in rounds. A round ends when a new node has all entries that existed when the round began.
+    After the last round, the leader proposes the configuration `target`.
     """
 
     weight = STEP
@@ -79,9 +83,9 @@ class CatchUpStarted(Event, frozen=True, gc=False):
 
 
 class CatchUpRound(Event, frozen=True, gc=False):
-    """A new node has all entries of a round, and the next round starts (dissertation 4.2.1).
+    """A new node has finished one round of copying the leader's log. The next round starts (dissertation 4.2.1).
 
-    If `round` is 0, the new node is ready.
+    If `round` is 0, no further round is needed.
     """
 
     weight = STEP
@@ -100,7 +104,7 @@ class CatchUpRound(Event, frozen=True, gc=False):
 
 
 class CatchUpEnded(Event, frozen=True, gc=False):
-    """A leader ends the catch-up of new nodes.
+    """A leader stops waiting for new nodes to copy its log.
 
     `outcome` is "done" if all new nodes are up to date. It is "slow" if `new_node` needs too much time, and "silent" if
     `new_node` doesn't answer.

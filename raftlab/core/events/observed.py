@@ -1,4 +1,4 @@
-"""The events that report an observation of an importer or of the checker."""
+"""The events that come from reading log files, or from checking the invariants."""
 
 from __future__ import annotations
 
@@ -8,9 +8,9 @@ from raftlab.core.model import Cluster, Config, Role, Status
 
 
 class NodeObserved(Event, frozen=True, gc=False):
-    """A log shows a node's state, but not how the node got there. Each given field holds from now on.
+    """A log file shows a node's state, but not how the node got there. The given fields replace the old values.
 
-    `unknown` lists the fields that the log can no longer tell: "vote", "commit", "applied", "last_index", "last_term".
+    `unknown` lists the fields that become UNKNOWN: "vote", "commit", "applied", "last_index" or "last_term".
     """
 
     id: str = UNKNOWN
@@ -55,7 +55,7 @@ _OBSERVED = (
 
 
 class SourceNoted(Event, frozen=True, gc=False):
-    """A log reports something that matters to a reader but changes no state, such as a slow disk."""
+    """A log file reports something that changes no state but is worth showing, such as a slow disk."""
 
     weight = STEP
 
@@ -65,9 +65,9 @@ class SourceNoted(Event, frozen=True, gc=False):
 class InvariantBroken(Event, frozen=True, gc=False):
     """The checker has found a broken invariant.
 
-    In a recording, `proofs` are the positions of the events that prove the violation, each with a sentence. `index` is
-    the entry that the violation is about, or 0. `snapshot_term` is the wrong term that a snapshot gives this entry, or
-    0.
+    For a recording, `proofs` lists the events that prove the violation. Each item is a position and a sentence.
+    `index` is the log index that the violation is about. If a snapshot has a wrong term for this index, `snapshot_term`
+    is that term. Both fields are 0 if they don't apply.
     """
 
     weight = ALARM

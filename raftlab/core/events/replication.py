@@ -1,4 +1,4 @@
-"""The log: entries are stored, committed and applied, and a leader tracks each node's progress (5.3, 5.4.2)."""
+"""The events for storing, committing and applying entries (5.3, 5.4.2)."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ class EntryAppended(Event, frozen=True, gc=False):
 
 
 class LogTruncated(Event, frozen=True, gc=False):
-    """A follower deletes the entries from an index on, because they conflict with the leader's entries (5.3)."""
+    """A follower deletes entry `from_index` and all later entries, because the leader's log differs there (5.3)."""
 
     weight = TURN
     section = "5.3"
@@ -39,7 +39,11 @@ class LogTruncated(Event, frozen=True, gc=False):
 
 
 class AppendRefused(Event, frozen=True, gc=False):
-    """A follower refuses a leader's message: the entry before is missing or differs (5.3), or the term is old (5.1)."""
+    """A follower refuses an AppendEntries message.
+
+    If `reason` is "log", the entry at `prev_log_index` is missing or has another term (5.3).
+    If `reason` is "term", the message has an old term (5.1).
+    """
 
     weight = STEP
     section = "5.3"
@@ -54,7 +58,7 @@ class AppendRefused(Event, frozen=True, gc=False):
 
 
 class CommitAdvanced(Event, frozen=True, gc=False):
-    """A node's commit index rises. All entries up to it are safe for ever (5.3, 5.4.2)."""
+    """A node's commit index rises to `index` (5.3, 5.4.2)."""
 
     section = "5.3"
 
@@ -81,7 +85,7 @@ class EntriesAppended(Event, frozen=True, gc=False):
 
 
 class EntryApplied(Event, frozen=True, gc=False):
-    """A node applies a committed entry to its state machine (5.3). `result` is UNKNOWN if a log doesn't tell it."""
+    """A node applies a committed entry to its state machine (5.3). For a log file, `result` can be UNKNOWN."""
 
     section = "5.3"
     follows = "apply_committed"
@@ -97,7 +101,7 @@ class EntryApplied(Event, frozen=True, gc=False):
 
 
 class EntriesApplied(Event, frozen=True, gc=False):
-    """A node applies the committed entries from `first` on, each with its result (5.3)."""
+    """A node applies several committed entries, starting at index `first`. `results` has their results (5.3)."""
 
     section = "5.3"
     follows = "apply_committed"
@@ -112,7 +116,7 @@ class EntriesApplied(Event, frozen=True, gc=False):
 
 
 class ProgressChanged(Event, frozen=True, gc=False):
-    """A leader updates what it knows of another node: matchIndex, nextIndex, how far it has sent (5.3, Figure 2)."""
+    """A leader updates matchIndex, nextIndex and the last sent index for the node `peer` (5.3, Figure 2)."""
 
     section = "5.3"
 
@@ -146,9 +150,9 @@ class PeerForgotten(Event, frozen=True, gc=False):
 
 
 class LeadConfirmed(Event, frozen=True, gc=False):
-    """A node has answered a message that the leader sent at `sent_us` on its own clock.
+    """A leader gets an answer from `peer`, to a message that it sent at `sent_us` on its own clock.
 
-    So this node still accepted the leader at that time (dissertation 6.4).
+    The answer proves that `peer` still accepted this leader at that time (dissertation 6.4).
     """
 
     weight = NOISE

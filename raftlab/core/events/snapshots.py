@@ -10,8 +10,8 @@ from raftlab.core.model import Cluster, Config, Disk, Receiving, Snapshot
 class SnapshotTaken(Event, frozen=True, gc=False):
     """A node saves its state machine as a snapshot and deletes old entries from its log (section 7).
 
-    It deletes entries up to `compacted_index` only, so that a node that is a little behind can still get entries.
-    If `compacted_index` is UNKNOWN, the node deletes the entries up to `index`.
+    The node deletes entries only up to `compacted_index`. So a follower that is a little behind needs no snapshot. If
+    `compacted_index` is UNKNOWN, the node deletes the entries up to `index`.
     """
 
     weight = STEP

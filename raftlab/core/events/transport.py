@@ -8,9 +8,10 @@ from raftlab.core.model import Cluster, Timer
 
 
 class MessageSent(Event, frozen=True, gc=False):
-    """A node sends a message. Its fate is already decided: "deliver", "lose" (on the way) or "cut" (the link is cut).
+    """A node sends a message.
 
-    `free_us` is when the link can take the next message, if its bandwidth is limited.
+    `fate` says what will happen to the message: "deliver", "lose" (a random loss) or "cut" (the link is cut).
+    If the bandwidth is limited, `free_us` is the time when the link can send the next message.
     """
 
     to: str
@@ -65,10 +66,14 @@ class MessageReceived(Event, frozen=True, gc=False):
 
 
 class MessageDropped(Event, frozen=True, gc=False):
-    """A message is lost: "lose" (on the way), "cut" (the link is cut), "down" (the receiver doesn't run) or "command"
-    (a person dropped it).
+    """A message is lost.
 
-    "unseen" is for imported logs: one line shows that the message was sent, and no line tells if it arrived.
+    `reason` is one of these words:
+    - "lose": The network lost the message.
+    - "cut": The link is cut.
+    - "down": The receiver isn't running.
+    - "command": A command dropped the message.
+    - "unseen": A log file shows that the message was sent, but no line shows that it arrived.
     """
 
     sender: str
@@ -98,8 +103,8 @@ class TimerSet(Event, frozen=True, gc=False):
         if self.drawn:
             node.timeouts_drawn += 1
             if node.leader is not None:
-                # A follower draws a new timeout each time it hears its leader, so it has probably heard it now.
-                # A vote for a late candidate of the same term also draws one. Then `heard_us` is a little too late.
+                # A follower resets this timer whenever it hears from its leader. So assume that this has happened.
+                # A late vote in the same term also resets the timer. Then `heard_us` is a little too late.
                 node.heard_us = self.at_us
 
 

@@ -1,25 +1,26 @@
-"""The checker finds what must never happen in a Raft cluster. It needs only the events.
+"""Check the invariants of Raft: the things that must always be true in a cluster.
 
-The checker shares no code with the engine. It has its own logs, terms, votes, disks and state machines, and it
-remembers the past. These are its invariants:
+The checker reads only events, and uses no code of the engine. It keeps its own record of logs, terms, votes, disks and
+state machines. It checks these invariants:
 
-- the paper's five (Figure 3): Election Safety, Leader Append-Only, Log Matching, Leader Completeness, State Machine
-  Safety;
-- Monotonic Term, Monotonic Commit, Monotonic Match: the term, the commit index and matchIndex never fall on a running
-  node;
-- Vote Once: a node votes only once in a term, even if it crashes in between;
-- Election Quorum, Quorum Commit, Joint Quorum: a leader has a majority for its election and for each commit, and two
-  majorities in a joint configuration. Only given votes and entries on disk count;
-- Own Term: a majority commits only an entry from the leader's own term (5.4.2);
-- Candidate Term: a candidate has no entry from its new term, and no log has one before a node wins that term;
-- Linearizable Read: a read never returns an older state than a client already knew when the read began;
-- At Most Once: a request takes effect only once, even if the client sends it several times.
+- The paper has five (Figure 3): Election Safety, Leader Append-Only, Log Matching, Leader Completeness and State
+  Machine Safety.
+- Monotonic Term, Monotonic Commit, Monotonic Match: On a running node, the term, the commit index and matchIndex never
+  decrease.
+- Vote Once: A node votes only once in a term, even if it crashes in between.
+- Election Quorum: A leader has the votes of a majority.
+- Quorum Commit: A majority has each committed entry on disk.
+- Joint Quorum: In a joint configuration, each election and each commit needs two majorities.
+- Own Term: A leader counts copies only for entries of its own term (5.4.2).
+- Candidate Term: No log has an entry of a term before a node has won this term.
+- Linearizable Read: A read never returns an older state than a client knew when the read began.
+- At Most Once: A request takes effect only once, even if the client sends it several times.
 
-`branches` has the logs, and `mirror` has the checker's view of one node. Each of the other files has some of the
-invariants, and `checker` puts them together.
+`branches` stores the logs, and `mirror` stores what the checker knows about one node. The other modules check the
+invariants, and `checker` passes the events to them.
 
-An imported trace doesn't tell everything: its ClusterCreated names no nodes. There the checker looks only at the
-paper's five invariants and at Vote Once. `recorded` has the rules for recordings of somebody's own Raft.
+An imported trace is incomplete. You can recognize it by a ClusterCreated event without nodes. For such a trace, only
+the paper's five invariants and Vote Once are checked. The package `recorded` checks recordings of a user's own Raft.
 """
 
 from __future__ import annotations

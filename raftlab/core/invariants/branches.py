@@ -1,12 +1,14 @@
-"""Store all logs that ever existed, without copies of equal parts, and check Log Matching (5.3).
+"""Store all logs that ever existed, and check Log Matching (5.3).
 
-A log is a branch and a last index. Nodes with equal logs share a branch. If a node appends an entry that the branch
-already has, only its last index moves. If it appends another entry, it gets a branch of its own.
+A Branch is a list of entries that several nodes can share. A node's log is the beginning of a branch, up to the node's
+last index. If a node appends the entry that comes next in its branch, only its last index changes. If the branch has a
+different entry there, the node moves to another branch.
 
-Each branch has a number for each index. Two logs are equal up to an index if their numbers there are equal. So
-comparing two whole logs takes constant time.
+At each index, a branch stores an ID number for the whole log up to this index. Equal numbers mean equal logs. So
+comparing two logs takes constant time.
 
-This could be better, because a new branch copies the part that it shares with the old one. But new branches are rare.
+This could be better, because a new branch copies the entries that it shares with the old branch. But new branches are
+rare.
 """
 
 from __future__ import annotations
@@ -27,8 +29,8 @@ _NO_ENTRY: Final = Entry(0, 0)
 class Branch:
     """A log that a node has, or had. A branch only grows.
 
-    `entries[i]` has the Raft index base + i, and `numbers[i]` is the number of the log up to there. The entries up to
-    `base` are unknown (0: all are known). entries[0] is only a placeholder for them.
+    `entries[i]` is the entry at index `base + i`. `numbers[i]` identifies the whole log up to this entry. The entries
+    up to index `base` are unknown, and `entries[0]` is only a placeholder. If `base` is 0, all entries are known.
     """
 
     __slots__ = ("base", "entries", "numbers")
@@ -40,7 +42,7 @@ class Branch:
 
 
 class _Run:
-    """The indices `first` to `last`, which had entries from one term."""
+    """A range of indices, from `first` to `last`, at which entries of one term were seen."""
 
     __slots__ = ("first", "last")
 
@@ -50,31 +52,32 @@ class _Run:
 
 
 class Forest:
-    """All branches. Each log that is known from its first entry on begins with `root`."""
+    """The collection of all branches. A log without unknown entries starts on the branch `root`."""
 
     def __init__(self, report: Report) -> None:
         self._report = report
         self.root = Branch(0, [_NO_ENTRY], [0])
         self._next = 1
-        # Each log has a number. For this number, the table has the branches that continue the log.
+        # The key is the ID number of a log. The value lists the branches that continue this log in different ways.
         self._forks: dict[int, list[Branch]] = {}
         self._runs: dict[int, _Run] = {}  # The key is the term.
         self._strays: set[tuple[int, int]] = set()  # These (index, term) pairs are outside the _Run of their term.
 
     def floating(self, base: int) -> Branch:
-        """Return a branch whose entries up to `base` are unknown. Its number differs from all other numbers."""
+        """Return a new branch whose entries up to index `base` are unknown."""
         number = self._next
         self._next = number + 1
         return Branch(base, [_NO_ENTRY], [number])
 
     def has_term(self, term: int) -> bool:
-        """Return whether any log has ever had an entry from a term."""
+        """Return whether any log has ever had an entry of this term."""
         return term in self._runs
 
     def extend(self, name: str, branch: Branch, entry: Entry) -> Branch:
-        """Put an entry on a branch, or on another branch if its index is taken. Return the branch with the entry.
+        """Add an entry to the log of the node `name`, and return the branch that has the entry.
 
-        The branch must have all entries before this one. `name` is the node with this log.
+        If `branch` has a different entry at this index, the result is another branch. `branch` must have all earlier
+        entries.
         """
         entries = branch.entries
         place = entry.index - branch.base
@@ -119,7 +122,7 @@ class Forest:
         return self.extend(name, other, entry)
 
     def _note(self, name: str, entry: Entry) -> None:
-        """Check Log Matching for a new entry: no other entry can have the same index and term."""
+        """Check Log Matching: report a new entry if a different log already has an entry with this index and term."""
         index, term = entry.index, entry.term
         run = self._runs.get(term)
         if run is None:

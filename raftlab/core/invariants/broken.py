@@ -1,4 +1,4 @@
-"""The findings of the checker."""
+"""How the checker reports a broken invariant."""
 
 from __future__ import annotations
 
@@ -8,7 +8,7 @@ from msgspec import Struct
 
 
 class Broken(Struct, frozen=True):
-    """A property that the event at `position` has broken."""
+    """A violation: the event at `position` has broken the invariant, and `text` says how."""
 
     invariant: str
     position: int

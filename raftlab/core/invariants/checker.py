@@ -1,4 +1,4 @@
-"""The checker, with a table of the events that each invariant needs."""
+"""Pass each event to the checks that need it."""
 
 from __future__ import annotations
 
@@ -52,10 +52,10 @@ from raftlab.core.model import LEADER, Config
 
 
 class Checker:
-    """Watches a trace, event by event.
+    """Checks the invariants of a trace, event by event.
 
-    Pass each event to `observe`. A faster way is to set `position` and call the event's function in `handlers`.
-    `broken` has the findings, in the order of the events.
+    Pass each event to `observe`. For more speed, set `position` and call `handlers[type(event)]` yourself.
+    `broken` lists the violations in the order of their events.
     """
 
     def __init__(self) -> None:
@@ -154,7 +154,7 @@ class Checker:
         self._nodes[event.node].use(event.config)
 
     def _crashed(self, event: NodeCrashed) -> None:
-        """Keep only the term, the vote and the entries that were on disk (Figure 2)."""
+        """Record a crash. The node keeps only the term, the vote and the entries that were on disk (Figure 2)."""
         mirror = self._nodes[event.node]
         self._forget(mirror)
         self._elections.crashed(event)
@@ -199,7 +199,11 @@ class Checker:
         self._nodes[event.node].snapshot = event.index
 
     def _installed(self, event: SnapshotInstalled) -> None:
-        """Replace a node's log with the committed log up to the snapshot, unless the log matches the snapshot."""
+        """Update a node's log after it installs a snapshot.
+
+        If the log has the snapshot's last entry, the log stays. Otherwise, the committed entries up to this index
+        replace it.
+        """
         mirror = self._nodes[event.node]
         index = event.index
         committed = self._commits.up_to(index)
@@ -218,7 +222,7 @@ class Checker:
 
 
 def _has_term(branch: Branch, index: int, term: int) -> bool:
-    """Return whether the entry at an index can be from a term. An UNKNOWN term matches every known entry."""
+    """Return whether the entry at `index` can have this term. If `term` is UNKNOWN, any term matches."""
     if index <= branch.base:
         return index == branch.base
     return term is UNKNOWN or branch.entries[index - branch.base].term == term

@@ -1,10 +1,12 @@
-"""Commits: Leader Completeness (5.4), Own Term (5.4.2), Quorum Commit, Joint Quorum; Monotonic Commit, Monotonic Match.
+"""Check the invariants about commits.
 
-Leader Completeness is about the term IN WHICH an entry was committed, not about the entry's own term. The leader of
-term 4 can lack an entry from term 2 if that entry commits only in term 5.
+They are Leader Completeness (5.4), Own Term (5.4.2), Quorum Commit, Joint Quorum, Monotonic Commit and Monotonic Match.
 
-Only a leader commits. A follower repeats the leader's commit index. State Machine Safety finds a follower's wrong
-commit.
+Leader Completeness depends on the term in which an entry was committed, not on the entry's own term. For example, an
+entry of term 2 can be committed in term 5. Then the leader of term 4 doesn't need to have this entry.
+
+Only a leader's commit index counts as a commit here. If a follower commits a wrong entry, the check of State Machine
+Safety finds the mistake.
 """
 
 from __future__ import annotations
@@ -33,7 +35,7 @@ _CONFIRMED = (
 
 
 class _Commit:
-    """The commit index of the leader of a term, and the log up to there."""
+    """A leader's term, its commit index, and its log up to this index."""
 
     __slots__ = ("branch", "index", "term")
 
@@ -52,12 +54,12 @@ class Commits:
         self._report = report
         self._commits: list[_Commit] = []
         self._furthest: _Commit | None = None
-        # For each term, this table has the leader's name, and its last index and log when it was elected.
+        # For each term, this table has the leader's name, last index and log at the time of the election.
         self._led_with: dict[int, tuple[str, int, Branch]] = {}
         self._latest_led = 0
 
     def became_leader(self, mirror: Mirror) -> None:
-        """Leader Completeness: check that a new leader has all entries that were committed in earlier terms."""
+        """Check that a new leader has all entries that were committed in earlier terms (Leader Completeness)."""
         term = mirror.term
         self._led_with[term] = (mirror.name, mirror.last, mirror.branch)
         self._latest_led = max(self._latest_led, term)
@@ -67,7 +69,7 @@ class Commits:
                 return
 
     def advanced(self, event: CommitAdvanced) -> None:
-        """Check a new commit index. If the node leads, entries are committed now."""
+        """Check a node's new commit index. If the node is a leader, remember the entries that it commits."""
         mirror = self._nodes[event.node]
         index = event.index
         if index < mirror.commit and self.whole:

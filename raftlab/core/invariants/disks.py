@@ -1,4 +1,4 @@
-"""Track the data on each disk (Figure 2's persistent state) from the events."""
+"""Track which term, vote and entries each node has saved on disk (Figure 2)."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ if TYPE_CHECKING:
 
 
 class Disks:
-    """Knows what each node has on disk. A write is durable at once, unless the disk needs time."""
+    """Tracks what each node has on disk. If a disk has no delays, each write is on disk at once."""
 
     def __init__(self, nodes: Mirrors) -> None:
         self._nodes = nodes
@@ -18,7 +18,7 @@ class Disks:
         self._stalled: set[str] = set()
 
     def created(self, event: ClusterCreated) -> None:
-        """Start with disks that have everything that the nodes have."""
+        """Read the disk settings. At the start, each node's whole state is on its disk."""
         for name in _COSTS:
             self._costs[name] = getattr(event.parameters, name)
         for name, model in event.disks.items():
@@ -27,7 +27,7 @@ class Disks:
             self.spin_up(self._nodes[name])
 
     def parameter_set(self, event: ParameterSet) -> None:
-        """Handle a new parameter, which can make the disks slow or instant."""
+        """Update the disks if a parameter changes their delays."""
         if event.name in _COSTS:
             self._costs[event.name] = int(event.value)
             for mirror in self._nodes.values():
@@ -50,12 +50,12 @@ class Disks:
         mirror.torn = None
 
     def fsync_started(self, event: FsyncStarted) -> None:
-        """Record the last index that this fsync will make durable."""
+        """Record the last index that this fsync will save."""
         mirror = self._nodes[event.node]
         mirror.syncing = min(event.up_to, mirror.last)
 
     def fsync_done(self, event: FsyncDone) -> None:
-        """Mark the data from before the fsync as durable, except for entries that were deleted during the fsync."""
+        """Record that the data of this fsync is on disk, except for entries that were deleted during the fsync."""
         mirror = self._nodes[event.node]
         if mirror.durable is not None:
             mirror.durable = max(mirror.durable, min(event.up_to, mirror.syncing))

@@ -1,4 +1,4 @@
-"""Elections: Election Safety (5.2), Vote Once, Election Quorum, Candidate Term, Monotonic Term."""
+"""Check Election Safety (5.2), Vote Once, Election Quorum, Candidate Term and Monotonic Term."""
 
 from __future__ import annotations
 
@@ -31,12 +31,12 @@ class Elections:
         self._nodes = nodes
         self._forest = forest
         self._report = report
-        self._leaders: dict[int, list[str]] = {}  # Each term lists the first leader of each cluster.
+        self._leaders: dict[int, list[str]] = {}  # For each term, this table has the first leader of each cluster.
         self._known_voters: dict[str | None, set[str]] = {}
         self._votes_are_told = False
 
     def config_changed(self, event: ConfigChanged) -> None:
-        """Remember all voters that a node has ever known. Log files can come from more than one cluster."""
+        """Remember the voters that a node knows. They show whether two leaders belong to different clusters."""
         self._known_voters.setdefault(event.node, set()).update(event.config.voters, event.config.outgoing)
 
     def _can_share_a_cluster(self, first: str, second: str) -> bool:
@@ -59,9 +59,9 @@ class Elections:
         mirror.term = event.term
 
     def became_candidate(self, event: BecameCandidate) -> None:
-        """Start to count votes for a candidate. Its log must have no entry from its term.
+        """Start to count votes for a candidate. Check that its log has no entry from the election's term.
 
-        Other logs can have such an entry: then another node has already won this term. See became_leader.
+        The logs of other nodes can have such an entry, because another node can already have won this term.
         """
         mirror = self._nodes[event.node]
         term = mirror.term if event.term is UNKNOWN else event.term
@@ -116,7 +116,7 @@ class Elections:
         return True
 
     def _elected(self, mirror: Mirror, term: int, halves: tuple[tuple[str, ...], ...]) -> None:
-        """Election Quorum: check that a majority has really voted for the leader (two, in a joint configuration)."""
+        """Check that a majority has really voted for the leader. A joint configuration needs two majorities."""
         name = mirror.name
         backed = [voter for voter in mirror.granted if self._voted(voter, term) == name]
         if backed:
@@ -166,11 +166,10 @@ class Elections:
                 self._twice(voter.name, mirror.name, now, term)
 
     def crashed(self, event: NodeCrashed) -> None:
-        """Keep the term and the votes that survive a crash.
+        """Record which term and which votes a node still has after a crash.
 
-        A crash can lose a vote that was not on disk. Such a vote normally doesn't count, because a voter answers only
-        after the fsync. But the vote counts if a candidate has counted it. A candidate's own vote counts if the
-        candidate has won.
+        A crash can lose a vote that was not on disk. Normally no candidate has seen such a vote, so the node can vote
+        again. But the checker keeps the vote if a candidate has counted it. It also keeps a winner's vote for itself.
         """
         mirror = self._nodes[event.node]
         if self.whole and (event.term is UNKNOWN or mirror.durable is None):
@@ -184,7 +183,10 @@ class Elections:
             mirror.term = event.term
 
     def _stands(self, mirror: Mirror, term: int, vote: str) -> bool:
-        """Return whether a vote is on disk, or a candidate has counted it, or the voter has won this term."""
+        """Return whether a vote still counts after a crash.
+
+        The vote counts if it is on disk, if a candidate has counted it, or if the voter has won this term.
+        """
         saved_term, saved_vote = mirror.saved
         saved = term < saved_term or (term == saved_term and vote == saved_vote)
         return saved or mirror.counted_by.get(term) == vote or mirror.name in self._leaders.get(term, ())

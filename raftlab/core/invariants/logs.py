@@ -15,15 +15,12 @@ if TYPE_CHECKING:
 
 
 class Logs:
-    """Knows the log of every node."""
-
     def __init__(self, nodes: Mirrors, forest: Forest, report: Report) -> None:
         self._nodes = nodes
         self._forest = forest
         self._report = report
 
     def appended(self, event: EntryAppended) -> None:
-        """Add an entry to a node's log. Usually the branch already has the entry from another node."""
         mirror = self._nodes[event.node]
         entry = event.entry
         branch = mirror.branch
@@ -36,7 +33,7 @@ class Logs:
             self.append(mirror, entry)
 
     def several_appended(self, event: EntriesAppended) -> None:
-        """Add several entries to a node's log. This is fast if the branch has them, or ends just before them."""
+        """Add several entries to a node's log, in one step if possible."""
         mirror = self._nodes[event.node]
         new = event.entries
         count = len(new)
@@ -68,7 +65,7 @@ class Logs:
         self.cut(mirror, event.from_index)
 
     def append(self, mirror: Mirror, entry: Entry) -> None:
-        """Put an entry into a log, at its end or in place of others."""
+        """Add an entry to a node's log. If the log already has this index, first delete the entries from there on."""
         if entry.index <= mirror.last:
             if mirror.leads:
                 self._report(
@@ -92,6 +89,6 @@ class Logs:
             mirror.durable = min(mirror.durable, from_index - 1)
 
     def start_anew(self, mirror: Mirror, base: int) -> None:
-        """Start a log whose entries up to `base` are unknown."""
+        """Replace a node's log with a log that ends at index `base` and has only unknown entries."""
         mirror.branch = self._forest.root if base == 0 else self._forest.floating(base)
         mirror.last = base

@@ -1,8 +1,8 @@
-"""State machines: State Machine Safety (5.4.3), At Most Once (dissertation 6.3).
+"""Check State Machine Safety (5.4.3) and At Most Once (dissertation 6.3).
 
-The checker remembers the entry and the result of the first node that applies an index. All other nodes must apply the
-same entry with the same result. With these results the checker builds a store of its own, and compares snapshots with
-this store (section 7).
+For each index, the checker remembers the first entry that a node applied there, and its result. All other nodes must
+apply the same entry with the same result. With these results the checker builds a store of its own, and compares
+snapshots with this store (section 7).
 """
 
 from __future__ import annotations
@@ -48,7 +48,7 @@ class Machines:
         self._replayed = _Store()
 
     def applied(self, event: EntryApplied) -> None:
-        """Check an applied entry. Usually another node has already applied the same entry."""
+        """Check that a node applies the same entry as the other nodes, with the same result."""
         mirror = self._nodes[event.node]
         index = event.index
         if index <= mirror.applied and self.whole:
@@ -63,7 +63,7 @@ class Machines:
             self._apply(mirror, index, (event.result,))
 
     def several_applied(self, event: EntriesApplied) -> None:
-        """Check several applied entries."""
+        """Check several applied entries, as `applied` does for one entry."""
         mirror = self._nodes[event.node]
         first, results = event.first, event.results
         last = first + len(results) - 1
@@ -80,13 +80,13 @@ class Machines:
             self._apply(mirror, first, results)
 
     def revision_at(self, index: int) -> int:
-        """Return the store's revision after an index was applied (0: unknown)."""
+        """Return the store's revision after the entry at `index` was applied, or 0 if the revision is unknown."""
         if index > self._last or self._results[index] is UNKNOWN:
             return 0
         return self._results[index].revision
 
     def installed(self, mirror: Mirror, event: SnapshotInstalled) -> None:
-        """Check that a snapshot has the store that its entries gave on other nodes, if all their results are known."""
+        """Compare a snapshot with the store that other nodes had at the same index, if this store is known."""
         mirror.applied = mirror.snapshot = event.index
         if event.machine is UNKNOWN or event.index > self._last:
             return
@@ -107,7 +107,7 @@ class Machines:
             )
 
     def _apply(self, mirror: Mirror, first: int, results: Sequence[Result]) -> None:
-        """Check applied entries without a shortcut. If all are new, record them together, and otherwise one by one."""
+        """Compare applied entries with those of other nodes. Remember the entries that no node has applied before."""
         if first > self._last and not self._loose and self._goes_on(mirror, first + len(results) - 1):
             self._first_applied(mirror, first, results)
             return
@@ -120,7 +120,7 @@ class Machines:
                 self._apply_loose(mirror, index)
 
     def _goes_on(self, mirror: Mirror, index: int) -> bool:
-        """Return whether a node's log is known up to an index, and has everything that was applied so far."""
+        """Return whether a node's log is known up to `index`, and contains all entries that any node has applied."""
         if mirror.branch.base or index > mirror.last:
             return False
         return agree(mirror.branch, mirror.last, self._last, self._branch)
@@ -144,7 +144,7 @@ class Machines:
             self._differs(mirror, index, result)
 
     def _apply_loose(self, mirror: Mirror, index: int) -> None:
-        """Compare an entry with the first entry that was applied at its index, and ignore the entries before it."""
+        """Check that other nodes applied the same entry at `index`. Don't compare the entries before this index."""
         place = index - mirror.branch.base
         if place <= 0 or index > mirror.last:
             return
@@ -220,7 +220,7 @@ class Machines:
 
 
 class _Store:
-    """The keys and values after the results up to `index`."""
+    """The checker's own key-value store. It contains the changes of all entries up to `index`."""
 
     def __init__(self) -> None:
         self.index = 0
@@ -243,7 +243,7 @@ class _Store:
         return True
 
     def difference(self, text: str) -> str | None:
-        """Return the first difference between a snapshot and this store, as the end of a sentence, or None."""
+        """Describe the first difference between a snapshot and this store. Return None if they are equal."""
         try:
             content: dict[str, Any] = msgspec.json.decode(text)
             revision, keys = content["revision"], {key: found[0] for key, found in content["keys"]}

@@ -15,17 +15,20 @@ if TYPE_CHECKING:
 
 
 class Mirror:
-    """One node, as its events describe it.
+    """The checker's record of one node, built from the events.
 
-    Its log is the beginning of `branch`, up to `last`. `durable` is the last index on disk (None: a write is durable at
-    once). `syncing` is the last index that the running fsync will make durable, and `saved` has the term and the vote
-    on disk. `torn` is a durable log that the disk has lost.
+    The node's log is the beginning of `branch`, up to the index `last`.
 
-    `votes` has the node's vote in each term. `lost` has the votes that a crash deleted before the node told them to
-    anybody. `counted_by` has the candidates that have counted a vote of this node. `granted` has the voters whose votes
-    this node has counted as a candidate. `halves` are the voters of its configuration: one group, or two groups in a
-    joint one (None: unknown).
-    `match` has the match index of each follower, if this node leads.
+    `durable` is the last index on disk, or None if each write is on disk at once. `syncing` is the last index that the
+    running fsync will save. `saved` has the term and the vote on disk. If the disk has lost saved entries, `torn` is
+    the log before this loss.
+
+    `votes` has the node's vote in each term. `lost` has the unsaved votes that the node forgot in a crash. `counted_by`
+    has, for each term, the candidate that counted this node's vote. If this node is a candidate, `granted` has the
+    voters whose votes it has counted.
+
+    `halves` has one group of voters, or two groups in a joint configuration. It is None if the voters are unknown. If
+    this node is a leader, `match` has the matchIndex of each follower.
     """
 
     __slots__ = (
@@ -60,12 +63,12 @@ class Mirror:
             self.halves = (config.voters, config.outgoing) if config.outgoing else (config.voters,)
 
     def has_on_disk(self, index: int, branch: Branch) -> bool:
-        """Return whether this node has the entries of a branch up to an index on disk.
+        """Return whether this node's disk has the same entries as `branch`, up to `index`.
 
-        Unknown entries count as equal.
+        If a log begins with unknown entries, only `durable` is checked.
         """
         if self.torn is not None and agree(*self.torn, index, branch):
-            return True  # The disk lost durable data, and the node couldn't know that.
+            return True  # The node did save the entries. It is not the node's fault that the disk lost them.
         return (self.durable is None or self.durable >= index) and agree(self.branch, self.last, index, branch)
 
 
@@ -83,9 +86,9 @@ class Mirrors(dict[str | None, Mirror]):
 
 
 def agree(branch: Branch, last: int, index: int, other: Branch) -> bool:
-    """Return whether a log (a branch up to `last`) has the same entries as another branch up to an index.
+    """Return whether `branch` and `other` have the same entries up to `index`. `branch` counts only up to `last`.
 
-    Unknown entries count as equal.
+    If a branch begins with unknown entries, the result is True.
     """
     if branch.base or other.base:
         return True
@@ -93,12 +96,12 @@ def agree(branch: Branch, last: int, index: int, other: Branch) -> bool:
 
 
 def is_majority(votes: Collection[str], half: tuple[str, ...]) -> bool:
-    """Return whether these nodes are more than half of a group. Other nodes don't count."""
+    """Return whether `votes` contains more than half of the voters in the group `half`."""
     return 2 * sum(voter in votes for voter in half) > len(half)
 
 
 def listed(names: Collection[str]) -> str:
-    """Return names as in a sentence: n1, n2 and n3."""
+    """Sort names and join them as in a sentence, such as "n1, n2 and n3"."""
     ordered = sorted(names)
     if len(ordered) < 2:
         return ordered[0] if ordered else stored("nobody")

@@ -1,7 +1,8 @@
 """Linearizable Read (dissertation 6.4): a read never returns an older state than a client already knew.
 
-Each change of the store makes a new revision, and all nodes make the same ones. A client knows a revision after a write
-was confirmed, or after a linearizable read. If a client repeats a read, the time of its first try counts.
+Each change of the store makes a new revision, and the revisions are the same on all nodes. A client knows a revision
+when it gets the answer to a write or to a linearizable read. If a client repeats a read, the time of its first try
+counts.
 """
 
 from __future__ import annotations
@@ -16,11 +17,11 @@ if TYPE_CHECKING:
     from raftlab.core.invariants.machines import Machines
 
 MOST_READS: Final = 4096
-"""The checker remembers at most this many unanswered reads. Clients rarely still wait for an older read."""
+"""The checker remembers at most this many unanswered reads. If there are more, it forgets the oldest reads."""
 
 
 class Reads:
-    """Remembers the highest revision that any client knows now, and the highest one at the start of each read."""
+    """Remembers the highest revision that any client knows, now and at the start of each read."""
 
     def __init__(self, machines: Machines, report: Report) -> None:
         self._machines = machines
@@ -43,7 +44,7 @@ class Reads:
                 self._known = revision
 
     def read_answered(self, event: ReadAnswered) -> None:
-        """Check the answer to a read."""
+        """Check that a linearizable read doesn't return an older revision than the clients knew at its start."""
         if event.consistency != "linearizable":
             return
         known = self._asked.pop((event.client, event.sequence), 0)

@@ -1,11 +1,11 @@
 """Check if a history of client operations is linearizable (Herlihy and Wing, 1990).
 
-A history is linearizable if each operation can get one moment between its request and its answer, so that a single
-store that runs the operations in this order gives the same answers. Each key can be checked alone. Only keys in one
-transaction are checked together.
+Imagine that each operation happens at one moment between its request and its answer. A single store runs the operations
+in the order of these moments. The history is linearizable if some choice of moments gives the answers that the clients
+got. Each key can be checked alone. Only keys in one transaction are checked together.
 
-An operation without an answer can take effect at any time after its request, or never. If no client can have noticed
-such an operation, it is left out before the search.
+An operation without an answer can take effect at any time after its request, or never. If its effect can't explain any
+answer, the search ignores the operation.
 """
 
 from __future__ import annotations
@@ -23,7 +23,7 @@ STEPS = 2_000_000
 """The search tries at most this many choices for each group of keys. This takes about ten seconds."""
 
 PATIENCE = 2_000
-"""After this number of steps without progress, raftlab tries to prove that the search can't get further."""
+"""After this many steps without progress, the search pauses, and `nearby.prove` looks for a quick proof."""
 
 
 def check(
@@ -34,17 +34,16 @@ def check(
 ) -> tuple[Verdict, ...]:
     """Return one verdict for each key, or for each group of keys that share a transaction, sorted by key.
 
-    operations: in any order, without refused ones.
-    steps: the most steps for each group. If the search needs more, the verdict is UNKNOWN.
-    initial: the values of the keys at the start. Other keys don't exist.
-    when: a function that returns a moment as text for a sentence.
+    `operations` can be in any order, but must not include refused requests. If the search for one group needs more than
+    `steps` steps, its verdict is UNKNOWN. `initial` has the keys that exist at the start, with their values. `when`
+    formats a moment for the explanation.
     """
     begin = initial or {}
     return tuple(_check(keys, members, steps, begin, when) for keys, members in partitions(operations))
 
 
 def partitions(operations: Iterable[Operation]) -> list[tuple[tuple[str, ...], list[Operation]]]:
-    """Return the operations for each group of keys that must be checked together, sorted by key.
+    """Group the operations by key, and sort the groups. Keys that appear in one transaction share a group.
 
     A transaction without keys is left out.
     """
@@ -123,7 +122,7 @@ def _check_unique(
 
 
 def _telling(members: list[Operation]) -> list[Operation]:
-    """Leave out reads without a known answer, and unanswered writes whose value no client saw."""
+    """Return the operations without unanswered reads, and without unanswered writes whose value no client saw."""
     wanted: set[Value | UnsetType] = set()
     for operation in members:
         if operation.kind == READ:
@@ -132,7 +131,7 @@ def _telling(members: list[Operation]) -> list[Operation]:
         elif operation.kind == SWAP and operation.succeeded:
             wanted.add(operation.expected)
         elif operation.kind != WRITE:
-            # This operation can have seen any value, so every write matters.
+            # This operation may have seen any value, so every write matters.
             return [it for it in members if not _tells_nothing(it)]
     return [it for it in members if not _tells_nothing(it) and not _is_lost_write(it, wanted)]
 
@@ -146,7 +145,7 @@ def _is_lost_write(operation: Operation, wanted: set[Value | UnsetType]) -> bool
 
 
 def _was_lost(operation: Operation, offender: Operation) -> bool:
-    """Return whether an unanswered operation can have taken effect before the wrong answer."""
+    """Return whether an operation has no answer, and began before `offender` got its wrong answer."""
     return operation.complete is None and operation.invoke < (offender.complete or 0)
 
 

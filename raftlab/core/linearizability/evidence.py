@@ -1,4 +1,4 @@
-"""Find the values that an operation can have written to a key, and the value that the key surely had afterwards."""
+"""Find out which values an operation may have written, and whether a read returned an old value."""
 
 from __future__ import annotations
 
@@ -13,9 +13,9 @@ from raftlab.core.operations import Get, Put, Transaction, parse
 class Overwritten(Struct, frozen=True):
     """A read that returned an old value.
 
-    `source` is the last operation that could have written this value (None: the value was there at the start). The
-    operations in `newer` began after `source` had ended, and were answered before the read began. They are in the order
-    of their answers, so they show how old the value was.
+    `source` is the last operation that could have written this value, or None if the key had the value from the start.
+    `newer` lists the operations that prove a newer value, in the order of their answers. Each of them began after
+    `source` ended, and ended before the read began.
     """
 
     read: Operation
@@ -24,9 +24,9 @@ class Overwritten(Struct, frozen=True):
 
 
 def overwritten(read: Operation, operations: Iterable[Operation], initial: Value = None) -> Overwritten | None:
-    """Return how old the value of a read is, or None if these operations don't prove that it is old.
+    """Return the proof that a read returned an old value, or None if `operations` don't prove this.
 
-    initial: the value of the key at the start.
+    `initial` is the value of the key at the start.
     """
     members = list(operations)
     sources = [
@@ -43,14 +43,14 @@ def overwritten(read: Operation, operations: Iterable[Operation], initial: Value
 
 
 def _contradicts(operation: Operation, read: Operation) -> bool:
-    """Return whether an operation was answered before the read began, and proves another value."""
+    """Return whether an operation ended before the read began, and shows that the key had another value."""
     if operation.complete is None or operation.complete >= read.invoke:
         return False
     return held(operation, read.key) not in (UNSET, read.output)
 
 
 def left(operation: Operation, key: str) -> list[Value | UnsetType]:
-    """Return the values that an operation can have written to a key. UNSET stands for an unknown value."""
+    """Return the values that an operation may have written to a key. UNSET stands for an unknown value."""
     if operation.kind == TRANSACTION:
         asked = parse(operation.text)
         assert isinstance(asked, Transaction)
@@ -74,6 +74,6 @@ def held(operation: Operation, key: str) -> Value | UnsetType:
 
 
 def answered_at(operation: Operation) -> int:
-    """Return the moment of the answer. The operation must have one."""
+    """Return the moment of an operation's answer. The operation must have an answer."""
     assert operation.complete is not None
     return operation.complete

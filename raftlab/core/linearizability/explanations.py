@@ -1,7 +1,11 @@
-"""Explain in a sentence why a history is not linearizable: which answer is wrong, and what it contradicts.
+"""Explain why a history is not linearizable: which answer is wrong, and what it contradicts.
 
-The simplest reason comes first: no client wrote the value, the value was overwritten before the read began, or another
-read already returned a newer value. Otherwise, the sentence names the values that were possible.
+The explanation gives the first of these reasons that is true:
+- No client wrote the value.
+- The value was overwritten before the read began.
+- Another read had already returned a newer value.
+
+If none is true, the explanation names the values that were possible.
 """
 
 from __future__ import annotations
@@ -20,7 +24,7 @@ When = Callable[[int], str]
 
 
 class Reason(Struct, frozen=True):
-    """A sentence, and the other operations that it names."""
+    """An explanation for people, and the operations that it uses as evidence."""
 
     text: str
     evidence: tuple[Operation, ...] = ()
@@ -34,11 +38,11 @@ def explain(
     when: When,
     contradiction: Contradiction | None = None,
 ) -> Reason:
-    """Return the reason why the offender's answer fits no order.
+    """Explain why no order of the operations gives the answer that `offender` got.
 
-    members: all operations of its group of keys. values: the possible values of its key at that time, if they are
-    known. initial: the values at the start. contradiction: the result of `unique_values`, if that check found a
-    contradiction.
+    `members` are all operations on the same group of keys. `values` are the values that the key could have at that
+    time, if they are known. `initial` has the values at the start. `contradiction` is what `unique_values` found, or
+    None.
     """
     if offender.kind == READ:
         reason = _never_written(offender, members, initial, when)
@@ -58,7 +62,7 @@ def explain(
 
 
 def operation_words(operation: Operation) -> str:
-    """Return what a client did and which answer it got: "c2 read x = 1"."""
+    """Describe what a client did and which answer it got, such as "c2 read x = 1"."""
     client, key, value = operation.client, operation.key, operation.value
     if operation.kind == WRITE:
         return tr("{client} wrote {equation}", client=client, equation=_equation(key, value))
@@ -66,7 +70,7 @@ def operation_words(operation: Operation) -> str:
         return tr("{client} read {equation}", client=client, equation=_equation(key, operation.output))
     if operation.kind == DELETE:
         if operation.succeeded is False:
-            return tr("{client} deleted {key} and heard that the key didn't exist", client=client, key=key)
+            return tr("{client} tried to delete {key}, but the key didn't exist", client=client, key=key)
         return tr("{client} deleted {key}", client=client, key=key)
     if operation.kind == ADD:
         if operation.succeeded is False:
@@ -159,7 +163,7 @@ def _gave_way(found: Contradiction, when: When) -> Reason:
         fact,
         tr("That value is newer"),
         earlier,
-        tr("The next request began later"),
+        tr("The following request began after that"),
         _timed(operation_words(last), last, when),
     )
     return Reason(text, _present(first, last, before))
@@ -176,15 +180,15 @@ def _addition(operation: Operation) -> str:
 
 def _transaction(operation: Operation) -> str:
     text = {
-        (True, "unknown"): tr("{client} asked `{text}` (the condition was true)"),
-        (True, "empty"): tr("{client} asked `{text}` (the condition was true) and got no value"),
-        (True, "value"): tr("{client} asked `{text}` (the condition was true) and got the answer {output}"),
-        (False, "unknown"): tr("{client} asked `{text}` (the condition was false)"),
-        (False, "empty"): tr("{client} asked `{text}` (the condition was false) and got no value"),
-        (False, "value"): tr("{client} asked `{text}` (the condition was false) and got the answer {output}"),
-        (None, "unknown"): tr("{client} asked `{text}`"),
-        (None, "empty"): tr("{client} asked `{text}` and got no value"),
-        (None, "value"): tr("{client} asked `{text}` and got the answer {output}"),
+        (True, "unknown"): tr("{client} sent `{text}` (the condition was true)"),
+        (True, "empty"): tr("{client} sent `{text}` (the condition was true) and got no value"),
+        (True, "value"): tr("{client} sent `{text}` (the condition was true) and got the answer {output}"),
+        (False, "unknown"): tr("{client} sent `{text}` (the condition was false)"),
+        (False, "empty"): tr("{client} sent `{text}` (the condition was false) and got no value"),
+        (False, "value"): tr("{client} sent `{text}` (the condition was false) and got the answer {output}"),
+        (None, "unknown"): tr("{client} sent `{text}`"),
+        (None, "empty"): tr("{client} sent `{text}` and got no value"),
+        (None, "value"): tr("{client} sent `{text}` and got the answer {output}"),
     }[operation.succeeded, _kind_of_output(operation)]
     return text.format(client=operation.client, text=operation.text, output=operation.output)
 

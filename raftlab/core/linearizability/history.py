@@ -1,13 +1,14 @@
 """Collect the requests and answers of clients from a trace, as a history for `check`.
 
 A repeated request is one operation, from the first attempt to the first final answer. If every attempt was refused, the
-operation never took effect and is left out. Any other operation without an answer can have taken effect.
+operation never took effect and is left out. Any other operation without an answer may have taken effect.
 
-Logs can contain entries that no client requested: the run began with them, or a leader created them. They count as
-unanswered operations of `NOBODY`, because clients can read the values of these entries.
+Logs can contain entries that no client requested. Either the run began with these entries, or a leader created them.
+Clients can read their values, so such entries count as unanswered operations of the client `NOBODY`.
 
-Two kinds of keys can't be checked: keys with a lease, which change without a request, and keys in a transaction that
-compares revisions. They are left out, with all keys that share a transaction with them. `left_out` says why.
+Two kinds of keys can't be checked. A key with a lease can disappear without a request. A key in a transaction that
+compares revisions depends on more than its value. These keys are left out, and so are all keys that share a transaction
+with them. `left_out` gives the reasons.
 """
 
 from __future__ import annotations
@@ -34,7 +35,7 @@ from raftlab.core.times import format_us
 from raftlab.language import tr
 
 NOBODY = "nobody"
-"""If no client requested an entry, this name takes the client's place."""
+"""The client name for entries that no client requested."""
 
 
 class _Request(Struct):
@@ -49,12 +50,10 @@ class _Request(Struct):
 
 
 class History:
-    """The operations of a trace, for `check`. Their moments are positions in the trace.
+    """Collects the operations of clients from a trace, for `check`. Trace positions serve as their moments.
 
-    Pass each event to `observe`. It is faster to call the function in `handlers` for the event's class directly.
-    `serializable` has the reads that can return old values. `check` skips these reads. `evidence.overwritten` says
-    how old
-    their values are.
+    Pass each event to `observe`. For more speed, call `handlers[type(event)]` yourself.
+    Serializable reads are allowed to return old values, so they are not checked. The list `serializable` has them.
     """
 
     def __init__(self) -> None:
@@ -79,7 +78,7 @@ class History:
             handler(position, event)
 
     def operations(self) -> list[Operation]:
-        """Return the operations that can be checked, by key, without serializable reads."""
+        """Return the operations that can be checked, grouped by key. Serializable reads are left out."""
         return [it for keys, members in self._groups() if not self._why_not(keys) for it in members]
 
     def left_out(self) -> dict[str, str]:
@@ -88,7 +87,7 @@ class History:
         return {key: reason for key, reason in found if reason}
 
     def when(self, position: int) -> str:
-        """Return the time of a position, for the sentences of `check`."""
+        """Return the time of a trace position as text, for the explanations of `check`."""
         return format_us(self._times[position])
 
     def _groups(self) -> list[tuple[tuple[str, ...], list[Operation]]]:
@@ -109,7 +108,7 @@ class History:
         self._nobody_asked(position, event.at_us, tuple(entries))
 
     def _appended(self, position: int, event: EntriesAppended) -> None:
-        # Count each entry once, at the leader. The followers' events for the same entry name another rule.
+        # Count each entry only once. Only the leader's event has the rule "accept_proposal".
         if event.rule == "accept_proposal":
             self._nobody_asked(position, event.at_us, event.entries)
 
@@ -158,7 +157,7 @@ class History:
     # --- operations --------------------------------------------------------------------------------------------------
 
     def _operation(self, request: _Request, complete: int | None, answer: Any) -> Operation | None:
-        """Return the operation of a request, or None if it has no key. `answer` is UNSET without an answer."""
+        """Return the operation of a request, or None if it has no key. If there was no answer, `answer` is UNSET."""
         client, invoke, told = request.client, request.invoke, complete is not None
         if request.reads is not None:
             return Operation(client, request.text, READ, invoke, complete, output=answer)
@@ -167,7 +166,7 @@ class History:
             return self._transaction(request, asked, complete, answer)
         if isinstance(asked, Put):
             if asked.lease is not None:
-                self._untellable[asked.key] = tr("it ends with a lease")
+                self._untellable[asked.key] = tr("attached to a lease")
             return Operation(client, asked.key, WRITE, invoke, complete, asked.value)
         if isinstance(asked, Get):
             return Operation(client, asked.key, READ, invoke, complete, output=answer)
@@ -191,7 +190,7 @@ class History:
             self._untellable.update((it.key, tr("a transaction compares revisions")) for it in parts)
         for it in parts:
             if isinstance(it, Put) and it.lease is not None:
-                self._untellable[it.key] = tr("it ends with a lease")
+                self._untellable[it.key] = tr("attached to a lease")
         return Operation(
             request.client, "", TRANSACTION, request.invoke, complete, output=answer, text=request.text
         )  # fmt: skip

@@ -1,7 +1,8 @@
 """Look ahead in a history: which values will clients still read, and which operations can write them?
 
-If the search overwrites a value that a client reads later, and nothing writes it again, this choice can't work. So the
-search tries such choices last. The look-ahead only changes the order of the search, never its result.
+Suppose that a client reads a value later, and no operation writes this value again. Then overwriting the value now
+can't lead to a valid order. So the search tries such choices last. The look-ahead only changes the order of the search,
+never its result.
 """
 
 from __future__ import annotations
@@ -18,7 +19,7 @@ What = tuple[str, object]
 
 
 class Demand:
-    """Knows for each value the places in the history at which operations read or write this value."""
+    """An index of the history. For each key and value, it lists the places of the reads and the writes."""
 
     def __init__(self, moments: Sequence[int], rules: Sequence[Rule]) -> None:
         self.rules = rules
@@ -38,12 +39,12 @@ class Demand:
                 self.brought.setdefault(what, []).append(place)
 
     def of(self, waiting: Iterable[int], lost: Iterable[int]) -> tuple[dict[What, int], dict[What, int]]:
-        """Return two tables about the values of the open operations.
+        """Return two tables about the open operations. Both tables are indexed by (key, value).
 
-        The first table has the place of the first answer that reads each value. The second table has the number of
-        operations that can write each value.
+        The first table has the place of the earliest answer that reads the value. The second table counts the
+        operations that can write the value.
 
-        waiting: the open operations that get an answer, in the order of their answers.
+        `waiting` are the open operations that get an answer, in the order of their answers. `lost` never get an answer.
         """
         due: dict[What, int] = {}
         supply: dict[What, int] = {}
@@ -59,11 +60,11 @@ class Demand:
         return due, supply
 
     def is_missed(self, what: What, place: int, until: int | None, supply: Mapping[What, int]) -> bool:
-        """Return whether a client reads a value after a place, although no operation writes it in time.
+        """Return whether a client reads a value after `place`, but no operation can write this value in time.
 
-        until: the place of the first answer that needs the value, among the open operations (None: there is none).
+        If an open operation reads the value, `until` is the place of the first such answer. Otherwise, `until` is None.
         """
-        # An `add` with an unknown result can have written any value.
+        # An `add` with an unknown result may have written any value.
         bringing = (what, (what[0], UNSET))
         if any(supply.get(each) for each in bringing):
             return False

@@ -1,9 +1,9 @@
 """Prove a violation with only the operations near the wrong answer.
 
-A failed search has to try all choices, also very old ones. But usually only a few operations cause the violation. So
-this module starts a new search a little before the answer that fits no order. The new search starts in every state that
-was possible there, and open operations can take effect or not. This covers every order of the whole history. If no
-start gets past the answer, the history is not linearizable.
+Before a search can fail, it must try all choices, even very old ones. But usually only a few operations cause the
+violation. So this module starts a new search shortly before the answer that the main search can't explain. The new
+search tries every state that was possible at its start. Each operation that was open there can take effect or not. If
+even this search can't explain the answer, the history is not linearizable.
 """
 
 from __future__ import annotations
@@ -21,7 +21,7 @@ from raftlab.core.linearizability.search import Found, Search
 from raftlab.core.operations import as_integer
 
 WINDOW = 8
-"""The first try begins this many moments before the farthest place that the search has reached."""
+"""The first try starts this many requests and answers before the place where the main search is stuck."""
 
 MOST_STATES = 4096
 """If more states than this are possible at the start, the proof fails."""
@@ -35,12 +35,10 @@ def prove(
     steps: int,
     patience: int,
 ) -> Found | None:
-    """Try to prove that no order gets past the farthest place of `search`. Return None without a proof.
+    """Try to prove that no order explains the answer at which `search` is stuck. Return None if the proof fails.
 
-    Each try begins earlier than the one before and takes `patience` steps at most.
-
-    operations: the operations of the search.
-    steps: the limit for `search.steps`, which also counts the steps of these tries.
+    Each try starts earlier in the history than the previous try, and takes at most `patience` steps. These steps are
+    added to `search.steps`, which must stay within `steps`. `operations` are the operations of `search`.
     """
     window = WINDOW
     while window < search.farthest and search.steps < steps:
@@ -94,7 +92,7 @@ def _states(
     """Return a list that includes every possible state at the place `begin`. Return [] if there are too many."""
     choices: list[list[Value]] = []
     for key in keys:
-        # Some operations prove the value of the key. Operations that ended before such a proof began no longer matter.
+        # Some operations show the key's value for certain. Ignore the operations that ended before these began.
         sure = [it for it in before if answered.get(it, begin) < begin and held(operations[it], key) is not UNSET]
         since = max((asked[it] for it in sure), default=-1)
         values: dict[Value, None] = {} if sure else {initial.get(key): None}
@@ -113,7 +111,7 @@ def _is_untold_sum(operation: Operation, key: str) -> bool:
 
 
 def _with_sums(values: Mapping[Value, None], amounts: Sequence[int]) -> list[Value]:
-    """Return these values, and all values that adding some of the amounts can give, up to a limit."""
+    """Return the `values`, and each sum of a value and some of the `amounts`. The number of sums is limited."""
     sums = {0: None}
     for amount in amounts:
         if len(sums) <= MOST_STATES:

@@ -1,7 +1,7 @@
 """The operations of clients, and the verdicts about them.
 
-Moments (`invoke`, `complete`) are integers: trace positions (from 0) or microseconds. Only their order counts. An
-operation is before another one if its answer has a smaller moment than the other's request. Otherwise, the two are
+Moments (`invoke`, `complete`) are integers: trace positions (from 0) or microseconds. Only their order counts.
+Operation A is before operation B if A's answer comes before B's request. If neither is before the other, they are
 concurrent. A client can have several open operations.
 """
 
@@ -14,27 +14,28 @@ from msgspec import UNSET, Struct, UnsetType
 from raftlab.core.operations import Transaction, parse
 
 Value = str | None
-"""The value of a key. None: the key doesn't exist."""
+"""The value of a key, or None if the key doesn't exist."""
 
 WRITE, DELETE, READ, ADD, SWAP, TRANSACTION = "write", "delete", "read", "add", "swap", "transaction"
 
 
 class Operation(Struct, frozen=True, gc=False, omit_defaults=True):
-    """What a client requested, when, and which answer it got.
+    """A client's request and its answer. `invoke` and `complete` are the moments of the request and the answer.
 
-    If `complete` is None, there was no answer, so the operation takes effect at any moment after `invoke`, or never.
-    Refused operations never take effect, so they are not in a history.
+    If `complete` is None, there was no answer. Then the operation takes effect at any moment after `invoke`, or never.
+    Refused requests never take effect, so a history leaves them out.
 
-    - "write": `key` becomes `value`.
-    - "delete": `key` holds nothing any more; `succeeded` tells whether the key had a value.
+    `kind` is one of these words:
+    - "write": `key` gets the value `value`.
+    - "delete": `key` is deleted. `succeeded` says whether the key existed.
     - "read": `output` is the value that the client got.
-    - "add": the integer in `key` grows by `value`; `output` is the new integer. A key that holds nothing counts as 0.
-      If `succeeded` is False, the value is not an integer and doesn't change.
-    - "swap" (compare and swap): if `key` holds `expected`, it becomes `value`; `succeeded` tells whether it did.
-    - "transaction": what `text` says (see raftlab.core.operations); `key` is empty, `output` is the answer, and
-      `succeeded` tells whether its comparisons held.
+    - "add": `value` is added to the integer in `key`, and `output` is the sum. A missing key counts as 0. If the key's
+      value is not an integer, nothing changes and `succeeded` is False.
+    - "swap": If `key` has the value `expected`, it gets the value `value`. `succeeded` says whether this happened.
+    - "transaction": `text` is the transaction (see `core.operations`), and `key` is empty. `output` is the answer.
+      `succeeded` says whether the comparisons were true.
 
-    If `output` is UNSET or `succeeded` is None, that part of the answer is unknown, so every value fits.
+    If `output` is UNSET or `succeeded` is None, that part of the answer is unknown. The check then accepts any value.
     """
 
     client: str
@@ -50,7 +51,7 @@ class Operation(Struct, frozen=True, gc=False, omit_defaults=True):
 
     @property
     def keys(self) -> tuple[str, ...]:
-        """The keys of the operation, each once, in the order of the text."""
+        """The keys that the operation uses, without duplicates."""
         if self.kind != TRANSACTION:
             return (self.key,)
         found = parse(self.text)
@@ -70,10 +71,10 @@ class Outcome(Enum):
 class Verdict(Struct, frozen=True):
     """The result for one key, or for keys that share a transaction.
 
-    `operations` is the number of operations. `explained` is the number of answers that fit an order: all of them, or
-    those before the wrong answer of `offender`. `evidence` has the few operations that prove the contradiction.
-    `values` are the values that a read could have returned, if they are known. `words` explains the result in a
-    sentence.
+    `operations` counts all operations. After a violation, `offender` is the operation with the wrong answer.
+    `explained` counts the answers that a valid order explains, from the start of the history. `evidence` has the few
+    other operations that prove the violation. `values` are the values that a read could have returned, if they are
+    known. `words` explains the result for people.
     """
 
     keys: tuple[str, ...]

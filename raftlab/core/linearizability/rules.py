@@ -1,7 +1,7 @@
 """Prepare operations for the search: which values each operation needs, and which values it writes.
 
-The state of a group of keys is a tuple with one value for each key, or only the value if there is one key. The search
-keeps thousands of states, so a state is never changed in place.
+The state of a group of keys is a tuple with one value for each key. For a single key, the state is just its value. The
+search keeps thousands of states, so a state is never changed in place.
 """
 
 from __future__ import annotations
@@ -28,10 +28,12 @@ Apply = Callable[[State], object]
 class Rule:
     """One operation, prepared for the search.
 
-    `apply(state)` returns the state after the operation, or IMPOSSIBLE. If `observer` is set, the operation changes no
-    state. If `blind` is set, the operation writes one value to one key and reads nothing. `uses` has the pairs (key,
-    value) or (key, ANY) that the operation reads. `leaves` has the pairs that it can write, with UNSET for an unknown
-    value. Two operations with the same `signature` have the same effect and got the same answer.
+    - `apply(state)` returns the state after the operation, or IMPOSSIBLE.
+    - `observer` is True if the operation never changes the state.
+    - `blind` is the pair (key, value) if the operation only writes this value and reads nothing. Otherwise, it is None.
+    - `uses` has the pairs (key, value) or (key, ANY) that the operation reads.
+    - `leaves` has the pairs that the operation can write. UNSET stands for an unknown value.
+    - `signature` is equal for operations that have the same effect and got the same answer.
     """
 
     __slots__ = ("apply", "blind", "leaves", "observer", "signature", "uses")
@@ -58,7 +60,7 @@ def compile_rule(operation: Operation, places: Mapping[str, int]) -> Rule:
     """Return the rule of an operation. `places` has the position of each key in the state.
 
     Raises:
-        ValueError: a transaction compares revisions, and its result is unknown.
+        ValueError: A transaction compares revisions, and its result is unknown.
     """
     if operation.kind == TRANSACTION:
         return _transaction(operation, places)
@@ -83,7 +85,7 @@ def value_in(state: State, places: Mapping[str, int], key: str) -> Value:
 
 
 def _lift(single: Callable[[Value], object], places: Mapping[str, int], key: str) -> Apply:
-    """Turn a rule for one value into a rule for the state of the group."""
+    """Turn a function that changes one key's value into a function that changes the state of all keys."""
     if len(places) == 1:
         return single  # type: ignore[return-value]
     place = places[key]
@@ -99,8 +101,7 @@ def _lift(single: Callable[[Value], object], places: Mapping[str, int], key: str
 
 
 _Single = tuple[Callable[[Value], object], object, bool]
-"""Three facts about an operation on one value: the function that applies it, the value that it needs, and whether it
-only observes."""
+"""An operation on one key: a function that applies it, the value that it must read, and whether it is read-only."""
 
 
 def _read(operation: Operation) -> _Single:
@@ -137,7 +138,7 @@ def _swap(operation: Operation) -> _Single:
             return IMPOSSIBLE if succeeded is False else value
         return IMPOSSIBLE if succeeded else held
 
-    # If a swap has no answer, assume that it succeeded. A failed swap is the same as no swap.
+    # If a swap has no answer, only its success matters, because a failed swap changes nothing.
     exact = succeeded or operation.complete is None
     return apply, expected if exact else ANY, succeeded is False
 
@@ -176,7 +177,7 @@ def _transaction(operation: Operation, places: Mapping[str, int]) -> Rule:
 
 
 def _follow(branch: Sequence[Simple], values: list[Value], places: Mapping[str, int]) -> Value:
-    """Run a branch on these values, and return the answer in the format of the state machine."""
+    """Run the `then` or `else` part of a transaction on `values`. Return the answer that the state machine gives."""
     told: list[tuple[str, Value]] = []
     for it in branch:
         place = places[it.key]

@@ -1,22 +1,23 @@
-"""Search for an order in which a single store gives the same answers.
+"""Search for an order of the operations in which a single store would give the same answers.
 
-Wing and Gong ("Testing and verifying concurrent objects", 1993) try orders by backtracking. Lowe ("Testing for
-linearizability", 2017) remembers the failed configurations, and lets an operation take effect only when an answer needs
-it.
+The backtracking comes from Wing and Gong ("Testing and verifying concurrent objects", 1993). Two ideas come from Lowe
+("Testing for linearizability", 2017). The search remembers failed attempts. And an operation takes effect only when an
+answer needs it.
 
-This search goes through the requests and answers in their order. An operation is open between its request and its
-answer. A configuration is a place in the history, the state, and the open operations that have taken effect. At the
-answer to an operation that has not taken effect, the search tries some of the open ones, one after the other. Four
-rules keep the choices few without missing an order:
+The search goes through the sorted list of all requests and answers. A *place* is an index in this list. An operation is
+*open* between its request and its answer. A *configuration* is a place, the state of the store, and the open operations
+that have already taken effect.
 
-1. An operation that changes nothing takes effect as soon as the state fits. It can't disturb another operation.
-2. If a write takes effect while another write to the same key is open, the open write is `covered`. Its value can
-   have been overwritten before any read. So a covered write can take effect visibly, or be skipped at its answer.
-3. A write is tried before another write only if an open operation reads its value.
-4. Of two open operations with the same effect and the same answer, the one that is answered first takes effect first.
+When the search reaches an answer, the answered operation must take effect if it hasn't yet. Other open operations can
+take effect before it, so the search has a choice. Four rules reduce the choices without missing a valid order:
+
+- A read-only operation takes effect as soon as the state matches its answer. It can't disturb other operations.
+- When a write takes effect, other open writes to the same key become *covered*. Perhaps they happened just before it,
+  and no client saw their values. So the search can skip a covered write.
+- A write is tried before another write only if an open operation reads its value.
+- If two open operations have the same effect and answer, the operation with the earlier answer goes first.
 
 Some choices overwrite a value that a client reads later. The search tries these choices last (see lookahead.py).
-
 An operation without an answer stays open to the end. There is no recursion, so a history can be very long.
 """
 
@@ -30,17 +31,15 @@ from raftlab.core.linearizability.lookahead import Demand, What
 from raftlab.core.linearizability.rules import ANY, IMPOSSIBLE, Rule, State, value_in
 
 _Configuration = tuple[int, State, int, int]
-"""A configuration has four parts: the place in the history, the state, the operations that took effect, and the covered
-writes. The last two are bit sets."""
+"""A tuple of the place, the state, the operations that took effect (as bits) and the covered writes (as bits)."""
 
 
 class Found(Struct, frozen=True):
-    """The progress of a search.
+    """The result of a search so far.
 
-    `place` is the farthest place that the search could not pass (None: it found an order). `states` are the possible
-    states at this place.
-    `proved` means that no order gets past this place. Otherwise, the search can continue. `steps` counts all steps so
-    far.
+    `place` is the farthest place that the search has reached, or None if the search found a valid order. `states` are
+    the possible states at this place. If `proved` is set, no order gets past this place. Otherwise, the search can
+    continue. `steps` counts all steps so far.
     """
 
     place: int | None
@@ -52,9 +51,9 @@ class Found(Struct, frozen=True):
 class Search:
     """A search that can stop and continue.
 
-    Each operation has the moment of its request, the moment of its answer (None: never) and its rule. `places` has the
-    position of each key in a state. The search starts in each of the `initial` states. `endless` operations can take
-    effect several times.
+    `asked`, `answered` and `rules` have one item for each operation. `asked` and `answered` are moments, and None means
+    no answer. `places` has the position of each key in a state. The search starts from each of the `initial` states.
+    The operations in `endless` can take effect several times.
     """
 
     def __init__(
@@ -90,10 +89,10 @@ class Search:
         self.steps = 0
 
     def run(self, steps: int, patience: int) -> Found:
-        """Search until there is an order, no choice is left, or the limits are reached.
+        """Search until a valid order is found, no choice is left, or a limit is reached.
 
-        The limits are `steps` in total, and `patience` steps in a row without progress. Each answer that needs a choice
-        is a step.
+        The limits are `steps` steps in total, and `patience` steps in a row without progress. Each answer that needs a
+        choice is one step.
         """
         waited = 0
         while self.stack or self.hopeless:
@@ -128,7 +127,7 @@ class Search:
         return self.found(proved=True)
 
     def take_hopeless(self) -> bool:
-        """Move the postponed (`hopeless`) choices at the farthest place to the stack. Return whether there were any."""
+        """Move the postponed choices for the farthest place onto the stack. Return whether there were any."""
         urgent = [configuration for configuration in self.hopeless if configuration[0] == self.farthest]
         if urgent:
             self.hopeless = [configuration for configuration in self.hopeless if configuration[0] != self.farthest]
@@ -136,7 +135,7 @@ class Search:
         return bool(urgent)
 
     def walk(self, place: int, state: State, done: int, covered: int) -> _Configuration:
-        """Go to the next answer whose operation has not taken effect, or to the end."""
+        """Move forward to the next answer whose operation has not taken effect yet, or to the end of the history."""
         rules, bits, moments, answers, flying = self.rules, self.bits, self.moments, self.answers, self.flying
         end = len(moments)
         while place < end:
@@ -159,7 +158,7 @@ class Search:
         return place, state, done, covered
 
     def choose(self, place: int, state: State, done: int, covered: int) -> None:
-        """Add the choices at this answer to the stack. The best one comes last, so the search tries it first."""
+        """Push the possible next configurations onto the stack. The best choice is on top, so it is tried first."""
         rules, bits, demand = self.rules, self.bits, self.demand
         asked = self.moments[place] >> 1
         bit = bits[asked]
@@ -190,7 +189,7 @@ class Search:
             (self.hopeless if missed else self.stack).append(passed_over)
 
     def after(self, number: int, waiting: list[int], configuration: _Configuration) -> _Configuration:
-        """Return the configuration after an operation, in which all open observers that fit have taken effect, too."""
+        """Mark operation `number` as done, and also each open read-only operation that matches the new state."""
         place, state, done, covered = configuration
         rules, bits = self.rules, self.bits
         done |= bits[number]
@@ -205,7 +204,7 @@ class Search:
         return place, state, done, covered & ~done
 
     def loses(self, number: int, before: State, after: State, place: int, supply: Mapping[What, int]) -> bool:
-        """Return whether an operation overwrites a value that a client reads later, and that nothing writes again."""
+        """Return whether an operation overwrites a value that a later read needs and no other operation writes."""
         if before == after:
             return False
         for key, _ in self.rules[number].leaves:
@@ -215,7 +214,7 @@ class Search:
         return False
 
     def candidates(self, asked: int, waiting: list[int], lost: list[int]) -> Iterator[int]:
-        """Yield the operations worth trying now, each signature once. The operation `asked` comes last."""
+        """Yield the operations that could take effect next, without duplicates. The operation `asked` comes last."""
         rules = self.rules
         used: set[What] = set()
         for number in (*waiting, *lost):
@@ -244,7 +243,7 @@ class Search:
         return Found(self.farthest, tuple(states), proved, self.steps)
 
     def begun(self, place: int) -> list[int]:
-        """Return the open operations at a place, also those that never get an answer."""
+        """Return the operations that are open at a place, including those that never get an answer."""
         begun: dict[int, None] = {}
         for moment in self.moments[:place]:
             if moment & 1:
@@ -255,7 +254,7 @@ class Search:
 
 
 def _moments(asked: Sequence[int], answered: Sequence[int | None]) -> list[int]:
-    """Return the history in order: 2n for the request of operation n, and 2n + 1 for its answer.
+    """Sort the requests and answers by time. The result has 2n for operation n's request, and 2n + 1 for its answer.
 
     At equal moments, requests come first, so these operations are concurrent.
     """
@@ -266,7 +265,7 @@ def _moments(asked: Sequence[int], answered: Sequence[int | None]) -> list[int]:
 
 
 def _bits(moments: Sequence[int], answers: Sequence[int | None]) -> list[int]:
-    """Return a bit for each operation. Open operations never share one, and later ones use free bits again."""
+    """Return a bit mask for each operation. After an operation's answer, a later operation can reuse its bit."""
     bits = [0] * len(answers)
     free: list[int] = []
     fresh = 1

@@ -1,14 +1,16 @@
-"""Check a key whose values were written only once each. This takes one pass, about as long as sorting the history.
+"""Check a key quickly if no value was written twice.
 
-The value of each read then shows which write it saw, so no search is needed. A write and all reads of its value form a
-family. No other write can be between them. So the value is there at the latest from the family's first answer, and at
-least until its last request. Two families contradict each other if each has an answer before the last request of the
-other: each family would have to end before the other. A history without such a pair is linearizable, if also no read
-was answered before the request of its write. The theorem is from Gibbons and Korach, "Testing shared memories" (SIAM J.
-Comput., 1997).
+In this case, the value of each read shows which write it saw. So no search is needed.
 
-The pass goes through the answers in their order, so it finds the first answer that makes a contradiction. This is
-always the answer to a read, because a write can always come last.
+A *family* is a write together with all reads of its value. In a valid order, no other write comes between the members
+of a family. Family A must come before family B if an answer in A is earlier than a request in B. If B must also come
+before A, the two families contradict each other.
+
+The history is linearizable if no families contradict each other, and no read ends before its write begins. This theorem
+is from Gibbons and Korach, "Testing shared memories" (SIAM J. Comput., 1997).
+
+The check goes through the answers in order, and stops at the first contradiction. This always happens at the answer to
+a read, because a new write can always be the last operation in the order.
 """
 
 from __future__ import annotations
@@ -23,12 +25,13 @@ from raftlab.core.linearizability.operation import READ, WRITE, Operation, Value
 
 
 class Contradiction(Struct, frozen=True):
-    """A read that fits no order.
+    """A read (`offender`) that no order of the operations can explain.
 
-    `source` is the write of its value, or None if there is none. If this write began in time, the read contradicts
-    another family. `before` is the first answered operation of the read's own family (None: the value was there at the
-    start). In the other family, `other_last` began after this answer, and `other_first` was answered before the read
-    began.
+    `source` is the write of the value that was read, or None if there is no such write.
+
+    The other fields are set if two families contradict each other. `before` is the first answered operation in the
+    read's family, or None for the initial value. `other_first` and `other_last` belong to the other family.
+    `other_first` ended before the read began, and `other_last` began after `before` ended.
     """
 
     offender: Operation
@@ -39,7 +42,7 @@ class Contradiction(Struct, frozen=True):
 
 
 class _Family:
-    """The write of one value and all reads of this value, as far as they are answered."""
+    """The write of one value, and the reads of this value that the check has seen so far."""
 
     __slots__ = ("began", "first", "last", "place")
 
@@ -51,7 +54,7 @@ class _Family:
 
 
 def names_its_writers(operations: Sequence[Operation], initial: Value) -> bool:
-    """Return whether these are only reads and writes, and every value that is read was written only once."""
+    """Return whether all operations are reads or writes, and no value that a client read was written twice."""
     if any(operation.kind not in (READ, WRITE) for operation in operations):
         return False
     seen = {operation.output for operation in operations if operation.kind == READ and operation.complete is not None}
@@ -65,9 +68,9 @@ def names_its_writers(operations: Sequence[Operation], initial: Value) -> bool:
 
 
 def first_contradiction(operations: Sequence[Operation], initial: Value) -> Contradiction | None:
-    """Return the first read whose answer fits no order, or None if the history is linearizable.
+    """Return the first read that no order can explain, or None if the history is linearizable.
 
-    operations: a history for which `names_its_writers` is true, without reads whose answer is unknown.
+    `names_its_writers` must be true for `operations`. They must not include reads with an unknown answer.
     """
     answered = [it for it in operations if it.complete is not None]
     answered.sort(key=answered_at)
@@ -77,7 +80,10 @@ def first_contradiction(operations: Sequence[Operation], initial: Value) -> Cont
 
 
 class _Pass:
-    """The families in the order of their first answers. `latest[i]` is the latest request in families 0 to i."""
+    """One pass over the answers, which collects the families in the order of their first answers.
+
+    `latest[i]` is the moment of the latest request in the families 0 to i.
+    """
 
     def __init__(self, sources: dict[Value, Operation], initial: Value) -> None:
         self.sources = sources
@@ -113,7 +119,7 @@ class _Pass:
         return None
 
     def add(self, first: Operation, last: Operation) -> _Family:
-        """Add a family. Its first answer is the latest of all answers so far."""
+        """Add a family at the end. `first` is its first answered operation, and `last` has its latest request."""
         family = _Family(len(self.families), first, last, last.invoke)
         self.families.append(family)
         self.answers.append(answered_at(first))
@@ -121,7 +127,7 @@ class _Pass:
         return family
 
     def raise_latest(self, family: _Family) -> None:
-        """Update the latest requests from this family on. This takes only a few steps in a linearizable history."""
+        """Update `latest` after a family got a later request. This usually takes only a few steps."""
         latest, began = self.latest, family.began
         place = family.place
         while place < len(latest) and latest[place] < began:

@@ -1,8 +1,8 @@
 """The rulebook: all rules of the algorithm, by name.
 
-A rule has a name (events use it), the paper's section, a few short sentences, and the property that it protects.
-If the dissertation or etcd does something else, the sentences say so. The engine has a function for each rule. A
-*broken variant* replaces this function with a wrong one, so the right function needs no `if`.
+Each rule has a name, a section in the paper, a short description, and the property that it protects. Events refer to a
+rule by its name. If the dissertation or etcd does something else, the description says so. The engine has a function
+for each rule. To break a rule on purpose, a *broken variant* replaces this function with a wrong function.
 """
 
 from __future__ import annotations
@@ -19,7 +19,5 @@ __all__ = ["BY_ID", "RULES", "VARIANT_IDS", "Rule", "Variant"]
 RULES: tuple[Rule, ...] = ELECTIONS + LOGS + MEMBERS + SNAPSHOTS + READING
 
 BY_ID: dict[str, Rule] = {rule.id: rule for rule in RULES}
-"""The rules by name."""
 
 VARIANT_IDS: tuple[str, ...] = tuple(variant.id for rule in RULES for variant in rule.variants)
-"""The names of all broken variants."""

@@ -326,4 +326,3 @@ ELECTIONS: tuple[Rule, ...] = (
         "Liveness",
     ),
 )
-"""Each rule is followed by its broken variants."""

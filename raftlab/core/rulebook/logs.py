@@ -248,4 +248,3 @@ LOGS: tuple[Rule, ...] = (
         ),
     ),
 )
-"""Each rule is followed by its broken variants."""

@@ -1,4 +1,4 @@
-"""The rules of membership changes (6; dissertation 4)."""
+"""The rules of membership changes (section 6; dissertation 4)."""
 
 from __future__ import annotations
 
@@ -142,4 +142,3 @@ MEMBERS: tuple[Rule, ...] = (
         "Liveness",
     ),
 )
-"""Each rule is followed by its broken variants."""

@@ -113,4 +113,3 @@ READING: tuple[Rule, ...] = (
         "Liveness",
     ),
 )
-"""Each rule is followed by its broken variants."""

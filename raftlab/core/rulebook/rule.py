@@ -8,10 +8,11 @@ from raftlab.language import tr
 
 
 class Variant(Struct, frozen=True):
-    """A wrong replacement for a rule, and the scenario that shows what it breaks.
+    """A wrong version of a rule. `scenario` names a scenario that shows the damage.
 
-    `breaks` has exactly the invariants that the checker reports in this scenario, in this order. "Liveness" means that
-    the cluster stops working, without a broken safety property. `known_from` names the source of the mistake.
+    `breaks` lists the invariants that the checker reports in this scenario, in the same order. "Liveness" means that
+    the cluster stops making progress, but breaks no safety rule. `known_from` names the paper or bug report that
+    describes the mistake.
     """
 
     id: str
@@ -22,7 +23,7 @@ class Variant(Struct, frozen=True):
 
 
 class Rule(Struct, frozen=True):
-    """A rule. Its section is from the extended Raft paper, unless it says "dissertation" or "etcd"."""
+    """A rule of Raft. `section` refers to the extended Raft paper, unless it begins with "dissertation" or "etcd"."""
 
     id: str
     section: str

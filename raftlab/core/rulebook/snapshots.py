@@ -1,4 +1,4 @@
-"""The rules of snapshots (7)."""
+"""The rules of snapshots (section 7)."""
 
 from __future__ import annotations
 
@@ -34,4 +34,3 @@ SNAPSHOTS: tuple[Rule, ...] = (
         "Log Matching",
     ),
 )
-"""The rules of snapshots have no broken variants yet."""

@@ -1,8 +1,8 @@
 """Check the invariants in a recording. A recording shows the states of the nodes, but no messages.
 
 Many things can happen between two states of a node, in an unknown order. So these rules compare states, and not events.
-A rule reports only what no correct Raft can show. If a violation needs a `Claim`, the violation counts only if the
-recording supports this claim.
+A rule reports only states that are impossible in a correct Raft. Some rules need an assumption (a `Claim`), for example
+that no line is missing. Such a rule counts only if the assumption is true for the recording.
 """
 
 from __future__ import annotations

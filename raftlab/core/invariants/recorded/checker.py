@@ -1,4 +1,4 @@
-"""Check each state with the rules. For one recorded line, causes are checked before their effects."""
+"""Run all rules on each recorded state. Within one state, votes are checked before logs, and logs before commits."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ if TYPE_CHECKING:
 
 
 def check_states(states: Sequence[State], claims: set[Claim]) -> list[Violation]:
-    """Return the first violation of each rule, the earliest first. Remove the claims that the states disprove."""
+    """Return the first violation of each rule, the earliest first. Remove false assumptions from `claims`."""
     found = Findings(claims, states)
     elections = Elections(found, states)
     logs = Logs(found, elections, states)
@@ -27,7 +27,7 @@ def check_states(states: Sequence[State], claims: set[Claim]) -> list[Violation]
                 disks.killed_us.setdefault(state.node, state.at_us)
             continue
         if not old.line and logs.commits and Claim.ORDER in claims:
-            claims.discard(Claim.VOTERS)  # A node that appears after a commit can be a new voter.
+            claims.discard(Claim.VOTERS)  # A node that first appears after a commit may have joined the cluster later.
         if not old.line and state.commit and not logs.commits:
             claims.discard(Claim.EVERY_CHANGE)  # The recording begins in the middle of a run.
         if state.restarted:

@@ -1,4 +1,4 @@
-"""Saved Before Seen and Persistent State: the term, the vote and the log must survive a crash (Figure 2)."""
+"""Check that the term, the vote and the log survive a crash (Saved Before Seen, Persistent State; Figure 2)."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ if TYPE_CHECKING:
     from raftlab.core.invariants.recorded.logs import Logs
 
 _KILL_US: Final = 5_000
-"""A test first disconnects a node's network and disk. At most this much later, the test kills the node."""
+"""A test first disconnects a node's network and disk. It kills the node at most this many microseconds later."""
 
 
 class Disks:
@@ -24,10 +24,10 @@ class Disks:
         self._found, self._elections, self._logs = found, elections, logs
 
     def unsaved(self, state: State) -> None:
-        """Report a state that is not on disk."""
+        """Report a node that has changed its term, vote or log without saving the change."""
         old, node = state.previous, state.node
         if state.has_new_snapshot or state.restarted or not state.term:
-            return  # A Raft often saves snapshots in separate code, which doesn't call the recorder.
+            return  # Many implementations save snapshots in code that doesn't call the recorder.
         if state.role is LEADER and state.added and state.term == old.term:
             return  # A leader can save its entries while it sends them (dissertation 10.2.1). See `committed`.
         if state.has_new_vote and state.vote == node:
@@ -50,7 +50,7 @@ class Disks:
         )
 
     def committed(self, state: State) -> None:
-        """Check that a leader doesn't need its own unsaved copy for the majority."""
+        """Check that a leader doesn't commit an entry by counting its own copy before this copy is on disk."""
         if not state.unsaved or state.role is not LEADER or not (entry := state.log.entry(state.commit)):
             return
         storing = state.since(entry)
@@ -79,7 +79,7 @@ class Disks:
             )
 
     def restarted(self, state: State) -> None:
-        """Check that a node still has its term, its vote and its log."""
+        """Check that a node still has its term, its vote and its log after a restart."""
         old, node, entry = state.previous, state.node, state.deleted
         if self._lost_nothing_important(state, self.killed_us.pop(node, state.at_us)):
             return
@@ -102,14 +102,14 @@ class Disks:
                     else stored("{node} has voted for {vote} in term {term}.", node=node, vote=old.vote, term=old.term),
                 ),
                 Proof(state, "vote", stored("{node} restarts without this vote.", node=node)),
-                # In some Rafts, a node changes its vote when it hears from the leader.
+                # In some implementations, a node changes its vote when it hears from the leader.
                 # So in a term with a leader, a missing line could explain the lost vote.
                 needs=(Claim.EVERY_CHANGE,) if state.term in self._elections.leaders else (),
             )
         elif state.log.last_index < old.log.snapshot_index:
             self._lost_entry(state, state.log.last_index + 1)
         elif entry is not None and not state.log.snapshot_index > old.log.snapshot_index:
-            # The first line after a restart can come late. By then, a leader can have made the node delete the entry.
+            # The first line after a restart can come late. By then, a leader may have replaced the entry.
             if entry.index <= old.commit or (state.term == old.term and self._logs.leader_has(state.term, entry)):
                 self._lost_entry(state, entry.index)
             elif state.term == old.term and not state.added and state.term not in self._elections.leaders:
@@ -126,7 +126,7 @@ class Disks:
         )
 
     def _lost_nothing_important(self, state: State, killed_us: int) -> bool:
-        """Return whether the node is back in an earlier state, and no node has relied on the changes since then."""
+        """Return whether a restarted node has lost only recent changes that no other node relied on."""
         old, lost = state.previous, []
         while _saved(old) != _saved(state):
             if not old.line or old.restarted or not self._can_be_lost(old, state, 0 < killed_us - old.at_us < _KILL_US):

@@ -1,4 +1,4 @@
-"""Monotonic Term, Vote Once, Vote Up To Date, Candidate Term, Step Down, Election Quorum and Election Safety."""
+"""Check the rules of terms, votes and leaders in a recording."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ if TYPE_CHECKING:
     from collections.abc import Sequence
 
 _LATE_US: Final = 100_000
-"""A vote can appear after the election is won. After this time, it is probably only a reaction to a heartbeat."""
+"""Some implementations store the leader's name as their vote. A vote this long after the election suggests that."""
 
 
 class Elections:
@@ -33,7 +33,7 @@ class Elections:
                 self.voters[state.term, state.vote].setdefault(state.node, state)
 
     def changed(self, state: State) -> None:
-        """Check a new term, vote or role."""
+        """Check a state in which the node's term, vote or role has changed."""
         old, node, term = state.previous, state.node, state.term
         if term < old.term and not state.restarted:
             self._found.add(
@@ -51,7 +51,7 @@ class Elections:
         old, node, term, vote = state.previous, state.node, state.term, str(state.vote)
         skips_term = vote == node and term > old.term + 1 and old.line
         if skips_term or (vote not in self.voters[term, vote] and vote != old.vote):
-            self._found.claims.discard(Claim.EVERY_CHANGE)  # A line of the candidate is missing.
+            self._found.claims.discard(Claim.EVERY_CHANGE)  # The recording lacks a line from the candidate.
         leader = self.leaders.get(term)
         needs: tuple[Claim, ...] = ()
         if vote != node and state.added:
@@ -146,16 +146,16 @@ class Elections:
             )
 
     def _against(self, leader: State) -> set[str]:
-        """Return the nodes whose lines show that they have not elected this leader."""
+        """Return the nodes that certainly didn't vote for this leader in its term."""
         term = leader.term
         others = {node for rival in self._nodes - {leader.node} for node in self.voters.get((term, rival), ())}
         later = self._found.next_states(leader)
         return others | {it.node for it in later if it.term < term or (it.term == term and it.vote is None)}
 
     def _old_vote(self, leader: State) -> Proof | None:
-        """Return a vote for this leader from the term before, if nobody won that term.
+        """Return a vote that this leader got in the previous term, if nobody won that term. Otherwise, return None.
 
-        The answer with this old vote can have arrived late.
+        Perhaps this old vote arrived late, and the leader counted it by mistake.
         """
         node, term = leader.node, leader.term - 1
         voters = self._found.nodes_until(leader, self.voters[leader.term, node]) | {node}

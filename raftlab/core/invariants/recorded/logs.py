@@ -1,4 +1,4 @@
-"""The rules for storing, deleting and committing entries."""
+"""Check how the nodes of a recording store, delete and commit entries."""
 
 from __future__ import annotations
 
@@ -36,7 +36,7 @@ class Logs:
                 self._copies[entry.index, entry.term].setdefault(state.node, state)
 
     def copies(self, entry: Entry, now: State) -> int:
-        """Return how many nodes can have stored an entry before the state `now`."""
+        """Return the number of nodes that have, or may have, stored an entry before the state `now`."""
         return len(self._found.nodes_until(now, self._copies[entry.index, entry.term]))
 
     def leader_has(self, term: int, entry: Entry) -> bool:
@@ -139,7 +139,7 @@ class Logs:
             self.leader_has(state.term, entry) and not state.has_new_snapshot and state.log.term_at(index) != entry.term
         ):
             text = stored("{node} deletes entry {index}, but its leader has the same entry.", node=node, index=index)
-            # If the term has changed, lines can be missing. Another leader could have deleted the entry in them.
+            # If the term has changed, lines can be missing. In that gap, another leader may have deleted the entry.
             needs = () if state.term == old.term else (Claim.EVERY_CHANGE,)
             self._found.add("Needless Truncation", text, has, deletes, needs=needs, index=index)
         if index <= old.commit:
@@ -288,9 +288,9 @@ class Logs:
 
 
 def commands_differ(one: str, other: str) -> bool:
-    """Return whether two texts can't be the same command.
+    """Return whether two texts are certainly different commands.
 
-    After the network has carried a command, its text can have other memory addresses, brackets or order of keys.
+    Two nodes can print the same command differently. So memory addresses, brackets and the order of words are ignored.
     """
     if not one or not other or max(len(one), len(other)) == _CUT_AT:
         return False

@@ -1,4 +1,4 @@
-"""The state of a node in one line of a recording, and what the rules find out about such states."""
+"""The recorded states of nodes, and the violations that the rules find in these states."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ _WRITING_US: Final = 900
 
 
 class Claim(Enum):
-    """An assumption that a rule needs, and that is true only for some recordings."""
+    """An assumption about a recording. Some rules are valid only if the assumption is true."""
 
     EVERY_CHANGE = auto()  # Each new term, vote and entry has a line.
     NUMBERED = auto()  # The numbers in the lines prove that no line is missing.
@@ -25,7 +25,7 @@ class Claim(Enum):
     ORDER = auto()  # The lines of different nodes are in their true order.
     VOTERS = auto()  # The nodes of the recording are the voters, from the start to the end.
     VOTES = auto()  # The lines show each node's vote.
-    ONLY_VOTES = auto()  # `vote` is always a real vote. Some Rafts also store the leader's name there.
+    ONLY_VOTES = auto()  # `vote` is always a real vote, and never just the name of the known leader.
     ENTRIES = auto()  # The lines list all entries.
 
 
@@ -54,12 +54,12 @@ class State(Struct, gc=False):
 
     @property
     def has_new_vote(self) -> bool:
-        """Whether the node has a vote that its previous state didn't have in this term."""
+        """Whether the node has voted since its previous state."""
         return self.vote is not None and (self.vote != self.previous.vote or self.term != self.previous.term)
 
     @property
     def has_new_snapshot(self) -> bool:
-        """Whether the log begins at another index than before."""
+        """Whether the node's snapshot index has changed since its previous state."""
         return self.log.snapshot_index != self.previous.log.snapshot_index
 
     def since_vote(self) -> State:
@@ -78,7 +78,7 @@ class State(Struct, gc=False):
 
 
 class Proof(Struct, frozen=True):
-    """A state that proves something, the field of its line that matters, and a sentence about it."""
+    """One piece of evidence for a violation: a state, the important field of its line, and a sentence about it."""
 
     state: State
     field: str
@@ -86,7 +86,7 @@ class Proof(Struct, frozen=True):
 
 
 class Violation(Struct, frozen=True):
-    """A broken rule. The rule breaks in the state of the last proof. `index` names the entry concerned, or is 0."""
+    """A broken rule with its evidence. `index` is the log index that the violation is about, or 0."""
 
     invariant: str
     text: str
@@ -100,7 +100,7 @@ class Violation(Struct, frozen=True):
 
 
 class Findings:
-    """The violations so far. A later line can still disprove a claim that a violation needs."""
+    """Collects possible violations. A violation is dropped if a later line shows that its assumptions are false."""
 
     def __init__(self, claims: set[Claim], states: Sequence[State]) -> None:
         self.claims = claims
@@ -111,18 +111,21 @@ class Findings:
         self._found: dict[tuple[str, tuple[Claim, ...]], Violation] = {}
 
     def add(self, invariant: str, text: str, *proofs: Proof, needs: tuple[Claim, ...] = (), index: int = 0) -> None:
-        """Record a violation. A violation with an `index` also needs Claim.ENTRIES."""
+        """Record a violation, which counts only if the claims in `needs` are true.
+
+        A violation with an `index` also needs Claim.ENTRIES.
+        """
         violation = Violation(invariant, text, tuple(it for it in proofs if it.state.line), index)
         self._found.setdefault((invariant, (*needs, Claim.ENTRIES) if index else needs), violation)
 
     def has(self, invariant: str) -> bool:
-        """Return whether a rule about entries is broken already. Then the caller can skip the search for a proof."""
+        """Return whether this rule about entries already has a violation. Then the caller can skip a slow check."""
         return (invariant, (Claim.ENTRIES,)) in self._found
 
     def nodes_until(self, now: State, states: dict[str, State]) -> set[str]:
-        """Return the nodes whose state in `states` can have come before the state `now`.
+        """Return the nodes that may have reached their state in `states` before the state `now`.
 
-        A node can send its answer a moment before it writes its line.
+        A slightly later line also counts, because a node can send its answer just before it writes the line.
         """
         if Claim.ORDER not in self.claims:
             return set(states)
@@ -133,19 +136,19 @@ class Findings:
         }
 
     def next_states(self, now: State) -> list[State]:
-        """Return for each node its first state that surely comes after `now`, if the node has such a state."""
+        """Return each node's first state that is certainly later than `now`. Leave out nodes without such a state."""
         key = attrgetter("line" if Claim.ORDER in self.claims else "term")
         return [it[at] for it in self._by_node.values() if (at := bisect_right(it, key(now), key=key)) < len(it)]
 
     def proves_minority(self, against: set[str]) -> bool:
-        """Return whether missing lines can't explain a minority.
+        """Return whether the recording proves that there was no majority, even if some lines are missing.
 
-        `against` has the nodes that surely didn't give the vote or store the entry.
+        `against` has the nodes that certainly didn't vote for the leader, or didn't store the entry.
         """
         if Claim.NUMBERED in self.claims:
             return True
-        # A majority needs the true number of nodes. If a node's first line is past term 0, the recording began late.
-        # Then whole nodes can be missing from it.
+        # If a node's first line has a term above 0, the recording began late.
+        # Then some nodes can be missing from the recording, and the size of a majority is unknown.
         nodes = self._by_node.values()
         if 2 * len(against) > len(nodes) and not any(it[0].term for it in nodes if it):
             return True
@@ -153,7 +156,7 @@ class Findings:
         return False
 
     def proven(self) -> list[Violation]:
-        """Return the first violation of each rule, among those whose claims are true."""
+        """Return the first violation of each rule. Ignore violations that need a false assumption."""
         first: dict[str, Violation] = {}
         for (invariant, needs), violation in self._found.items():
             if self.claims.issuperset(needs):
