@@ -1,11 +1,11 @@
-"""Says what went wrong in a cluster, which lines prove it, and what to do first.
+"""Find out what went wrong in a cluster, which log lines prove it, and what to do first.
 
-1. `signs` picks the events that matter. The files in `playbook` say what a system's warnings mean.
-2. `history` works out who led, who was down, and who had no leader.
-3. `chains` tries each kind of trouble in `playbook/kinds.yaml`, with its `conditions`. A cause hides its effects.
+1. `signs` picks the events that matter, called signs. The files in `playbook` say what a system's warnings mean.
+2. `history` works out which nodes were leaders, were down or had no leader, and when.
+3. `chains` looks for each kind of trouble in `playbook/kinds.yaml`. It reports a cause, and leaves out its effects.
 4. `answer` fills in the sentences, and `rendering` writes them as text or Markdown.
 
-Only events are read, so a saved trace gives the same answer as its log files.
+The diagnosis reads only events, so a saved trace gives the same answer as its log files.
 """
 
 from __future__ import annotations

@@ -1,4 +1,4 @@
-"""Turns cases into sentences. A sentence with a value that the files don't show is left out."""
+"""Describe the trouble that `chains` found. Leave out each sentence that needs a value which the files don't show."""
 
 from __future__ import annotations
 
@@ -39,9 +39,9 @@ _ABOUT_REMOVALS: Final = (
     "needed-voter-removed",
 )
 _NO_FAILED_STARTS: Final = ("down", "started", "leads")
-"""Kinds with these signs are about a stop or a restore. New flags are normal there."""
+"""Trouble that begins with one of these events is about a stop or a restore. New flags are normal then."""
 _NEED_NO_FLAG: Final = ("rolling-restart", "forced-new-cluster")
-"""These kinds have their explanation, so no other new flag is a suspect."""
+"""These kinds of trouble already have an explanation, so the advice doesn't suspect a new flag."""
 _RIGHT_AFTER: Final = 60 * SECOND
 _COMMAND_SIGNS: Final = ("voters", "removed", "address-updated")
 _VALUE: Final = re.compile(r"\{(\??)([a-z_.]+)\}")
@@ -55,7 +55,7 @@ _CHOICE: Final = re.compile(r"\[([\w' ]+)\|([\w' ]+)\]|<(\w+):([\w' ]+)\|([\w' ]
 
 
 class Step(Struct, frozen=True):
-    """One thing that happened, and the line that proves it. `when` is the time in words."""
+    """A step is one thing that happened, with the file and line that prove it. `when` is the time as text."""
 
     text: str
     event: int
@@ -66,7 +66,7 @@ class Step(Struct, frozen=True):
 
 
 class Finding(Struct, frozen=True):
-    """One cause with its effects. `main` is the event of the most important step."""
+    """A finding describes one cause and its effects. `main` is the trace position of the most important step."""
 
     kind: str
     headline: str
@@ -80,10 +80,10 @@ class Finding(Struct, frozen=True):
 
 
 class Diagnosis(Struct, frozen=True):
-    """The findings, the most important one first. `healthy` is None if the files can't tell.
+    """A diagnosis has all findings, the most important one first. `healthy` is None if the files show too little.
 
-    `remarks` names the state at the end, missing files and wrong clocks.
-    Without findings, `headline` is the whole answer.
+    `remarks` has sentences about the state at the end, missing files and wrong clocks. If there are no findings,
+    `headline` is the whole answer.
     """
 
     healthy: bool | None
@@ -91,16 +91,16 @@ class Diagnosis(Struct, frozen=True):
     findings: tuple[Finding, ...] = ()
     remarks: str = ""
     missing: tuple[str, ...] = ()
-    """The voters that have no lines in the files."""
+    """These voters have no lines in the files."""
 
     @property
     def is_broken(self) -> bool:
-        """Whether a rule of Raft is broken."""
+        """Return whether a finding shows that a rule of Raft is broken."""
         return any(it.kind in ("broken-rule", "two-leaders") for it in self.findings)
 
 
 def history_of(timeline: Timeline, broken: Sequence[Broken] = ()) -> History:
-    """Return the signs of a whole trace."""
+    """Pick the events that matter from a whole trace, and return them as a `History`."""
     simulated = len(timeline) > 1 and timeline.header.unit == "us" and timeline.origin(1) is None
     system = system_of("simulator" if simulated else timeline.header.source)
     return History(timeline, read_signs(timeline, system, broken), simulated=simulated)
@@ -109,13 +109,13 @@ def history_of(timeline: Timeline, broken: Sequence[Broken] = ()) -> History:
 def diagnose(
     timeline: Timeline, name: str = "trace", broken: Sequence[Broken] = (), history: History | None = None
 ) -> Diagnosis:
-    """Say what went wrong in a trace.
+    """Return what went wrong in a trace, and what to do about it.
 
     Args:
-        timeline: the whole trace.
-        name: the file of the trace, for events that come from no log file.
-        broken: the broken rules that the checker found.
-        history: the result of `history_of`, if the caller has it already.
+        timeline: This must be the whole trace.
+        name: A step shows this file name if its event doesn't come from a log file.
+        broken: The checker has found these broken rules.
+        history: Pass the result of `history_of` if you already have it.
     """
     if timeline.header.source == OWN_RAFT:
         from raftlab.diagnose.own_raft import diagnose_recording
@@ -140,7 +140,7 @@ def diagnose(
 
 
 def diagnose_clusters(timelines: dict[str, Timeline]) -> Diagnosis:
-    """Say that the files are from several clusters, and who leads them. `timelines` has a trace for each cluster ID."""
+    """Report that the files come from several clusters. `timelines` maps each cluster ID to its trace."""
     kind, system = kinds()["several-clusters"], system_of("etcd-log")
     steps: list[Step] = []
     nodes: set[str] = set()
@@ -161,7 +161,10 @@ def diagnose_clusters(timelines: dict[str, Timeline]) -> Diagnosis:
 
 
 def fill(choices: Sentences, values: dict[str, Any]) -> str:
-    """Translate the first sentence whose values are all known, or return "". kinds.yaml explains the brackets."""
+    """Translate and fill in the first sentence whose values are all known. Return "" if there is no such sentence.
+
+    The top of kinds.yaml explains the brackets in a sentence.
+    """
 
     def choose(found: re.Match[str]) -> str:
         if found[1]:
@@ -176,7 +179,10 @@ def fill(choices: Sentences, values: dict[str, Any]) -> str:
 
 
 def _tidy(text: str) -> str:
-    """Repair what values can do to a sentence: a period without a length, a small first letter, or a needless space."""
+    """Correct a sentence after its values are filled in: "from 10:00:05 to 10:00:05" becomes "at 10:00:05".
+
+    Also add a missing capital letter, and remove spaces between Chinese words.
+    """
     for time in re.findall(r"\d\d:\d\d:\d\d", text):
         for period, moment in _NO_PERIODS.items():
             text = text.replace(period.format(time=time), moment.format(time=time))
@@ -191,7 +197,7 @@ def _words(value: object) -> str:
         text = text[:-1]
     if len(text) <= _LONGEST_VALUE:
         return text
-    start, end = re.sub(r" \S{0,30}$", "", text[:100]), re.sub(r"^\S{0,30} ", "", text[-50:])  # whole words
+    start, end = re.sub(r" \S{0,30}$", "", text[:100]), re.sub(r"^\S{0,30} ", "", text[-50:])  # Don't cut a word.
     return f"{start} … {end}"
 
 
@@ -200,7 +206,7 @@ def _times(count: int) -> str:
 
 
 class _Writer:
-    """Writes the sentences about one trace."""
+    """This class writes the sentences of the diagnosis for one trace."""
 
     def __init__(self, timeline: Timeline, name: str, history: History, system: System) -> None:
         self.timeline, self.name, self.history, self.system = timeline, name, history, system
@@ -210,10 +216,10 @@ class _Writer:
         self.voters = set(voters)
         self.missing = [node for node in voters if node not in history.files]
         self.ending = state_at_the_end(history)
-        self.repeats: set[int] = set()  # the events of steps that only count a fatal error
+        self.repeats: set[int] = set()  # The steps at these positions only count how often a fatal error was logged.
 
     def joined(self, groups: list[list[Case]]) -> Finding:
-        """Describe the same trouble of several nodes once. Each group has the cases of one node."""
+        """Return one finding for several nodes that have the same trouble. Each group has the cases of one node."""
         found = [self.finding(cases) for cases in groups]
         first, nodes = found[0], sorted({node for it in found for node in it.nodes})
         if len(found) == 1 or len(nodes) == 1:
@@ -233,7 +239,10 @@ class _Writer:
         )  # fmt: skip
 
     def finding(self, cases: list[Case]) -> Finding:
-        """Describe one of several equal cases: the last one if it hasn't ended, otherwise the longest."""
+        """Return one finding for trouble that can repeat. Describe the last case if it hasn't ended.
+
+        Otherwise prefer a case in which the leader changed, and then the longest case.
+        """
         has_ended = "back" in cases[-1].marks or all("back" not in it.marks for it in cases)
         case = (
             max(cases, key=lambda it: ("new_leader" in it.marks, it.end_us - it.start_us)) if has_ended else cases[-1]
@@ -257,7 +266,7 @@ class _Writer:
             again = tr("This happened {count:,} times, first at {time}.")
             first_us = min(it.first.at_us if kind.sign == "higher-term" else it.start_us for it in cases)
             effect = sentences(effect, again.format(count=len(cases), time=self._time(first_us)))
-        # A command is copied into a shell, so it gets only harmless words from the log file.
+        # Users copy commands into a shell, so only harmless words from the log file can go into a command.
         words = {key: it if re.fullmatch(r"[\w./:@-]+", str(it)) else key.upper() for key, it in values.items()}
         actions = tuple(
             Action(text, fill(it.command, words), fill(it.reason, values))
@@ -270,9 +279,10 @@ class _Writer:
         )  # fmt: skip
 
     def with_changes(self, finding: Finding) -> Finding:
-        """Add recent changes, and sort the steps by time. They come with the most important one first.
+        """Add recent changes, such as a new flag, to the steps of a finding. Then sort the steps by time.
 
-        The nearest change always gets a step. If a change is suspect, the first advice is to check it.
+        The given steps must be sorted by importance, because only `MOST_STEPS` of them stay. If a change could be the
+        cause, the first advice is to check this change.
         """
         main_us = self.timeline.time_of(finding.main)
         changes = changes_before(self.history, finding.from_us, main_us + MOMENT) if self.history.is_etcd else []
@@ -287,7 +297,7 @@ class _Writer:
             text = tr("Ask if this change was a mistake. {change}", change=sentences(*suspects))
             reason = tr("The files don't prove that it is the cause.")
             finding = replace(finding, do_first=(Action(text, "", reason), *finding.do_first))
-        # Each node logs a command, so a step can already have it from another file.
+        # Every node logs a membership change, so the finding can already have this step from another file.
         events = {it.event for it in finding.steps}
         told = [it.at_us for name in _COMMAND_SIGNS for it in self.history.all(name) if it.position in events]
         new = [it for it in steps if all(abs(it.at_us - at_us) > MOMENT for at_us in told)]
@@ -296,14 +306,17 @@ class _Writer:
         return replace(finding, steps=tuple(sorted(kept, key=lambda it: (it.at_us, it.event))))
 
     def _suspects(self, finding: Finding, changes: list[Change]) -> list[Change]:
-        """Return the flags that the node got right before its trouble. For a mere symptom, any change counts."""
+        """Return the changes that could have caused the trouble, usually flags that a node got just before.
+
+        If the finding names only a symptom, any kind of change can be the cause.
+        """
         kind, main = kinds()[finding.kind], self.timeline.event(finding.main)
         nodes = finding.nodes or (() if kind.symptom else self.history.files)
         own = [it for it in changes if it.is_new_flag and it.sign.node in nodes]
         recent = [it for it in own if self._has_just_started(it.sign, main.at_us)]
         if recent and kind.sign not in _NO_FAILED_STARTS and finding.kind not in _NEED_NO_FLAG:
             return recent[:3]
-        # If the last added node has answered or replaces this node, the membership commands did what they should.
+        # A membership change worked if the last added node has answered, or has replaced the node with the trouble.
         answered = {*self.history.files, *(it.peer for it in self.history.all("connected"))}
         commands = [it for it in changes if it.sign.name == "voters"]
         if last := max(commands, key=lambda it: it.sign.at_us, default=None):
@@ -314,14 +327,17 @@ class _Writer:
         return changes[:1] if kind.symptom else []
 
     def _has_just_started(self, start: Sign, at_us: int) -> bool:
-        """Whether the start is recent, and its process has logged no end before this time."""
+        """Return whether the node started in the minute before `at_us`, and logged no signal or fatal error since."""
         if start.at_us < at_us - _RIGHT_AFTER:
             return False
         lines = self.history.all("line", start.node, start.at_us, at_us - MOMENT)
         return not any(it.name == "signal" or it.values.get("fatal") for it in lines)
 
     def without_findings(self) -> Diagnosis:
-        """Say in one line that all is well, or why the files can't tell. "Healthy" needs a leader at the end."""
+        """Return the diagnosis if no trouble was found.
+
+        It says "healthy" only if the files show a leader at the end.
+        """
         history = self.history
         leader = None if self.ending["no_leader"] else history.last("new-leader")
         searches = history.all("search", start_us=leader.at_us) if leader else []
@@ -357,7 +373,7 @@ class _Writer:
         return Diagnosis(healthy, sentences(*said, self.remarks()), missing=self.surely_missing())
 
     def last_state(self, findings: Sequence[Finding]) -> str:
-        """Say if the cluster works at the end, and name removed nodes that no finding is about."""
+        """Return sentences about the cluster at the end: its leader, and the nodes that are down or were removed."""
         history = self.history
         if history.simulated:
             return ""
@@ -381,7 +397,7 @@ class _Writer:
         # A node without a name, or with only an address, can be one of the missing voters.
         if any(it.startswith(UNNAMED) or (":" in it and it not in self.history.voters()) for it in self.history.files):
             return ()
-        # A file of a node that is no known voter can belong to a voter that has only an ID.
+        # If raftlab knows only the ID of a voter, the file of any unknown node can belong to this voter.
         if not self.voters.issuperset(self.history.files):
             return tuple(it for it in self.missing if not re.fullmatch("[0-9a-f]{8,}", it))
         return tuple(self.missing)
@@ -436,7 +452,7 @@ class _Writer:
         return values
 
     def step(self, text: str, sign: Sign, at_us: int) -> Step:
-        """Return a step with the line that proves the sign."""
+        """Return a step with this text, and with the file and line that prove the event `sign`."""
         proof = sign.values.get("proof", sign.position)
         origin = None if self.is_live else self.timeline.origin(proof)
         file, line = (origin.file, origin.line) if origin else (self.name, sign.position + 2)

@@ -1,4 +1,4 @@
-"""One case of trouble: its signs, and the moments around them that its steps can name."""
+"""Collect the events that belong to one case of trouble, such as one crash of n1."""
 
 from __future__ import annotations
 
@@ -17,10 +17,11 @@ _FAILED_AT_A_PLACE: Final = re.compile(r"(fail|cannot|could not|unable).*([\s\"]
 
 
 class Case:
-    """Signs of one kind about one node, close in time.
+    """A case is one occurrence of trouble. `signs` has its events, which are of one kind and close in time.
 
-    `values` fill the sentences, and `marks` are the moments for the steps. Conditions add to both.
-    `nodes` are the nodes whose other trouble in this time the case explains.
+    `values` has the values for the sentences. `marks` gives names to related events, such as "stop" or "back" (the
+    trouble ends). The functions in `conditions` add to both. The case can also explain other trouble of the nodes in
+    `nodes`.
     """
 
     def __init__(self, kind: str, node: str, signs: list[Sign], history: History) -> None:
@@ -41,21 +42,21 @@ class Case:
             self.mark_new_leader(node)
 
     def mark(self, name: str, sign: Sign | None) -> bool:
-        """Give a moment a name. Return whether there is such a moment."""
+        """Store `sign` in `marks` under this name, and return True. Return False if `sign` is None."""
         if sign:
             self.marks[name] = sign
         return sign is not None
 
     def is_majority(self, count: int) -> bool:
-        """Whether so many nodes are surely a majority."""
+        """Return whether `count` nodes are a majority. Return False if the voters are unknown."""
         return bool(self.voters) and 2 * count > len(self.voters)
 
     def mark_new_leader(self, old: str) -> None:
-        """If the leader `old` lost its role in this time, mark the election, the new leader and the step down."""
+        """If another node replaced the leader `old` during this case, add the events of this change to `marks`."""
         history = self.history
         leaders = history.all("new-leader", "", self.start_us - MOMENT, self.end_us + 3 * SECOND)
         new = next((it for it in leaders if it.peer == old and not is_handover(history, it)), None)
-        # Slow writes can go on for hours. Only one at the time of the election is its cause.
+        # Slow writes can go on for hours. A slow write explains an election only if both happen at the same time.
         slow = [it for it in self.signs if "took" in it.values]
         if new and slow and not any(it.start_us - SECOND <= new.at_us <= it.end_us + 3 * SECOND for it in slow):
             return
@@ -65,14 +66,17 @@ class Case:
             self.mark("step_down", history.first("higher-term", old, new.at_us - SECOND, self.end_us + 3 * SECOND))
 
     def warning(self) -> Sign | None:
-        """Return the warning just before a fatal line, if it names a file or an address that the node can't use."""
+        """Return the warning just before a fatal error, if this warning names a path or an address that failed."""
         if not self.first.values.get("fatal"):
             return None
         signs = self.history.all("error", self.first.node, self.first.at_us - SECOND, self.first.at_us)
         return next((it for it in reversed(signs) if _FAILED_AT_A_PLACE.search(it.values["text"][:500])), None)
 
     def _mark_restart(self) -> None:
-        """Mark the stop and the start just before the trouble. After a fatal error, mark the next good start."""
+        """Add the node's stop and start just before the trouble to `marks`.
+
+        After a fatal error, also add a later start that worked, as "back".
+        """
         history, at_us = self.history, self.first.at_us
         stop = history.period("down", self.node, at_us - 1, _AFTER_A_START)
         if stop:
@@ -87,7 +91,7 @@ class Case:
 
 
 def is_handover(history: History, new: Sign) -> bool:
-    """Whether the old leader gave its role to the new one."""
+    """Return whether the old leader transferred its leadership to the new leader on purpose."""
     asked = history.last("handover", new.peer, new.at_us - 2 * SECOND, new.at_us + SECOND)
     election = history.last("election", new.node, end_us=new.at_us)
     return bool((asked and asked.peer == new.node) or (election and election.values.get("planned")))

@@ -1,4 +1,4 @@
-"""Finds the cases of all kinds. A sign that an earlier cause explains starts no case of its own."""
+"""Find all cases of trouble. If another case explains an event, this event starts no new case."""
 
 from __future__ import annotations
 
@@ -27,7 +27,7 @@ _AFTER_EFFECTS: Final = {
     "error": 8 * SECOND,
     "stranger": _MINUTE,
 }
-"""So long after its cause a sign can still come. For other signs it is 3 s."""
+"""Each of these events can still come this long after its cause has ended. For other events, the limit is 3 s."""
 
 _PAUSES: Final = ("paused", "paused-leader", "paused-follower", "paused-voter")
 _TOGETHER: Final = {
@@ -41,7 +41,7 @@ _TOGETHER: Final = {
 }
 _RESTARTS: Final = ("stopped", "killed", "rolling-restart")
 _ANSWERS: Final = ("certificate-expired", "certificate-early", "tls-rejected", "plain-http", "returning-node")
-"""In these kinds, the node that has the trouble answers the others."""
+"""In these kinds of trouble, the affected node still answers the other nodes."""
 _INCLUDES: Final = {
     "plain-http": "trusts-nobody",
     "each-alone": "restored",
@@ -55,11 +55,11 @@ _INCLUDES: Final = {
     "own-certificate": "no-majority",
     "trusts-nobody": "no-majority",
 }
-"""For a kind, another kind that says nothing new about the same nodes."""
+"""If the main finding has the kind on the left, the kind on the right says nothing new about the same nodes."""
 
 
 def find_cases(history: History) -> list[Case]:
-    """Return the cases in the order of kinds.yaml. Trouble that is over or minor can come later."""
+    """Return all cases in the order of kinds.yaml, but move minor or finished trouble further back."""
     found: list[Case] = []
     for name, kind in kinds().items():
         signs = history.all(kind.sign or name)
@@ -85,7 +85,7 @@ def find_cases(history: History) -> list[Case]:
 
 
 def _is_a_silent_voter(case: Case, searches: list[Case]) -> bool:
-    """Whether the case only says that a node doesn't answer, and a lost majority right after it names this node."""
+    """Return whether the case only says that a node doesn't answer, and a "no-majority" case says this too."""
     if case.kind not in ("unreachable", "connection-broke") or "new_leader" in case.marks:
         return False
     near = (it for it in searches if 0 <= it.start_us - case.start_us < 2 * OLD_NEWS and case.end_us <= it.end_us)
@@ -93,7 +93,7 @@ def _is_a_silent_voter(case: Case, searches: list[Case]) -> bool:
 
 
 def _answers_soon(case: Case, answers: list[Case]) -> bool:
-    """Whether the case only says that a node doesn't answer, and its answer soon after is a finding of its own."""
+    """Return whether the case only says that a node doesn't answer, and a case in `answers` soon shows the reason."""
     if case.kind not in ("unreachable", "connection-broke") or "new_leader" in case.marks:
         return False
     near = (it for it in answers if it.node == case.node and 0 <= it.first.at_us - case.start_us < _MINUTE // 2)
@@ -101,17 +101,20 @@ def _answers_soon(case: Case, answers: list[Case]) -> bool:
 
 
 def _ends_for_a_restore(case: Case) -> bool:
-    """Whether a node ends, and starts from a restored snapshot within a minute. A restore needs this stop."""
+    """Return whether a node was killed for a restore: it starts from a restored snapshot within a minute."""
     if case.kind != "killed":
         return False
-    # A restore can change the ID. If the files show only the old ID and no name, the start seems to be another node's.
+    # A restore can change the ID. If the node has no name, its next start seems to belong to another node.
     node = "" if re.fullmatch("[0-9a-f]{8,}", case.node) and "back" not in case.marks else case.node
     start = case.history.first("started", node, case.start_us, case.start_us + _MINUTE)
     return bool(start and start.values.get("restored"))
 
 
 def _add_to_stalls(search: Case, stalls: list[Case]) -> bool:
-    """If pauses or slow disks of other nodes left a node without a majority, note this in their cases."""
+    """Return whether pauses or slow disks of other nodes explain why a node found no majority.
+
+    If so, add this effect to their cases in `stalls`.
+    """
     if search.kind not in ("cut-off", "no-majority") or not search.voters:
         return False
     causes = [it for it in stalls if it.node != search.node and _covers(it, search)]
@@ -125,33 +128,34 @@ def _add_to_stalls(search: Case, stalls: list[Case]) -> bool:
 
 
 def _covers(stall: Case, search: Case) -> bool:
-    """Whether a node stands still when the search for a leader begins, and its trouble lasts about as long."""
+    """Return whether a pause or a slow disk lasts for about the whole time in which another node has no leader."""
     if "back" not in search.marks or search.end_us > stall.end_us + 5 * SECOND:
         return False
     if stall.kind == "slow-disk":
         times = search.start_us, (search.start_us + search.end_us) // 2
         return all(any(it.start_us - SECOND <= at <= it.end_us + SECOND for it in stall.signs) for at in times)
-    late_us = OLD_NEWS if stall.kind == "paused-follower" else SECOND  # only a timeout shows this pause
+    # Only a timeout shows a follower's pause, so the pause seems to begin late.
+    late_us = OLD_NEWS if stall.kind == "paused-follower" else SECOND
     return stall.start_us - late_us <= search.start_us <= stall.end_us
 
 
 def _is_part_of(main: Case, case: Case, stops: int) -> bool:
-    """Whether a case only repeats the main case, or is its effect. `stops` counts the stops of its node."""
-    if case.kind == "majority-lost":  # the remarks say that nobody can write
+    """Return whether a case only repeats the main case, or is its effect. `stops` says how often its node stopped."""
+    if case.kind == "majority-lost":  # The remarks already say that nobody can write.
         return set(case.values["failed"]) >= set(case.nodes) and "back" not in case.marks
     if main.marks.get("refusal") in case.signs:
         return True
     if not {*(main.nodes or [main.values.get("owner", "")]), *main.values.get("new", ())} >= set(case.nodes):
         return False
-    if case.kind == "stopped" and stops == 1:  # the trouble began with this restart
+    if case.kind == "stopped" and stops == 1:  # This restart may be the start of the main trouble.
         return main.first.name != "down" and case.start_us <= main.first.at_us <= case.end_us + 2 * OLD_NEWS
     return case.kind == _INCLUDES.get(main.kind) and abs(case.start_us - main.start_us) < _MINUTE
 
 
 def _urgent_first(cases: list[Case]) -> list[Case]:
-    """Move each case behind the last case that matters more."""
+    """Sort the cases: move each case behind all cases that matter more, and put minor trouble last."""
     serious = [it for it in cases if not _is_minor(it) and not (it.kind in _RESTARTS and "back" in it.marks)]
-    # A long log file has thousands of cases. The newest one of each kind is enough to compare with.
+    # A long log file has thousands of cases, so compare only with the newest case of each kind.
     newest = {it.kind: it for it in sorted(serious, key=lambda it: (_lasts(it), it.end_us))}.values()
     places = {case: at for at, case in enumerate(cases)}
 
@@ -171,7 +175,10 @@ def _lasts(case: Case) -> bool:
 
 
 def _matters_more(other: Case, case: Case) -> bool:
-    """Whether `case` is only a part of the other case, a finished restart, or too early to be its cause."""
+    """Return whether `other` must come before `case` in the diagnosis.
+
+    For example, `case` can be only a part of `other`, or a restart that is over.
+    """
     if case.kind in _RESTARTS and case.node in other.values.get("also", ()):
         return True
     if case.kind in _RESTARTS and other.kind == "first-request-fails":
@@ -188,7 +195,10 @@ def _matters_more(other: Case, case: Case) -> bool:
 
 
 def _joined(cases: list[Case]) -> list[Case]:
-    """Join the same trouble of several nodes. This comes last, so that other trouble in this time isn't hidden."""
+    """Merge the cases in which several nodes have the same trouble.
+
+    This must happen late, because a merged case is longer and would hide other trouble.
+    """
     rows: list[list[Case]] = []
     for case in cases:
         if rows and _continues(rows[-1], case):
@@ -243,7 +253,7 @@ def _as_one(row: list[Case]) -> Case:
 
 
 def _unexplained(kind: Kind, signs: Iterable[tuple[str, Sign]], causes: list[Case]) -> Iterator[tuple[str, Sign]]:
-    """Yield the signs that no cause explains. Only causes near in time are tried: a long log file has thousands."""
+    """Yield the events that no case in `causes` explains. For speed, try only the causes that are near in time."""
 
     def begins_us(case: Case) -> int:
         return min(case.start_us, case.marks.get("stop", case.first).at_us)
@@ -275,20 +285,20 @@ def _explains(cause: Case, kind: Kind, node: str, sign: Sign) -> bool:
     if _is_minor(cause) and not (is_about or kind.minor):
         return False
     if sign.name == "down" and cause.kind not in kind.unless and "stop" not in kinds()[cause.kind].steps:
-        return False  # a slow disk, for example, ends no process
+        return False  # This cause can't end a process. A slow disk is an example.
     if sign is cause.marks.get("stop"):
         return True
     after_us = _AFTER_EFFECTS.get(sign.name, 3 * SECOND)
-    # A period that began long before the cause has another reason.
+    # Trouble that began long before this cause must have another reason.
     before_us = OLD_NEWS if sign.name in ("own-certificate", "client-expired", "connection-rejected") else 2 * SECOND
     return cause.start_us - before_us <= sign.at_us and sign.start_us <= cause.end_us + after_us
 
 
 def _subjects(kind: Kind, signs: list[Sign], history: History) -> list[str]:
-    """Return for each sign the node that has the trouble."""
+    """Return for each event in `signs` the node that has the trouble, or "" for the whole cluster."""
     if kind.about != "odd-one":
         return [{"node": it.node, "peer": it.peer, "cluster": ""}[kind.about] for it in signs]
-    # Both sides complain. A node that complains about a majority is the odd one itself.
+    # Both ends of a connection log errors. If a node logs errors about a majority, this node has the trouble.
     peers = defaultdict(set)
     for sign in signs:
         peers[sign.node].add(sign.peer)
@@ -296,12 +306,13 @@ def _subjects(kind: Kind, signs: list[Sign], history: History) -> list[str]:
     subjects = [it.node if 2 * len(peers[it.node]) > size else it.peer for it in signs]
     odd = sorted(set(subjects), key=lambda it: it in history.files)
     if len(odd) == 2 and odd[0] not in history.files and odd[1].startswith(UNNAMED):
-        return [odd[1]] * len(signs)  # the others know this node only by an ID that its file doesn't show
+        # Both names mean the same node. The others know it by an ID that its own log file doesn't show.
+        return [odd[1]] * len(signs)
     return subjects
 
 
 def _groups(kind: Kind, signs: Iterable[tuple[str, Sign]]) -> list[tuple[str, list[Sign]]]:
-    """Put the signs about one node together, until none comes for a minute."""
+    """Group the events by the node that has the trouble. After a gap of more than a minute, a new group begins."""
     groups: list[tuple[str, list[Sign]]] = []
     current: dict[tuple[str, object], list[Sign]] = {}
     for node, sign in signs:

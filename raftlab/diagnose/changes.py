@@ -1,4 +1,4 @@
-"""Finds what people changed: settings, versions, the membership and authentication. A change proves no cause."""
+"""Find what people changed: settings, versions, members and authentication. Such a change can cause trouble."""
 
 from __future__ import annotations
 
@@ -42,7 +42,7 @@ _COMMANDS: Final = {
 
 
 class Change(NamedTuple):
-    """A change, its line, and the values for its sentence."""
+    """A change has the event that shows it (`sign`), the sentence that describes it, and the values to fill in."""
 
     sign: Sign
     text: Sentences
@@ -50,14 +50,15 @@ class Change(NamedTuple):
 
     @property
     def is_new_flag(self) -> bool:
-        """Whether the node had another value for a flag at its start before."""
-        return self.text is _NEW_FLAG and self.values["flag"] != "initial-corrupt-check"  # it only finds old damage
+        """Return whether a flag has another value than at the node's previous start."""
+        # `--initial-corrupt-check` causes no trouble. It only finds old damage.
+        return self.text is _NEW_FLAG and self.values["flag"] != "initial-corrupt-check"
 
 
 def changes_before(history: History, start_us: int, end_us: int) -> list[Change]:
     """Return the changes from ten minutes before `start_us` until `end_us`, the newest one first.
 
-    A setting that only one node has can be of any age.
+    Also return a setting in which one node differs from all others, even if this setting is older.
     """
     since_us = start_us - _SHORTLY
     found = [*_of_settings(history, since_us, end_us)]
@@ -66,13 +67,16 @@ def changes_before(history: History, start_us: int, end_us: int) -> list[Change]
 
 
 def is_correction(history: History, change: Change) -> bool:
-    """Whether the change replaces a value that etcd had refused at an earlier start."""
+    """Return whether the change replaces a value that etcd refused at an earlier start."""
     errors = history.all("wrong-flags", change.sign.node, change.sign.at_us - _SHORTLY, change.sign.at_us - 1)
     return change.is_new_flag and any(f'"{change.values["old"]}"' in it.values["text"] for it in errors)
 
 
 def version_change(history: History, start_us: int, end_us: int) -> dict[str, Any]:
-    """Return the version that nodes got in this time, these nodes, and the voters that still have the old one."""
+    """Return the new etcd version, the nodes that got it in this time, and the running voters with the old version.
+
+    Return {} if there isn't exactly one new version.
+    """
     found = [it.values for it in _of_settings(history, start_us, end_us) if it.text is _NEW_VERSION]
     if len({it["new"] for it in found}) != 1:
         return {}
@@ -99,7 +103,11 @@ def _of_settings(history: History, since_us: int, end_us: int) -> Iterator[Chang
 
 
 def _settings(history: History, end_us: int) -> dict[tuple[str, bool], dict[str, list[Sign]]]:
-    """Return for each flag and node one sign for each start. One logger prints a URL where the other prints a host."""
+    """Return the values of each flag on each node, with one event for each start of the node.
+
+    The key is the flag, and whether its value is a URL. One log format of etcd prints a URL where the other prints a
+    host.
+    """
     found: dict[tuple[str, bool], dict[str, list[Sign]]] = defaultdict(lambda: defaultdict(list))
     signs = history.all("setting", end_us=end_us)
     # A process with another node's data has that node's ID, but its own settings.
@@ -113,7 +121,8 @@ def _settings(history: History, end_us: int) -> dict[tuple[str, bool], dict[str,
     for sign in (it for it in signs if it.node not in mixed_up):
         value = re.sub(r"^(\d{4,9})ms$", lambda it: f"{int(it[1]) / 1000:g}s", sign.values["value"])
         starts = found[sign.values["flag"], "://" in value][sign.node]
-        if starts and sign.at_us - starts[-1].at_us < _SAME_START:  # each address can have its own line
+        # A flag with several addresses can have one line for each address.
+        if starts and sign.at_us - starts[-1].at_us < _SAME_START:
             value = ",".join(sorted({value, *starts.pop().values["new"].split(",")}))
         starts.append(replace(sign, values={"new": value}))
     return found
@@ -137,7 +146,7 @@ def _commands(history: History) -> Iterator[Change]:
 
 
 def _leads(history: History, sign: Sign) -> bool:
-    """Whether the line is from the leader. Other nodes also log old commands, when they start or catch up."""
+    """Return whether the leader logged this event. Other nodes also log old commands when they start or catch up."""
     leader = history.leaders_around(sign)[0]
     if not leader or leader.node != sign.node:
         return False

@@ -1,4 +1,4 @@
-"""The state of the cluster at the end of the files: who is down, who has no leader, and who leads."""
+"""Find the cluster's state at the end of the files: the leader, and the nodes that are down or have no leader."""
 
 from __future__ import annotations
 
@@ -58,7 +58,7 @@ def leaders_of_one_term(history: History) -> dict[str, Any]:
 
 
 def rival_of(history: History, node: str, forced_us: int) -> Sign | None:
-    """Return the last line of the old leader, if it still leads 2 s after this node has forced a new cluster."""
+    """Return the old leader's last log line, if it still leads 2 s after `node` has forced a new cluster."""
     won = history.last("new-leader", end_us=forced_us)
     if not won or won.node == node or any(history.first(name, won.node, won.at_us + 1) for name in _NO_LONGER_LEADS):
         return None
@@ -66,7 +66,7 @@ def rival_of(history: History, node: str, forced_us: int) -> Sign | None:
 
 
 def _has_rival(history: History, leader: str) -> bool:
-    """Return whether a node outside the cluster of this leader still leads, in another cluster."""
+    """Return whether the files also show another cluster that still has a leader."""
     forced = history.last("forced-new-cluster", leader)
     if forced and rival_of(history, leader, forced.at_us):
         return True
@@ -90,7 +90,7 @@ def _is_replaced(history: History, node: str) -> bool:
 
 
 def state_at_the_end(history: History) -> dict[str, Any]:
-    """Return the values for the texts. `too_few` means that the voters without known trouble are no majority."""
+    """Return the values for `SENTENCES` and `LAST_LEADER`. `too_few` says that the healthy voters are no majority."""
     leader = history.last("new-leader")
     voters = set(history.voters(leader.node if leader else ""))
     nodes = sorted(set(history.files) - history.gone())
@@ -99,7 +99,7 @@ def state_at_the_end(history: History) -> dict[str, Any]:
     searching = [it.node for it in searches if it and "back" not in it.marks and it.values["tries"] > 2]
     if leader and any(history.first(it, leader.node, leader.at_us + 1) for it in _NO_LONGER_LEADS):
         leader = None
-    if any(it.node in nodes for it in history.all("wrong-id")):  # two processes can write lines with the same id
+    if any(it.node in nodes for it in history.all("wrong-id")):  # Two processes can log lines with the same ID.
         down = []
         owners, taken_for = ({getattr(it, key) for it in history.all("wrong-id")} for key in ("node", "peer"))
         if leader and (len(owners) > 1 or leader.node in owners | taken_for):

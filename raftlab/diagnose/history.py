@@ -1,9 +1,9 @@
-"""The signs of a cluster, and what follows from them. It adds four signs that no single line shows.
+"""Look up the events that matter for a diagnosis (the signs). Add four signs that no single log line shows.
 
-- "new-leader": a node leads. Its peer is the leader before it, if the files name one.
-- "down": a period in which a process doesn't run.
-- "search": a period in which one node knows no leader and asks for votes.
-- "wiped": a known node starts without data.
+- "new-leader" means that a node becomes the leader. `peer` is the previous leader, if the files name it.
+- "down" is a period in which a process doesn't run.
+- "search" is a period in which a node knows no leader and asks for votes.
+- "wiped" means that a node which ran before starts without data.
 """
 
 from __future__ import annotations
@@ -26,16 +26,16 @@ if TYPE_CHECKING:
     from raftlab.trace import Timeline
 
 UNNAMED: Final = stored("the node in {file}", file="")
-"""So begins the name of a node that has none. It is the same in all languages, and `shown` translates it."""
+"""A node without a name is called "the node in FILE". This prefix stays English until `shown` translates it."""
 EVER: Final = 1 << 62
 MOMENT: Final = 300_000
-"""Lines of different threads or nodes can be so far apart, and still mean the same moment."""
+"""Two threads or nodes can log the same incident up to this many microseconds apart."""
 
 OLD_NEWS: Final = 6 * SECOND
-"""etcd reports a failed connection up to so long after it saw it."""
+"""etcd can take up to this long to report a failed connection."""
 
 LOCK_WARNING: Final = 11 * SECOND
-"""A second process waits 10 s for the database file before it says so."""
+"""A second etcd process waits 10 s for the locked database file before it logs a warning."""
 
 _TIME: Final = attrgetter("at_us")
 _NO_PROOF_OF_LIFE: Final = (
@@ -54,14 +54,16 @@ _STARTS: Final = ("started", "restarted")
 
 
 class History:
-    """Finds signs by name, node and time. The name "line" finds all that a node logged itself.
+    """A history finds the events that matter by name, node and time. The name "line" finds all of a node's own events.
 
-    `files` has the nodes whose own lines are in the trace. `shutdown` is when somebody stopped them all at the end.
+    `files` lists the nodes whose own log lines are in the trace. If somebody stopped all nodes at the end, `shutdown`
+    is the first of these signals.
     """
 
     def __init__(self, timeline: Timeline, signs: list[Sign], *, simulated: bool) -> None:
         self.simulated = simulated
-        self.commanded = {at + 1 for at in timeline.postings("CommandGiven")}  # positions of the commands' effects
+        # The effect of a command is the event right after it.
+        self.commanded = {at + 1 for at in timeline.postings("CommandGiven")}
         self.is_etcd = "etcd" in timeline.header.source
         self._is_recording = timeline.header.source == OWN_RAFT
         self._lists: dict[tuple[str, str], list[Sign]] = defaultdict(list)
@@ -86,34 +88,37 @@ class History:
             self._lists[name, ""] = [it for it in self.all(name) if not self._peer_is_down(it)]
 
     def all(self, name: str, node: str = "", start_us: int = -EVER, end_us: int = EVER) -> list[Sign]:
-        """Return the signs of this name between two times, of one node or of all."""
+        """Return the events with this name from `start_us` to `end_us`. Without `node`, include all nodes."""
         signs = self._lists[name, node]
         return signs[bisect_left(signs, start_us, key=_TIME) : bisect_right(signs, end_us, key=_TIME)]
 
     def first(self, name: str, node: str = "", start_us: int = -EVER, end_us: int = EVER) -> Sign | None:
-        """Return the first of these signs."""
+        """Return the first event that `all` would return, or None."""
         signs = self._lists[name, node]
         place = bisect_left(signs, start_us, key=_TIME)
         return signs[place] if place < len(signs) and signs[place].at_us <= end_us else None
 
     def last(self, name: str, node: str = "", start_us: int = -EVER, end_us: int = EVER) -> Sign | None:
-        """Return the last of these signs."""
+        """Return the last event that `all` would return, or None."""
         signs = self._lists[name, node]
         place = bisect_right(signs, end_us, key=_TIME)
         return signs[place - 1] if place and signs[place - 1].at_us >= start_us else None
 
     def end_of_pause(self, pause: Sign) -> Sign | None:
-        """Return where a paused node goes on or crashes."""
+        """Return the event in which a paused node continues or crashes, or None."""
         ends = (it for name in ("resumed", "ended") for it in self.all(name, pause.node, pause.at_us))
         return min((it for it in ends if it.position > pause.position), key=lambda it: it.position, default=None)
 
     def period(self, name: str, node: str, at_us: int, after_us: int = 0) -> Sign | None:
-        """Return the node's period that lasts at this time, or that ended at most `after_us` before it."""
+        """Return the node's "down" or "search" period that includes `at_us`, or None.
+
+        A period also counts if it ended at most `after_us` earlier.
+        """
         found = self.last(name, node, end_us=at_us)
         return found if found and found.end_us + after_us >= at_us else None
 
     def leaders_around(self, sign: Sign) -> tuple[Sign | None, Sign | None]:
-        """Return the last new leader before a sign, and the first one after it."""
+        """Return the last "new-leader" event before `sign`, and the next such event. Each of them can be None."""
         leaders = self._lists["new-leader", ""]
         place = bisect_left(leaders, sign.position, key=attrgetter("position"))
         return leaders[place - 1] if place else None, leaders[place] if place < len(leaders) else None
@@ -134,7 +139,7 @@ class History:
         return {node for node, it in starts.items() if not it or self.first("removed-still-running", node, it.at_us)}
 
     def lone_leaders(self) -> list[Sign]:
-        """Return the elections of the nodes that still run at the end, each as the only voter of its cluster."""
+        """Return a "leads" event for each node that still runs at the end, as the only voter of its own cluster."""
         leads = (self.last("leads", node) for node in self.files if self.voters(node) == [node])
         return [it for it in leads if it and not self.first("down", it.node, it.at_us)]
 
@@ -165,23 +170,23 @@ class History:
         return found
 
     def _is_elected_after_wipe(self, follows: Sign, before: Sign) -> bool:
-        """Whether the follower lost its data and then voted for this leader. Then the terms can begin again."""
+        """Return whether the follower lost its data and then voted for this leader. In that case, terms can repeat."""
         wiped = self.last("wiped", follows.node, before.at_us + 1, follows.at_us)
         vote = self.last("voted", follows.node, wiped.at_us, follows.at_us) if wiped else None
         return bool(vote and (vote.peer, vote.values.get("term")) == (follows.peer, follows.values.get("term")))
 
     def _leader_before(self, first: Sign) -> str:
-        """Return the node that led when the files begin, or ""."""
+        """Return the node that was the leader when the files begin, or "" if this node is unknown."""
         if lost := self.first("lost-leader", end_us=first.at_us):
             return lost.peer
-        for name in ("lost-majority", "heartbeat-late"):  # only a leader logs these
+        for name in ("lost-majority", "heartbeat-late"):  # Only a leader logs these events.
             sign = self.first(name)
             if sign and not sign.node.startswith(UNNAMED) and not self.first("leads", sign.node, end_us=sign.at_us):
                 return sign.node if sign.node != first.peer or sign.at_us < first.at_us else ""
         return ""
 
     def _downs(self, node: str, own: list[Sign]) -> list[Sign]:
-        """Return the times in which a node didn't run."""
+        """Return the periods in which a node didn't run."""
         downs: list[Sign] = []
         down, started_us = None, -EVER
         for sign in own:
@@ -191,7 +196,8 @@ class History:
                 down.end_us, down.marks["back"] = sign.at_us, sign
                 down, started_us = None, sign.at_us
         later = self.all("connected", start_us=self.last_us[node] + MOMENT)
-        again = next((it for it in later if it.peer == node), None)  # the node runs on after the end of its file
+        # A later connection shows that the node still runs after its log file ends.
+        again = next((it for it in later if it.peer == node), None)
         if down and again and again.at_us > down.at_us:
             down.end_us, down.marks["back"] = again.at_us, replace(again, node=node)
         seen = None if down or again else self._seen_to_end(node, started_us, EVER)
@@ -203,9 +209,9 @@ class History:
         return downs
 
     def _missed_at_a_start(self, node: str) -> Sign | None:
-        """Return the restart of another node that finds this node's port closed, after this node's last line.
+        """Return an event in which another node restarts and finds this node's port closed, or None.
 
-        If all nodes lose power together, nobody sees a connection break.
+        If all nodes lose power together, no node logs a broken connection. Then only this event shows the stop.
         """
         for start in self.all("restarted", start_us=self.last_us[node] + SECOND):
             for sign in self.all("unreachable", start.node, start.at_us, start.at_us + OLD_NEWS):
@@ -214,7 +220,7 @@ class History:
         return None
 
     def _end_at(self, sign: Sign, started_us: int) -> Sign | None:
-        """Return the period "down" if this sign shows that the process has ended."""
+        """Return a new "down" period if this event shows that the node's process has ended. Otherwise return None."""
         node, first = sign.node, self.first("line", sign.node) or sign
         if sign.name == "signal":
             return self._down(node, sign, "signal")
@@ -226,42 +232,48 @@ class History:
         has_just_started = sign.at_us < started_us + SECOND and not self._goes_on(sign)
         following = self.all("line", node, sign.at_us, sign.at_us + MOMENT)
         if has_just_started and not is_fatal and any(it.values.get("fatal") for it in following):
-            return None  # etcd closes first, and then says why its start failed
+            return None  # etcd first logs that it closes, and then why its start failed.
         if seen := self._seen_to_end(node, started_us, sign.at_us):
             return self._down(node, seen, "sudden")
         if not has_just_started and self.first("already-running", node, sign.at_us, sign.at_us + SECOND):
-            return None  # a second process wrote to this file, and the first one can still run
+            return None  # A second process wrote to this file. The first process can still run.
         locked = self.first("already-running", node, sign.at_us, sign.at_us + LOCK_WARNING)
         is_second = locked and not locked.values["fatal"] and not is_fatal
         if is_second:
             return None
         if is_fatal or self.simulated:
             return self._down(node, sign, "fatal" if is_fatal else "sudden")
-        # A file that begins just before the end can lack the line about the signal.
+        # If a file begins just before the process ends, the line about the signal can be missing.
         is_whole = first.at_us < sign.at_us - 10 * SECOND or self.first("started", node, end_us=sign.at_us - 1)
         return self._down(node, sign, "sudden" if is_whole else "unknown", "unseen") if sign.name == "ended" else None
 
     def _goes_on(self, sign: Sign) -> bool:
-        """Whether the node still logs lines well after this sign, without a new start."""
+        """Return whether the node still takes part in Raft after this event, without a new start."""
         line = self.first("line", sign.node, sign.at_us + MOMENT)
         is_raft = line and line.name in ("election", "follows", "leads", "connected", "unreachable", "restarted")
         return bool(line and is_raft and not self.first("started", sign.node, sign.at_us, line.at_us + MOMENT))
 
     def _down(self, node: str, sign: Sign, how: str, moment: str = "seen") -> Sign:
-        """Return a period that lasts to the end. With `moment` "unseen", it began at some time before the sign."""
+        """Return a "down" period from `sign` to the end of the files.
+
+        If `moment` is "unseen", the node stopped at an unknown time before `sign`.
+        """
         values = {"how": how, moment: True, "witness": sign.node if sign.node != node else ""}
         values["is_crash"] = how == "sudden"
         return replace(sign, name="down", node=node, end_us=self.end_us, values=values, marks={})
 
     def _seen_to_end(self, node: str, started_us: int, next_start_us: int) -> Sign | None:
-        """Return where another node loses its connection, after the last line of this node."""
+        """Return the event in which another node loses its connection to `node`, after the last log line of `node`."""
         last = self.last("line", node, end_us=next_start_us - MOMENT)
         since_us = max(started_us, last.at_us - MOMENT if last else -EVER)
         signs = self.all("connection-broke", "", since_us, next_start_us - 1)
         return next((it for it in signs if it.peer == node), None)
 
     def _searches(self, own: list[Sign]) -> list[Sign]:
-        """Return the times in which a node looked for a leader. `tries` counts its elections."""
+        """Return the periods in which a node looked for a leader.
+
+        The value "tries" counts the elections in a period.
+        """
         searches: list[Sign] = []
         search = None
         for sign in own:
@@ -285,7 +297,7 @@ class History:
 
 
 def _wiped(signs: list[Sign]) -> list[Sign]:
-    """Return the starts without data of nodes that ran before. A new id without data is a healthy new node."""
+    """Return a "wiped" event for each start without data, but only if the node has run before."""
     had_data, ran, found = set(), set(), []
     for sign in signs:
         if sign.name in ("follows", "leads"):
@@ -298,13 +310,14 @@ def _wiped(signs: list[Sign]) -> list[Sign]:
 
 
 def _without_removed(signs: list[Sign]) -> list[Sign]:
-    """Leave out how a removed node ends, and that the others miss it."""
+    """Leave out the events that are normal after a removal: the node stops, and the others can't reach it."""
     gone = {it.node: it.at_us - 2 * SECOND for it in reversed(signs) if it.name == "removed"}
     starts = [it for it in signs if it.name == "started"]
 
     def is_expected(sign: Sign) -> bool:
         if sign.name == "connection-broke" and sign.node in gone:
-            # The peer restarts before the removal, as with `--force-new-cluster`. So the line shows the peer's end.
+            # The peer restarted before the removal, as with `--force-new-cluster`.
+            # So this line shows that the peer stopped, and is no effect of the removal.
             removed_us = gone[sign.node] + 2 * SECOND
             if any(it.node == sign.peer and sign.at_us < it.at_us <= removed_us for it in starts):
                 return sign.at_us >= gone.get(sign.peer, EVER)
@@ -316,7 +329,7 @@ def _without_removed(signs: list[Sign]) -> list[Sign]:
 
 
 def _renamed(timeline: Timeline, signs: list[Sign]) -> list[Sign]:
-    """Keep a node's name when its file goes on with a new id. Call a node without any name after its file."""
+    """Give a node its old name if its log file continues with a new ID. Give a node without a name its file's name."""
     last = {it.node: it.position for it in signs if it.name not in _NO_PROOF_OF_LIFE}
     names: dict[str, str] = {}
     writers: dict[str, str] = {}
@@ -347,8 +360,8 @@ def _renamed(timeline: Timeline, signs: list[Sign]) -> list[Sign]:
 
 
 def _shutdown(signs: list[Sign]) -> Sign | None:
-    """Return the first of the signals that stop all running nodes at the end, one right after the other."""
-    # A start can fail before Raft runs. Then only its flags or its error show that the signal was not the end.
+    """Return the first signal of a shutdown that stops all running nodes at the end, or None if there is none."""
+    # A start can fail before Raft runs. Then only the logged flags or the error show that the node started again.
     last = {it.node: it for it in signs if it.name in ("signal", "flags", *_STARTS) or it.values.get("fatal")}
     signals = sorted((it for it in last.values() if it.name == "signal"), key=attrgetter("position"), reverse=True)
     last_us = {it.node: it.at_us for it in signs if it.node and it.name not in ("poll", "setting", "place")}

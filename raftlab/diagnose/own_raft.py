@@ -1,4 +1,4 @@
-"""The diagnosis of somebody's own Raft. Tests crash nodes and cut links on purpose, so only bugs are findings."""
+"""Diagnose a recording of a user's own Raft. Report only bugs, because tests crash nodes and cut links on purpose."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ if TYPE_CHECKING:
 
 
 def diagnose_recording(timeline: Timeline, name: str) -> Diagnosis:
-    """Name the first broken rule, or else a timer that is not reset."""
+    """Report the first broken rule. If no rule is broken, look for an election timer that a node doesn't reset."""
 
     def found(
         kind: str, headline: str, effect: str, proofs: Sequence[tuple[int, str]], main: int, action: Action

@@ -1,4 +1,4 @@
-"""What each node did over time, for a time scale. It comes from the same signs as the diagnosis."""
+"""Find the periods in which each node was the leader, down, paused or cut off, for a picture with a time axis."""
 
 from __future__ import annotations
 
@@ -28,9 +28,9 @@ _NOT_A_LEADER: Final = ("follower", "follows", "lost-majority", "election", "end
 
 
 class Period(Struct):
-    """A time in the life of a node. Term 0 is not known.
+    """A period says what a node did from `from_us` to `to_us`. `term` is 0 if the term is unknown.
 
-    The kinds are "leads", "old" (an old leader), "lost" (an election), "cut", "paused", "crashed" and "stopped".
+    The kinds are "leads", "old" (an old leader), "lost" (a lost election), "cut", "paused", "crashed" and "stopped".
     The kind "gap" has no node: it is a time without a leader.
     """
 
@@ -48,14 +48,14 @@ def periods(history: History, findings: Sequence[Finding], end_us: int) -> list[
     between = list(_between(leads, history.end_us))
     for lead in leads if any(it.kind == "all-ended" for it in findings) else ():
         down = history.first("down", lead.node, lead.to_us, lead.to_us + MOMENT)
-        if down and "unseen" in down.values:  # Nobody knows how long it led after the last line.
+        if down and "unseen" in down.values:  # The files don't show how long this node led after the last log line.
             lines = (history.last("line", it, lead.from_us, lead.to_us - MOMENT) for it in history.files)
             lead.to_us = max((it.at_us for it in lines if it), default=lead.to_us)
     return [*leads, *between, *cuts, *_stops(history, end_us), *_pauses(history, findings), *_lost(history.signs)]
 
 
 def shown_at(step: Step, history: History, timeline: Timeline) -> int:
-    """Return the event at which the picture shows a step. The line that proves the step can be earlier or later."""
+    """Return the trace position at which the picture shows a step. The step's log line can be earlier or later."""
     event = timeline.event(step.event)
     if step.at_us < event.at_us:
         return _first_at(timeline, step.at_us)
@@ -76,13 +76,13 @@ def _first_at(timeline: Timeline, at_us: int) -> int:
 
 def _pauses(history: History, findings: Sequence[Finding]) -> Iterator[Period]:
     for it in findings:
-        if it.kind == "paused":  # Some lines have only whole seconds, so the node can seem to go on earlier.
+        if it.kind == "paused":  # Some log lines have only whole seconds, so the pause can seem to end earlier.
             wakes = history.first("line", it.nodes[0], max(it.from_us + MOMENT, it.to_us - SECOND), it.to_us)
             yield Period("paused", it.nodes[0], it.from_us, wakes.at_us if wakes else it.to_us)
 
 
 def _is_second_process(history: History, sign: Sign) -> bool:
-    """Whether a node only seems to end, because a second process writes to its file."""
+    """Return whether a node only seems to stop, because a second process writes to its log file."""
     locked = sign.name == "ended" and history.first("already-running", sign.node, sign.at_us, sign.at_us + LOCK_WARNING)
     return bool(locked) and not history.period("down", sign.node, sign.at_us)
 
@@ -106,7 +106,7 @@ def _leads(history: History, end_us: int) -> list[Period]:
 
 
 def _between(leads: list[Period], end_us: int) -> Iterator[Period]:
-    """Yield the times with an old leader, and the times with no leader."""
+    """Yield the periods in which an old leader still leads, and the periods without a leader."""
     for one, later in zip_longest(leads, leads[1:]):
         next_us = min(later.from_us, end_us) if later else end_us
         if one.to_us < next_us:
@@ -130,7 +130,10 @@ def _lost(signs: list[Sign]) -> Iterator[Period]:
 
 
 def down_ranges(history: History, timeline: Timeline, findings: Sequence[Finding] = ()) -> list[tuple[Event, range]]:
-    """Return where real nodes are down, are paused or only seem down: an event that says so, and where it holds."""
+    """Return corrections for the status of real nodes, such as a crash that only the diagnosis finds.
+
+    Each correction is an event, with the trace positions at which a screen must apply this event.
+    """
     found: list[tuple[Event, range]] = []
     for sign in (it for it in history.all("ended") if _is_second_process(history, it)):
         if node := timeline.state(sign.position - 1).nodes.get(sign.node):
@@ -146,7 +149,7 @@ def down_ranges(history: History, timeline: Timeline, findings: Sequence[Finding
         name = timeline.event(line.position).node if line else None
         crash = NodeCrashed(end.at_us, name or end.node, None, None)
         stop = back.position if back else len(timeline)
-        if back and timeline.event(stop).node == f"{crash.node}+":  # A node with a new id has started instead.
+        if back and timeline.event(stop).node == f"{crash.node}+":  # A node with a new ID has started instead.
             starts = (it for it in timeline.postings("NodeRestarted") if it > stop)
             stop = next((it for it in starts if timeline.event(it).node == crash.node), len(timeline))
         found.append((crash, range(end.position, stop)))
@@ -154,7 +157,7 @@ def down_ranges(history: History, timeline: Timeline, findings: Sequence[Finding
 
 
 def _ends(history: History) -> Iterator[tuple[str, Sign, Sign | None]]:
-    """Yield how each process ended, where it ended, and where the node started again."""
+    """Yield a tuple for each process that ends: "stopped" or "crashed", the end, and the next start (or None)."""
     for down in history.all("down"):
         kind = "stopped" if down.values["how"] in ("signal", "unknown") else "crashed"
         yield kind, _end_of(history, down), down.marks.get("back")
@@ -165,16 +168,17 @@ def _ends(history: History) -> Iterator[tuple[str, Sign, Sign | None]]:
 
 
 def _end_of(history: History, down: Sign) -> Sign:
-    if down.values["how"] == "signal":  # The node runs on for a moment, and not all systems log the end.
+    # After a signal, the node still runs for a moment. Not all systems log the real end.
+    if down.values["how"] == "signal":
         ended = history.first("ended", down.node, down.at_us, down.end_us)
         last = history.last("line", down.node, down.at_us, (ended.at_us if ended else down.end_us) - 1) or down
         if ended and "back" in down.marks and ended.at_us > down.end_us - MOMENT:
-            ended = None  # Only the next start shows this end.
+            ended = None  # The process didn't log its end. The importer only concluded it from the next start.
         return ended if ended and ended.at_us < last.at_us + 2 * SECOND else replace(last, position=last.position + 1)
     if "unseen" in down.values:
         if start := _missed_start(history, down):
             return replace(start, node=down.node)
-        # Silent nodes that restart together were down together.
+        # If nodes log nothing and then restart together, they were down together.
         first = history.first("down", start_us=down.at_us - MOMENT)
         if first and "unseen" in first.values and not history.first("line", down.node, first.at_us, down.at_us - 1):
             return replace(first, node=down.node)
@@ -182,9 +186,9 @@ def _end_of(history: History, down: Sign) -> Sign:
 
 
 def _missed_start(history: History, down: Sign) -> Sign | None:
-    """Return where other nodes start and elect a leader, while this node logs nothing until its own restart.
+    """Return the start of another node, if an election follows that this node doesn't log. Otherwise return None.
 
-    A running node logs that, so this node was probably down already.
+    A running node would log the election, so this node was probably already down.
     """
     last = history.last("line", down.node, end_us=down.at_us - 1)
     won = last and history.first("leads", "", last.at_us + MOMENT, down.at_us - SECOND)
@@ -207,7 +211,7 @@ def _stops(history: History, end_us: int) -> Iterator[Period]:
 
 
 def _cut_off(history: History, findings: Sequence[Finding]) -> Iterator[Period]:
-    """Log files don't show the network. So a node is cut off only where the diagnosis says so."""
+    """Yield the periods in which a finding says that a node was cut off. Log files don't show the network itself."""
     for finding in findings:
         for search in history.all("search", finding.nodes[0]) if finding.kind == "cut-off" else ():
             if search.at_us <= finding.to_us and finding.from_us <= search.end_us:
@@ -215,7 +219,7 @@ def _cut_off(history: History, findings: Sequence[Finding]) -> Iterator[Period]:
 
 
 def _cut_links(history: History) -> Iterator[Period]:
-    """Yield the times in which a simulated node has no links to a majority."""
+    """Yield the periods in which a simulated node has no links to a majority."""
     links: set[tuple[str, str]] = set()
     since: dict[str, int] = {}
     for sign in (it for it in history.signs if it.name in ("cut", "healed")):

@@ -1,4 +1,4 @@
-"""Writes a diagnosis for the terminal, or as Markdown for a report."""
+"""Write a diagnosis as text for the terminal, or as Markdown for a report."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ if TYPE_CHECKING:
     from raftlab.diagnose.answer import Diagnosis, Finding
 
 _IN_FULL: Final = 3
-"""The terminal shows the steps and the advice of so many findings."""
+"""The terminal shows steps and advice only for this many findings."""
 
 
 def as_text(diagnosis: Diagnosis, width: int = 100) -> str:
@@ -65,11 +65,11 @@ def as_markdown(diagnosis: Diagnosis) -> str:
 
 
 def _places(finding: Finding) -> list[str]:
-    """Return "file:line" for each step. The folder is there only if two files have the same name."""
+    """Return "file:line" for each step. Include the folder only if two files have the same name."""
     names = Counter(PurePath(file).name for file in {it.file for it in finding.steps})
     return [f"{name if names[name := PurePath(it.file).name] == 1 else it.file}:{it.line}" for it in finding.steps]
 
 
 def _escaped(text: str) -> str:
-    """Keep text from a log file from becoming HTML or a link."""
+    """Escape a text from a log file, so that Markdown doesn't turn it into HTML or a link."""
     return re.sub(r"(`[^`]*`)|([<*]|\](?=\())", lambda it: it[1] or f"\\{it[2]}", text)

@@ -1,4 +1,4 @@
-"""Picks the events that matter for a diagnosis, and gives each one the name of a sign."""
+"""Pick the events that matter for a diagnosis. Each of them becomes a `Sign` with a name, such as "leads"."""
 
 from __future__ import annotations
 
@@ -25,14 +25,15 @@ _LONGEST_NOTE: Final = 1500
 _UNITS: Final = {"h": 3600 * SECOND, "m": 60 * SECOND, "s": SECOND, "ms": 1000, "µs": 1}
 
 Meaning = tuple[str, dict[str, Any]]
-"""The name of a sign ("" for none), and its values."""
+"""This pair has the name and the values of a `Sign`. The name is "" if the event doesn't matter."""
 
 
 class Sign(Struct, eq=False):
-    """An event that matters, or a period that begins with one.
+    """A sign is an event that matters for a diagnosis, or a period that begins with such an event.
 
-    A line about a slow write comes when the write ends, so `start_us` can be before `at_us`.
-    `marks` has other moments of a period, such as "back". The value "proof" is an earlier event whose line says more.
+    A node logs a slow write when the write ends, so `start_us` can be before `at_us`. `marks` has other events of a
+    period, such as "back" for its end. `values["proof"]` can be the position of an earlier event with a clearer log
+    line.
     """
 
     name: str
@@ -46,7 +47,7 @@ class Sign(Struct, eq=False):
 
     @property
     def peer(self) -> str:
-        """The other node that the event names, or ""."""
+        """Return the other node that the event names, or ""."""
         return str(self.values.get("peer", ""))
 
 
@@ -99,7 +100,7 @@ _MEANINGS: Final[dict[str, Callable[[Any], Meaning]]] = {
 
 
 def read_signs(timeline: Timeline, system: System, broken: Sequence[Broken]) -> list[Sign]:
-    """Return the signs of a trace in the order of their events."""
+    """Return a `Sign` for each event of a trace that matters, in the order of the trace."""
     patterns = [(name, pattern_of(text)) for name, texts in system.signs.items() for text in texts]
 
     @cache
@@ -153,6 +154,6 @@ def _asked(timeline: Timeline, position: int) -> list[str]:
 
 
 def _was_told_to(timeline: Timeline, election: e.Event) -> bool:
-    """Whether the leader asked for this election."""
+    """Return whether the leader asked for this election with a TimeoutNow message."""
     cause = None if election.cause is None else timeline.event(election.cause)
     return isinstance(getattr(cause, "message", None), m.TimeoutNow)

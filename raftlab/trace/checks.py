@@ -1,4 +1,4 @@
-"""Check the events of a trace file, because somebody can have edited the file. All later code trusts the events."""
+"""Check the events of a trace file, because somebody may have edited it. All later code trusts the events."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ if TYPE_CHECKING:
     from raftlab.core.model import Cluster
 
 MISFITS: Final = (ArithmeticError, AssertionError, AttributeError, LookupError, TypeError, ValueError)
-"""Code raises these errors when it meets an impossible event or state."""
+"""An impossible event or state in a trace file can make our code raise any of these errors."""
 
 _NEED_NO_NODE: Final = frozenset({
     e.ClusterCreated, e.CommandGiven, e.CommandLeftOut, e.ParameterSet, e.LinkChanged, e.SourceNoted, e.InvariantBroken,
@@ -23,7 +23,10 @@ _NEED_NO_NODE: Final = frozenset({
 
 
 def checked_fold(before: Cluster, events: Sequence[e.Event], file: str, *, names_its_nodes: bool) -> Cluster:
-    """Return the state after some events of a file. Raise TraceError if one of them can't happen."""
+    """Apply events from a file to a copy of `before`, and return this copy.
+
+    Raise TraceError for an impossible event.
+    """
     names = {event.node for event in events}
     for place, event in enumerate(() if all(names) else events, before.position):
         if not event.node and type(event) not in _NEED_NO_NODE:
@@ -40,7 +43,7 @@ def checked_fold(before: Cluster, events: Sequence[e.Event], file: str, *, names
 
 
 def _refuse_unknown_nodes(state: Cluster, events: Sequence[e.Event], file: str) -> None:
-    """Raise TraceError if an event uses a node that is not in the created cluster, and has not joined it."""
+    """Raise TraceError if an event names a node that was not in the first cluster and has not joined later."""
     for place, event in enumerate(events, state.position):
         known = set(state.nodes)
         state.fold([event])

@@ -3,8 +3,8 @@
     {"raftlab_trace":1,"source":"raftlab","nodes":["n1","n2","n3"],"unit":"us","seed":1,...}
     {"kind":"ClusterCreated","at_us":0,"node":null,...}
 
-The line of an imported event also has "origin", the event's place in its source. The header has no real time and no
-path, so the same seed gives the same bytes. Lines are encoded in blocks, because single lines take twice as long.
+The line of an imported event also has "origin", the event's place in its source. The header has no date and no path, so
+the same seed gives the same bytes. This module encodes many lines at once, which is twice as fast.
 """
 
 from __future__ import annotations
@@ -28,23 +28,25 @@ if TYPE_CHECKING:
 
 VERSION = 1
 BLOCK = 512
-"""A block has this many events. Each block has one keyframe, and is encoded as one piece of text."""
+"""A block has this many events. A timeline keeps a copy of the state before each block."""
 
 EVERYTHING = (
     "roles", "terms", "votes", "leaders", "entries", "commits", "messages", "timers", "config", "progress", "clients",
     "disk",
 )  # fmt: skip
-"""A simulated trace has all these facts."""
+"""A simulated trace records all these subjects. The header's field `knows` can list fewer for an imported trace."""
 
 
 class TraceHeader(Struct, frozen=True, omit_defaults=True):
-    """The first line of a trace.
+    """The header is the first line of a trace, and describes the whole run.
 
-    `unit` is "us" (microseconds since the start), "clock" (microseconds since the Unix epoch) or "step" (no clock:
-    at_us counts events). `modified` lists the broken variants of the run. `clocks` says how many microseconds the
-    clocks of real nodes were ahead, before their times were corrected. `events` is the number of events in the whole
-    trace, so a reader can notice a missing end. It is None for gzip, which marks its own end, and for a pipe.
-    `cut_short` marks a copy of an incomplete trace. `found` is the guarantee whose break a search has found.
+    `unit` is "us" (microseconds since the start), "clock" (microseconds since the Unix epoch) or "step" (`at_us` counts
+    events). `modified` lists the rules that the run breaks on purpose. `clocks` says by how many microseconds each real
+    node's clock was ahead, before raftlab corrected the times.
+
+    `events` is the number of events in the trace, so that a reader can notice a missing end. It is None for a gzip file
+    and for a pipe. `cut_short` is set in a copy of an incomplete trace. If a search for bugs made this trace, `found`
+    names the invariant that the run breaks.
     """
 
     raftlab_trace: int
@@ -63,7 +65,7 @@ class TraceHeader(Struct, frozen=True, omit_defaults=True):
 
 
 class _WithOrigin(Struct, frozen=True):
-    """The "origin" in an event's line. In a ReadStarted, this field is a string: the follower that asks."""
+    """This class reads only "origin" from an event's line. In a ReadStarted, "origin" is the name of a follower."""
 
     origin: Origin | str | None = None
 
@@ -76,12 +78,12 @@ _origin = msgspec.json.Decoder(_WithOrigin)
 
 @cache
 def _event_decoder() -> msgspec.json.Decoder[Event]:
-    """Return the decoder. It is made at its first use, because making it at import would delay the site by 60 ms."""
+    """Return the decoder for events. Making it at import time would delay the start of the web site by 60 ms."""
     return msgspec.json.Decoder(reduce(or_, KINDS))
 
 
 def encode_header(header: TraceHeader, events: int | None = None) -> bytes:
-    """Return the header's line, with its end of line.
+    """Return the header as one line, with a line break at the end.
 
     The line is equally long with and without the number of events, so a writer can fill in the number at the end.
     """
@@ -93,7 +95,7 @@ def decode_header(line: bytes, file: str) -> TraceHeader:
     """Read a trace's first line.
 
     Raises:
-        TraceError: the line isn't a header, or its version is unknown.
+        TraceError: The line isn't a valid header, or its version is unknown.
     """
     try:
         header = _header.decode(line)
@@ -118,7 +120,7 @@ def decode_header(line: bytes, file: str) -> TraceHeader:
 
 
 def encode_block(events: Sequence[Event], origins: Sequence[Origin | None] | None = None) -> bytes:
-    """Return the events as lines, each with its end of line."""
+    """Return one line for each event. Each line ends with a line break."""
     if origins is None or not any(origins):
         return _encoder.encode_lines(events)
     lines = []
@@ -131,10 +133,10 @@ def encode_block(events: Sequence[Event], origins: Sequence[Origin | None] | Non
 
 
 def decode_block(lines: bytes) -> list[Event]:
-    """Return the events in some whole lines.
+    """Return the events in these lines. The last line must be complete.
 
     Raises:
-        msgspec.MsgspecError: a line isn't an event. The store then finds the number of that line.
+        msgspec.MsgspecError: A line isn't an event. The error doesn't give the line's number in the file.
     """
     return _event_decoder().decode_lines(lines)
 

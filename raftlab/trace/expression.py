@@ -1,8 +1,9 @@
-"""Calculate the value of an expression in the query language. A watch shows this value.
+"""Calculate the value of an expression in the query language, so that the debugger can show it.
 
     n1.commit       leader       len(leaders)       [n.term for n in nodes if n.up]
 
-The text is checked like a query before it runs. A fact that the source doesn't give is UNKNOWN. None means "no node".
+An expression must pass the same checks as a query. A value that the trace doesn't show is UNKNOWN. None means "no
+node".
 """
 
 from __future__ import annotations
@@ -23,17 +24,17 @@ if TYPE_CHECKING:
 
 
 class Expression(Query):
-    """An expression, compiled.
+    """An expression is a query that returns any value, not only True or False.
 
     Raises:
-        QueryError: the text is invalid (with place and reason).
+        QueryError: The text is invalid. The error says why.
     """
 
     def value(self, cluster: Cluster, event: Event | None = None) -> Any:
-        """Return the value in a state: a text, a number, a list, None (no node) or UNKNOWN.
+        """Return the expression's value in this state: for example a text, a number, a tuple, None or UNKNOWN.
 
-        You can keep the value: it doesn't change with the state. It is UNKNOWN for a node that no event has named yet.
-        So check a user's text with `unknown_names` first.
+        The value doesn't change when the state changes later. An unknown name gives UNKNOWN, because a node with this
+        name can still appear. So check a user's text with `unknown_names` first.
         """
         scope = Scope(self._describe)
         scope.event, scope.cluster = event, cluster
@@ -46,7 +47,7 @@ class Expression(Query):
 
 
 def _settled(value: Any) -> Any:
-    """Return a value that never changes. A node becomes its name, and lazy values are calculated."""
+    """Return a value that can't change later. A node becomes its name, and a list or a generator becomes a tuple."""
     if isinstance(value, NodeView):
         return value.name
     if isinstance(value, (list, tuple, GeneratorType)):

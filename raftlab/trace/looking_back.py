@@ -19,14 +19,17 @@ _CANDIDATES: Final = 3000
 
 
 class Past:
-    """The events before a position of a timeline."""
+    """This class searches the events that come before one position of a timeline."""
 
     def __init__(self, timeline: Timeline, position: int) -> None:
         self.timeline = timeline
         self.position = position
 
     def back(self, *kinds: type[Event], node: str | None = None, since: int = 0) -> Iterator[tuple[int, Any]]:
-        """Yield (position, event) for these kinds, newest first, back to `since`. `node` selects one node."""
+        """Yield (position, event) for the events of these kinds, newest first. Stop at the position `since`.
+
+        If `node` is given, yield only the events of this node.
+        """
         lists = [self._newest_first(kind.__name__) for kind in kinds]
         for seen, position in enumerate(merge(*lists, reverse=True)):
             if position < since or seen >= _CANDIDATES:

@@ -1,8 +1,8 @@
-"""Posting lists: for every kind of event, node, message type and term, the positions of its events.
+"""Index the events of a trace by kind, node, message type and term.
 
-With them, a binary search finds "the next election of n2". A key is a kind ("BecameLeader"), "node:n1", "term:3" (see
-`terms`) or "message:AppendEntries". A position takes four bytes in each of its lists: about 14 MB for a million events.
-Positions count from 0.
+A posting list has the sorted positions of all events with one key. So a binary search finds "the next election of n2".
+A key looks like "BecameLeader", "node:n1", "term:3" or "message:AppendEntries". The lists need about 14 MB for a
+million events. Positions count from 0.
 
 A search has groups of keys. An event needs one key of each group: [("BecameLeader", "BecameCandidate"), ("node:n1",)]
 finds both kinds of event on n1.
@@ -30,7 +30,7 @@ _NONE: array[int] = array("I")
 
 
 class _Lists(dict[Any, "Callable[[int], None]"]):
-    """Maps a key to the function that appends to its list. Each list is made at its first use."""
+    """This dict maps a key to the `append` method of its list. It creates each list at its first use."""
 
     def __init__(self, lists: dict[str, array[int]], name: Callable[[Any], str]) -> None:
         super().__init__()
@@ -42,7 +42,7 @@ class _Lists(dict[Any, "Callable[[int], None]"]):
 
 
 class Postings:
-    """The lists of the first `length` events of a timeline. One thread may extend them while others read."""
+    """This index has the posting lists for the first `length` events. One thread can extend it while others read."""
 
     def __init__(self) -> None:
         self.length = 0
@@ -55,7 +55,7 @@ class Postings:
         self._lock = threading.Lock()
 
     def __getitem__(self, key: str) -> array[int]:
-        """Return the sorted positions of a key. The caller must not change the array."""
+        """Return the sorted positions of the events with this key. The caller must not change the array."""
         return self._lists.get(key, _NONE)
 
     def __iter__(self) -> Iterator[str]:
@@ -63,10 +63,9 @@ class Postings:
         return iter(list(self._lists))
 
     def extend(self, start: int, events: Sequence[Event]) -> None:
-        """Add the next events. Skip those that are already in the lists.
+        """Add events to the lists, and skip those that were added before.
 
-        Args:
-            start: the position of the first event. It must not be higher than `length`.
+        `start` is the position of the first event. It must not be higher than `length`.
         """
         with self._lock:
             if start < self.length:
@@ -80,7 +79,8 @@ class Postings:
                 part = parts.get(kind)
                 if part is None:
                     part = parts[kind] = _telling_part(kind)
-                if part == "message":  # Half of all events have a message, so this case makes no call.
+                # Half of all events have a message. For speed, this branch doesn't call `_speak`.
+                if part == "message":
                     if (message := event.message) is not None:  # type: ignore[attr-defined]
                         messages[type(message)](position)
                         if message.term is not UNKNOWN:
@@ -90,7 +90,7 @@ class Postings:
             self.length = start + len(events)
 
     def _speak(self, position: int, event: Any, part: str) -> None:
-        """Add an event to the lists of its terms. `part` comes from `_telling_part`."""
+        """Add an event to the list of each term that it names. `part` is the field that has the term."""
         if part == "term":
             term = event.term
         elif part == "entry":
@@ -103,7 +103,7 @@ class Postings:
             self._terms[term](position)
 
     def first(self, length: int) -> Postings:
-        """Return the lists of only the first events, for a fork of the timeline."""
+        """Return a copy of the index that has only the first `length` events."""
         twin = Postings()
         with self._lock:
             twin.length = min(length, self.length)
@@ -114,7 +114,7 @@ class Postings:
         return twin
 
     def nearest(self, key: str, start: int, stop: int, way: int) -> int | None:
-        """Return the first (way 1) or last (way -1) position of a key within start .. stop - 1, or None."""
+        """Return the first position with this key in `range(start, stop)`, or None. If `way` is -1, return the last."""
         positions = self[key]
         at = bisect_left(positions, start) if way > 0 else bisect_left(positions, stop) - 1
         if 0 <= at < len(positions) and start <= positions[at] < stop:
@@ -122,9 +122,9 @@ class Postings:
         return None
 
     def within(self, required: Iterable[Alternatives], start: int, stop: int) -> list[int]:
-        """Return the sorted positions in start .. stop - 1 that have a key of each group.
+        """Return the sorted positions in `range(start, stop)` whose events have a key from each group.
 
-        The cost depends on the shortest list. Ask for one block at a time.
+        Ask for one block at a time, because a long range makes this method slow.
         """
         slices: list[list[array[int]]] = []
         for alternatives in required:
@@ -149,9 +149,10 @@ class Postings:
         return sorted(found)
 
     def leap(self, required: Iterable[Alternatives], start: int, stop: int, way: int) -> int | None:
-        """Return how far a search can skip forward (way 1) or back (-1) in start .. stop - 1. None: nothing matches.
+        """Return the next position in `range(start, stop)` that could match, or None if nothing can match.
 
-        Each group of keys has a nearest position. The result is the furthest of these.
+        `way` is 1 for a forward search and -1 for a backward search. The search can skip all events up to this
+        position, because they lack a key from at least one group.
         """
         at = start if way > 0 else stop - 1
         for alternatives in required:
@@ -163,7 +164,7 @@ class Postings:
 
 
 def _telling_part(kind: type[Event]) -> str:
-    """Return the field that has the term in this kind of event. Return "" for no term, and "all" for several terms."""
+    """Return the name of the field that has the term in this kind of event: "" for no term, "all" for several terms."""
     fields = [name for name in ("term", "message", "entry", "entries") if hasattr(kind, name)]
     if fields == ["entries"] or len(fields) > 1:
         return "all"

@@ -1,6 +1,6 @@
-"""The query language for lesson goals, breakpoints and searches.
+"""Parse and run queries. Lesson goals, breakpoints and searches use this small language.
 
-A query is an expression in Python's syntax over one position of a timeline:
+A query is a Python expression about one position of a timeline:
 
     kind == "BecameLeader" and node == "n2"          about the event there
     n1.role == "leader" and n2.term > 3              about the state after it
@@ -30,7 +30,7 @@ A node has name, status, role, up, leads, term, vote, leader, commit, applied an
 
 The functions are any, all, count, len, max, min, sum, sorted and abs.
 
-Before the text runs, it is checked against a list of allowed syntax. So a lesson or a trace can only ask questions.
+A query can use only a small part of Python's syntax. So a query in a lesson or a trace can't run other code.
 """
 
 from __future__ import annotations
@@ -52,7 +52,7 @@ if TYPE_CHECKING:
 
 
 class Source(Protocol):
-    """The input of a query: any object with events and states."""
+    """A query can read any object that has events and states, such as a timeline."""
 
     def event(self, position: int) -> Event:
         """Return the event at a position."""
@@ -69,19 +69,19 @@ _ALLOWED: tuple[type[ast.AST], ...] = (
     ast.comprehension, ast.Tuple, ast.List, ast.IfExp,
 )  # fmt: skip
 _MOST_WORK = 300_000
-"""This limit on a query's work allows three nested loops over the nodes."""
+"""raftlab refuses a query that needs more estimated steps than this. Three nested loops over the nodes are allowed."""
 
 
 class Query:
-    """A predicate, compiled.
+    """A query is a compiled condition about an event, or about the state after the event.
 
     Args:
-        text: the expression.
-        describe: turns an event into its sentence, for `text`; without it `text` is empty.
-        nodes: names of nodes that can join later. While the query needs a node that isn't there yet, it is false.
+        text: This is the condition, in Python's syntax.
+        describe: This function returns an event's sentence. Without it, the name `text` in a query is "".
+        nodes: These nodes can join later. A query that needs such a node is false until the node joins.
 
     Raises:
-        QueryError: the text is invalid (with place and reason).
+        QueryError: The text is invalid. The error says why.
     """
 
     def __init__(self, text: str, describe: Describe | None = None, nodes: Collection[str] = ()) -> None:
@@ -95,7 +95,7 @@ class Query:
         except (RecursionError, MemoryError):
             raise QueryError(tr("this search has too many parts: make it shorter")) from None
         except SyntaxError as error:
-            column = error.offset or len(self.text) + 1  # 0 means: something is missing at the end
+            column = error.offset or len(self.text) + 1  # The offset is 0 if something is missing at the end.
             raise QueryError(
                 tr(
                     "{text!r} is not a valid search: {problem} at column {column}",
@@ -112,15 +112,15 @@ class Query:
         self.asks_for = self._names - bound - set(FUNCTIONS)
         """The query needs the values of these names."""
         self.about_event = bool(self._names & EVENT_NAMES)
-        """This is True if the query reads the event. Such a query holds at single events, not during a state."""
+        """This is True if the query reads the event. Such a query is true at single events, not for a period."""
         self.about_state_alone = self.needs_state and not self._names & (EVENT_NAMES | {"seconds", "at"})
         """This is True if the answer can change only when the state changes."""
         self.required = required_keys(tree.body)
-        """A matching event has at least one posting-list key from each of these groups. There can be no groups."""
+        """An event can match only if it has a key from each of these groups (see `postings`). The list can be empty."""
         self._tree = tree
 
     def unknown_names(self, nodes: Collection[str]) -> list[str]:
-        """Return the names in the query that mean nothing in a cluster of these nodes."""
+        """Return the names in the query that are neither part of the language nor one of these nodes."""
         return sorted(self.asks_for.difference(nodes, EVENT_NAMES, CLUSTER_NAMES))
 
     def unknown_fields(self) -> list[str]:
@@ -141,7 +141,7 @@ class Query:
         """Return whether the query is true for a state and the event that led to that state.
 
         Raises:
-            QueryError: the query uses an unknown name or field, or a number is too large.
+            QueryError: The query uses an unknown name or field, or a number is too large.
         """
         return self.asker()(event, cluster)
 
@@ -153,7 +153,7 @@ class Query:
             return False
 
     def asker(self) -> Callable[[Event | None, Cluster | None], bool]:
-        """Return a function that tests an event and the state after it. Use it to test many events.
+        """Return a function that tests an event and the state after it. For many events, it is faster than `holds`.
 
         The state can be None if `needs_state` is False. The function raises the same errors as `holds`.
         """
@@ -167,7 +167,7 @@ class Query:
             try:
                 return bool(eval(code, scope))
             except (TypeError, AttributeError):
-                return False  # a comparison with None or an unknown value is false
+                return False  # A comparison with None or with an unknown value is false.
             except NameError as error:
                 if error.name in self._nodes:
                     return False
@@ -230,10 +230,10 @@ def _check(tree: ast.AST, text: str) -> None:
 
 
 def _have_new_names(loops: list[ast.comprehension]) -> bool:
-    """Return whether each loop is a plain `for NAME`, and nothing uses this name before it has a value."""
+    """Return whether each loop variable is a plain name that no function or earlier loop uses."""
     used = set(FUNCTIONS)
     for number, loop in enumerate(loops):
-        if number:  # Python calculates the first list outside the loops.
+        if number:  # Skip the first loop: Python calculates its list before any loop variable exists.
             before = loops[number - 1]
             parts = (before.target, *before.ifs, loop.iter)
             used |= {it.id for part in parts for it in ast.walk(part) if isinstance(it, ast.Name)}
@@ -243,9 +243,9 @@ def _have_new_names(loops: list[ast.comprehension]) -> bool:
 
 
 def _work(part: ast.AST, sizes: Mapping[str, int]) -> int:
-    """Estimate the steps of an expression, and so the size of its value. `sizes` is for the names of loops.
+    """Estimate how many steps an expression needs. `sizes` has the estimated size of each loop variable.
 
-    This could be better, because each value of the cluster counts as 10, even a very long text.
+    This could be better, because it assumes the size 10 for each value from the cluster, even for a very long text.
     """
     if isinstance(part, ast.Constant):
         return 1 + len(part.value) if isinstance(part.value, str | bytes) else 1

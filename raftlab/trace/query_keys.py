@@ -1,7 +1,7 @@
-"""Find the posting lists that a query needs, so that a search can skip events that can't match.
+"""Find the index keys that a query needs, so that a search can skip events that can't match.
 
-`kind == "BecameLeader"` needs the list of that kind. For a complicated query, this module finds fewer lists, and the
-search looks at more events. The search never misses a match.
+For `kind == "BecameLeader"`, the search reads only the events of this kind. If this module doesn't understand a part of
+a query, the search reads more events. It never misses a match.
 """
 
 from __future__ import annotations
@@ -17,11 +17,11 @@ if TYPE_CHECKING:
     from raftlab.trace.postings import Alternatives
 
 _MOST = 16
-"""The branches of an `or` can give at most this many combinations of keys."""
+"""An `or` gives at most this many groups of keys. With more, only the first group of each branch is used."""
 
 
 def required_keys(tree: ast.expr) -> list[Alternatives]:
-    """Return groups of keys. A match needs one key of each group. Return [] if any event can match.
+    """Return groups of index keys. A match needs one key from each group. Return [] if any event can match.
 
     The keys come from tests such as `kind == "..."`, `node == "..."`, `message == "..."`, `3 in event_terms`,
     `event.term == 3` and `kind in (...)`. `and` and `or` can join these tests.
@@ -49,7 +49,7 @@ def required_keys(tree: ast.expr) -> list[Alternatives]:
 
 
 def _either(parts: list[list[Alternatives]]) -> list[Alternatives]:
-    """Combine the branches of an `or`: (A and B) or C gives (A or C) and (B or C)."""
+    """Combine the required keys of the branches of an `or`: (A and B) or C gives (A or C) and (B or C)."""
     count = prod(map(len, parts))  # The count is 0 if one branch can match any event. Then no key is required.
     chosen = product(*parts) if count <= _MOST else [tuple(part[0] for part in parts)]
     return [tuple(dict.fromkeys(key for alternatives in each for key in alternatives)) for each in chosen]
@@ -60,7 +60,7 @@ def _equal(what: ast.expr, value: ast.expr) -> Alternatives:
 
 
 def _keys(values: list[ast.expr], key_of: Callable[[object], str | None] | None) -> Alternatives:
-    """Return the keys of some constants, or () if one of the values has no posting list."""
+    """Return the index key for each value, or () if any value isn't a constant with such a key."""
     if key_of is None:
         return ()
     keys = [key_of(value.value) if isinstance(value, ast.Constant) else None for value in values]
@@ -68,7 +68,10 @@ def _keys(values: list[ast.expr], key_of: Callable[[object], str | None] | None)
 
 
 def _key_of(what: ast.expr) -> Callable[[object], str | None] | None:
-    """Return the function that turns a compared value into a key. None: there are no such lists."""
+    """Return a function that turns a value into an index key. If `what` is `node`, it turns "n1" into "node:n1".
+
+    Return None if the index has no lists for `what`.
+    """
     if isinstance(what, ast.Name):
         return {"kind": _kind_key, "node": _node_key, "message": _message_key}.get(what.id)
     is_term = isinstance(what, ast.Attribute) and what.attr == "term"
@@ -84,8 +87,8 @@ def _node_key(value: object) -> str | None:
 
 
 def _message_key(value: object) -> str | None:
-    return f"message:{value}" if isinstance(value, str) else None  # Events without a message have no posting list.
+    return f"message:{value}" if isinstance(value, str) else None  # The index has no key for events without a message.
 
 
 def _term_key(value: object) -> str | None:
-    return f"term:{value}" if type(value) is int else None  # Exclude True: it equals 1, but `term:True` is no key.
+    return f"term:{value}" if type(value) is int else None  # True equals 1, but "term:True" isn't a key.

@@ -1,6 +1,7 @@
 """Find the direct reasons for an event: its cause, and what its node knew.
 
-Each kind of event that follows from a state has a function here. It gives only reasons that the trace shows.
+Some events also depend on the node's state. `_MORE` has a function for each such kind of event. These functions give
+only reasons that the trace shows.
 """
 
 from __future__ import annotations
@@ -23,7 +24,7 @@ if TYPE_CHECKING:
     from raftlab.trace.timeline import Timeline
 
 _ROUND_AND_ROUND = ("heartbeat", "quorum", "batch", "lease")
-"""Each of these timers of a leader restarts itself when it runs out."""
+"""A leader sets each of these timers again whenever the timer runs out."""
 _STEPS = 8
 """At most this many events lie between a timeout and the restart of the same timer."""
 
@@ -59,7 +60,7 @@ def _cause(timeline: Timeline, event: e.Event) -> int | None:
 
 
 def _tried_again(timeline: Timeline, event: e.Event) -> bool:
-    """Return whether a failed election set this timer. The chain names that election, but doesn't explain it."""
+    """Return whether the node set this election timer at its previous timeout, when it started an election."""
     if not isinstance(event, e.TimerFired) or event.timer != "election" or event.cause is None:
         return False
     at_us, cause = timeline.event(event.cause).at_us, event.cause
@@ -78,12 +79,12 @@ def _timer(past: Past, event: e.TimerFired) -> list[Reason]:
 
 
 def _election(past: Past, event: Any) -> list[Reason]:
-    """Find what stopped the leader's heartbeats. An imported election has no timer event before it."""
+    """Find what stopped the leader's heartbeats, if the trace has no timer event before the election."""
     return heard_nobody(past, event.node) if event.cause is None else []
 
 
 def _term(past: Past, event: e.TermAdvanced) -> list[Reason]:
-    """For a term that came in a message, find the candidate that began it."""
+    """If a node learned a term from a message, find the election that began this term."""
     cause = None if event.cause is None else past.timeline.event(event.cause)
     if isinstance(cause, e.MessageReceived):
         return _term_begun(past, event.term, str(event.node), cause.sender)
@@ -91,7 +92,7 @@ def _term(past: Past, event: e.TermAdvanced) -> list[Reason]:
 
 
 def _term_begun(past: Past, term: int, name: str, sender: str) -> list[Reason]:
-    """Find the election that began a term: the sender's own election if there is one, otherwise the first one."""
+    """Find the election that began a term. Prefer the sender's own election, and otherwise take the earliest."""
     stood = [at for at, it in past.back(e.BecameCandidate) if it.term == term and it.node == sender]
     if not stood:
         stood = [at for at, it in past.back(e.BecameCandidate) if it.term == term and it.node != name]
@@ -99,7 +100,7 @@ def _term_begun(past: Past, term: int, name: str, sender: str) -> list[Reason]:
 
 
 def _follower(past: Past, event: e.BecameFollower) -> list[Reason]:
-    """Find out why a node stepped down. Some sources don't record the cause, so check events of the same time."""
+    """Find out why a node became a follower. If the trace names no cause, use the node's events at the same time."""
     found = quorum_lost(past, event) if "quorum" in event.reason else []
     cause = None if event.cause is None else past.timeline.event(event.cause)
     if cause is None:
@@ -120,7 +121,7 @@ def _sent(past: Past, event: e.MessageSent) -> list[Reason]:
 
 
 def _received(past: Past, event: e.MessageReceived) -> list[Reason]:
-    """Explain a message without a send event: its sender was a leader."""
+    """Find the sender's election, if the trace shows only the arrival of a leader's message."""
     if event.cause is not None or not from_leader(event):
         return []
     elected = past.last(e.BecameLeader, node=event.sender)
@@ -144,7 +145,7 @@ def _leader(past: Past, event: e.BecameLeader) -> list[Reason]:
 
 
 def _counted(past: Past, event: e.VoteCounted) -> list[Reason]:
-    """Find the voter's own event if the source doesn't show the message."""
+    """Find the event in which the voter answered, if the trace doesn't show the message with the answer."""
     if event.cause is not None:
         return []
     granted = past.last(
@@ -184,7 +185,7 @@ def _own_term(past: Past, event: e.Event) -> list[Reason]:
 
 
 def _heard(past: Past, name: str) -> list[Reason]:
-    """Find the last message from a leader to a node, or the later event in which the node learned of a leader."""
+    """Find the last event in which a node got a message from a leader, or learned who the leader is."""
     heard = past.last(e.MessageReceived, node=name, where=from_leader)
     learned = past.last(e.LeaderLearned, node=name, where=lambda it: it.leader is not None)
     if heard is None or (learned is not None and learned > heard):
@@ -193,7 +194,7 @@ def _heard(past: Past, name: str) -> list[Reason]:
 
 
 def _commit(past: Past, event: e.CommitAdvanced) -> list[Reason]:
-    """Find the majority's answers (for a leader), or the leader's commit (for a follower)."""
+    """Find the reasons for a commit. A leader needs the answers of a majority. A follower needs the leader's commit."""
     name, index = str(event.node), event.index
     node = past.timeline.state(past.position - 1).nodes.get(name)
     if index is UNKNOWN or node is None:
@@ -205,7 +206,7 @@ def _commit(past: Past, event: e.CommitAdvanced) -> list[Reason]:
 
 
 def _answers(past: Past, name: str, index: int, cause: int | None) -> list[Reason]:
-    """Find the leader's last update about each node with the entry, except the cause."""
+    """Find the events in which the leader learned that other nodes have the entry. Leave out the event `cause`."""
     found: list[Reason] = []
     asked = set() if cause is None else {getattr(past.timeline.event(cause), "peer", None)}
     elected = past.last(e.BecameLeader, node=name) or 0

@@ -1,6 +1,6 @@
 """Give values to the names in a query: the functions, the event, the cluster after the event, and each node.
 
-`query` describes and parses the language.
+The module `query` describes and parses the language.
 """
 
 from __future__ import annotations
@@ -42,12 +42,17 @@ UNASKED_KINDS: Final = frozenset(
         e.TimerCancelled,
     }
 )  # fmt: skip
-"""These events change only timers and messages in flight. A query can't read either. So if the event's node is already
-known, the answer stays the same."""
+"""These events change only timers and messages, which a query can't read.
+
+So they can't change a query's answer, unless they are the first event of a node.
+"""
 
 
 class Scope(dict[str, Any]):
-    """The globals of a query (generators can't see locals). Each name is looked up at its first use."""
+    """This dict has the global names of a query, and calculates each value at its first use.
+
+    The names must be globals, because a generator inside `eval` can't see locals.
+    """
 
     def __init__(self, describe: Describe | None) -> None:
         super().__init__(__builtins__={})
@@ -135,7 +140,7 @@ def _same_log(one: Log, other: Log) -> bool:
 
 @dataclass(frozen=True)
 class StoreView:
-    """A key-value store as a query sees it. Two stores with the same keys and values are equal."""
+    """A query sees a key-value store through this class. Two stores with the same keys and values are equal."""
 
     _values: dict[str, str]
 
@@ -145,7 +150,7 @@ class StoreView:
 
 
 class NodeView:
-    """A node as a query sees it: plain words and numbers, read only."""
+    """A query sees a node through this class. The fields are plain texts and numbers, and can't be changed."""
 
     __slots__ = ("_cluster", "_node")
 
@@ -154,12 +159,12 @@ class NodeView:
 
     @property
     def hears(self) -> list[str]:
-        """The other nodes whose link to this node is not cut."""
+        """Return the other nodes that can send to this node, because their link isn't cut."""
         return [it for it in self._cluster.nodes if it != self.name and not self._cluster.is_cut(it, self.name)]
 
     @property
     def reaches(self) -> list[str]:
-        """The other nodes to which the link of this node is not cut."""
+        """Return the other nodes to which this node can send, because its link isn't cut."""
         return [it for it in self._cluster.nodes if it != self.name and not self._cluster.is_cut(self.name, it)]
 
     def __getattr__(self, name: str) -> Any:
@@ -190,7 +195,10 @@ class NodeView:
         return found
 
     def after(self, index: int, *commands: str) -> StoreView | None:
-        """Apply the log up to an index, and then the commands, to a new store. Return None for a compacted log."""
+        """Return a new store with the log applied up to `index`, followed by `commands`.
+
+        Return None if a snapshot has replaced the start of the log.
+        """
         if self._node.log.snapshot_index != 0:
             return None
         entries = [entry for entry in self._node.log if entry.index <= index]
@@ -223,7 +231,10 @@ class NodeView:
         return None if progress is None else progress.next_index
 
     def progress(self, peer: str) -> str | None:
-        """Return how this leader sends to `peer`: "probe", "replicate" or "snapshot" (None: the peer is unknown)."""
+        """Return how this leader sends to `peer`: "probe", "replicate" or "snapshot".
+
+        Return None for an unknown peer.
+        """
         progress = self._node.progress.get(peer)
         return None if progress is None else progress.state
 

@@ -1,8 +1,7 @@
 """Search a timeline block by block, forward or backward.
 
-`sweep` yields after each block, so the caller can show progress or stop. Posting lists say which blocks can have a
-match. A predicate about the state folds a block once. A text search reads all sentences of a block together. Positions
-count from 0.
+`sweep` yields after each block, so the caller can show progress or stop. The index in `postings` says which blocks can
+have a match. Positions count from 0.
 """
 
 from __future__ import annotations
@@ -24,18 +23,18 @@ if TYPE_CHECKING:
 
 
 class Matcher(Protocol):
-    """A test that a search applies to events."""
+    """A matcher decides which events a search finds."""
 
     @property
     def required(self) -> Sequence[Alternatives]:
-        """Groups of keys of posting lists. A match needs one key of each group. Empty: no limit."""
+        """Return groups of index keys. A match needs one key from each group. With no groups, any event can match."""
 
     def among(self, timeline: Timeline, positions: Sequence[int]) -> list[int]:
-        """Return the matches among sorted positions of a block."""
+        """Return the positions that match. The given positions must be sorted, and must be in the same block."""
 
 
 class KeyMatcher:
-    """Matches an event that has one posting key of each group."""
+    """This matcher finds the events that have one index key from each group, such as "node:n1"."""
 
     def __init__(self, *required: Alternatives) -> None:
         self.required: Sequence[Alternatives] = required
@@ -45,10 +44,9 @@ class KeyMatcher:
 
 
 class TextMatcher:
-    """Matches an event whose sentence contains a text. Upper and lower case don't matter.
+    """This matcher finds the events whose sentence contains a text. Upper and lower case don't matter.
 
-    Args:
-        required: posting lists that must also have the event.
+    An event must also have one index key from each group in `required`.
     """
 
     def __init__(self, text: str, sentences: Sentences, *required: Alternatives) -> None:
@@ -63,10 +61,9 @@ class TextMatcher:
 
 
 class QueryMatcher:
-    """Matches an event at which a query is true.
+    """This matcher finds the events at which a query is true.
 
-    Args:
-        rising: a predicate about the state matches only where it changes from false to true.
+    With `rising`, a query about the state matches only where its answer changes from false to true.
     """
 
     def __init__(self, query: Query, *, rising: bool = False) -> None:
@@ -100,7 +97,7 @@ class QueryMatcher:
         return self._query.asker()(block[place - 1], earlier)
 
     def _fold(self, cluster: Cluster, positions: Sequence[int], block: list[Event], base: int) -> list[int]:
-        """Return the positions at which the query is true. The block is folded only once."""
+        """Return the positions at which the query is true. Apply each event of the block to `cluster` at most once."""
         holds, alone = self._query.asker(), self._query.about_state_alone
         found: list[int] = []
         folded, held = 0, False
@@ -118,12 +115,12 @@ class QueryMatcher:
 
 
 def sweep(timeline: Timeline, matcher: Matcher, start: int, stop: int, way: int) -> Iterator[tuple[int, list[int]]]:
-    """Look through the positions start .. stop - 1, forward (way 1) or backward (-1), a block at a time.
+    """Search `range(start, stop)` one block at a time. `way` is 1 for forward and -1 for backward.
 
     Yields:
-        The position that the search has reached, and the matches of this block in the order of the search. A forward
-        search has checked all positions before that position. A backward search has checked that position and all later
-        ones.
+        Each pair has the position that the search has reached, and the block's matches in the order of the search.
+        A forward search has checked everything before this position. A backward search has checked the position
+        itself and everything after it.
     """
     postings = timeline.posted
     required = matcher.required
@@ -148,5 +145,5 @@ def sweep(timeline: Timeline, matcher: Matcher, start: int, stop: int, way: int)
 
 
 def nearest(timeline: Timeline, matcher: Matcher, start: int, stop: int, way: int) -> int | None:
-    """Return the first (way 1) or last (way -1) match within start .. stop - 1, or None."""
+    """Return the first match in `range(start, stop)`, or None. If `way` is -1, return the last match."""
     return next((found[0] for _, found in sweep(timeline, matcher, start, stop, way) if found), None)

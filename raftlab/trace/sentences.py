@@ -1,7 +1,7 @@
 """Keep the sentences of events for text searches. The first search makes them, block by block.
 
-Compressed and in lower case, they take about 6 bytes per event. A second search is 10 times faster. The caller passes
-`describe`, because this package can't describe events.
+The cache compresses the sentences to about 6 bytes per event. A second search is then about 10 times faster. The caller
+passes `describe`, because this package can't describe events.
 """
 
 from __future__ import annotations
@@ -21,11 +21,7 @@ _MOST_BYTES: Final = 64 << 20
 
 
 class Sentences:
-    """A cache of the sentences for the events of one timeline.
-
-    Args:
-        describe: turns an event into its sentence.
-    """
+    """This cache keeps the sentences for the events of one timeline. `describe` returns the sentence of an event."""
 
     def __init__(self, describe: Callable[[Event], str]) -> None:
         self._describe = describe
@@ -33,12 +29,12 @@ class Sentences:
         self._bytes = 0
 
     def places(self, needle: str, number: int, block: Callable[[int], Sequence[Event]]) -> list[int]:
-        """Return the offsets in a block of the events whose sentence has this text.
+        """Return the indexes, within one block, of the events whose sentence contains a text.
 
         Args:
-            needle: the text to find, in lower case.
-            number: the number of the block.
-            block: returns the events of a block. It is called only if the cache can't answer.
+            needle: This is the text to find. It must be in lower case.
+            number: This is the number of the block.
+            block: This function returns the events of a block. It is called only if the cache can't answer.
         """
         packed = self._packed.get(number)
         if packed is None:

@@ -1,7 +1,7 @@
 """Find out why a node didn't hear its leader, or why a leader didn't hear a majority.
 
-Silence starts an election, but silence has no event. So this module finds the last message that arrived. Then it looks
-for a later crash, pause, cut link or lost message.
+A missing message starts an election, but the trace has no event for it. So this module finds the last message that
+arrived. Then it looks for a later crash, pause, cut link or lost message.
 """
 
 from __future__ import annotations
@@ -50,7 +50,7 @@ def _leader_of(past: Past, name: str | None) -> tuple[int | None, str | None]:
 
 
 def _failed_election(past: Past, name: str | None, since: int) -> list[Reason]:
-    """Find the node's last election, which failed."""
+    """Find the last election that the node started after the position `since`. The node didn't win it."""
     tried = past.last(e.BecameCandidate, e.BecamePreCandidate, node=name, since=since)
     return [] if tried is None else [Reason(tried, tr("{name} did not get a majority", name=name), True)]
 
@@ -65,7 +65,7 @@ def _kept_away(past: Past, leader: str, name: str | None, learned: int, heard: i
 
 
 def _down(past: Past, name: str, since: int, heard: int) -> list[Reason]:
-    """Find a node's crash or pause that still lasts, or that came after its last message."""
+    """Find a node's last crash, pause or removal. Ignore it if the node has run again and was heard since then."""
     down = past.last(e.NodeCrashed, e.NodePaused, e.NodeRemoved, node=name, since=since)
     back = past.last(e.NodeRestarted, e.NodeResumed, node=name, since=down or 0)
     if down is None or (back is not None and down < heard):
@@ -74,7 +74,7 @@ def _down(past: Past, name: str, since: int, heard: int) -> list[Reason]:
 
 
 def _notes(past: Past, name: str | None, other: str, since: int) -> list[Reason]:
-    """Find the source's own notes about another node."""
+    """Find up to 3 notes in the log file of the node `name` that mention the node `other`."""
     notes = (at for at, note in past.back(e.SourceNoted, node=name, since=since) if _names(note.text, other))
     return [
         Reason(at, tr("this line mentions {other}, so it can show the cause", other=other), True)
@@ -92,7 +92,7 @@ def _between(past: Past, source: str, target: str | None, since: int) -> list[Re
     dropped = past.last(e.MessageDropped, node=target, since=since, where=lambda it: _died(it, source))
     cut = _cut(past, source, target)
     if cut is None and dropped is not None:
-        # The link can be repaired by now, so look at the time of the drop.
+        # The link may work again by now, so check it at the time when the message was lost.
         cut = _cut(Past(past.timeline, dropped), source, target)
     if cut is not None:
         found.append(
@@ -106,7 +106,7 @@ def _between(past: Past, source: str, target: str | None, since: int) -> list[Re
 
 
 def _died(event: e.MessageDropped, source: str) -> bool:
-    """Return whether a message from `source` is surely lost. An "unseen" message has perhaps arrived."""
+    """Return whether the trace proves that a message from `source` was lost. An "unseen" message may have arrived."""
     return event.sender == source and event.reason != "unseen"
 
 

@@ -1,8 +1,8 @@
-"""Where a timeline's events are kept: in memory, or in a file that is read piece by piece.
+"""Keep the events of a timeline in memory, or read them from a file piece by piece.
 
-Both stores return blocks of 512 events. A file store knows the offset of each block. It decodes a block when needed,
-and keeps the last few. After a crash or a full disk, a trace opens up to its last whole line and is marked as
-incomplete. A growing file can be read again.
+Each store returns blocks of 512 events. A file store decodes a block when it is needed, and keeps the last 64 blocks.
+If the end of a file is missing, the store reads all whole lines and sets `cut_short`. If a file grows, the store can
+read the new lines.
 """
 
 from __future__ import annotations
@@ -32,20 +32,20 @@ _FEW = 1 << 12
 
 
 class Store(Protocol):
-    """A sequence of events in blocks. The sequence can grow."""
+    """A store has a sequence of events, divided into blocks. The sequence can grow."""
 
     def __len__(self) -> int:
         """Return the number of events so far."""
 
     def block(self, number: int) -> list[Event]:
-        """Return up to 512 events, from position number * 512 on. Don't change them."""
+        """Return the block with this number: up to 512 events. The caller must not change the list."""
 
     def origin(self, position: int) -> Origin | None:
         """Return the place in the source that an imported event came from, or None."""
 
 
 class MemoryStore:
-    """A store that keeps the events of a simulation or an import in memory."""
+    """This store keeps the events of a simulation or an import in memory."""
 
     def __init__(self) -> None:
         self.tail: list[Event] = []
@@ -73,7 +73,7 @@ class MemoryStore:
 
 
 class ForkStore(MemoryStore):
-    """A store that begins with the first events of another store, and adds its own. Full blocks are shared."""
+    """This store begins with the first `length` events of `base`, and then adds its own. Both share the full blocks."""
 
     def __init__(self, base: Store, length: int) -> None:
         super().__init__()
@@ -93,12 +93,12 @@ class ForkStore(MemoryStore):
 
 
 class FileStore:
-    """A store that reads a trace file. Each call of `index_some` finds more blocks, until a call returns False.
+    """This store reads a trace file. Call `index_some` until it returns False, to find all blocks.
 
     After that, `grow` checks the file again, and `index_some` adds the new lines.
 
     Raises:
-        TraceError: the file isn't a trace.
+        TraceError: The file isn't a trace.
     """
 
     def __init__(self, path: Path) -> None:
@@ -133,7 +133,7 @@ class FileStore:
 
     @property
     def progress(self) -> float:
-        """The part of the file that is indexed, from 0 to 1."""
+        """Return how much of the file is indexed, from 0 to 1."""
         return self._file.part(self._end)
 
     # -- finding lines ---------------------------------------------------------------------------------------
@@ -142,7 +142,7 @@ class FileStore:
         """Find the next blocks, or the new lines of the last block. Return False at the end of the file.
 
         Raises:
-            TraceError: a new line of the last block isn't an event. The new lines are left out.
+            TraceError: A new line of the last block isn't an event. The new lines are left out.
         """
         for _ in range(blocks):
             wanted = BLOCK - self._length % BLOCK
@@ -160,13 +160,13 @@ class FileStore:
         return True
 
     def _lines_ahead(self, wanted: int, end: int) -> tuple[int, int]:
-        """Count whole lines from an offset, up to a limit. Also return where they end.
+        """Count up to `wanted` whole lines from the offset `end`. Return their number, and the offset after them.
 
-        Empty lines don't count: somebody edited the file, or the last line got its end of line late.
+        Empty lines don't count. They appear if somebody edited the file, or if a line break was written late.
         """
         lines = 0
         while lines < wanted:
-            # Inside the buffer, a line costs only one `find`.
+            # This inner loop is the fast path: it counts the lines that are already in the buffer.
             find, start = self._ahead.find, self._start
             place = end - start
             while lines < wanted and (at := find(b"\n", place)) >= 0:
@@ -180,7 +180,7 @@ class FileStore:
         return lines, end
 
     def _line_end(self, offset: int) -> int:
-        """Return the end of the line that begins at an offset, or -1 if it has none yet."""
+        """Return the offset of the next line break at or after `offset`, or -1 if there is none yet."""
         place = offset - self._start
         chunk = _CHUNK
         while True:
@@ -203,7 +203,7 @@ class FileStore:
                 return -1
             self._ahead, self._start = rest + self._file.read(reached, reached + chunk), offset
             if len(self._ahead) == len(rest):
-                return -1  # the file has become shorter
+                return -1  # The file has become shorter.
             place = len(rest)
             chunk = min(2 * chunk, _MOST_AHEAD)
 
@@ -216,7 +216,7 @@ class FileStore:
         return True
 
     def _take(self, lines: int, end: int) -> None:
-        """Add the new lines that end at an offset."""
+        """Add this many new lines to the index. They end at the offset `end`."""
         if self._length % BLOCK:
             # Readers already use this block. Decode the new lines first, so that a bad line can't spoil the block.
             self._decode(self._end, end, lines)
@@ -242,10 +242,10 @@ class FileStore:
         return self.header.cut_short
 
     def grow(self) -> bool:
-        """Check the file again with two system calls. Return whether `index_some` has work.
+        """Check whether the file has grown. Return whether `index_some` has more lines to read.
 
         Raises:
-            TraceError: the file has been replaced or cut. Loaded events stay readable if the file still has them.
+            TraceError: The file was replaced or got shorter. Loaded events stay readable if the file still has them.
         """
         self._unread = self._file.grow(self._end, self._seal) or self._unread
         return self._unread
@@ -272,20 +272,16 @@ class FileStore:
         return offsets[number], offsets[number + 1] if number + 1 < len(offsets) else end
 
     def _decode(self, start: int, end: int, count: int) -> list[Event]:
-        """Return the events in some lines of the file.
-
-        Args:
-            start, end: the offsets of the lines in the file.
-            count: the smallest number of events that the lines must have.
+        """Return the events between two offsets of the file. There must be at least `count` events.
 
         Raises:
-            TraceError: a line isn't an event, or the lines are no longer there.
+            TraceError: A line isn't an event, or the lines are no longer there.
         """
         data = self._file.read(start, end)
         if len(data) < end - start:
             raise self._changed()
         try:
-            events = decode_block(data)  # this skips empty lines
+            events = decode_block(data)  # `decode_block` skips empty lines.
             if len(events) >= count:
                 return events
         except JSON_ERRORS:
@@ -315,5 +311,4 @@ class FileStore:
             raise self._changed() from None
 
     def close(self) -> None:
-        """Close the file."""
         self._file.close()

@@ -1,4 +1,4 @@
-"""Read the terms and the message type of any event, for posting lists, searches and lists."""
+"""Read the terms and the message type of any kind of event."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ if TYPE_CHECKING:
 
 
 def event_terms(event: Event) -> tuple[int, ...]:
-    """Return the terms of an event, its message or its entries. The newest entry comes first."""
+    """Return each term that an event, its message or its entries have. For entries, the newest term comes first."""
     entries = getattr(event, "entries", ())
     holders = (event, getattr(event, "message", None), getattr(event, "entry", None), *reversed(entries))
     found = (getattr(holder, "term", None) for holder in holders)

@@ -1,14 +1,14 @@
 """A timeline has the events of a trace, and quickly returns the cluster's state at any position.
 
-To fold events means to apply them to a state, in order. A keyframe is a copy of the state, and takes some microseconds
-to make. The timeline keeps one before every block of 512 events, so any state needs the fold of at most one block. A
-step forward folds only the events in between.
+To fold events means to apply them to a state, in order. A keyframe is a copy of the state. The timeline keeps a
+keyframe before every block of 512 events. So it folds at most one block to get any state. A step forward folds only the
+events in between.
 
-A posting list has the positions of similar events, so "next election" is a binary search. A file builds these
-lists while it loads. A live timeline builds a list when a search first needs it.
+A posting list has the positions of similar events, so "next election" is a binary search. The timeline of a file builds
+these lists while it loads. Other timelines build them when a search needs them.
 
-Positions count from 0. state(i) is the state AFTER event i, and state(-1) is the first state. The caller can change a
-returned state. Positions never change. One thread can append or load while others read.
+Positions count from 0 and never change. `state(i)` is the state AFTER event i, and `state(-1)` is the first state. The
+caller can change a returned state. One thread can append or load while others read.
 """
 
 from __future__ import annotations
@@ -41,11 +41,9 @@ if TYPE_CHECKING:
 
 
 class Timeline:
-    """The events of one trace, and the state after each event.
+    """A timeline has the events of one trace, and gives the state after each event.
 
-    Args:
-        header: the description of the trace.
-        store: the events (None: a new, empty store in memory).
+    `store` keeps the events. Without a store, the timeline starts empty and keeps its events in memory.
     """
 
     def __init__(self, header: TraceHeader | None = None, store: Store | None = None) -> None:
@@ -56,11 +54,12 @@ class Timeline:
         self._length = 0
         self._names_its_nodes = False  # In real logs, a node can appear at any time.
         self._last_us = -(1 << 62)
-        self._keyframes: list[Cluster] = [Cluster.empty()]  # Keyframe b is the state before block b.
+        self._keyframes: list[Cluster] = [Cluster.empty()]  # `_keyframes[b]` is the state before block b.
         self._live: Cluster | None = None
         self._starts: list[int] = []  # This list has the time of each block's first event.
         self._complete = not isinstance(self.store, FileStore)
-        self._near: tuple[int, Cluster] = (-1, Cluster.empty())  # the state that was asked for last
+        # This is the last result of `state`, with its position.
+        self._near: tuple[int, Cluster] = (-1, Cluster.empty())
         self._postings = Postings()
         self._sentences: dict[Callable[[Event], str], Sentences] = {}
         self._lock = threading.Lock()
@@ -72,7 +71,7 @@ class Timeline:
         """Open a trace file and load its first events. `load` reads the rest.
 
         Raises:
-            TraceError: the file isn't a trace.
+            TraceError: The file isn't a trace.
         """
         store = FileStore(Path(path))
         timeline = cls(store.header, store)
@@ -95,14 +94,14 @@ class Timeline:
             self._keep(tail)
 
     def follow(self, live: Cluster) -> None:
-        """Copy keyframes from a state to which the caller applies the same events.
+        """Use copies of the caller's state `live`, so that the timeline doesn't have to apply each event again.
 
-        Then no event is folded twice. The caller must change `live` only by these events.
+        The caller must apply every appended event to `live`, and must not change `live` in any other way.
         """
         self._live = live
 
     def _keep(self, block: list[Event]) -> None:
-        """Keep the state after a full block as the keyframe of the next block."""
+        """Save the state after a full block, so that `state` can start from there."""
         live = self._live
         if live is not None and live.position == self._length:
             self._keyframes.append(live.copy())
@@ -115,7 +114,7 @@ class Timeline:
         """Load more of a file. Return False at its end.
 
         Raises:
-            TraceError: a line isn't an event. Earlier events stay.
+            TraceError: A line isn't a valid event. The events that are already loaded stay.
         """
         store = self.store
         if self._complete or not isinstance(store, FileStore):
@@ -150,11 +149,7 @@ class Timeline:
             self._length = number * BLOCK + len(events)
 
     def _check(self, events: Sequence[Event], first: int) -> None:
-        """Refuse a file in which time goes back, or an event's cause is not an earlier event. No display can show that.
-
-        Raises:
-            TraceError: an event has an impossible time or cause. The text names the event.
-        """
+        """Raise TraceError if the time goes backward or is too large, or if an event's cause isn't an earlier event."""
         times = [self._last_us, *[event.at_us for event in events]]
         if not all(map(le, times, times[1:])):
             place = next(at for at, (one, other) in enumerate(pairwise(times), first) if other < one)
@@ -183,7 +178,7 @@ class Timeline:
         `cut_short` is set.
 
         Raises:
-            TraceError: the file was replaced or cut, or a new line isn't an event. Loaded events stay.
+            TraceError: The file was replaced or got shorter, or a new line isn't an event. Loaded events stay.
         """
         store, before = self.store, self._length
         if not self._complete or not isinstance(store, FileStore):
@@ -198,13 +193,13 @@ class Timeline:
         return self._length - before
 
     def load(self, progress: Callable[[float], bool | None] | None = None) -> None:
-        """Load the whole file. `progress` gets the loaded part (0 to 1), and can return False to stop."""
+        """Load the whole file. Call `progress` with the loaded fraction (0 to 1), and stop if it returns False."""
         while self.load_some(16):
             if progress is not None and progress(self.progress) is False:
                 return
 
     def load_in_background(self, progress: Callable[[float], bool | None] | None = None) -> threading.Thread:
-        """Load the file in a thread. Errors go to `failure`."""
+        """Load the file in a new thread. If loading fails, store the error in `failure`."""
 
         def work() -> None:
             try:
@@ -220,12 +215,12 @@ class Timeline:
 
     @property
     def complete(self) -> bool:
-        """Whether all events of the source are there."""
+        """Return whether loading has ended, at the end of the file or with an error."""
         return self._complete
 
     @property
     def progress(self) -> float:
-        """The loaded part of the source, from 0 to 1."""
+        """Return how much of the file is loaded, from 0 to 1."""
         return 1.0 if self._complete or not isinstance(self.store, FileStore) else self.store.progress
 
     # -- looking ---------------------------------------------------------------------------------------------
@@ -234,11 +229,7 @@ class Timeline:
         return self._length
 
     def event(self, position: int) -> Event:
-        """Return the event at a position.
-
-        Raises:
-            IndexError: there is no such event.
-        """
+        """Return the event at a position. Raise IndexError if there is no such event."""
         if not 0 <= position < len(self):
             raise IndexError(f"there is no event {position}; there are {len(self)}")  # not for people
         return self.store.block(position // BLOCK)[position % BLOCK]
@@ -264,10 +255,9 @@ class Timeline:
         return self.store.origin(position)
 
     def state(self, position: int) -> Cluster:
-        """Return a copy of the state after an event (-1: before the first).
+        """Return a copy of the state after the event at a position. Position -1 gives the state before all events.
 
-        Raises:
-            IndexError: there is no such event.
+        Raise IndexError if there is no such event.
         """
         if not -1 <= position < len(self):
             raise IndexError(f"there is no event {position}; there are {len(self)}")  # not for people
@@ -294,7 +284,7 @@ class Timeline:
 
     @property
     def end_us(self) -> int:
-        """The time of the last event."""
+        """Return the time of the last event, or 0 if there are no events."""
         return self.event(self._length - 1).at_us if self._length else 0
 
     def index_at(self, time_us: int) -> int:
@@ -306,7 +296,7 @@ class Timeline:
         return number * BLOCK + bisect_right(block, time_us, key=_at_us) - 1
 
     def step_start(self, position: int) -> int:
-        """Return the position of the first event in the step that contains `position`."""
+        """Return the position of the last event at or before `position` that has `starts_step`, or 0."""
         while position > 0 and not self.event(position).starts_step:
             position -= 1
         return max(position, 0)
@@ -314,20 +304,20 @@ class Timeline:
     # -- searching -------------------------------------------------------------------------------------------
 
     def next(self, query: Query | str, position: int) -> int | None:
-        """Return the first position after `position` that matches a query or a posting key, or None."""
+        """Return the first position after `position` that matches a query or a key such as "node:n1", or None."""
         return nearest(self, _matcher(query), position + 1, len(self), 1)
 
     def prev(self, query: Query | str, position: int) -> int | None:
-        """Return the last position before `position` that matches a query or a posting key, or None."""
+        """Return the last position before `position` that matches a query or a key such as "node:n1", or None."""
         return nearest(self, _matcher(query), 0, position, -1)
 
     def postings(self, key: str) -> array[int]:
-        """Return the sorted positions of a key, such as "BecameLeader", "node:n1", "term:3" or "message:PreVote"."""
+        """Return the sorted positions of the events with a key, such as "BecameLeader", "node:n1" or "term:3"."""
         return self.posted[key]
 
     @property
     def posted(self) -> Postings:
-        """The posting lists of all events so far."""
+        """Return the index of all events so far. First add the events that the index doesn't have yet."""
         postings = self._postings
         while postings.length < len(self):
             number = postings.length // BLOCK

@@ -1,7 +1,7 @@
 """Read the bytes of a trace file in pieces. The file can be compressed, or still grow.
 
-We don't use mmap: mapped pages count as used memory, and the process crashes if the file gets shorter. Offsets count
-unpacked bytes.
+This module doesn't use mmap. Mapped pages count as used memory, and the process would crash if the file got shorter.
+All offsets count unpacked bytes.
 """
 
 from __future__ import annotations
@@ -20,17 +20,17 @@ from raftlab.language import stored, tr
 
 _PACKED = b"\x1f\x8b"
 _SEAL = 64
-"""The reader remembers this many bytes from the file's end. When the file grows, they show if it was replaced."""
+"""The reader remembers this many bytes from the file's end. Later, they show if somebody has overwritten the file."""
 
 
 class TraceFile:
-    """An open trace file. Its first bytes, not its name, say whether it is packed with gzip.
+    """This class reads an open trace file. It recognizes gzip by the file's first bytes, not by its name.
 
-    `size` is the number of available bytes (for gzip: unpacked so far). `damage` describes an error found in a gzip
-    file.
+    `size` is the number of bytes that can be read. For gzip, it counts only the bytes that are already unpacked.
+    `damage` describes an error in a gzip file.
 
     Raises:
-        TraceError: there is no such file, or it can't be read.
+        TraceError: There is no such file, or it can't be read.
     """
 
     def __init__(self, path: Path) -> None:
@@ -83,7 +83,8 @@ class TraceFile:
             self._plain.seek(self.size)
             try:
                 while rest:
-                    rest = rest[self._plain.write(rest) :]  # a disk that is nearly full takes only a part
+                    # On a nearly full disk, one call may write only some of the bytes.
+                    rest = rest[self._plain.write(rest) :]
             except OSError as error:
                 import tempfile
 
@@ -101,7 +102,7 @@ class TraceFile:
         return True
 
     def part(self, offset: int) -> float:
-        """Return the part of the file before an offset, 0 to 1. For gzip, it is a guess."""
+        """Return which fraction of the file lies before an offset, from 0 to 1. For gzip, this is an estimate."""
         if self._stream is not None:
             return min(0.99, self._unpacked / max(1, self._whole))
         return min(1.0, offset / max(1, self.size))
@@ -114,11 +115,11 @@ class TraceFile:
         """Check the file again, and return whether it has grown.
 
         Args:
-            end: the offset up to which the file is loaded.
-            seal: the result of `seal(end)` at the time of loading.
+            end: The file is loaded up to this offset.
+            seal: `seal(end)` returned these bytes when the file was loaded.
 
         Raises:
-            TraceError: the file is gone, replaced, cut or packed.
+            TraceError: The file is gone, was replaced, got shorter, or is packed with gzip.
         """
         if self.packed:
             raise TraceError(tr("raftlab can't follow a packed trace. Unpack it first"), file=str(self.path))
@@ -138,7 +139,6 @@ class TraceFile:
         return more
 
     def close(self) -> None:
-        """Close the file."""
         self._plain.close()
         self._raw.close()
 

@@ -2,7 +2,7 @@
 
 The search follows each event's `cause`. There are two exceptions:
 
-- A leader's heartbeat timer sets itself again and again. There, the chain continues at the election of the leader.
+- A leader's heartbeat timer sets itself again and again. So the search jumps from this timer to the leader's election.
 - Some events follow from what a node knew, such as a refused vote or a commit. `reasons` finds the events that gave the
   node this knowledge.
 
@@ -24,9 +24,10 @@ MOST: Final = 60
 
 
 class Reason(Struct, frozen=True, gc=False):
-    """An event that led to another one.
+    """A reason is an event that led to another event.
 
-    `words` explain the link if it isn't the `cause`. With `ends`, the chain stops here.
+    `words` say how the two events are related, unless this event is simply the `cause`. If `ends` is True, the search
+    doesn't look for earlier reasons.
     """
 
     position: int
@@ -37,18 +38,13 @@ class Reason(Struct, frozen=True, gc=False):
 def why(timeline: Timeline, position: int) -> list[int]:
     """Return the positions of the events that led to an event, oldest first. The event itself comes last.
 
-    Raises:
-        IndexError: there is no such event.
+    Raise IndexError if there is no such event.
     """
     return [reason.position for reason in explain(timeline, position)]
 
 
 def explain(timeline: Timeline, position: int) -> list[Reason]:
-    """Like `why`, but add the words that link each event to its effect.
-
-    Raises:
-        IndexError: there is no such event.
-    """
+    """Return the same events as `why`, each with the words that link it to its effect."""
     from raftlab.trace.reasons import reasons
 
     timeline.event(position)
@@ -64,7 +60,7 @@ def explain(timeline: Timeline, position: int) -> list[Reason]:
 
 
 def _command(timeline: Timeline, position: int) -> list[Reason]:
-    """Return the command that caused an event, if any. The chain includes this command even where it stops."""
+    """Return the command that caused an event, if any. An explanation always includes such a command."""
     cause = timeline.event(position).cause
     if cause is None or type(timeline.event(cause)).__name__ != "CommandGiven":
         return []

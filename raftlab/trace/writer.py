@@ -36,7 +36,7 @@ def is_ours(path: str) -> bool:
 
 
 def keep_others(path: Path) -> None:
-    """Refuse to write a trace over another kind of file. After `-o *.log`, the output path is a user's log file."""
+    """Raise RaftlabError if this file has content and isn't a trace. A typo must not overwrite a user's log file."""
     if path.is_file() and path.stat().st_size and not is_ours(str(path)):
         raise RaftlabError(
             tr("{path}: this file isn't a trace, so raftlab doesn't replace it. Choose another name", path=path)
@@ -44,13 +44,13 @@ def keep_others(path: Path) -> None:
 
 
 class TraceWriter:
-    """A writer of a trace file, for a `with` block. It packs the file with gzip if the name ends in .gz.
+    """This class writes a trace file inside a `with` block. It packs the file with gzip if the name ends in .gz.
 
     The new file replaces the old one when the block ends. After an error, the old file is still there.
 
     Raises:
-        RaftlabError: there is no such directory, or the disk is full.
-        OSError: the file can't be written.
+        RaftlabError: There is no such directory, or the disk is full.
+        OSError: The file can't be written.
     """
 
     def __init__(self, path: Path | str, header: TraceHeader) -> None:
@@ -70,7 +70,6 @@ class TraceWriter:
         self._origins: list[Origin | None] | None = None
 
     def append(self, event: Event, origin: Origin | None = None) -> None:
-        """Add an event to the trace."""
         events = self._events
         if origin is not None and self._origins is None:
             self._origins = [None] * len(events)

@@ -1,4 +1,4 @@
-"""Joins whole clauses, with the punctuation and the order of the reader's language."""
+"""Join parts of sentences with the punctuation of the reader's language."""
 
 from __future__ import annotations
 
@@ -12,12 +12,12 @@ _CHINESE_GAP: Final = re.compile("(`.*?`)|(?<=[一-鿿]) (?=[一-鿿])|(?<=）) 
 
 
 def with_detail(fact: str, detail: str) -> str:
-    """Return a fact, and after a colon its detail, if there is one."""
+    """Return "fact: detail", or only the fact if the detail is empty."""
     return tr("{fact}: {detail}", fact=fact, detail=detail) if detail else fact
 
 
 def followed_by(first: str, second: str) -> str:
-    """Return one or two sentences, without the last full stop."""
+    """Return "first. second", or only `first` if `second` is empty. Add no full stop at the end."""
     return tr("{first}. {second}", first=first, second=second) if second else first
 
 
@@ -32,16 +32,16 @@ def with_semicolons(*clauses: str) -> str:
 
 
 def with_and(*clauses: str) -> str:
-    """Return "a, b and c". Chinese joins clauses in another way than the names of `listed`."""
+    """Return "a, b and c" for clauses. Use `listed` for names, because Chinese joins names in another way."""
     *others, last = clauses or ("",)
     return tr_as("clauses", "{others} and {last}", others=with_commas(*others), last=last) if others else last
 
 
 def by_term(term: Any, known: str, unknown: str, **values: Any) -> str:
-    """Fill in one of two whole texts: `known` names the term, and `unknown` is for a source without the term."""
+    """Fill in the text `known` if the term is known, and otherwise the text `unknown`."""
     return (unknown if term is UNKNOWN or term is None else known).format(term=term, **values)
 
 
 def close_gaps(text: str) -> str:
-    """Remove the spaces between Chinese words. A text has spaces around a name, but some names are Chinese, too."""
+    """Remove the spaces between Chinese words. They appear when a Chinese value is filled into a Chinese text."""
     return text if text.isascii() else _CHINESE_GAP.sub(r"\1", text)

@@ -13,7 +13,7 @@ _UNITS = ((86_400_000_000, "d"), (3_600_000_000, "h"), (60_000_000, "min"), (1_0
 
 
 def clock_sentences(clocks: Mapping[str, int]) -> list[str]:
-    """Return a sentence for each node with a wrong clock. `clocks` says by how many microseconds each was ahead."""
+    """Return a sentence for each wrong clock. `clocks` says by how many microseconds each node's clock was ahead."""
     found = []
     for node, offset in clocks.items():
         if offset > 0:

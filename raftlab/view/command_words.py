@@ -49,7 +49,7 @@ _TIMERS = {
 
 
 def parameter_name(name: str) -> str:
-    """Return a parameter's name for a sentence: "the shortest election timeout", or "`batch-delay`" as in a file."""
+    """Return a parameter's name for a sentence, such as "the shortest election timeout" or "`batch-delay`"."""
     return _PARAMETERS.get(name) or code(name.removesuffix("_us").removesuffix("_ppm").replace("_", "-"))
 
 

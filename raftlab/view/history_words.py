@@ -1,4 +1,4 @@
-"""Describe the result of a check of client histories."""
+"""Describe whether the requests and answers of the clients are linearizable."""
 
 from __future__ import annotations
 

@@ -1,6 +1,6 @@
-"""Each role has a word and a character. Crashed, paused and removed nodes have their own.
+"""Choose the word and the symbol for a node's role. Crashed, paused and removed nodes have their own symbols.
 
-The character and the word give the meaning. Colour only helps, so a grey print loses nothing.
+The symbol and the word carry the meaning, so a picture is also clear without colours.
 """
 
 from __future__ import annotations
@@ -16,7 +16,10 @@ if TYPE_CHECKING:
 
 
 class Look(Enum):
-    """The value of a look is its word. The look of a role or a status has the same name as in `Role` or `Status`."""
+    """A look is the role or status that a screen shows for a node. `Role` and `Status` use the same names.
+
+    Members share their names with `Role` and `Status`.
+    """
 
     LEADER = "leader"
     OLD_LEADER = "old leader"  # not for people
@@ -53,7 +56,7 @@ GLYPHS: dict[Look, str] = {
 
 
 def look_of(cluster: Cluster, node: Node) -> Look:
-    """Return how a node looks. An old leader has not yet seen that another node leads a higher term."""
+    """Return the role or status to show for a node. A leader is an old leader if another node leads a higher term."""
     if node.status in (CRASHED, PAUSED, REMOVED):
         return Look[node.status.name]
     if node.role is UNKNOWN:
@@ -89,7 +92,7 @@ def _has_vote(cluster: Cluster, node: Node) -> bool:
     config = node.config
     if config is UNKNOWN or node.name in (*config.voters, *config.outgoing):
         return True
-    # A source can have other names for members than for nodes. Then the configuration says nothing about a node.
+    # An imported configuration can use other names than the nodes do. Then assume that the node is a voter.
     return bool(config.voters) and not any(name in cluster.nodes for name in config.voters)
 
 

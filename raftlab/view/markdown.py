@@ -1,4 +1,4 @@
-"""Reads the Markdown of lessons: paragraphs, lists, lines of code, **strong**, *stress* and `code`."""
+"""Read the Markdown of lessons: paragraphs, lists, lines of code, **bold**, *italic* and `code`."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ class Block(NamedTuple):
 
 
 def blocks(text: str) -> list[Block]:
-    """Return the blocks of a text."""
+    """Split a Markdown text into paragraphs, list items, lines of code and gaps."""
     found: list[Block] = []
     is_fenced = False
     for line in text.strip().splitlines():

@@ -1,6 +1,6 @@
 """Describe messages: with a short label for a picture, or with the parts of a sentence for a list.
 
-A label names the term if the message is about terms ("vote? 5"), else the index ("ok 7").
+The label of a vote request shows the term ("vote? 5"). A label about the log shows the index ("ok 7").
 """
 
 from __future__ import annotations
@@ -40,22 +40,23 @@ def is_reply(message: m.Message | None) -> bool:
 
 
 def is_heartbeat(message: m.Message | None) -> bool:
-    """Return whether a message only says that the leader still leads."""
-    if isinstance(message, m.AppendEntries):  # A log line without the commit index doesn't show the entries either.
+    """Return whether a message is a Heartbeat, or an AppendEntries that is known to have no entries."""
+    # If a log line doesn't show the commit index, it doesn't show the entries either.
+    if isinstance(message, m.AppendEntries):
         return not message.entries and message.leader_commit is not UNKNOWN
     return isinstance(message, m.Heartbeat)
 
 
 def message_label(message: m.Message | None) -> str:
-    """Return a message in at most 14 characters: "vote? 5", "AE 7:x=9", "ok 7"."""
+    """Return a short label for a message, such as "vote? 5", "AE 7:x=9" or "ok 7"."""
     return "?" if message is None else _LABELS[type(message)](message)
 
 
-@lru_cache  # a message is sent and received, often by several nodes
+@lru_cache  # The same message is described when it is sent and when it is received.
 def message_parts(message: m.Message | None) -> tuple[str, str]:
     """Return what a message is and what it says: ("AppendEntries", "store entry 7 after entry 6 of term 2").
 
-    The second part can be "". An answer is ("an answer", "ok").
+    The second part can be "". For a reply, the first part is "an answer".
     """
     if message is None:
         return tr("a message"), ""
@@ -64,7 +65,7 @@ def message_parts(message: m.Message | None) -> tuple[str, str]:
 
 
 def entry_text(entry: Entry) -> str:
-    """Return what an entry contains, for a slot of a log: "x=9", "no-op", "config", "joint"."""
+    """Return the short text that a picture shows in an entry, such as "x=9", "no-op", "config" or "joint"."""
     if entry.kind == "config":
         return tr_as("entry", "joint") if "outgoing" in entry.text.split() else tr_as("entry", "config")
     if entry.text.endswith(" bytes") and (size := entry.text.removesuffix(" bytes")).isdecimal():
@@ -79,14 +80,14 @@ def entry_words(entry: Entry) -> str:
         return code(entry.text) if entry.text and not entry.text.endswith(" bytes") else entry_text(entry)
     config = Config.parse(entry.text)
     if not config.voters:
-        return tr("configuration {text}", text=entry.text).rstrip()  # a foreign source has its own format
+        return tr("configuration {text}", text=entry.text).rstrip()  # An imported trace has its own format.
     if config.outgoing:
         return tr("joint configuration ({config})", config=config_text(config))
     return tr("configuration ({config})", config=config_text(config))
 
 
 def config_text(config: Config) -> str:
-    """Return who is in a configuration: "voters n1, n2; learner n3"."""
+    """Return the nodes of a configuration, such as "voters n1, n2; learner n3"."""
     new, old, learners, future = config.voters, config.outgoing, config.learners, config.learners_next
     groups = (
         () if old else new and tr_count("voter {nodes}", "voters {nodes}", len(new), nodes=", ".join(new)),
@@ -111,7 +112,7 @@ def indices(first: int, last: int) -> str:
 
 
 def _place(index: Any, term: Any) -> str:
-    """Return "entry 6 of term 2", as far as it is known."""
+    """Return "entry 6 of term 2". Leave out the numbers that are unknown."""
     if index is UNKNOWN or index is None:
         return tr("an unknown entry")
     return by_term(term, tr("entry {index} of term {term}"), tr("entry {index}"), index=index)
@@ -155,7 +156,7 @@ def _append_answer(message: m.AppendEntriesReply) -> str:
             if matched and matched is not UNKNOWN
             else tr_as("message", "ok")
         )
-    # The log is one reason to refuse, an old term is another. Only a conflict index proves that it is the log.
+    # A follower also refuses a message with an old term. Only a conflict index proves that its log is the reason.
     rejected, conflict = message.rejected_index, message.conflict_index
     if rejected and rejected is not UNKNOWN and conflict and conflict is not UNKNOWN:
         return tr("no, entry {index} is missing or different in my log", index=rejected)
@@ -165,7 +166,7 @@ def _append_answer(message: m.AppendEntriesReply) -> str:
 
 
 def _snapshot_label(message: m.InstallSnapshot) -> str:
-    """Label a snapshot or a piece: "snap 12", "snap 12+400"."""
+    """Return "snap 12" for a whole snapshot, or "snap 12+400" for the piece that begins at offset 400."""
     piece = f"+{message.offset}" if message.offset else ""
     index = _or_mark(message.last_index) + (piece or ("" if message.done else "+0"))
     return tr("snap {index}", index=index)
@@ -217,7 +218,7 @@ def _vote_answer(message: m.RequestVoteReply) -> str:
 
 
 def _vote_parts(message: m.RequestVote | m.PreVote) -> tuple[str, str]:
-    # A PreVote is about the next term, but some sources give it the current one. So its name has no term.
+    # A PreVote is about the next term, but some systems log the current term. So the name shows no term.
     name = (
         by_term(message.term, tr("RequestVote for term {term}"), "RequestVote")
         if isinstance(message, m.RequestVote)

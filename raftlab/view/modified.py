@@ -15,7 +15,7 @@ if TYPE_CHECKING:
 
 
 def variants_of(timeline: Timeline, cluster: Cluster | None = None) -> tuple[str, ...]:
-    """Return the broken variants of a run, from its header and its first event.
+    """Return the rules that a run breaks on purpose, such as "vote-twice".
 
     `cluster` can be any state of the timeline. Without `cluster`, the function computes the first state.
     """

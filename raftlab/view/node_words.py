@@ -1,4 +1,4 @@
-"""Describe a node's known fields in a fixed order. Two such lists can be compared."""
+"""Describe the known fields of a node in a fixed order, so that a screen can compare two states."""
 
 from __future__ import annotations
 
@@ -28,11 +28,11 @@ Facts = dict[str, str]
 _MOST_KEYS: Final = 8
 """The description of a state machine shows at most this many keys."""
 _LARGE: Final = 2_000
-"""With more keys, the description only counts them, because sorting them at every step would take too long."""
+"""If a state machine has more keys than this, the description only counts them. Sorting would take too long."""
 
 
 def node_facts(node: Node, now_us: int | None = None) -> Facts:
-    """Describe each known field. With a time, timers show how long they still run."""
+    """Return a label and a text for each known field. If `now_us` is given, timers show the time that is left."""
     told = {
         "id": node.id if node.id is not None else UNKNOWN,
         # A real node has the status CRASHED after a clean stop, too.

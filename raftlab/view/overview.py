@@ -1,9 +1,9 @@
 """The overview has the leaders, the faults and the key events of a whole run.
 
-`extend` adds events in slices. It reads each event once and needs no Cluster. So a million events take seconds, and
-the screen still answers keys.
+`extend` adds some events at a time. It reads each event once and needs no `Cluster`. So a million events take only
+seconds, and the screen can react to keys in between.
 
-Each span has the highest term that has a leader, or no term if no node leads. An old leader doesn't count.
+If several nodes lead at the same time, the overview shows the leader of the highest term.
 """
 
 from __future__ import annotations
@@ -34,7 +34,7 @@ class Span(Struct, frozen=True, gc=False):
 
 
 class Mark(Struct, frozen=True, gc=False):
-    """Marks a fault or its end. `kind` is crash, restart, pause, resume, partition, heal, cut or broken."""
+    """A mark shows a fault or its end. `kind` is crash, restart, pause, resume, partition, heal, cut or broken."""
 
     at_us: int
     kind: str
@@ -42,7 +42,7 @@ class Mark(Struct, frozen=True, gc=False):
 
 
 class Overview:
-    """Sums up the events so far. `turns` has the positions of the most important events."""
+    """An overview sums up the events so far. `turns` has the positions of the most important events."""
 
     def __init__(self) -> None:
         self.length = 0
@@ -50,15 +50,15 @@ class Overview:
         self.end_us = 0
         self.marks: list[Mark] = []
         self.turns: array[int] = array("q")
-        self.nodes: dict[str, None] = {}  # This has all nodes that appear, in the order for the screen.
+        self.nodes: dict[str, None] = {}  # The keys are all nodes, in their order on the screen.
         self._closed: list[Span] = []
         self._since_us = 0
         self._led: tuple[int | None, str | None] = (None, None)
         self._terms: dict[str, int] = {}
-        self._leading: dict[str, int] = {}  # This has the term of each node that leads.
+        self._leading: dict[str, int] = {}  # This dict has the term of each node that leads.
 
     def extend(self, events: Iterable[e.Event]) -> None:
-        """Take the next events, in order."""
+        """Add the next events of the trace to the overview."""
         for event in events:
             if self.length == 0:
                 self.start_us = self._since_us = event.at_us
@@ -99,7 +99,7 @@ class Overview:
             self._settle(event)
 
     def _settle(self, event: e.Event) -> None:
-        """Close the span if the leader changes or is gone."""
+        """Begin a new span if the leader or its term has changed, or if there is no leader now."""
         led = max(((term, name) for name, term in self._leading.items()), default=(None, None))
         if led != self._led:
             if event.at_us > self._since_us:
@@ -120,14 +120,14 @@ class Overview:
             self.marks.append(Mark(event.at_us, kind, self.length))
 
     def _is_new_cut(self, event: e.LinkChanged) -> bool:
-        """Return whether a cut link needs a mark. Cuts at the same time share one mark with their command."""
+        """Return whether this event cuts a link and needs a mark. All cuts at the same time share one mark."""
         last = self.marks[-1] if self.marks else None
         is_known = last is not None and last.at_us == event.at_us and last.kind in ("partition", "heal", "cut")
         return event.cut and not is_known
 
 
 def _is_turn(event: e.Event, leading: dict[str, int]) -> bool:
-    """Return whether this is a key event. Commits and configurations count only on the leader."""
+    """Return whether an event is important. A commit or a new configuration is important only on a leader."""
     if isinstance(event, e.MessageSent | e.MessageReceived | e.MessageDuplicated):
         return False  # Messages are more than half of all events, so this test comes first.
     if type(event) is e.CommitAdvanced or type(event) is e.ConfigChanged:

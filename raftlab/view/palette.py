@@ -1,7 +1,7 @@
-"""The screens around the picture have three themes. The picture's own colours are in `scene.colours`.
+"""The user interface has three colour themes. The colours of the cluster's picture are in `scene.colours`.
 
-Red always means broken or lost. Gold always means the leader. Each text has a contrast of at least 4.5:1 to its ground
-(WCAG 2.1, 1.4.3), and a test computes it.
+Red always means broken or lost. Gold always means the leader. Each text has a contrast of at least 4.5:1 to its
+background (WCAG 2.1, 1.4.3). A test checks this contrast.
 """
 
 from __future__ import annotations

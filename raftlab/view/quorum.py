@@ -22,11 +22,11 @@ def majority(size: int) -> int:
 
 
 def configuration(cluster: Cluster, side: Collection[str] = ()) -> Config:
-    """Return the configuration that counts in the cluster, or on one side of a cut.
+    """Return the configuration to show for the cluster, or for the nodes on one side of a partition.
 
-    During a membership change, nodes have different configurations. The leader's configuration counts. Without a
-    leader, the running node with the best log decides, because it can win the next election. If this node has missed a
-    committed change, the configuration of this change counts.
+    During a membership change, nodes have different configurations. Use the leader's configuration. Without a leader,
+    use the running node with the most up-to-date log, because it can win the next election. If that node has missed a
+    committed change and no `side` is given, use the committed configuration.
     """
     nodes = [node for name, node in cluster.nodes.items() if name in side or not side]
     for node in sorted(nodes, key=_authority, reverse=True):
@@ -36,7 +36,7 @@ def configuration(cluster: Cluster, side: Collection[str] = ()) -> Config:
 
 
 def missed_configuration(cluster: Cluster, node: Node) -> Config | None:
-    """Return the newest committed configuration that another node uses, if this node's log ends before its entry."""
+    """Return the newest committed configuration that another node uses and this node's log lacks, or None."""
     newest, found = node.log.last_index, None
     if newest is UNKNOWN:
         return None
@@ -47,7 +47,7 @@ def missed_configuration(cluster: Cluster, node: Node) -> Config | None:
 
 
 def _authority(node: Node) -> tuple[int, ...]:
-    """Return a key to sort nodes by. Running nodes rank highest, then leaders, then nodes with better logs."""
+    """Return a sort key for a node. Running nodes rank highest, then leaders, then nodes with newer logs."""
     runs, leads = node.status in (UP, PAUSED), node.role is LEADER
     term = node.current_term if leads else node.log.last_term
     numbers = (term, node.log.last_index)
@@ -66,7 +66,7 @@ def voters_of(config: Config) -> tuple[str, ...]:
 
 
 def count_words(config: Config, names: Collection[str]) -> str:
-    """Return how many voters these are: "3 of 5", or in a joint configuration "2 of 3 new and 1 of 3 old"."""
+    """Return how many of the voters are in `names`: "3 of 5", or "2 of 3 new and 1 of 3 old"."""
     return _share(config, sum(name in names for name in config.voters), sum(name in names for name in config.outgoing))
 
 
@@ -76,10 +76,10 @@ def need_words(config: Config) -> str:
 
 
 def committed_index(cluster: Cluster, node: Node) -> int:
-    """Return the index of the last entry in a node's log that is committed, or 0 if none is known to be.
+    """Return the index of the last entry in a node's log that is known to be committed, or 0.
 
-    A running node knows its commit index, and a picture shows no more than that. A crashed node has forgotten the index
-    (Figure 2), but its entries stay committed. So for a crashed node, the function also uses the other nodes' indexes.
+    For a running node, this is its commit index. A crashed node has forgotten its commit index (Figure 2), but its
+    entries stay committed. So for a crashed node, the function also uses the commit indexes of the other nodes.
     """
     if node.status is not CRASHED:
         return _or_zero(node.commit_index)
@@ -87,7 +87,7 @@ def committed_index(cluster: Cluster, node: Node) -> int:
     found = min(_or_zero(node.committed_at_crash), last)
     for other in cluster.nodes.values():
         index = min(_or_zero(other.committed_at_crash if other.status is CRASHED else other.commit_index), last)
-        # Logs with the same term at an index are equal up to there (5.3). The crashed node can have other entries.
+        # If two logs have the same term at an index, they are equal up to there (5.3). Find the highest such index.
         while index > found and node.log.term_at(index) != (other.log.term_at(index) or UNKNOWN):
             index -= 1
         found = max(found, index)

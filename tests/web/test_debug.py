@@ -359,7 +359,7 @@ def test_a_step_skips_events_that_only_forget_values():
     reader.use("n2 leads term 8.")
     for label in ["Next event"] * 5 + ["Previous event"] * 5:
         reader.use(label)
-        assert "can have changed" not in texts(reader, "sentence")[0]
+        assert "may have changed" not in texts(reader, "sentence")[0]
 
 
 def test_your_own_command_needs_no_cause():

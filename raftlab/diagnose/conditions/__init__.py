@@ -1,4 +1,8 @@
-"""The conditions that `when:` names in kinds.yaml. Each one says if a case is proven, and adds what it found out."""
+"""kinds.yaml lists these functions under `when:`. The diagnosis reports a case only if they all return True.
+
+A function can also add facts to the case. If its docstring doesn't begin with "Check", it always returns True. "The
+node" is `case.node`, the node that has the trouble.
+"""
 
 from typing import Final
 
@@ -10,4 +14,4 @@ CONDITIONS: Final = {
     for name, function in vars(module).items()
     if getattr(function, "__module__", "") == module.__name__ and not name.startswith("_")
 }
-"""All public functions of these modules, by name."""
+"""This table has all public functions of these modules, by name."""

@@ -1,4 +1,4 @@
-"""Conditions about certificates and tokens."""
+"""These conditions recognize trouble with certificates and tokens."""
 
 from __future__ import annotations
 
@@ -8,13 +8,13 @@ from raftlab.diagnose.signs import SECOND
 
 
 def find_jwt_error(case: Case) -> bool:
-    """Mark the line that says what is wrong with `--auth-token`. The fatal line after it doesn't."""
+    """Add to the case the line that says what is wrong with `--auth-token`. The fatal error gives no reason."""
     case.mark("jwt", case.history.first("jwt-options", case.node, case.first.at_us - SECOND, case.first.at_us))
     return True
 
 
 def find_certificate_owner(case: Case) -> bool:
-    """Mark the only node whose certificate is refused at this moment, unless other lines can be the reason."""
+    """Add to the case the node whose certificate is refused, if there is only one such node and one reason."""
     history, first = case.history, case.first
     span = first.at_us - SECOND, first.at_us + SECOND
     refused = [it for it in history.all("own-certificate", "", *span) if it.peer == first.node]
@@ -26,22 +26,25 @@ def find_certificate_owner(case: Case) -> bool:
 
 
 def is_rejected_often(case: Case) -> bool:
-    """There are at least 3 such lines. A client tries one node after the other, so its lines on all nodes count."""
+    """Check that a connection is rejected at least 3 times. For a certificate error, count the lines of all nodes."""
     near = case.history.all(case.first.name, "", case.start_us - OLD_NEWS, case.end_us + OLD_NEWS)
     same = [it for it in near if all(it.values.get(key) == case.values.get(key) for key in ("address", "error"))]
-    # A port scan also visits all nodes, but it shows no certificate.
+    # A client tries one node after the other. A port scan does the same, but it sends no certificate.
     is_repeated = any(sum(it.node == node for it in same) >= 3 for node in case.history.files)
     return len(case.signs) >= 3 or is_repeated or (len(same) >= 3 and "x509" in case.values.get("error", ""))
 
 
 def find_refusing_client(case: Case) -> bool:
-    """Mark a client that refuses the node's certificate. etcd uses the same one when it connects to itself."""
+    """Add to the case the log line in which a client refuses the node's certificate.
+
+    This client can be etcd itself, which uses the same certificate to connect to its own port.
+    """
     near = case.history.all("connection-rejected", case.first.node, case.start_us - OLD_NEWS, case.end_us + OLD_NEWS)
     case.mark("refusal", next((it for it in near if "refused" in it.values and "local" in case.values), None))
     return True
 
 
 def adds_a_reason(case: Case) -> bool:
-    """The line says more than "bad certificate", or no other line names the node that refuses."""
+    """Check that the error says more than "bad certificate", or that no other line reports this refusal."""
     named = case.history.first("own-certificate", "", case.start_us - OLD_NEWS, case.start_us + OLD_NEWS)
     return not named or "bad certificate" not in case.values["error"]  # not for people

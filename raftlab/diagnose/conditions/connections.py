@@ -1,4 +1,4 @@
-"""Conditions about the connections between nodes."""
+"""These conditions recognize trouble with the connections between nodes."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ from raftlab.diagnose.signs import SECOND, Sign
 
 
 def should_answer(case: Case) -> bool:
-    """The connection fails although both nodes have run for a while. Failures around a start are normal."""
+    """Check that a connection fails although both nodes have run for a while. Failures around a start are normal."""
     history = case.history
     signs = [it for it in case.signs if not _is_near_a_start(case, it)]
     if not signs:
@@ -36,19 +36,19 @@ def _is_near_a_start(case: Case, sign: Sign) -> bool:
     if _waits_for_first_contact(case, sign):
         return True
     if any(it.peer == case.node for it in history.all("own-certificate", "", at_us, at_us + OLD_NEWS)):
-        return True  # the peer answers again, and its refusal is the finding
+        return True  # The node soon answers and refuses a certificate. That refusal is the real finding.
     start = history.first("started", case.node, at_us - OLD_NEWS, at_us + 30 * SECOND)
     if start and start.at_us > at_us:
-        return start is history.first("line", case.node) and not start.values.get("term")  # a new node
+        # The node is new, and hasn't started yet.
+        return start is history.first("line", case.node) and not start.values.get("term")
     just_started = start and (start.values.get("term") or at_us < start.at_us + 4 * SECOND)
-    wait_us = (
-        2 * OLD_NEWS if "<nil>" in sign.values.get("text", "") else 2 * SECOND
-    )  # the first check has no result yet
+    # etcd logs "<nil>" while its first health check has no result yet.
+    wait_us = 2 * OLD_NEWS if "<nil>" in sign.values.get("text", "") else 2 * SECOND
     return bool(just_started or history.first("started", sign.node, at_us - wait_us, at_us))
 
 
 def _waits_for_first_contact(case: Case, sign: Sign) -> bool:
-    """Whether a new node complains about a peer that connects within 30 s after the node's start."""
+    """Return whether a new node only waits for its first connection to another node, for at most 30 s."""
     start = case.history.last("started", sign.node, end_us=sign.at_us)
     if not start or start.values.get("term"):
         return False
@@ -57,7 +57,7 @@ def _waits_for_first_contact(case: Case, sign: Sign) -> bool:
 
 
 def only_one_link_fails(case: Case) -> bool:
-    """Two followers complain about each other. The leader's file is there, and nobody else misses a node."""
+    """Check that only the link between two followers fails. The leader's log file must be there to prove this."""
     history, first = case.history, case.marks["first"]
     case.nodes = sorted({case.node, first.node})
     near = history.all("unreachable", "", first.at_us - OLD_NEWS, first.at_us + OLD_NEWS)
@@ -73,7 +73,7 @@ def only_one_link_fails(case: Case) -> bool:
 
 
 def gets_plain_http(case: Case) -> bool:
-    """The node closes these connections, and at the same time it refuses many connections without TLS."""
+    """Check that the node closes connections, and logs at the same time that they don't use TLS."""
     history, at_us = case.history, case.marks["first"].at_us
     flags = history.last("flags", case.node, end_us=at_us)
     rejected = history.all("connection-rejected", case.node, flags.at_us if flags else -EVER, case.end_us + OLD_NEWS)
@@ -85,7 +85,7 @@ def gets_plain_http(case: Case) -> bool:
 
 
 def lookup_fails(case: Case) -> bool:
-    """Connections fail because DNS gives no address. This explains only the trouble with those nodes."""
+    """Check that connections fail because DNS gives no address. Limit the case to the nodes with this problem."""
     hosts = {it: found[1] for it in case.signs if (found := re.search(r"lookup ([\w.-]+)", it.values.get("error", "")))}
     if signs := list(hosts):
         case.nodes = sorted({it.peer for it in signs})
@@ -95,7 +95,10 @@ def lookup_fails(case: Case) -> bool:
 
 
 def peer_runs(case: Case) -> bool:
-    """The address refuses connections, but the same process logs lines after that, or stays connected."""
+    """Check that the node still runs, although its address refuses connections.
+
+    The node must log more lines, or keep another connection open.
+    """
     history, node, at_us = case.history, case.node, case.marks["first"].at_us
     after = history.first("line", node, at_us + MOMENT)
     before = history.first("line", node, end_us=at_us - 4 * SECOND)
@@ -108,7 +111,7 @@ def peer_runs(case: Case) -> bool:
 
 
 def find_new_listen_address(case: Case) -> bool:
-    """Always true. Note if the refused address is the one at which the node listened before its restart."""
+    """Add the node's new listen address to the case, if other nodes still try its old address."""
     settings = case.history.all("setting", case.node, end_us=case.marks["first"].at_us)
     addresses = [it.values["value"] for it in settings if it.values["flag"] == "listen-peer-urls"]
     tried = re.search(r"dial tcp ([\d.]+:\d+)", case.values["error"])
@@ -118,7 +121,7 @@ def find_new_listen_address(case: Case) -> bool:
 
 
 def _stays_connected(case: Case) -> bool:
-    """Whether the node has just restarted, and its new connection to the node that complains never breaks."""
+    """Return whether the node has just restarted, and stays connected to the node that reports the error."""
     history, first = case.history, case.marks["first"]
     start = history.last("started", case.node, first.at_us - 3 * OLD_NEWS, first.at_us)
     if not (start and start.values.get("term")) or history.first("down", case.node, start.at_us + 1):
@@ -133,14 +136,14 @@ def _stays_connected(case: Case) -> bool:
 
 
 def others_go_on(case: Case) -> bool:
-    """The node's own connections fail, and the other nodes elect a new leader."""
+    """Check that the other nodes elect a new leader while the old leader still runs."""
     case.start_us -= OLD_NEWS
     case.mark_new_leader(case.node)
     return "new_leader" in case.marks and not case.history.period("down", case.node, case.first.at_us, OLD_NEWS)
 
 
 def reconnects_at_once(case: Case) -> bool:
-    """An open connection between two running nodes fails at least 3 times, and each time it is back within 1 s."""
+    """Check that a connection between two running nodes breaks at least 3 times, and is always back within 1 s."""
     links: dict[tuple[str, str], list[tuple[Sign, Sign]]] = {}
     for sign in case.signs:
         after = case.history.all("connected", sign.node, sign.at_us, sign.at_us + SECOND)
@@ -161,25 +164,25 @@ def reconnects_at_once(case: Case) -> bool:
 
 
 def note_waiting_reads(case: Case) -> bool:
-    """Always true. Reads that wait for ReadIndex are slow before they touch any key."""
+    """Record whether at least 3 reads wait for ReadIndex. Such reads are slow before they look at any key."""
     waits = sum("waiting for ReadIndex" in it.values.get("text", "") for it in case.signs)  # not for people
     case.values["reads_wait"] = waits >= 3
     return True
 
 
 def is_not_the_end(case: Case) -> bool:
-    """The files go on after this sign."""
+    """Check that the files go on for more than half a second after the trouble begins."""
     return case.start_us < case.history.end_us - SECOND // 2
 
 
 def until_finished(case: Case) -> bool:
-    """The defragmentation takes more than 1 s."""
+    """Check that a defragmentation takes more than 1 s. Extend the case to the end of the defragmentation."""
     case.mark("back", case.history.first("defragmented", case.node, case.start_us))
     case.end_us = case.marks["back"].at_us if "back" in case.marks else case.history.last_us[case.node]
     return case.end_us - case.start_us > SECOND
 
 
 def in_many_groups(case: Case) -> bool:
-    """The signs name at least 2 Raft groups."""
+    """Check that the log lines name at least 2 Raft groups."""
     case.values["groups"] = len({it.values["group"] for it in case.signs})
     return bool(case.values["groups"] > 1)

@@ -1,4 +1,4 @@
-"""Conditions about the data and the identity of nodes."""
+"""These conditions recognize trouble with the data and the IDs of nodes."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ from raftlab.diagnose.signs import SECOND, Sign
 
 
 def empty_nodes_elect(case: Case) -> bool:
-    """A majority starts without data, and one of these nodes becomes the leader."""
+    """Check that a majority starts without data, and that one of these nodes becomes the leader."""
     history = case.history
     case.nodes = sorted({it.node for it in case.signs})
     case.voters = history.voters(at_us=case.start_us - 1) or history.voters()
@@ -42,7 +42,7 @@ def _empty_without_a_file(case: Case, new: Sign) -> list[str]:
 
 
 def term_is_won_again(case: Case) -> bool:
-    """After a restart, the node sees a second election for its old term. The winner's log file is missing."""
+    """Check that the restarted node sees a second election for its old term. The winner must have no log file."""
     history, node, start = case.history, case.node, case.first
     roles = (history.last(it, node, end_us=start.at_us - 1) for it in ("follows", "leads"))
     old = max(filter(None, roles), key=lambda it: it.at_us, default=None)
@@ -61,7 +61,7 @@ def term_is_won_again(case: Case) -> bool:
 
 
 def first_request_fails(case: Case) -> bool:
-    """The node restarts and at once follows a leader of its old term. But it can't announce itself."""
+    """Check that a restarted node finds its leader at once, but that its first request ("publish") times out."""
     history, node, start = case.history, case.node, case.first
     follows = history.first("follows", node, start.at_us, start.at_us + SECOND)
     errors = history.all("error", node, start.at_us, start.at_us + 30 * SECOND)
@@ -75,7 +75,7 @@ def first_request_fails(case: Case) -> bool:
 
 
 def several_lead_alone(case: Case) -> bool:
-    """At least two nodes lead, and each one is its only voter."""
+    """Check that at least two nodes are leaders, each in a cluster in which it is the only voter."""
     leads = sorted(case.history.lone_leaders(), key=lambda it: it.position)
     if len(leads) < 2 or leads[0] not in case.signs:
         return False
@@ -87,7 +87,7 @@ def several_lead_alone(case: Case) -> bool:
 
 
 def ids_are_swapped(case: Case) -> bool:
-    """Each of these nodes answers at the address of another one of them."""
+    """Check that some nodes have swapped their IDs: each of them answers at the address of another."""
     owners = {it.peer: it.values["owner"] for it in case.signs if it.peer != it.values["owner"]}
     case.nodes = sorted(owners)
     panics = case.history.all("entries-missing", "", case.start_us - SECOND, case.end_us + OLD_NEWS)
@@ -97,7 +97,10 @@ def ids_are_swapped(case: Case) -> bool:
 
 
 def has_another_id(case: Case) -> bool:
-    """A process has the id of another node. Its lines seem to come from that node, so they prove nothing about it."""
+    """Check that the process at the node's address has the ID of another node.
+
+    The log lines of this process seem to come from the other node, so they prove nothing about the other node.
+    """
     history, writer = case.history, case.first.node
     case.nodes = sorted({case.node, writer})
     if case.mark("panic", history.first("entries-missing", writer, case.start_us - SECOND, case.end_us + OLD_NEWS)):
@@ -107,7 +110,10 @@ def has_another_id(case: Case) -> bool:
 
 
 def note_a_single_file(case: Case) -> bool:
-    """Always true. In a single file, the copied id has the name of the process. So only the id itself is clear."""
+    """Show the copied ID instead of a node's name if there is only one log file.
+
+    With one file, raftlab gives the copied ID the name of the wrong process.
+    """
     if case.history.files == [case.values["owner"]]:
         for start in case.history.all("started", end_us=case.start_us)[-1:]:
             case.values |= {"single": True, "owner": start.values.get("id", start.node)}
@@ -115,8 +121,8 @@ def note_a_single_file(case: Case) -> bool:
 
 
 def name_all_who_stop(case: Case) -> bool:
-    """Always true. Nodes that reach a forced new cluster learn that they were removed."""
-    for sign in case.signs[1:]:  # the cluster can grow again while the flag is still set
+    """Add to the case the nodes that a start with `--force-new-cluster` has removed."""
+    for sign in case.signs[1:]:  # The cluster can grow again while the flag is still set.
         grown = case.history.last("voters", case.node, case.start_us, sign.at_us - 1)
         if grown and len(grown.values["voters"]) > 1:
             case.first = case.marks["first"] = sign
@@ -135,19 +141,20 @@ def name_all_who_stop(case: Case) -> bool:
 
 
 def had_data(case: Case) -> bool:
-    """The node's own lines show that this id had a leader before."""
-    return bool(case.values.get("had_data", True))  # a sign from the playbook says so itself
+    """Check that the node had data before: its own log lines show that it once led, or followed a leader."""
+    # If the value is missing, the system itself has logged that the data is lost.
+    return bool(case.values.get("had_data", True))
 
 
 def log_is_empty(case: Case) -> bool:
-    """The node has no entries, or only those that it wrote itself at a start without data."""
+    """Check that the node's log is empty, or that the node started without data in the last minute."""
     wiped = case.history.last("started", case.node, case.start_us - 60 * SECOND, case.first.at_us)
     case.start_us = case.marks.get("stop", case.first).at_us
     return case.values.get("has") == "0" or bool(wiped and wiped.values.get("term") == 0)
 
 
 def find_new_directory(case: Case) -> bool:
-    """Find a flag that gave the node another directory at this start. The old data can still exist."""
+    """Record whether a changed `--data-dir` or `--wal-dir` explains the missing data. The old data can still exist."""
     for change in changes_before(case.history, case.start_us, case.first.at_us):
         is_this_start = change.sign.node == case.node and change.sign.at_us >= case.first.at_us - 60 * SECOND
         if is_this_start and change.values.get("flag") in ("data-dir", "wal-dir"):
@@ -156,14 +163,14 @@ def find_new_directory(case: Case) -> bool:
 
 
 def was_restored(case: Case) -> bool:
-    """The node's last start was from a restored snapshot."""
+    """Check that the node last started from a restored snapshot."""
     start = case.history.last("started", case.node, end_us=case.first.at_us + SECOND)
     case.values["unsure"] = set(case.others).isdisjoint(case.history.files)
     return bool(start and start.values.get("restored")) and case.mark("start", start)
 
 
 def find_later_repair(case: Case) -> bool:
-    """Always true. After the last complaint, the node restarts, and then follows or leads another node."""
+    """Record that the trouble is over if the node later restarts, and then follows or leads another node."""
     history = case.history
     start = history.first("started", case.node, case.end_us)
     if start and not history.first("other-cluster", start_us=start.at_us):
@@ -173,7 +180,7 @@ def find_later_repair(case: Case) -> bool:
 
 
 def find_unused_id(case: Case) -> bool:
-    """Always true. Find the new ID of a node that was added, or added again, but fails before it logs that ID.
+    """Record the new ID of a node that was added to the cluster, but fails before it logs this ID.
 
     This could be better, because it compares no addresses: the only new voter can be another machine.
     """
@@ -191,7 +198,7 @@ def find_unused_id(case: Case) -> bool:
 
 
 def starts_empty_after_add(case: Case) -> bool:
-    """A leader adds a voter. Then this node starts without data, and that leader ignores it."""
+    """Check that a leader added a voter that never connected, and that the node then started without data."""
     history = case.history
     start = history.last("started", case.node, case.start_us - OLD_NEWS, case.start_us + SECOND)
     if not start or start.values.get("term") != 0:
@@ -210,7 +217,7 @@ def starts_empty_after_add(case: Case) -> bool:
 
 
 def find_refused_add(case: Case) -> bool:
-    """Always true. Mark a `member add` that etcd refused in the 10 minutes before."""
+    """Add to the case the last `member add` that etcd refused in the 10 minutes before the trouble."""
     for sign in case.history.all("member-change-refused", "", case.start_us - 600 * SECOND, case.start_us):
         if "add" in sign.values:
             case.mark("refusal", sign)
@@ -218,18 +225,21 @@ def find_refused_add(case: Case) -> bool:
 
 
 def both_were_restored(case: Case) -> bool:
-    """Both sides of a complaint have started from a restored snapshot. One side can have a leader for 10 minutes."""
+    """Check that two nodes with different cluster IDs both started from restored snapshots.
+
+    One of these nodes can have had a leader for up to 10 minutes before the first error.
+    """
     leader = case.history.last("new-leader", end_us=case.start_us - 600 * SECOND)
     starts = case.history.all("started", "", leader.at_us if leader else -EVER, case.end_us + SECOND)
     restores = [it for it in starts if it.values["restored"]]
-    # If a node had a leader between two restores, they are two separate attempts.
+    # If a node had a leader between two restores, these restores are separate attempts.
     led = (case.history.last("follows", it.node, end_us=min(it.at_us, case.start_us)) for it in restores)
     since_us = max((it.at_us for it in led if it), default=-EVER)
     starts = [it for it in starts if it.at_us > since_us]
     restored = {it.node for it in restores if it in starts}
     case.nodes = sorted({name for it in case.signs if {it.node, it.peer} <= restored for name in (it.node, it.peer)})
-    early = {it.node for it in starts if it.at_us < case.start_us + SECOND}  # a later restore can be the repair
-    # The restores were the repair if the complaints end before them, and all these nodes then have a leader.
+    early = {it.node for it in starts if it.at_us < case.start_us + SECOND}  # A later restore can be the repair.
+    # If the errors end before the restores, and all these nodes then have a leader, the restores were the repair.
     again = [case.history.first("started", it, case.end_us + 1) for it in case.nodes]
     if all(it and any(case.history.first(role, it.node, it.at_us) for role in ("leads", "follows")) for it in again):
         early = {it.node for it in starts if it.at_us <= case.end_us} & early
@@ -237,7 +247,7 @@ def both_were_restored(case: Case) -> bool:
 
 
 def waits_after_restore(case: Case) -> bool:
-    """The restored nodes are too few for a majority, and they ask for votes again and again."""
+    """Check that the restored nodes are too few for a majority, and keep asking for votes."""
     case.voters = case.history.voters(case.nodes[0])
     case.values["rest"] = rest = [name for name in case.voters if name not in case.nodes]
     elections = case.history.all("election", case.nodes[0], case.start_us)
@@ -245,12 +255,12 @@ def waits_after_restore(case: Case) -> bool:
 
 
 def no_cluster_id_differs(case: Case) -> bool:
-    """No node reports another cluster ID from this time on."""
+    """Check that no node reports a different cluster ID after the case begins."""
     return not case.history.first("other-cluster", start_us=case.start_us)
 
 
 def learner_never_connects(case: Case) -> bool:
-    """The node is a learner, and the files show no connection with it."""
+    """Check that the node is a learner, and that the files show no connection to it."""
     history = case.history
     configs = history.all("voters", case.first.node, end_us=case.start_us)[-1:]
     is_learner = any(case.node in it.values.get("learners", ()) for it in configs)
@@ -258,14 +268,17 @@ def learner_never_connects(case: Case) -> bool:
 
 
 def count_both_sides(case: Case) -> bool:
-    """Only a majority proves which node is wrong. Of two nodes that complain about each other, the first one counts."""
+    """Check that this case isn't a duplicate. If two nodes log errors about each other, only the first report counts.
+
+    Also record that the result is unsure if no majority reports the node.
+    """
     case.values["unsure"] = 2 * len(case.others) <= max(3, len(case.voters))
     own = case.history.all(case.first.name, case.node, case.start_us - OLD_NEWS, case.start_us - 1)
     return not any(case.others == [it.peer] for it in own)
 
 
 def find_start_with_defaults(case: Case) -> bool:
-    """Mark a process that starts without a data directory while the node is down, and then leads alone."""
+    """Add to the case a process that starts without `--data-dir` while the node is down, and then leads alone."""
     history = case.history
     if down := history.period("down", case.node, case.first.at_us):
         alone = {it.node for it in history.lone_leaders() if history.first("stranger", it.node)}
@@ -275,7 +288,7 @@ def find_start_with_defaults(case: Case) -> bool:
 
 
 def some_were_restored(case: Case) -> bool:
-    """Some of these starts were from a restored snapshot."""
+    """Check that at least one node started from a restored snapshot. Limit the case to the restored nodes."""
     restored = [it for it in case.signs if it.values.get("restored")]
     if restored:
         case.nodes = sorted({it.node for it in restored})
@@ -284,7 +297,7 @@ def some_were_restored(case: Case) -> bool:
 
 
 def revisions_differ(case: Case) -> bool:
-    """The last restores of these nodes gave them databases with different revisions."""
+    """Check that the restored nodes got databases with different revisions."""
     starts = {it.node: it.at_us for it in case.signs if it.values.get("restored")}
     opened = (case.history.first("database-opened", node, at_us, at_us + 60 * SECOND) for node, at_us in starts.items())
     found = {int(it.values["revision"]): it for it in opened if it}
@@ -292,7 +305,7 @@ def revisions_differ(case: Case) -> bool:
 
 
 def meets_old_data(case: Case) -> bool:
-    """A majority was restored. Another node keeps its data from before, and one side follows the other."""
+    """Check that a restored majority forms one cluster with a node that still has its data from before the restore."""
     history = case.history
     roles = (history.last(it, case.marks["first"].node, end_us=case.start_us - 1) for it in ("follows", "leads"))
     before = max(filter(None, roles), key=lambda it: it.at_us, default=None)
@@ -310,18 +323,18 @@ def meets_old_data(case: Case) -> bool:
 
 
 def is_the_writer(case: Case) -> bool:
-    """The node complains about the others, and none of them complains about it."""
+    """Check that all log lines of the case come from the node that has the trouble."""
     return all(it.node == case.node for it in case.signs)
 
 
 def since_the_restart(case: Case) -> bool:
-    """Always true. etcd reports failed connections late, so the trouble begins with a restart just before them."""
+    """Move the start of the case back to the node's restart, because etcd reports failed connections late."""
     case.start_us = case.marks.get("start", case.first).at_us
     return True
 
 
 def note_a_promotion(case: Case) -> bool:
-    """Always true. Mark where the learner becomes a voter later."""
+    """Record whether the learner later becomes a voter."""
     later = case.history.all("voters", "", case.end_us) if case.marks["first"].peer else []
     case.mark("promoted", next((it for it in later if case.node in it.values.get("voters", ())), None))
     case.values["still_learner"] = "promoted" not in case.marks
@@ -329,14 +342,15 @@ def note_a_promotion(case: Case) -> bool:
 
 
 def was_added_again(case: Case) -> bool:
-    """The others expect a new id at the address of the removed node."""
+    """Check that the other nodes expect a new ID at the address of the removed node."""
     history = case.history
     asked = history.first("wrong-id", case.node, case.start_us - OLD_NEWS, case.end_us + SECOND)
     if not asked or (asked.peer != case.node and asked.peer in history.files):
         return False
     case.mark("asked", asked)
     case.mark("empty", history.last("wiped", case.node, case.start_us - OLD_NEWS, case.end_us))
-    start = history.first("started", case.node, case.end_us)  # the old process can still hear the leader for a moment
+    # Wait for a new start, because the old process can still hear the leader for a moment.
+    start = history.first("started", case.node, case.end_us)
     case.mark("back", back := start and history.first("follows", case.node, start.at_us))
     case.nodes = sorted({case.node, asked.peer})
     case.start_us = min(case.start_us, case.marks.get("empty", asked).at_us)
@@ -345,7 +359,10 @@ def was_added_again(case: Case) -> bool:
 
 
 def address_was_updated(case: Case) -> bool:
-    """The failed address is new, and the node's flags don't name it. A node that starts repeats old updates."""
+    """Check that somebody has just set the peer URL that fails, and that the node's flags don't name this URL.
+
+    Ignore the old updates that a node logs again when it restarts.
+    """
     history, at_us = case.history, case.marks["first"].at_us
     flags = history.last("flags", case.node, end_us=at_us)
     for update in history.all("address-updated", "", at_us - 600 * SECOND, at_us):
@@ -357,19 +374,22 @@ def address_was_updated(case: Case) -> bool:
 
 
 def starts_after_removal(case: Case) -> bool:
-    """The node learns right after a start that it was removed."""
+    """Check that the node learns right after a start that it was removed."""
     start = case.history.last("started", case.node, case.last.at_us - 3 * SECOND, case.last.at_us)
     case.mark("refused", case.last)
     case.mark("start", start)
     if not start:
         return False
-    # A node that was removed before its start can still get a message for its new ID, and so learn who leads.
+    # A node that was added again can hear the leader, although its old ID is no longer a member.
     is_out = bool(case.history.first("wrong-id", case.node, start.at_us, case.end_us + SECOND))
     return is_out or not case.history.first("follows", case.node, start.at_us, case.end_us)
 
 
 def nobody_saw_a_removal(case: Case) -> bool:
-    """A majority hears that it was removed, but still has all these voters. A real removal needs one of them."""
+    """Check that a majority of the nodes hear that they were removed, but still list each other as voters.
+
+    A real removal needs a majority, so at least one of these nodes would know about it.
+    """
     history = case.history
     case.nodes = sorted({it.node for it in case.signs})
     return (
@@ -380,7 +400,7 @@ def nobody_saw_a_removal(case: Case) -> bool:
 
 
 def has_another_address(case: Case) -> bool:
-    """The node's flags name one IP address and port, and the failed connection names another."""
+    """Check that the failed connection uses another IP address or port than the node's flags name."""
     flags = case.history.last("flags", case.node, end_us=case.marks["first"].at_us)
     own = flags and re.fullmatch(r"https?://([1-9][\d.]+:\d+)", flags.values["url"])
     tried = re.search(r"dial tcp ([\d.]+:\d+)", case.values["error"])
@@ -391,7 +411,7 @@ def has_another_address(case: Case) -> bool:
 
 
 def alarm_stays(case: Case) -> bool:
-    """Always true. An alarm lasts until somebody removes it."""
+    """Extend the case until somebody removes the alarm, or to the end of the files."""
     if not case.mark("back", case.history.first("alarm-removed", start_us=case.end_us)):
         case.mark("removed", case.history.last("alarm-removed", start_us=case.start_us))
         if "removed" not in case.marks:
@@ -402,7 +422,7 @@ def alarm_stays(case: Case) -> bool:
 
 
 def no_data_was_replaced(case: Case) -> bool:
-    """No node got empty or old data. Raft's rules don't hold after that, and the other findings say why."""
+    """Check that no node lost its data or got old data. With such data, Raft's rules can break without a bug."""
     history = case.history
     if not history.simulated and len(history.lone_leaders()) > 1:
         return False
@@ -413,6 +433,6 @@ def no_data_was_replaced(case: Case) -> bool:
 
 
 def same_term_twice(case: Case) -> bool:
-    """The signs of one term name two different nodes."""
+    """Check that the log lines name two different leaders for one term."""
     other = next((it for it in case.signs if it.peer != case.first.peer), None)
     return "term" in case.values and case.mark("other", other)

@@ -1,4 +1,4 @@
-"""Conditions about elections and majorities."""
+"""These conditions recognize trouble with elections and majorities."""
 
 from __future__ import annotations
 
@@ -13,13 +13,13 @@ _ROLES: Final = ("leads", "follows", "follower", "election", "lost-majority", "s
 
 
 def _in_this_run(case: Case, name: str, node: str) -> list[Sign]:
-    """Return the signs from the start of the case's node until its process ends."""
+    """Return the events with this name, from the start of the case until the process of `case.node` ends."""
     end = case.history.first("down", case.node, case.start_us + SECOND)
     return case.history.all(name, node, case.start_us, end.at_us if end else EVER)
 
 
 def doubts_running_leaders(case: Case) -> bool:
-    """The node asks for votes again and again, while other nodes still hear a leader."""
+    """Check that the node asks for votes again and again, while other nodes still hear a leader."""
     ignored = [it for it in _in_this_run(case, "refused-lease", "") if it.peer == case.node]
     searches = _in_this_run(case, "search", case.node)
     tries = sum(it.values["tries"] for it in searches)
@@ -31,7 +31,7 @@ def doubts_running_leaders(case: Case) -> bool:
 
 
 def followers_lose_patience(case: Case) -> bool:
-    """Another node asks for votes within 3 s after this node becomes the leader."""
+    """Check that the node becomes the leader, and that a new election begins within 3 s."""
     for leads in _in_this_run(case, "leads", case.node):
         asks = case.history.first("search", "", leads.at_us + MOMENT, leads.at_us + 3 * SECOND)
         if asks and not case.history.period("down", case.node, asks.at_us):
@@ -42,7 +42,7 @@ def followers_lose_patience(case: Case) -> bool:
 
 
 def writer_leads(case: Case) -> bool:
-    """The node that logs the sign is the leader at this moment, as far as the files show."""
+    """Check that the first log line of the case comes from the leader, as far as the files show."""
     history, sign = case.history, case.first
     leader, _ = history.leaders_around(sign)
     if leader and leader.node != sign.node and "answer" in sign.values:
@@ -54,7 +54,10 @@ def writer_leads(case: Case) -> bool:
 
 
 def term_has_no_leader(case: Case) -> bool:
-    """The higher term comes from lost elections. If the others had elected a leader, it would be only an effect."""
+    """Check that the node's higher term comes from elections that it lost.
+
+    If a node won this term, the higher term is usually only the effect of a normal election.
+    """
     history, sign = case.history, case.first
     leader, new = history.leaders_around(sign)
     tries = sign.values.get("term", 0) - leader.values.get("term", EVER) if leader else 0
@@ -80,7 +83,10 @@ def term_has_no_leader(case: Case) -> bool:
 
 
 def arrive_one_by_one(case: Case) -> bool:
-    """One node gets the requests at 3 different times. After a partition they arrive together."""
+    """Check that some node gets the vote requests at 3 or more different times.
+
+    After a partition, the waiting requests would all arrive together.
+    """
     # A request can wait in the network until its sender has a leader again.
     signs = [it for it in case.signs if case.history.period("search", case.node, it.at_us + MOMENT, 2 * MOMENT)]
     signs = signs if len(signs) >= 3 else case.signs
@@ -98,10 +104,10 @@ def arrive_one_by_one(case: Case) -> bool:
 
 
 def is_after_the_first_start(case: Case) -> bool:
-    """False for elections that begin and end within 3 s of the first leader of a new cluster."""
+    """Check that the case isn't about the first elections of a new cluster. Failed elections are normal then."""
     history = case.history
     leaders = history.all("new-leader")
-    late_us = 0 if case.first.name == "search" else 2 * SECOND  # a refusal can come after the election
+    late_us = 0 if case.first.name == "search" else 2 * SECOND  # A node can refuse a vote after the election is over.
     settled = history.first("new-leader", start_us=max(case.start_us, case.end_us - SECOND) - late_us)
     if not settled or max(abs(it - leaders[0].at_us) for it in (case.start_us, settled.at_us)) > 3 * SECOND:
         return True
@@ -110,7 +116,10 @@ def is_after_the_first_start(case: Case) -> bool:
 
 
 def keeps_asking(case: Case) -> bool:
-    """The node loses its majority, or loses elections. At a start it is normal to wait a little for the others."""
+    """Check that the node loses its majority, or loses several elections.
+
+    A new cluster can need up to 30 s for its first leader, because its nodes start one after the other.
+    """
     history, tries = case.history, case.values["tries"]
     before = history.last("new-leader", end_us=case.start_us) or history.first("lost-leader")
     if not before and "back" in case.marks and (history.simulated or history.first("started", case.node)):
@@ -120,25 +129,33 @@ def keeps_asking(case: Case) -> bool:
 
 
 def few_answer(case: Case) -> bool:
-    """The nodes that answer before the last election are not a majority."""
+    """Check that the nodes which answer the node's vote requests are too few for a majority.
+
+    If the node finds a leader in the end, don't count the answers in its last election.
+    """
     last = case.marks.get("last_try", case.first)
     end_us = last.at_us - 1 if "back" in case.marks else case.end_us + SECOND
     answered = {it.peer for it in _answers(case, end_us)}
     failed = case.history.all("unreachable", case.node, case.start_us - OLD_NEWS, end_us)
     case.mark("failed", next((it for it in reversed(failed) if it.values.get("error")), None))
-    if case.history.is_etcd:  # other systems don't log each answer
-        # With more than 3 voters, a leader can step down although some nodes answer. Only an election shows which.
+    if case.history.is_etcd:  # Other systems don't log each answer.
+        # With more than 3 voters, a leader can step down although some nodes answer.
+        # Only the answers in an election show which nodes are silent.
         if len(case.voters) <= 3 or case.history.first("election", case.node, case.start_us, end_us):
             case.values["silent"] = [name for name in case.voters if name not in {case.node, *answered}]
     elif "gave_up" not in case.marks and not failed:
         return False
-    if answered and not case.voters and "gave_up" not in case.marks:  # these answers can be a majority
+    # The voters are unknown, so these answers can be a majority.
+    if answered and not case.voters and "gave_up" not in case.marks:
         return False
     return not case.is_majority(len(answered) + 1)
 
 
 def some_hear_nothing(case: Case) -> bool:
-    """Some voters get no request in the first half of this time. If all get one, the answers are only too late."""
+    """Check that some voter logs no vote request in the first half of the case.
+
+    If all voters get requests, the network works, and the answers only come too late.
+    """
     start_us, end_us = case.start_us + 2 * SECOND, (case.start_us + case.end_us) // 2
     names = ("voted", "higher-term", *(f"refused-{reason}" for reason in ("voted", "term", "log")))
     hearing = {it.node for name in names for it in case.history.all(name, "", start_us, end_us)}
@@ -146,7 +163,7 @@ def some_hear_nothing(case: Case) -> bool:
 
 
 def needs_the_new_voter(case: Case) -> bool:
-    """The leader steps down soon after it adds a voter. Without this voter, it would still have a majority."""
+    """Check that the leader steps down because the majority now needs a new voter that doesn't answer."""
     history, silent = case.history, case.values.get("silent", ())
     added = history.last("voters", case.node, case.start_us - 30 * SECOND, case.start_us)
     if not (added and "gave_up" in case.marks and history.first("leads", case.node, end_us=added.at_us)):
@@ -164,18 +181,18 @@ def _answers(case: Case, end_us: int) -> list[Sign]:
 
 
 def others_have_a_leader(case: Case) -> bool:
-    """Another node leads while this one asks, and the files show that it still leads afterwards."""
+    """Check that another node is the leader while this node asks for votes, and stays the leader afterwards."""
     history, last = case.history, case.marks.get("last_try", case.first)
     leader = history.last("new-leader", end_us=last.at_us - (SECOND if "last_try" in case.marks else 0))
     lost, back = history.first("lost-leader", case.node, case.start_us, case.end_us), case.marks.get("back")
     if back and "real" not in last.values and back.values.get("term") == last.values.get("term"):
-        lost = back  # PreVote keeps the term, so this is the same leader as before
+        lost = back  # PreVote doesn't change the term, so the node is back with its earlier leader.
     name = leader.node if leader else lost.peer if lost else case.node
     if name == case.node or any(history.period(it, name, last.at_us, 2 * SECOND) for it in ("down", "search")):
         return False
-    if leader and leader.at_us > case.start_us + 3 * SECOND:  # the others had no leader either
+    if leader and leader.at_us > case.start_us + 3 * SECOND:  # The other nodes had no leader either.
         return False
-    # A node whose file is missing can have got the requests.
+    # If a node's log file is missing, that node may have received the requests.
     needed = {name} if "gave_up" in case.marks else {name, *case.voters}
     case.values |= {"leader": name, "absent": not needed.issubset(history.files)}
     if leader and leader.peer == case.node and leader.at_us > case.start_us - 3 * SECOND:
@@ -186,7 +203,7 @@ def others_have_a_leader(case: Case) -> bool:
 
 
 def _is_asleep(case: Case, leader: str, last: Sign) -> bool:
-    """Whether the leader's next line shows that it stood still or had ended."""
+    """Return whether the leader's next log line shows that the leader was paused or had stopped."""
     line = case.history.first("line", leader, case.start_us)
     return bool(
         line and line.at_us > last.at_us and line.name in ("heartbeat-late", "flags", "restarted", "higher-term")
@@ -194,15 +211,15 @@ def _is_asleep(case: Case, leader: str, last: Sign) -> bool:
 
 
 def name_all_who_search(case: Case) -> bool:
-    """Always true. Nodes that look for a leader at the same time are one case."""
+    """Add to the case all nodes that look for a leader at the same time."""
     case.nodes = sorted({it.node for it in case.history.all("search", "", case.start_us, case.end_us)})
     return True
 
 
 def all_are_alone(case: Case) -> bool:
-    """Whether each voter asks for votes again and again in this time, and none hears another one."""
+    """Check that each voter asks for votes again and again, and that no voter hears another voter."""
     history, period = case.history, (case.start_us + SECOND, case.end_us - 2 * SECOND)
-    if not history.is_etcd or len(case.voters) < 2:  # other systems don't log each answer
+    if not history.is_etcd or len(case.voters) < 2:  # Other systems don't log each answer.
         return False
     if any(history.first(name, "", *period) for name in ("yes", "no", "higher-term", "down", "started")):
         return False
@@ -210,30 +227,30 @@ def all_are_alone(case: Case) -> bool:
 
 
 def is_refused(case: Case) -> bool:
-    """Other nodes answer "no" at least 3 times, and the node finds no leader."""
+    """Check that other nodes refuse to vote for the node at least 3 times, and that it finds no leader."""
     refusals = case.history.all("no", case.node, case.start_us, case.end_us + SECOND)
     case.others = sorted({it.peer for it in refusals})
     return len(refusals) >= 3 and "back" not in case.marks and case.mark("refusal", refusals[0])
 
 
 def refusal_matters(case: Case) -> bool:
-    """Several nodes refuse the candidate, or no leader follows. One refusal alone is normal."""
+    """Check that several nodes refuse the candidate, or that no leader is elected afterwards. One refusal is normal."""
     new = case.history.first("new-leader", start_us=case.start_us)
     case.mark("new_leader", new)
     leader = case.history.last("new-leader", end_us=case.start_us)
     start = case.history.first("started", case.node, case.start_us - 10 * SECOND, case.end_us)
     if start and start.values.get("term") == 0 and (leader or new):
-        return False  # a new node is always behind
+        return False  # The log of a new node is always behind.
     return all(it.node != case.node for it in (leader, new) if it) and (len(case.others) > 1 or not new)
 
 
 def no_leader_follows(case: Case) -> bool:
-    """The files show no leader after these signs."""
+    """Check that the files show no leader after the case ends."""
     return not any(case.history.first(name, start_us=case.end_us) for name in ("leads", "follows"))
 
 
 def was_not_planned(case: Case) -> bool:
-    """There was a leader before. It didn't hand over its role, had no fatal error, and nobody removed it."""
+    """Check that the old leader didn't transfer its leadership, had no fatal error, and wasn't removed."""
     history, new = case.history, case.first
     voters = history.voters(new.node, new.at_us)
     is_gone = (voters and case.node not in voters) or history.first(

@@ -1,4 +1,4 @@
-"""Conditions about processes that are slow, pause or stop."""
+"""These conditions recognize processes that are slow, pause or stop."""
 
 from __future__ import annotations
 
@@ -10,21 +10,24 @@ from raftlab.diagnose.signs import SECOND, Sign
 
 
 def logs_nothing_while_late(case: Case) -> bool:
-    """A heartbeat is more than 1 s late, and the node logs nothing in that time."""
+    """Check that a heartbeat is more than 1 s late, and that the node logs nothing in this time."""
     lines = case.history.first("line", case.node, case.start_us + MOMENT, case.end_us - SECOND)
     case.values["unsure"] = not case.history.first("line", case.node, end_us=case.start_us + MOMENT)
     return case.end_us - case.start_us > SECOND and not lines
 
 
 def delay_matters(case: Case) -> bool:
-    """A heartbeat is at least 100 ms late, or this goes on for a while, or the node loses its role."""
+    """Check that a heartbeat is at least 100 ms late, that heartbeats are often late, or that the leader changes."""
     goes_on = len(case.signs) >= 3 and case.last.at_us - case.first.at_us > MOMENT
     is_small = "took" in case.values and case.values["took_us"] < SECOND // 10
     return goes_on or not is_small or "new_leader" in case.marks
 
 
 def old_leader_sleeps(case: Case) -> bool:
-    """The old leader logs nothing long after the election. If it ran, etcd would step down by itself."""
+    """Check that the old leader logs nothing for 1.5 s after the election, and then steps down.
+
+    An etcd leader that wasn't paused would have stepped down earlier.
+    """
     history = case.history
     wakes = case.node and history.first("line", case.node, case.start_us - SECOND // 2)
     if not (history.is_etcd and wakes and wakes.at_us > case.start_us + 3 * SECOND // 2):
@@ -39,7 +42,7 @@ def old_leader_sleeps(case: Case) -> bool:
 
 
 def old_leader_stays_silent(case: Case) -> bool:
-    """The old leader logs nothing more. The files don't show that its process ended."""
+    """Check that the old leader logs nothing more, although the files don't show that its process ended."""
     history = case.history
     if not history.is_etcd or history.last_us.get(case.node, EVER) > case.start_us - 2 * SECOND:
         return False
@@ -50,23 +53,26 @@ def old_leader_stays_silent(case: Case) -> bool:
 
 
 def misses_a_step_down(case: Case) -> bool:
-    """The node gets 3 vote requests of its own leader at once. If it had run, it would have started an election."""
+    """Check that the node gets at least 3 vote requests from its own leader at the same time.
+
+    This shows a pause, because a running node would have started an election by then.
+    """
     leader = case.history.last("follows", case.node, end_us=case.start_us)
     requests = case.history.all(case.first.name, case.node, case.start_us, case.start_us + MOMENT)
     if not leader or leader.peer != case.first.peer or sum(it.peer == leader.peer for it in requests) < 3:
         return False
     earlier = case.history.all(case.first.name, case.node, case.start_us - MOMENT, case.start_us)
     if any(it.peer == leader.peer and it.position < case.first.position for it in earlier):
-        return False  # these requests belong to one pause
+        return False  # An earlier request of the same pause has already started a case.
     if search := case.history.period("search", leader.peer, case.start_us):
         case.marks["asks"], case.start_us = search, search.at_us
-    if case.history.first("started", case.node, case.start_us, case.first.at_us):  # the requests waited for its start
+    if case.history.first("started", case.node, case.start_us, case.first.at_us):  # The node was down, not paused.
         return False
     return not case.history.first("election", case.node, leader.at_us, case.first.at_us - MOMENT)
 
 
 def note_if_all_sleep(case: Case) -> bool:
-    """Always true. In a long pause of the leader, followers that run start an election."""
+    """Record which followers log nothing during a long pause of the leader. They may be paused too."""
     history, period = case.history, (case.start_us + MOMENT, case.end_us - SECOND)
     if case.end_us - case.start_us > 5 * SECOND and "new_leader" not in case.marks:
         present = {it for it in case.voters if it in history.files and it != case.node}
@@ -76,10 +82,13 @@ def note_if_all_sleep(case: Case) -> bool:
 
 
 def peer_sleeps(case: Case) -> bool:
-    """The peer doesn't answer and logs nothing, but it goes on later. A node that is cut off would start elections."""
+    """Check that the node seems paused: it doesn't answer and logs nothing, but it continues later.
+
+    A node that is only cut off would log elections.
+    """
     history, node = case.history, case.node
     error = case.marks["first"].values.get("error", "timeout")
-    # A paused process still gets connections.
+    # A paused process still accepts connections, so an error while connecting shows other trouble.
     if not history.is_etcd or "timeout" not in error or "dial tcp" in error:  # not for people
         return False
     wakes = history.first("line", node, case.start_us - 3 * SECOND)
@@ -89,20 +98,25 @@ def peer_sleeps(case: Case) -> bool:
     is_long = wakes_us > case.start_us + OLD_NEWS and not history.period(
         "search", node, wakes_us + 3 * SECOND, OLD_NEWS
     )
-    is_long = is_long and not history.first("heartbeat-late", "", wakes_us - SECOND, wakes_us + SECOND)  # all slept
+    # A late heartbeat at this time shows that the leader was paused too.
+    is_long = is_long and not history.first("heartbeat-late", "", wakes_us - SECOND, wakes_us + SECOND)
     timed_out = {it.peer for it in history.all("unreachable", node, wakes_us, wakes_us + MOMENT) if is_long}
     case.end_us = min(wakes_us, case.end_us + 2 * OLD_NEWS)
     return (
         bool(history.first("line", node, end_us=case.start_us))
         and wakes_us > max(case.start_us + SECOND, case.last.at_us - OLD_NEWS)
         and not history.period("down", node, wakes_us, SECOND)
-        and not history.first("already-running", node, wakes_us, wakes_us + LOCK_WARNING)  # another process logs this
+        # A second process logs this line, so the line doesn't show that the node continues.
+        and not history.first("already-running", node, wakes_us, wakes_us + LOCK_WARNING)
         and (len(timed_out) > 1 or not _writer_is_cut_off(case))
     )
 
 
 def all_time_out_at_once(case: Case) -> bool:
-    """After a silence, a follower misses its leader and other nodes, but only for a moment. Their files are missing."""
+    """Check that a follower logs nothing for a while, and then sees several connections time out at once.
+
+    One of these connections must go to the leader, and at least two must go to nodes without log files.
+    """
     history, at_us = case.history, case.start_us
     signs = [it for it in case.signs if it.at_us < at_us + 2 * OLD_NEWS]
     case.others, case.end_us = sorted({it.peer for it in signs}), signs[-1].at_us
@@ -119,13 +133,16 @@ def all_time_out_at_once(case: Case) -> bool:
 
 
 def _writer_is_cut_off(case: Case) -> bool:
-    """Whether only one node complains, and it isn't the leader. Then the trouble can be its own."""
+    """Return whether only one node reports the errors, and this node isn't the leader.
+
+    Then it can be cut off itself.
+    """
     leader, _ = case.history.leaders_around(case.marks["first"])
     return len(case.others) == 1 and (not leader or leader.node not in case.others)
 
 
 def until_resumed(case: Case) -> bool:
-    """Always true. A pause or a cut in the simulator lasts until it ends, or to the end of the run."""
+    """Extend the case until the simulated pause or cut ends, or to the end of the run."""
     history = case.history
     if case.node:
         back = history.end_of_pause(case.first)
@@ -140,7 +157,7 @@ def until_resumed(case: Case) -> bool:
     case.mark_new_leader(case.node or (leader.node if leader else ""))
     if not case.node and (new := case.marks.get("new_leader")) and case.start_us < new.at_us <= case.end_us:
         case.values["until_leader_us"] = new.at_us - case.start_us
-    if crash := case.marks.get("crash"):  # a later election belongs to the crash
+    if crash := case.marks.get("crash"):  # A later election is an effect of the crash, not of the pause.
         case.marks = {name: it for name, it in case.marks.items() if it.position <= crash.position}
     return True
 
@@ -155,7 +172,7 @@ def _sides_or_links(links: set[tuple[str, str]]) -> dict[str, str]:
 
 
 def all_end_together(case: Case) -> bool:
-    """All voters end suddenly, and none of them logs anything before the first one restarts."""
+    """Check that all voters end suddenly, and that none of them logs anything until the first voter restarts."""
     history, back = case.history, case.marks.get("back")
     downs = [history.first("down", name, case.start_us) for name in case.voters]
     if history.simulated or not back or len(downs) < 2:
@@ -168,13 +185,13 @@ def all_end_together(case: Case) -> bool:
         if down.at_us > min(case.start_us + MOMENT, back.at_us) and "unseen" not in down.values:
             return False
     case.nodes, case.end_us = case.voters, max(it.end_us for it in downs if it)
-    case.marks.pop("stop", None)  # an earlier end of this node is a case of its own
+    case.marks.pop("stop", None)  # An earlier stop of this node is a separate case.
     case.mark("leader_again", history.first("new-leader", start_us=back.at_us))
     return True
 
 
 def too_few_run(case: Case) -> bool:
-    """With this node, so many voters are down that the rest is no majority."""
+    """Check that the running voters are no longer a majority after this node stops."""
     history = case.history
     downs = [it for name in case.voters if (it := history.period("down", name, case.start_us))]
     if len(case.voters) < 2 or case.node not in case.voters or case.is_majority(len(case.voters) - len(downs)):
@@ -185,7 +202,7 @@ def too_few_run(case: Case) -> bool:
     case.marks = {"first": case.first}
     case.mark("back", needed.marks.get("back"))
     case.mark("stop", min((it for it in downs if it is not case.first), key=lambda it: it.at_us, default=None))
-    # A leader that stops still votes for the next one. That election finds a majority.
+    # A leader can still vote while it shuts down. That election finds a majority, so it doesn't count here.
     searches = history.all("search", "", case.start_us, needed.end_us)
     case.mark("alone", next((it for it in searches if "back" not in it.marks or it.end_us >= needed.end_us), None))
     config = history.last("voters", case.node, end_us=case.start_us)
@@ -198,7 +215,10 @@ def too_few_run(case: Case) -> bool:
 
 
 def _recent_removal(case: Case) -> Sign | None:
-    """Return the last removal by a command. A forced start logs removals too, and a new node repeats old ones."""
+    """Return the last event in the 10 minutes before the case in which somebody removed a node, or None.
+
+    Ignore the removals that `--force-new-cluster` logs, and old removals that a new node logs again.
+    """
     history = case.history
     sign = history.last("removed", "", case.start_us - 600 * SECOND, case.start_us)
     if not sign or history.first("forced-new-cluster", "", sign.at_us - OLD_NEWS, case.start_us):
@@ -209,7 +229,7 @@ def _recent_removal(case: Case) -> Sign | None:
 
 
 def removal_costs_the_majority(case: Case) -> bool:
-    """A majority runs with the removed node, but not without it. The leader steps down."""
+    """Check that the leader steps down because too few voters run after somebody has removed a node."""
     history, rest = case.history, [name for name in case.voters if name != case.node]
     downs = [it for name in rest if (it := history.period("down", name, case.start_us))]
     gave_up = history.first("lost-majority", "", case.start_us - SECOND, case.start_us + 30 * SECOND)
@@ -224,7 +244,10 @@ def removal_costs_the_majority(case: Case) -> bool:
 
 
 def _until_a_majority_runs(case: Case) -> Sign:
-    """Return the period "down" after which a majority runs again, or one that never ends. Failed starts don't count."""
+    """Return the "down" period at whose end a majority runs again. A start that fails at once doesn't count.
+
+    If a majority never runs again, return a period that lasts to the end of the files.
+    """
     history, needed, at_us = case.history, case.first, case.start_us
     while True:
         downs = [it for name in case.voters if (it := history.period("down", name, at_us))]
@@ -241,30 +264,30 @@ def _until_a_majority_runs(case: Case) -> Sign:
 
 
 def _fails_to_start(case: Case, node: str) -> bool:
-    """Whether the node stays down with a fatal error."""
+    """Return whether the node logs a fatal error and stays down."""
     down = case.history.last("down", node)
     lines = case.history.all("line", node, down.at_us) if down and "back" not in down.marks else []
     return any(it.values.get("fatal") for it in lines)
 
 
 def until_restarted(case: Case) -> bool:
-    """Always true. Go prints this line without a time, so the real end can be at any time before the next start."""
+    """Extend the case to the node's next start. Go prints this error without a time, so the exact end is unknown."""
     case.end_us = case.marks["back"].at_us if "back" in case.marks else case.history.end_us
     case.mark_new_leader(case.node)
     return True
 
 
 def by_signal(case: Case) -> bool:
-    """The node got a signal to stop."""
+    """Check that the node got a signal to stop."""
     return bool(case.values["how"] == "signal")
 
 
 def without_a_word(case: Case) -> bool:
-    """The node logged neither a signal nor a fatal error."""
+    """Check that the node ended suddenly, without a log line about a signal or a fatal error."""
     case.values["begins_later"] = not case.history.first("line", case.node, end_us=case.start_us)
     return bool(case.values["how"] == "sudden")
 
 
 def done_by_raftlab(case: Case) -> bool:
-    """The fault is part of a simulation, or a command of `raftlab etcd up`."""
+    """Check that raftlab itself caused the fault, in a simulation or by a command in `raftlab etcd up`."""
     return case.history.simulated or case.first.position in case.history.commanded

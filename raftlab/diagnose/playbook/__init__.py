@@ -1,4 +1,4 @@
-"""Reads the YAML files beside this one: the kinds of trouble, and the signs and the advice of each system."""
+"""Read the YAML files in this folder. They list the kinds of trouble, and each system's log patterns and advice."""
 
 from __future__ import annotations
 
@@ -12,17 +12,17 @@ import yaml
 from msgspec import Struct
 
 Sentences = str | tuple[str, ...]
-"""One sentence, or several. The first one whose {values} are all known is used."""
+"""This is one sentence, or several alternatives. The diagnosis uses the first whose {values} are all known."""
 
 _FILES: Final = {
     "etcd": "etcd", "hashicorp": "hashicorp", "raft-rs": "tikv", "kafka": "kafka", "rabbitmq": "rabbitmq",
     "dragonboat": "dragonboat", "simulator": "simulator",
 }  # fmt: skip
-"""For a word in the name of a format, the file of its system."""
+"""If the name of a log format contains the key, the value names the YAML file for this system."""
 
 
 class Action(Struct, frozen=True, forbid_unknown_fields=True):
-    """One thing to do. `reason` also names the risk."""
+    """An action is one thing that the user should do. `reason` says why, and names any risk."""
 
     text: str
     command: str = ""
@@ -30,7 +30,7 @@ class Action(Struct, frozen=True, forbid_unknown_fields=True):
 
 
 class Kind(Struct, frozen=True, forbid_unknown_fields=True):
-    """A kind of trouble. The top of kinds.yaml explains the fields."""
+    """This class describes one kind of trouble. The top of kinds.yaml explains the fields."""
 
     headline: Sentences
     steps: dict[str, Sentences]
@@ -47,7 +47,7 @@ class Kind(Struct, frozen=True, forbid_unknown_fields=True):
 
 
 class System(Struct, frozen=True, forbid_unknown_fields=True):
-    """The patterns of each sign, and the advice for each kind of trouble."""
+    """This class has the log patterns and the advice for one system, such as etcd."""
 
     signs: dict[str, tuple[str, ...]] = {}
     advice: dict[str, tuple[Action, ...]] = {}
@@ -55,13 +55,13 @@ class System(Struct, frozen=True, forbid_unknown_fields=True):
 
 @cache
 def kinds() -> dict[str, Kind]:
-    """Return all kinds of trouble, causes before their effects."""
+    """Return all kinds of trouble. Causes come before their effects."""
     return msgspec.convert(_read("kinds"), dict[str, Kind])
 
 
 @cache
 def system_of(source: str) -> System:
-    """Return what is known about the system that writes this format. general.yaml fills the gaps."""
+    """Return the patterns and advice for the system that writes this log format. general.yaml has the defaults."""
     name = next((file for word, file in _FILES.items() if word in source), "general")
     own, general = (_system(file) for file in (name, "general"))
     return System(
@@ -71,7 +71,7 @@ def system_of(source: str) -> System:
 
 
 def pattern_of(text: str) -> re.Pattern[str]:
-    """Compile a regular expression in which `…` is any text, `{name}` one word, and `{name…}` the rest."""
+    """Compile a regular expression in which `…` is any text, `{name}` is one word, and `{name…}` is the rest."""
     text = re.sub(r"\{([a-z_]+)…\}", r"(?P<\1>.+)", text)
     text = re.sub(r"\{([a-z_]+)\}", lambda it: rf"(?P<{it[1]}>[^\s,()\[\]\"]+)", text)
     return re.compile(text.replace("…", ".*?"), re.IGNORECASE)

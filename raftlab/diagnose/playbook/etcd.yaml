@@ -17,7 +17,7 @@ signs:
   lost-leader: ['^lost leader {peer}']
   short-timeout: ['^election = {setting}']
   rare-heartbeats: ['^heartbeat = {setting}']
-  harmless:  # these lines have words of the signs below, but not their meaning
+  harmless:  # These lines show no trouble, but the patterns below would match them.
     - 'leadership transfer failed|failed to transfer leadership|skipped revision in compaction hash'
     - 'discovery token (is )?ignored|failed to get file descriptor (limit|usage)(?!.*too many)'
   slow-disk: ['^slow fdatasync \(took: {took}']
@@ -67,7 +67,7 @@ signs:
   nobody-to-join: ['^fatal: …(?P<error>cannot fetch cluster info)']
   proxy-directory: ['both member and proxy directories exist']
   files-gone: ['^fatal: …(purge|save|release|rename)…(wal|snap)…no such file or directory']
-  damaged-files:  # "failed to open" alone proves no damage
+  damaged-files:  # "failed to open" alone proves no damage.
     - '^fatal: …(?P<behind>(?P<error>failed to find database snapshot file|database snapshot file path error))'
     - '^fatal: …(?P<error>((?<!/)(wal|walpb|snap): |crc mismatch|database file…(missing|does not match)|cannot be repaired).*)'
     - '^fatal: …(?P<error>(failed to (recover (v3|from snap)|repair WAL)|recovering backend from|freepages|invalid (freelist )?page).*)'
@@ -78,7 +78,7 @@ signs:
     - '^fatal: …(?P<error>range (failed to|cannot) find rev\w*|failed to find a bucket|bucket \S+ does not exist)'
     - '^fatal: …(?P<error>(failed to|cannot) unmarshal[\w. ]*|unmarshal[\w ]* should never fail)'
     - '^fatal: …(?P<error>failed to update; member unknown|attributes of unknown member|conflict with committed entry)'
-  not-added: ['^fatal: (?!.*Name: )…error validating peerURLs…Name:…RemovedMemberIDs']  # an added node has no name yet
+  not-added: ['^fatal: (?!.*Name: )…error validating peerURLs…Name:…RemovedMemberIDs']  # An added node has no name yet.
   peer-url-mismatch:
     - '^fatal: …(?P<error>no match found for existing member) \(\w+, \[(?P<stored_url>\S+)\]\)(?!.*(failed to resolve|len\())'
     - '^fatal: …(?P<error>(?P<unequal>member count is unequal)|(?P<unmatched>no match found for existing member|unmatched member)(?!.*failed to resolve))'
@@ -132,7 +132,7 @@ signs:
   note: ['failed to (read|dial|write) \S+ on |rejected connection|sending buffer|raft: stopped|transfer']
   error: ['^(warning|error): (?P<start>[a-z ]*)']
 
-advice:  # a list inside a list is a group of actions that several kinds share
+advice:  # A list inside a list is a group of actions that several kinds share.
   other:
     - text: Look at the state of all nodes.
       command: etcdctl endpoint status --cluster -w table
@@ -177,7 +177,7 @@ advice:  # a list inside a list is a group of actions that several kinds share
     - &repair
       - text: "{?too_few}{?several}Get a majority back: start the nodes that still have good data."
         reason: "Without a majority, you can't remove or add a node."
-      - text: "{?too_few}If they are too few, stop all nodes and copy the data of {running}. Start one good node with `--force-new-cluster`."
+      - text: "{?too_few}If too few nodes have good data, stop all nodes. Copy the data of {running}. Start one good node with `--force-new-cluster`."
         reason: "Then remove the flag, and add the other nodes with empty directories. Risk: changes that this node lacks are lost."
       - text: "{?none_runs}If too little good data is left, restore the cluster from a backup."
         command: *restore

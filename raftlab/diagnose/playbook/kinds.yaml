@@ -1,17 +1,20 @@
-# The kinds of trouble, for all systems. Causes come before their effects, and the answer has the same order.
+# This file lists the kinds of trouble, for all systems. Causes come before their effects, here and in the diagnosis.
+# A sign is an event that matters (see signs.py, history.py and the systems' files). A case is one occurrence of a kind.
 #
-# sign:     the sign that starts a case. Default: the name of the kind. See signs.py, history.py and the systems' files.
-# about:    who has the trouble: the `node` that logs (default), the `peer` that it names, the `odd-one`, the `cluster`.
-# each:     `sign` makes a case of each sign. The name of a value makes a case for each different value.
-# least:    so many signs are needed.
-# when:     functions in the package `conditions`. All must be true.
-# unless:   an earlier case at the same time explains the sign: of these kinds, about the same `node`, or `any`.
-# together: the headline for several nodes. Cases for which it is the same become one finding.
-# symptom:  the kind names no cause, so its first advice is to check a recent change (changes.py).
-# minor:    unless the leader changes, the case comes last, and explains no serious trouble of other nodes.
-# steps:    for each mark of the case (see case.py) its sentence, the most important one first. At most 4 are shown.
+# sign:     This sign starts a case. The default is the name of the kind.
+# about:    This says who has the trouble: the `node` that logs (the default), the `peer` that it names, or the `cluster`.
+#           `odd-one` is the node that logs if it names a majority of the nodes, and otherwise the peer.
+# each:     With `sign`, each sign is a separate case. With the name of a value, each different value is a separate case.
+# least:    A case needs at least this many signs.
+# when:     These functions from the package `conditions` must all return True.
+# unless:   A sign starts no case if a case of one of these kinds has the same time and comes earlier in this file.
+#           `node` stands for any case about the same node, and `any` for any case at all.
+# together: This is the headline for several nodes. Cases with the same `together` text become one finding.
+# symptom:  This kind names no cause, so the first advice is to check a recent change (changes.py).
+# minor:    Unless the leader changes, such a case comes last, and explains no serious trouble of other nodes.
+# steps:    Each mark of the case (see case.py) can have a sentence. Put the most important first: at most 4 are shown.
 #
-# Of a list of sentences, the first one whose {values} are all known is used. {?value} must be known, but isn't shown.
+# In a list of sentences, the first whose {values} are all known is used. {?value} must be known, but isn't shown.
 # {mark} is the node of a mark. [is|was] depends on the mark `back`. <nodes:is|are> depends on the number of `nodes`.
 # A translation needs the same {values}. It can leave out the other brackets.
 
@@ -182,7 +185,7 @@ restore-mistake:
   about: odd-one
   when: [was_restored, find_later_repair]
   headline:
-    - "{?unsure}{node} was restored from a snapshot. The others were not restored, or with different settings, so they ignored it."
+    - "{?unsure}{node} was restored from a snapshot. The others ignored it: they were not restored, or got different settings."
     - "{node} was restored from a snapshot without the others, so they ignored it."
   effect: &mismatch ["{?one_moment}At {time}, the cluster IDs differ.", "The cluster IDs differ from {time} to at least {end}."]
   steps: &mismatch-steps
@@ -191,7 +194,7 @@ restore-mistake:
     back: "After a restart, {node} is in one cluster with another node again."
     stop: *stops
     last: "The nodes have logged this {times}."
-several-clusters:  # answer.py makes it from the traces of several clusters
+several-clusters:  # answer.py makes this kind from the traces of several clusters.
   headline: "These files are from {count} different clusters."
   effect: "The cluster IDs are {clusters}. Each cluster has its own data."
   steps:
@@ -234,7 +237,7 @@ forced-new-cluster:
     - "{node} was started with `--force-new-cluster`, and left the other nodes."
   together: "{nodes} were started with `--force-new-cluster`. Each one left the other nodes."
   effect: ["{?rival}From {time} on, two clusters can accept writes. Each one has its own data.", "From {time} on, {node} is a cluster of its own. {gone} stopped because of this.", "From {time} on, {node} is a cluster of its own."]
-  steps: {first: "{node} removes all other nodes from its list.", told: "{told} learns that it was removed, and stops.", rival: "{rival} still runs, and has logged no end of its lead.", stop: *stops}
+  steps: {first: "{node} removes all other nodes from its list.", told: "{told} learns that it was removed, and stops.", rival: "{rival} still runs, and has not logged that it steps down.", stop: *stops}
 certificate-expired:
   about: peer
   headline: "{node}'s certificate expired on {date}."
@@ -349,7 +352,7 @@ other-address:
     first: "{first} can't connect to {node}: `{error}`."
     flags: "{node} starts with the address {address}."
     stop: *stops
-other-addresses:  # chains.py makes it from several cases of `other-address`
+other-addresses:  # chains.py makes this kind from several cases of `other-address`.
   headline: "{nodes} started with addresses that the cluster doesn't know."
   effect: "A connection fails at {first.time}. A flag alone doesn't change the address that the cluster has stored."
   steps:
@@ -602,7 +605,7 @@ slow-disk:
       election: "{election} hears no leader and starts an election."
       step_down: "{node} sees the higher term and steps down."
     last: "Another slow write ends."
-slow-disks:  # chains.py makes it from several cases of `slow-disk`
+slow-disks:  # chains.py makes this kind from several cases of `slow-disk`.
   headline: "The disks of {nodes} became slow at the same time."
   effect: "This lasts from {time} to {end}. The slowest write took {took}."
   steps:
@@ -670,7 +673,7 @@ not-listening:
   headline: ["{node} now listens at {new_address}, but the cluster still has its old address.", "{node} runs, but its address refuses connections."]
   together: ["{?new_address}{nodes} now listen at other addresses, but the cluster still has their old ones.", "{nodes} run, but their addresses refuse connections."]
   effect: "A connection fails at {first.time}. {others} can't connect to {node}."
-  steps: {first: *no-connection, runs: "{node} still writes to its log file.", connected: "{connected} has a connection with {node}, and logs no end of it.", stop: *stops}
+  steps: {first: *no-connection, runs: "{node} still writes to its log file.", connected: "{connected} is connected to {node}, and logs no broken connection.", stop: *stops}
 crashed:
   sign: down
   each: sign
@@ -700,7 +703,7 @@ killed:
     new_leader: *leads
     election: "{election} hears no leader and starts an election."
     back: *restarts
-leaders-killed:  # chains.py makes it from several cases of `killed`
+leaders-killed:  # chains.py makes this kind from several cases of `killed`.
   headline: "{count} times in a row, the leader ended suddenly."
   effect: "This happened to {nodes}, from {time} to {last.time}. A common cause is likely."
   steps: {first: "Leader {first} ends.", second: "The next leader, {second}, ends.", last: "Leader {last} ends.", back: "{back} restarts."}
@@ -712,7 +715,7 @@ stopped:
   headline: "{node} was stopped with a signal."
   effect: *down
   steps: {first: "{node} gets a signal and shuts down.", new_leader: *leads, back: *restarts}
-rolling-restart:  # chains.py makes it from several cases of `stopped`
+rolling-restart:  # chains.py makes this kind from several cases of `stopped`.
   headline:
     - "{nodes} were restarted. {changed} changed to etcd {version}, but {unchanged} did not."
     - "{nodes} were restarted, one after the other."
@@ -751,7 +754,7 @@ paused-voter:
   steps:
     first: "{node} reads several vote requests of {peer} at once. It still thinks that {peer} leads."
     asks: "{asks} finds no majority."
-paused-together:  # chains.py makes it from several pauses that end together
+paused-together:  # chains.py makes this kind from several pauses that end together.
   headline: "{nodes} were probably paused at the same time."
   effect: "From {time} to {end}, these nodes didn't answer."
   steps:
@@ -835,7 +838,7 @@ new-voter-missing:
   when: [few_answer, needs_the_new_voter, name_all_who_search]
   unless: [node, cut, pause]
   headline:
-    - "Somebody added {new}, but it didn't answer. Without {also}, leader {node} then lost its majority."
+    - "Somebody added {new}, but it didn't answer. {also} didn't answer either, so leader {node} lost its majority."
     - "Somebody added {new}, but it didn't answer. So leader {node} lost its majority."
   effect: *no-leader
   steps:
@@ -1023,7 +1026,7 @@ revision-back:
 snapshot-slow:
   headline: "{node} needs a long time to send a copy of its database."
   steps: *line-steps
-client-expired:  # a port scan doesn't cause this line, so one is enough
+client-expired:  # A port scan doesn't cause this error, so one log line is enough.
   about: cluster
   each: address
   unless: &tls-causes [certificate-reload, tls-internal, certificate-expired, certificate-early, trusts-nobody, tls-rejected, key-usage, certificate-revoked, name-not-allowed, plain-http, expects-tls]
@@ -1039,7 +1042,7 @@ connection-rejected:
   unless: *tls-causes
   headline: "TLS connections from {address} to {node} failed: `{error}`."
   steps: *error-steps
-connections-rejected:  # chains.py makes it from several cases of `connection-rejected`
+connections-rejected:  # chains.py makes this kind from several cases of `connection-rejected`.
   symptom: true
   each: address
   headline: "TLS connections from {address} to {nodes} failed: `{error}`."

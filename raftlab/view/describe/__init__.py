@@ -1,7 +1,7 @@
 """Describe each event in a plain sentence that is the same on every screen.
 
-A sentence leaves out what a source can't tell. It must be true in every run, also in one with a broken rule. Each
-module here has the words for one subject: elections, logs, and so on.
+A sentence leaves out what the trace doesn't show. It must be true in every run, even in a run with a broken rule. Each
+module here has the sentences for one subject, such as elections or logs.
 
 raftlab's engine names the rule of every event. An imported event gets a rule only if just one rule can explain it.
 """
@@ -25,12 +25,13 @@ _FULL_STOP = tr("{sentence}.", sentence="")
 
 
 def describe(event: Event) -> str:
-    """Return what happened, in one or two sentences."""
+    """Return what happened in an event, as one or more whole sentences."""
     sentence = _WORDS[type(event)](event)
     if not sentence.isascii():
         sentence = close_gaps(sentence)
     if sentence[1:2] == " " and sentence[0] == event.node:
-        sentence = tr("Node {sentence}", sentence=sentence)  # A node "a" looks like the word "a".
+        # Without the word "Node", a node named "a" would look like an article.
+        sentence = tr("Node {sentence}", sentence=sentence)
     return sentence if sentence[-1] in ".?!。？！" else sentence + _FULL_STOP
 
 
@@ -51,7 +52,7 @@ def rule_of(event: Event) -> Rule | None:
 
 
 def mark_section(place: str) -> str:
-    """Add § to a section number: "§5.3", "dissertation §3.10". "etcd" stays as it is."""
+    """Add § to a section number: "5.3" becomes "§5.3". Leave a text without a number, such as "etcd", as it is."""
     book, _, number = place.rpartition(" ")
     if not number[:1].isdecimal():
         return place

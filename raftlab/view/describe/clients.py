@@ -1,7 +1,4 @@
-"""Describe the events of clients: requests, answers, retries, watches and leases.
-
-A node must know some things before it can answer a read (dissertation 6.4).
-"""
+"""Describe the events of clients: requests, reads, answers, retries, watches and leases."""
 
 from __future__ import annotations
 
@@ -144,7 +141,8 @@ def _read_started(event: e.ReadStarted) -> str:
     read = read_name(event.context, event.origin or event.node)
     if event.key:
         read = tr("{read} (key {key})", read=read, key=code(event.key))
-    if event.rule == "follower_read":  # This rule also applies when the follower asks again.
+    # The follower can also ask again, so the sentence doesn't say that a request has arrived.
+    if event.rule == "follower_read":
         fact = tr("{node} wants to answer {read}", node=event.node, read=read)
         return followed_by(fact, tr("It first asks for the leader's commit index"))
     if event.read_index is UNKNOWN:

@@ -168,7 +168,8 @@ def _catch_up_ended(event: e.CatchUpEnded) -> str:
 
 
 def _removed(event: e.NodeRemoved) -> str:
-    if event.cause is None:  # In a simulation, a command only switches the node off. It can still be a voter.
+    # An event with a cause comes from a command, which only stops the node. The node can still be a voter.
+    if event.cause is None:
         return tr("{node} is removed from the cluster", node=event.node)
     return tr("{node} stops for ever", node=event.node)
 

@@ -48,15 +48,15 @@ def _follower(event: e.BecameFollower) -> str:
 
 
 _HIGHER: Final = re.compile(r"(\w+) of a higher term from (\S+)")
-"""This matches a reason from a log file of etcd."""
+"""This pattern matches a reason to step down, as the etcd importer writes it."""
 _ADOPTED: Final = re.compile(r"(\S+) is in term \d+")
-"""This matches a reason from our own engine."""
+"""This pattern matches a reason to step down, as raftlab's engine writes it."""
 _STEPS_DOWN: Final = {
     "check_quorum": tr("too few voters have answered it during the last election timeout"),
     "leave_cluster": tr("it is no longer a voter"),
     "count_vote": tr("a majority refused to vote for it"),
 }
-"""For each rule, this says why a leader or a candidate becomes a follower."""
+"""For each rule, this table says why a leader or a candidate becomes a follower."""
 
 
 def _candidate(event: e.BecameCandidate) -> str:
@@ -109,7 +109,7 @@ _REFUSALS: Final = {
     "lease": tr("it sees no need for a new leader yet"),
     "learner": tr("it believes that it is a learner"),
 }
-"""Each reason must be true in every run. For example, a restarted node doesn't know yet if there is a leader."""
+"""Each text must be true in every run. For example, a node can refuse with "lease" although it knows no leader."""
 
 
 def _refused(event: e.VoteRefused) -> str:

@@ -1,6 +1,6 @@
 """Describe the events of the log: nodes store, delete, commit and apply entries, and take snapshots.
 
-The events about a leader's view of each node's progress are here too.
+This module also describes what a leader learns about the logs of its followers.
 """
 
 from __future__ import annotations
@@ -46,7 +46,7 @@ def _stores(node: str | None, entries: tuple[Entry, ...]) -> str:
     return with_detail(fact, with_commas(*contents))
 
 
-@lru_cache  # all nodes store the same entries
+@lru_cache  # All nodes store the same entries, so the cache saves work.
 def _stored_parts(entries: tuple[Entry, ...]) -> tuple[str, str, str, tuple[str, ...]]:
     terms = sorted({entry.term for entry in entries if entry.term is not UNKNOWN})
     if len(terms) > 2:

@@ -27,7 +27,7 @@ _FIELDS = {
     "applied": (tr("applied up to entry {applied}"), ""),
     "last_index": (tr("last index {last_index}"), ""),
 }
-"""Each field has two texts: one with a value, and one for None."""
+"""Each field has two texts. The second text is used if the value is None."""
 
 
 def _observed(event: e.NodeObserved) -> str:
@@ -43,7 +43,7 @@ def _observed(event: e.NodeObserved) -> str:
         said.append(config_text(event.config))
     if event.unknown:
         fields = ", ".join(_NAMES.get(name, name) for name in event.unknown)
-        said.append(tr("some values can have changed, but the new ones are not recorded ({fields})", fields=fields))
+        said.append(tr("some values may have changed, but the new ones are not recorded ({fields})", fields=fields))
     return with_detail(tr("Recorded state of {node}", node=event.node), with_commas(*said))
 
 

@@ -25,12 +25,12 @@ Words: TypeAlias = dict[type[Event], Tell]
 
 
 def short(kind: type[Kind], tell: Callable[[Kind], str]) -> tuple[type[Event], Tell]:
-    """Return the row of a table for a kind of event that needs only one expression."""
+    """Return a (kind, function) pair for a `Words` table. The call lets mypy check the event type of a lambda."""
     return kind, tell
 
 
 def capital(sentence: str) -> str:
-    """Return the sentence with a capital letter in front."""
+    """Return the sentence with its first letter in upper case."""
     return sentence[:1].upper() + sentence[1:]
 
 
@@ -49,9 +49,9 @@ def request_of(client: str, sequence: int) -> str:
 
 
 def read_name(context: str, node: str | None = None) -> str:
-    """Return "read 3 of client c1" for the context `c1/3@n1`, and "... at n2" if the client asked another node.
+    """Return "read request 3 of client c1" for the context `c1/3@n1`. Add "at n1" unless `node` is n1.
 
-    A foreign source's name for a read stays as it is.
+    If the context has another form, as in an imported trace, return "read" and the unchanged context.
     """
     client, _, rest = context.partition("/")
     sequence, _, name = rest.partition("@")
@@ -66,7 +66,7 @@ def read_name(context: str, node: str | None = None) -> str:
 
 
 def change_text(key: str, value: str | None) -> str:
-    """Return what has happened to a key."""
+    """Return how a key changed, such as "`x` becomes `3`". The value None means that the key was deleted."""
     return (
         tr("{key} is deleted", key=code(key))
         if value is None

@@ -1,10 +1,10 @@
-"""Space-time diagrams: each node has a lane, time runs along it, and messages are arrows between lanes (Lamport, 1978).
+"""Compute space-time diagrams (Lamport, 1978). Each node has a line, called a lane, and messages are arrows.
 
-    n1 ──●──────────────●───      a moment: what a node does at one instant, one row of the picture
+    n1 ──●──────────────●───      A dot is a moment: all that a node does at one instant. It takes one row.
           ╲            ╱
-    n2 ────●──────────●─────      an arrow: a message, from the moment that sends it to the one that it reaches
+    n2 ────●──────────●─────      An arrow is a message, from its sender to its receiver.
 
-This package only computes rows and lanes, as numbers. The terminal and the vector picture draw them. `window_at` and
-`window_between` return the moments and arrows of some events. `relations` says which events happened before an event,
-which after it, and which are concurrent.
+This package only computes rows and lanes. The terminal and the vector picture draw them. `window_at` and
+`window_between` return the moments and arrows for a part of a trace. `relations` says which events happened before an
+event, which happened after it, and which are concurrent.
 """

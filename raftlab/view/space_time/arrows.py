@@ -1,7 +1,7 @@
-"""An arrow shows one message between two lanes, and what happened to this message.
+"""Find the arrows of a space-time diagram. Each arrow shows one message, and whether it arrived.
 
-A message can leave before the window or arrive after it. A log can show only its sending or only its arrival. Each case
-looks different, so that a picture never shows more than the source knows.
+A message can be sent before the visible events, or arrive after them. A log file can also show only one end of a
+message. Each case looks different, so that a picture never shows more than the trace does.
 """
 
 from __future__ import annotations
@@ -24,7 +24,7 @@ Ending = e.MessageReceived | e.MessageDropped
 
 
 class Fate(Enum):  # not for people
-    """Says what happened to a message, as far as the window shows."""
+    """These values say what happened to a message, as far as the visible events show."""
 
     ARRIVES = "arrives"
     LOST = "lost"
@@ -34,10 +34,9 @@ class Fate(Enum):  # not for people
 
 
 class Arrow(Struct, frozen=True, gc=False):
-    """An arrow is one message. `sent` and `ends` are the positions of its two events, or None for an event that
-    the window doesn't know.
+    """An arrow shows one message. `sent` and `ends` are the trace positions of its start and its end.
 
-    `sent` can be before the window's first event.
+    A position is None if it is unknown. `sent` can be before the first visible event.
     """
 
     source: str
@@ -49,11 +48,10 @@ class Arrow(Struct, frozen=True, gc=False):
 
 
 def find_arrows(events: Sequence[e.Event], first: int, before: Mapping[int, Sending]) -> list[Arrow]:
-    """Return all messages that leave or end among these events, in the order in which this happens.
+    """Return an arrow for each message that is sent, arrives or gets lost in these events, in order.
 
-    Args:
-        first: the position of the first event.
-        before: the messages that are under way when the window begins, by position of sending (`Cluster.flights`).
+    `first` is the position of the first event. `before` has the messages that are already under way at this position,
+    like `Cluster.flights`.
     """
     found: dict[int, Arrow] = {}  # The key is the position of the message's first event in the window.
     for position, event in enumerate(events, first):
@@ -68,7 +66,7 @@ def find_arrows(events: Sequence[e.Event], first: int, before: Mapping[int, Send
 
 
 def _from_outside(event: Ending, position: int, before: Mapping[int, Sending]) -> Arrow:
-    """Return the arrow of a message that ends here but was sent earlier, or at an unknown time."""
+    """Return the arrow of a message that was sent before the visible events, or at an unknown time."""
     sending = None if event.cause is None else before.get(event.cause)
     told = event.message if isinstance(event, e.MessageReceived) else None
     message = told if told is not None or sending is None else sending.message

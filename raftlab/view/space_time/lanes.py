@@ -1,7 +1,7 @@
-"""Each node has a lane. A lane shows the node's role, term and status at every moment.
+"""In a space-time diagram, each node has a line, called a lane. The lane shows the node's role, term and status.
 
-Nodes keep their lanes for ever. So a node that joins later has its lane from the start, if the script or the part of
-the trace that was read names this node. A node that has left keeps an empty lane.
+A node never changes its lane. A node that joins later has a lane from the start, if raftlab already knows its name. A
+node that has left keeps an empty lane.
 """
 
 from __future__ import annotations
@@ -26,11 +26,11 @@ _CHANGING: Final = frozenset({
     e.NodeObserved, e.TermAdvanced, e.BecameFollower, e.BecamePreCandidate, e.BecameCandidate, e.BecameLeader,
     e.ConfigChanged, e.SnapshotInstalled,
 })  # fmt: skip
-"""Only these events can change how a lane looks."""
+"""Only these events can change the role, term or status that the diagram shows for a node."""
 
 
 class LaneState(Struct, frozen=True, gc=False):
-    """Says how a node looks, and its term. `term` is None if the source doesn't show the term."""
+    """This is the role or status that the diagram shows for a node, and its term. `term` is None if it is unknown."""
 
     look: Look
     term: int | None
@@ -41,7 +41,7 @@ ABSENT: Final = LaneState(Look.REMOVED, None)
 
 
 def states_of(cluster: Cluster) -> dict[str, LaneState]:
-    """Return how each node of a state looks."""
+    """Return the role or status, and the term, of each node in the cluster."""
     return {
         name: LaneState(look_of(cluster, node), None if node.current_term is UNKNOWN else node.current_term)
         for name, node in cluster.nodes.items()
@@ -49,8 +49,10 @@ def states_of(cluster: Cluster) -> dict[str, LaneState]:
 
 
 def states_after(cluster: Cluster, moments: Sequence[Moment]) -> list[dict[str, LaneState]]:
-    """Return how the nodes look after each moment. `cluster` is the state before the first moment. The function
-    changes `cluster` to the state after the last moment."""
+    """Return the result of `states_of` after each moment.
+
+    `cluster` must be the state before the first moment. This function applies all events of the moments to `cluster`.
+    """
     now = states_of(cluster)
     found = []
     for moment in moments:
@@ -62,19 +64,16 @@ def states_after(cluster: Cluster, moments: Sequence[Moment]) -> list[dict[str, 
 
 
 def lanes_that_fit(names: Sequence[str], most: int, taking_part: Iterable[str]) -> tuple[list[str], list[str]]:
-    """Return the lanes that fit and the lanes that don't, each in the order of the nodes.
+    """Split `names` into the nodes that the diagram shows and the nodes that it hides. Both lists keep their order.
 
-    Args:
-        names: all lanes.
-        most: how many lanes fit, at least 1.
-        taking_part: the nodes that do something in the window, the most important first.
+    The diagram has room for `most` nodes. It first takes the nodes in `taking_part`, in their order.
     """
     wanted = [name for name in dict.fromkeys([*taking_part, *names]) if name in set(names)][:most]
     return [name for name in names if name in wanted], [name for name in names if name not in wanted]
 
 
 def stations(cluster: Cluster, named: Iterable[str] = ()) -> tuple[str, ...]:
-    """Return all nodes that get a lane. The nodes in `named` (from a header or an overview) come first."""
+    """Return all nodes that the diagram has a line for. The nodes in `named` come first."""
     configured = [
         name for node in cluster.nodes.values() if node.config is not UNKNOWN for name in node.config.members()
     ]
@@ -82,6 +81,6 @@ def stations(cluster: Cluster, named: Iterable[str] = ()) -> tuple[str, ...]:
 
 
 def awaited(script: Sequence[Scheduled]) -> list[str]:
-    """Return all nodes that a script makes members."""
+    """Return all voters and learners that the membership changes in a script name."""
     changes = [it.command for it in script if isinstance(it.command, ChangeMembers)]
     return [name for command in changes for name in (*command.voters, *command.learners)]

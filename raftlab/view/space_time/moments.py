@@ -1,8 +1,7 @@
-"""A moment has the events of one node at one instant. It is one mark on the node's lane.
+"""Group events into moments. A moment is all that one node does at one instant, and the diagram draws it as one dot.
 
-A node can receive a message, raise its term, vote and answer, all at the same time. That is one point in the diagram,
-not four. A moment has neighbouring events of one node with the same time. Only its first event can have a cause outside
-the moment. Positions count from 0.
+A node can receive a message, raise its term, vote and answer, all at the same time. That is one dot in the diagram, not
+four. The events of a moment follow each other directly in the trace. Positions count from 0.
 """
 
 from __future__ import annotations
@@ -17,12 +16,14 @@ if TYPE_CHECKING:
     from collections.abc import Sequence
 
 NETWORKS_OWN: Final = frozenset({e.MessageDropped, e.MessageDuplicated, e.InvariantBroken})
-"""These events name a node, but this node doesn't notice them. So they are on no lane."""
+"""These events name a node, but this node doesn't notice them. So they aren't drawn on the node's line."""
 
 
 class Moment(Struct, frozen=True, gc=False):
-    """A moment has the events from `first` to `last`. `lane` is the node's name, or None for an event of the
-    cluster or the network."""
+    """A moment is one dot in the diagram. It has the events at the positions from `first` to `last`.
+
+    `lane` is the name of their node, or None for events of the cluster or the network.
+    """
 
     first: int
     events: tuple[e.Event, ...]
@@ -53,12 +54,15 @@ class Moment(Struct, frozen=True, gc=False):
 
 
 def lane_of(event: e.Event) -> str | None:
-    """Return the node on whose lane an event is."""
+    """Return the node on whose line the diagram draws an event, or None."""
     return None if type(event) in NETWORKS_OWN else event.node
 
 
 def group(events: Sequence[e.Event], first: int) -> list[Moment]:
-    """Return neighbouring events as moments, in order. `first` is the position of the first event."""
+    """Group events into moments: one moment for each node's action at one instant.
+
+    `first` is the position of the first event.
+    """
     found: list[Moment] = []
     start = 0
     for place in range(1, len(events) + 1):
@@ -73,13 +77,13 @@ def begins(event: e.Event, before: e.Event, since: int, events: Sequence[e.Event
     """Return whether a new moment begins with an event.
 
     Args:
-        before: the event just before `event`.
-        since: the position at which the last moment began.
-        events, first: all events of the window, and the position of the first one.
+        before: This event comes just before `event`.
+        since: The current moment began at this position.
+        events, first: These are the events in which to look up a cause, and the position of the first of them.
     """
     lane = lane_of(event)
     if event.at_us != before.at_us or lane != lane_of(before) or event.starts_step or type(event) in NETWORKS_OWN:
         return True
     cause = event.cause
-    # An effect of another node has an outside cause, even if no log line shows the message.
+    # If another node caused the event, a new moment begins, even if no log line shows the message.
     return cause is not None and first <= cause < since and lane_of(events[cause - first]) != lane

@@ -1,11 +1,10 @@
 """Sort events by "happened before" (Lamport, 1978): possible causes, possible effects, and concurrent events.
 
-An event happened before another one in four cases: it is earlier on the same lane, the trace names it as the cause, it
-sends the message that the other event receives, or a chain of these leads from one to the other. Two events are
-concurrent if neither happened before the other, whatever their clocks say.
+Event A happened before event B if both are on the same node and A is earlier. The same is true if A is the cause of B,
+or if A sends the message that B receives. A chain of such steps also counts. Two events are concurrent if neither
+happened before the other. Their times don't matter.
 
-The graph (networkx, imported when first needed) has only the events of the window. So "concurrent" means that nothing
-in this window puts the two events in an order.
+The graph has only the visible events. So "concurrent" means that none of these events puts the two in an order.
 """
 
 from __future__ import annotations
@@ -24,8 +23,11 @@ if TYPE_CHECKING:
 
 
 class Relation(Enum):
-    """Says how a moment relates to the current event. The trace names each CAUSE and CONSEQUENCE. BEFORE and AFTER
-    only mean that one event could have influenced the other."""
+    """A relation says how a moment is connected to the current event.
+
+    CAUSE and CONSEQUENCE follow the `cause` fields in the trace. BEFORE and AFTER only mean that one event could have
+    influenced the other.
+    """
 
     HERE = "here"
     CAUSE = "cause"
@@ -36,7 +38,7 @@ class Relation(Enum):
 
 
 def relations(moments: Sequence[Moment], position: int) -> dict[int, Relation]:
-    """Return the relation of each moment to the event at `position`, by the position of the moment's first event.
+    """Return how each moment is related to the event at `position`. The keys are the moments' first positions.
 
     A moment that is missing in the result is concurrent (see `relation_of`). If no moment has the event,
     the result is empty.
@@ -56,7 +58,7 @@ def relations(moments: Sequence[Moment], position: int) -> dict[int, Relation]:
 
 
 def graph_of(moments: Sequence[Moment]) -> networkx.DiGraph[int]:
-    """Return the happened-before graph of the events in neighbouring moments. Its vertices are their positions."""
+    """Return a graph of the events' positions. A path from A to B means that A happened before B."""
     import networkx
 
     graph: networkx.DiGraph[int] = networkx.DiGraph()
@@ -73,7 +75,7 @@ def graph_of(moments: Sequence[Moment]) -> networkx.DiGraph[int]:
 
 
 def _tell_causes(moments: Sequence[Moment], position: int, found: dict[int, Relation]) -> None:
-    """Mark the moments that the trace itself names as causes or consequences."""
+    """Follow the `cause` fields back and forward from `position`. Set CAUSE or CONSEQUENCE in `found`."""
     events = [event for moment in moments for event in moment.events]
     start = moments[0].first
     place = {at: moment.first for moment in moments for at in range(moment.first, moment.last + 1)}
@@ -92,5 +94,5 @@ def _tell_causes(moments: Sequence[Moment], position: int, found: dict[int, Rela
 
 
 def relation_of(found: dict[int, Relation], moment: Moment) -> Relation:
-    """Return a moment's relation from the answer of `relations`."""
+    """Look up a moment in the result of `relations`. A moment that is missing there is concurrent."""
     return found.get(moment.first, Relation.CONCURRENT)

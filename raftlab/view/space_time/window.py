@@ -1,7 +1,6 @@
-"""A window is a part of a timeline. It has moments as rows, messages as arrows, and the lanes' states at each row.
+"""A window is the part of a trace that a space-time diagram shows, with its rows and its arrows.
 
-The work depends on the number of events in the window, not on the length of the trace. `window_at` reads about
-`REACH` events before and after a position, or fewer.
+The time to make a window depends on the number of its events, not on the length of the trace.
 """
 
 from __future__ import annotations
@@ -26,27 +25,28 @@ if TYPE_CHECKING:
 
 EVERYTHING: Final = 0
 WITHOUT_NOISE: Final = 1
-"""EVERYTHING shows all events. WITHOUT_NOISE hides timers, a leader's progress data, and routine messages."""
+"""EVERYTHING shows all events. WITHOUT_NOISE hides most timers, progress updates and routine messages."""
 
 REACH: Final = 1536
-"""A window reaches about this many events before and after a position, at most."""
+"""`window_at` stops after about this many events on each side of a position."""
 
 _FIRST_REACH: Final = 96
 _LONGEST_MOMENT: Final = 64
 
 
 class Row(Struct, frozen=True, gc=False):
-    """A row has one moment, and the state of each lane after this moment."""
+    """A row of the diagram has what one node does at one instant, and the state of each node afterwards."""
 
     moment: Moment
     states: dict[str, LaneState]
 
 
 class Window(Struct, frozen=True):
-    """A window has the events `first` to `last` of a timeline, with their places in the picture.
+    """A window has the events from position `first` to `last`, prepared for a space-time diagram.
 
-    `moments` are all rows. `listed` are the places of the rows that the filter leaves, and `shown` their positions.
-    `messages` are all messages that are sent or end here. `before` says how the lanes look before the first event.
+    `moments` has all rows. `listed` has the indexes of the rows that the filter keeps. `shown` has the positions of the
+    events that the filter keeps. `messages` has all messages that are sent, arrive or get lost here. `before` has the
+    state of each node before the first event.
     """
 
     first: int
@@ -63,19 +63,19 @@ class Window(Struct, frozen=True):
         return self.first + len(self.events) - 1
 
     def rows(self, keep: int = -1) -> list[Row]:
-        """Return the visible rows in order. The moment of the event `keep` is always among them."""
+        """Return the visible rows in order. Include the row with the event at position `keep`, even if it is hidden."""
         kept = self.place_of(keep)
         places = self.listed if kept is None else sorted({*self.listed, kept})
         return [self.moments[place] for place in places]
 
     def place_of(self, position: int) -> int | None:
-        """Return the place of an event's moment in `moments`."""
+        """Return the index in `moments` of the row with this event, or None if the event is outside the window."""
         if not self.first <= position <= self.last:
             return None
         return bisect_right(self.moments, position, key=lambda row: row.moment.first) - 1
 
     def arrows(self, keep: int = -1) -> list[Arrow]:
-        """Return the visible messages. A message that the event `keep` sends or receives is always among them."""
+        """Return the visible messages. Include the message of the event at position `keep`, even if it is hidden."""
         wanted = self.shown | {keep}
         return [arrow for arrow in self.messages if arrow.sent in wanted or arrow.ends in wanted]
 
@@ -113,10 +113,10 @@ def window_at(
     level: int = WITHOUT_NOISE,
     guess: int = _FIRST_REACH,
 ) -> Window:
-    """Return a window with this many rows before and after a position, if `REACH` events have so many.
+    """Return a window with at least these numbers of rows before and after a position, if possible.
 
-    Args:
-        guess: the number of events to try first. The number that was enough last time saves a second try.
+    The window ends after about `REACH` events on each side. `guess` is the number of events to try first. A good guess,
+    such as the last number that was enough, saves time.
     """
     back = ahead = max(_FIRST_REACH, min(guess, REACH))
     while True:
@@ -133,7 +133,7 @@ def window_at(
 
 
 def moment_start(timeline: Timeline, position: int) -> int:
-    """Return the position at which an event's moment begins."""
+    """Return the position of the first event in the same row of the diagram as the event at `position`."""
     start = max(0, position - _LONGEST_MOMENT)
     nearby = timeline.events(start, position + 1)
     for at in range(position, start, -1):
@@ -143,7 +143,7 @@ def moment_start(timeline: Timeline, position: int) -> int:
 
 
 def _without_noise(events: Sequence[e.Event], first: int, messages: Sequence[Arrow]) -> set[int]:
-    """Return the positions that stay without noise: important events, their causes, and both ends of their messages."""
+    """Return the positions that WITHOUT_NOISE shows: important events, their causes and their messages."""
     shown = {
         at for at, event in enumerate(events, first) if not is_quiet(event) and type(event) is not e.MessageDropped
     }
@@ -159,7 +159,7 @@ def _without_noise(events: Sequence[e.Event], first: int, messages: Sequence[Arr
 
 
 def _show_causes(events: Sequence[e.Event], first: int, cause: int | None, shown: set[int]) -> None:
-    """Add the chain of causes. Stop at an event that is already visible, or at a timer."""
+    """Add `cause`, its own cause, and so on to `shown`. Stop at a timer, or at an event that is already there."""
     while cause is not None and cause >= first and cause not in shown:
         shown.add(cause)
         event = events[cause - first]
@@ -167,7 +167,10 @@ def _show_causes(events: Sequence[e.Event], first: int, cause: int | None, shown
 
 
 def _is_lost_and_matters(arrow: Arrow, first: int) -> bool:
-    """Return whether a message was sent before the window, gets lost, and is not known to be routine."""
+    """Return whether a lost message must be shown although its send event is outside the window.
+
+    Routine messages, such as heartbeats, stay hidden.
+    """
     if arrow.fate is not Fate.LOST or (arrow.sent is not None and arrow.sent >= first):
         return False
     return arrow.message is None or not arrow.message.is_routine

@@ -1,6 +1,6 @@
-"""Choose the mark of a moment in a space-time diagram, and the few words beside the mark.
+"""Choose the symbol for each row of a space-time diagram, and the few words beside the symbol.
 
-`describe` has whole sentences. These words are for places with room for about 12 letters.
+`describe` makes whole sentences. The words here must fit into about 12 characters.
 """
 
 from __future__ import annotations
@@ -29,7 +29,7 @@ _SIGNS: Final[dict[type[e.Event], str]] = {
 
 
 def moment_sign(moment: Moment) -> str:
-    """Return a moment's mark: a sign for an event such as a crash or a commit, else a point (small for noise)."""
+    """Return the symbol for a row, such as "✕" for a crash. Most rows get a dot, which is small for routine events."""
     for event in sorted(moment.events, key=lambda event: event.importance(), reverse=True):
         if type(event) in _SIGNS:
             return _SIGNS[type(event)]
@@ -37,21 +37,21 @@ def moment_sign(moment: Moment) -> str:
 
 
 def moment_words(moment: Moment, *, received: bool = True) -> list[str]:
-    """Return the words beside a mark, the most important first. With `received`, add the message that arrived."""
+    """Return the words beside a row's symbol, the most important first. With `received`, also name the message."""
     found: list[tuple[int, str]] = []
     commands = [event for event in moment.events if isinstance(event, e.CommandGiven) and event.node is None]
     for event in commands or moment.events:
         tell = _WORDS.get(type(event))
         words = tell(event) if tell is not None else ""
         if words:
-            # A note repeats at length what the other events of its moment say, so it comes last.
+            # A note from a log file only repeats the other events in more words, so it comes last.
             found.append((NOISE if isinstance(event, e.SourceNoted) else event.importance(), words))
     found.sort(key=lambda pair: -pair[0])
     said = [words for _, words in found[:2]]
     first = moment.events[0]
     if received and isinstance(first, e.MessageReceived) and first.message is not None:
         label = message_label(first.message)
-        # Only an event such as a new leader matters more than the message.
+        # The message comes first, unless the row has an important event, such as a new leader.
         place = 1 if found and found[0][0] >= TURN else 0
         said.insert(place, label)
     return list(dict.fromkeys(said))
@@ -68,7 +68,7 @@ def _vote(event: e.VoteGranted) -> str:
 
 
 def _commanded(event: e.CommandGiven) -> str:
-    """Return a command in a few words. A command to one node needs none: the event after it says enough."""
+    """Return a command in a few words. Return "" for a command to one node, because the next event shows its effect."""
     command = event.command
     if event.node is not None:
         return ""
@@ -151,11 +151,11 @@ _WORDS: Final[dict[type[e.Event], Callable[[Any], str]]] = {
     e.DiskFoundTorn: lambda event: tr("torn disk"),
     e.FsyncDone: lambda event: tr_as("mark", "on disk"),
 }
-"""Other kinds of events have no short words."""
+"""This table gives the words for each kind of event. Kinds that are missing here get no words."""
 
 
 def is_quiet(event: e.Event) -> bool:
-    """Return whether a picture without noise leaves an event out."""
+    """Return whether an event is routine, such as a timer or a heartbeat. The filtered diagram usually hides it."""
     if isinstance(event, _WITH_MESSAGE):
         return event.message is not None and event.message.is_routine
     return type(event) in _ALWAYS_QUIET or event.importance() < DETAIL

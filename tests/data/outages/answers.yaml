@@ -187,7 +187,7 @@ silent-35:
 - Leader n1 went silent, and n2 replaced it.
 - n3 was stopped with a signal.
 addstop-35:
-- Somebody added faba8cadbe63476e, but it didn't answer. Without n3, leader n1 then lost its majority.
+- Somebody added faba8cadbe63476e, but it didn't answer. n3 didn't answer either, so leader n1 lost its majority.
 - n3 was stopped with a signal.
 porttwo-35:
 - 'n1 and n2 could not start: another process uses 127.0.0.1:27773.'
