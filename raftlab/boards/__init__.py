@@ -1,4 +1,4 @@
-"""Boards: what a lesson can show beside its text, apart from a simulated cluster.
+"""A board is a picture in a lesson that needs no simulated cluster, such as a table or a plot.
 
 To add a kind of board, write a module here with a subclass of `Board`, and add its line to KINDS.
 """
@@ -18,4 +18,4 @@ KINDS: Final = {
     "recording": "raftlab.boards.recording:Recording",
     "paxos": "raftlab.boards.paxos.board:PaxosBoard",
 }
-"""The word in lesson.yaml for each kind of board, and its class. A class is imported when a lesson uses it."""
+"""Maps the name of each kind of board in lesson.yaml to its class. A class is imported when a lesson uses it."""

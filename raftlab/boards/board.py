@@ -1,7 +1,7 @@
-"""What all boards have in common.
+"""The base class of all boards.
 
-A board is a value that never changes. A move, such as "prepare anna", returns the boards that follow from it. The
-learner's keys and the lesson's solutions make the same moves. No time passes on a board.
+A board never changes. A move, such as "prepare n1", returns new boards. The learner makes moves with keys, and a
+lesson's solution lists the same moves as text. A board has no clock.
 """
 
 from __future__ import annotations
@@ -19,11 +19,11 @@ if TYPE_CHECKING:
 
 
 class Key(Struct, frozen=True):
-    """A key that makes a move. `key` is a character, "up", "down", "left", "right", "enter", "space" ...
+    """A keyboard key that makes a move. `key` is a character or a name, such as "up" or "enter".
 
-    A key with a `label` is shown at the foot of the screen. With a `question`, the learner's answer is added to the
-    move. The answer is one of the `options` (each has a value and words), or else a text that begins as `text`.
-    On the site, each key is a button. It shows `button`, or else the label.
+    The last line of the screen shows each key that has a `label`. If there is a `question`, the learner's answer is
+    appended to `move`. The learner chooses from `options`, which are pairs of a value and a label. Without options, the
+    learner edits `text`. The site shows the key as a button with the text `button`, or else `label`.
     """
 
     key: str
@@ -39,24 +39,27 @@ class Board(Struct, frozen=True):
     """One state of a board."""
 
     moves: ClassVar[tuple[str, ...]] = ()
-    """The first words of the moves that a task can allow."""
+    """The names of the moves that a lesson's task can allow, such as "prepare"."""
     looks: ClassVar[tuple[str, ...]] = ()
-    """The first words of the moves that only look around. They are always allowed, and take no time to show."""
+    """The names of the moves that only change the view, such as "up". They are always allowed, and not animated."""
 
     @classmethod
     def read(cls, reader: Reader, folder: Path) -> Self:
-        """Return the board that lesson.yaml describes, and note its mistakes. `folder` has the lesson's files.
+        """Return the board that lesson.yaml describes. Report mistakes to `reader`.
 
-        The list of lessons reads all boards, so slow work must wait until a board is shown.
+        `folder` has the lesson's files. This method must be fast, because the list of lessons reads all boards.
         """
         raise NotImplementedError
 
     def sheet(self) -> Sheet:
-        """Return what is to be seen. Without a sentence, the board's title is shown."""
+        """Return the texts, the table and the nodes to show.
+
+        If the sheet has no sentence, the board's title is shown.
+        """
         raise NotImplementedError
 
     def facts(self) -> Mapping[str, object]:
-        """Return the names that a goal can use, with their values. The names are the same in each state."""
+        """Return the variables that the goal of a task can use. Each state of a board has the same variable names."""
         return {}
 
     def controls(self) -> Sequence[Key]:
@@ -64,7 +67,9 @@ class Board(Struct, frozen=True):
         return ()
 
     def move(self, word: str, rest: str) -> Sequence[Self]:
-        """Return the states that follow from a move, one for each beat. `word` is one of `moves` or `looks`.
+        """Make a move, and return one board for each step of its animation.
+
+        For the move "prepare n1", `word` is "prepare" and `rest` is "n1". `word` must be in `moves` or `looks`.
 
         Raises:
             CommandError: this move can't be made now.
@@ -72,5 +77,5 @@ class Board(Struct, frozen=True):
         raise NotImplementedError
 
     def again(self, start: Self) -> Self:
-        """Return the board with which the learner tries a step again. The step began with `start`."""
+        """Return the board for another try of a lesson step. `start` is the board at the beginning of that step."""
         return start

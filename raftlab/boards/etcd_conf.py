@@ -1,4 +1,4 @@
-"""The etcd.conf of each computer. The learner reads and changes lines, and starts etcd with empty data folders."""
+"""A board on which the learner edits each computer's etcd.conf, and then starts etcd with empty data folders."""
 
 from __future__ import annotations
 
@@ -21,7 +21,10 @@ if TYPE_CHECKING:
 
 
 class EtcdConf(Board, frozen=True):
-    """A file for each IP address: `etcd-conf: {10.0.0.1: TEXT}`. `tried`: no line has changed since the last start."""
+    """One etcd.conf for each IP address. In lesson.yaml, write `etcd-conf: {10.0.0.1: TEXT}`.
+
+    `tried` is true if the learner has started etcd and has changed no line since then.
+    """
 
     configs: tuple[ConfigFile, ...]
     shown: int = 0
@@ -109,7 +112,7 @@ class EtcdConf(Board, frozen=True):
         return [replace(self, configs=tuple(configs), cursor=cursor, tried=False)]
 
     def _result(self) -> str:
-        """Say what happens at the start."""
+        """Return sentences that say what happens when etcd starts with these files."""
         for config in self.configs:
             if error := _error(config):
                 return sentences(tr("{name} doesn't start.", name=config.value("name")), error)
@@ -152,7 +155,7 @@ def _hears_nodes(config: ConfigFile) -> bool:
 
 
 def _error(config: ConfigFile) -> str:
-    """Return why etcd doesn't start on this computer. Empty: it starts."""
+    """Return why etcd doesn't start on this computer, or "" if it starts."""
     errors = [it.text for it in check([config]) if it.level == "error"]
     for it in sorted(config.addresses("listen-peer-urls") | config.addresses("listen-client-urls")):
         if not (it.is_local or it.is_any or it.host == config.file):

@@ -18,7 +18,10 @@ if TYPE_CHECKING:
 
 
 class EtcdDiscovery(Board, frozen=True):
-    """A list for so many nodes: `etcd-discovery: 3`. `asked`: a client has just sent a request."""
+    """The discovery list for `size` nodes. In lesson.yaml, write `etcd-discovery: 3`.
+
+    `asked` is true if a client has sent a request since the last node started.
+    """
 
     size: int
     started: int = 0

@@ -1,4 +1,4 @@
-"""A database of etcd that has reached its quota, and the commands of etcdctl that make room."""
+"""A board with an etcd database that has reached its quota. The learner makes room with etcdctl commands."""
 
 from __future__ import annotations
 
@@ -19,7 +19,10 @@ _REFUSED: Final = tr("`put` fails: `database space exceeded`.")
 
 
 class EtcdQuota(Board, frozen=True):
-    """A full database file, with sizes in MB: `etcd-quota: {needed: 300, junk: 1748}`. `alarms` counts new alarms."""
+    """A full database file. In lesson.yaml, write its sizes in MB: `etcd-quota: {needed: 300, junk: 1748}`.
+
+    `alarms` counts how often the alarm came back after the learner turned it off.
+    """
 
     quota: int
     needed: int

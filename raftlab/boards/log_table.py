@@ -1,4 +1,4 @@
-"""A table of logs without a cluster. It can also show logs that no cluster can have."""
+"""A board that shows logs as a table. No cluster runs, so the logs can even be impossible in Raft."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ if TYPE_CHECKING:
 
 
 class LogTable(Board, frozen=True):
-    """The terms of the entries in each log: `logs: {A: [1, 1, 2], B: [1, 3, 2]}`."""
+    """A table with the term of each entry. In lesson.yaml, write `logs: {A: [1, 1, 2], B: [1, 3, 2]}`."""
 
     logs: dict[str, tuple[int, ...]]
 

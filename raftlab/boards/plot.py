@@ -1,4 +1,4 @@
-"""A plot of bars. Each value is measured in a simulation when its bar is shown, or comes from a named source."""
+"""A board with a bar chart. The values come from simulations, or from a source that the lesson names."""
 
 from __future__ import annotations
 
@@ -31,11 +31,14 @@ MEASURES: Final = {
     "rate": (tr("a second"), tr("how many requests get their answer")),
     "messages": (tr_as("unit", "messages"), tr("what the busiest node sends for 100 requests")),
 }
-"""The unit and the meaning of all that can be measured."""
+"""The unit and the description of each quantity that a plot can measure."""
 
 
 def measure(what: str, scenario: Scenario) -> float:
-    """Run a scenario, and return one of MEASURES. It counts from the first request on. 0: no request succeeded."""
+    """Run a scenario, and return the quantity `what`, a key of MEASURES.
+
+    The measurement starts at the first request. The result is 0 if no request succeeds.
+    """
     events: list[Event] = []
     end_us = scenario.end_us or 0
     Simulation.begin(scenario, events.append).run_limited(end_us)
@@ -58,7 +61,7 @@ def measure(what: str, scenario: Scenario) -> float:
 
 
 class Bar(Struct, frozen=True):
-    """One bar. `words` follow its value."""
+    """One bar of the chart. `words` is the unit after the value, such as "ms"."""
 
     label: str
     value: Callable[[], float]
@@ -66,7 +69,7 @@ class Bar(Struct, frozen=True):
 
 
 class Plot(Board, frozen=True):
-    """Bars, of which the first `shown` have their values. `source` is empty if raftlab measures them."""
+    """A bar chart. Only the first `shown` bars show their values. `source` is empty if raftlab measures the values."""
 
     bars: tuple[Bar, ...]
     meaning: str = ""
@@ -94,7 +97,7 @@ class Plot(Board, frozen=True):
         return {"values": [bar.value() for bar in self.bars[: self.shown]]}
 
     def sheet(self) -> Sheet:
-        # Only the bars that are shown set the scale. Otherwise the scale would give a prediction away.
+        # The scale ignores hidden bars. Otherwise the learner could guess their values from it.
         longest = max(self.facts()["values"], default=0) or 1
         rows = [
             (

@@ -1,4 +1,4 @@
-"""Read the log files of a real cluster as lines, each with a picture of the cluster after it."""
+"""Reads the log files of a real cluster. Each line gets a picture of the cluster after that line."""
 
 from __future__ import annotations
 
@@ -27,11 +27,11 @@ if TYPE_CHECKING:
 
 _ENVELOPE: Final = ("level", "ts", "caller", "logger", "msg")
 _NOISE: Final = ("prober detected", "failed to reach the peer URL")  # not for people
-"""etcd repeats these warnings seconds after their cause. They would hide the lines of Raft."""
+"""etcd repeats these warnings for seconds. They are left out, because they would hide the lines about Raft."""
 
 
 class Line(Struct, frozen=True):
-    """A line of a log file, the nodes after it, and the message that arrives in it.
+    """A line of a log file. `rows` shows the nodes after the line, and `flights` has the message that arrives.
 
     `name` is "n3:183" for line 183 of n3's file. `time` is the time of day in UTC, such as "19:50:40.213".
     """
@@ -46,12 +46,12 @@ class Line(Struct, frozen=True):
 
 @lru_cache(maxsize=8)
 def read_lines(files: tuple[Path, ...], end: str) -> tuple[Line, ...]:
-    """Return the lines about Raft up to a time of day. Names stand for the ids of the nodes.
+    """Return the lines about Raft up to the time of day `end`. In the lines, names replace the ids of the nodes.
 
     Raises:
         TraceError: the files aren't the logs of one cluster.
     """
-    from raftlab.importers.registry import read  # The list of lessons must not wait for the importers.
+    from raftlab.importers.registry import read  # A late import lets the list of lessons open faster.
 
     imported, timeline = read(files), Timeline()
     for event in imported.events:
@@ -78,7 +78,7 @@ def _texts(file: Path) -> dict[int, str]:
 
 
 def _readable(text: str, ids: dict[str, str]) -> str:
-    """Return a line with names for ids. Of a line in JSON, only the message and its own fields remain."""
+    """Return the line with node names instead of ids. A JSON line loses its standard fields, such as "ts"."""
     try:
         fields = json.loads(text)
         words = " ".join([fields["msg"], *(f"{key}={it}" for key, it in fields.items() if key not in _ENVELOPE)])
@@ -89,7 +89,7 @@ def _readable(text: str, ids: dict[str, str]) -> str:
 
 
 def _rows(cluster: Cluster) -> tuple[Row, ...]:
-    """Return the nodes without their logs: a log file tells only now and then where a log ends."""
+    """Return the nodes for the picture. They have no logs, because log files seldom say where a log ends."""
     terms = {it.name: it.current_term for it in cluster.nodes.values() if it.current_term is not UNKNOWN}
     newest = max((terms.get(it.name, 0) for it in cluster.leaders()), default=0)
     rows = []

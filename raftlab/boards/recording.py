@@ -1,4 +1,4 @@
-"""A recording of a real cluster. A lesson plays its important lines, or lets the learner search all lines."""
+"""A board with the log files of a real cluster. It plays the important lines, or lets the learner search all lines."""
 
 from __future__ import annotations
 
@@ -33,13 +33,17 @@ _ROLES: Final = {
     "follower": tr("follower"),
 }
 WIDTH: Final = 58
-"""So many characters of a line fit beside its time and its node, in 80 columns."""
+"""How many characters of a log line fit into 80 columns, beside the time and the node's name."""
 PLAYED: Final = 7
-"""So many of the played lines stay below the picture."""
+"""How many rows below the picture show the lines that were played last."""
 
 
 class Files(Struct, frozen=True, dict=True):
-    """The log files, and what the lesson adds: `beats` are sentences for lines and times, `cuts` are for times."""
+    """The log files, and the lesson's additions to them.
+
+    `beats` maps the name of a line, or a time, to a sentence. `cuts` maps a time to the nodes that are cut off from
+    then on.
+    """
 
     paths: tuple[Path, ...]
     start: str
@@ -49,7 +53,11 @@ class Files(Struct, frozen=True, dict=True):
 
     @cached_property
     def lines(self) -> list[Line]:
-        """The lines, and a line without a node for each beat that has a time. Raises CommandError for bad files."""
+        """The lines from `start` to `end`. Each time in `beats` adds a note, which is a line without a node.
+
+        Raises:
+            CommandError: the files can't be read, or they have no lines in this period.
+        """
         try:
             lines = list(read_lines(self.paths, self.end))
         except (TraceError, OSError, EOFError, zlib.error) as error:
@@ -63,7 +71,7 @@ class Files(Struct, frozen=True, dict=True):
         return lines
 
     def place(self, name: str) -> int:
-        """Return the place of a line among `lines`. Raises CommandError if there is no such line."""
+        """Return the index in `lines` of the line with this name. Raise CommandError if there is no such line."""
         for place, line in enumerate(self.lines):
             if line.name == name:
                 return place
@@ -76,7 +84,7 @@ class Files(Struct, frozen=True, dict=True):
         )
 
     def picture(self, place: int) -> Picture:
-        """Return the cluster after a line."""
+        """Return the picture of the cluster after `lines[place]`."""
         line = self.lines[max(0, place)]
         away = self.cuts.get(max((time for time in self.cuts if time <= line.time), default=""), ())
         sides = [row.name in away for row in line.rows]
@@ -84,7 +92,10 @@ class Files(Struct, frozen=True, dict=True):
 
 
 class Recording(Board, frozen=True):
-    """The recording at the line `at`. When it `is_open`, the learner sees all lines, or `only` those of one node."""
+    """A recording with a cursor. `at` is the cursor's index in `files.lines`.
+
+    If `is_open` is true, the learner can browse all lines. `only` limits these lines to one node.
+    """
 
     files: Files
     at: int = 0
@@ -133,7 +144,7 @@ class Recording(Board, frozen=True):
         end = self.files.picture(self.at)
         if self.is_open:
             return self._all_lines(line, Act(end, end))
-        # Lines that are still to come would give a prediction away.
+        # Later lines stay hidden, because they would show the answer to the lesson's question.
         played = [it for it in self.files.lines[: self.at] if it.name in self.files.beats]
         rows = [*map(_row, played), *_whole(line)][-PLAYED:]
         return Sheet(
@@ -149,7 +160,7 @@ class Recording(Board, frozen=True):
         rows[cursor : cursor + 1] = _whole(line)
         moves = ["line " + self.files.lines[it].name for it in places]
         moves[cursor : cursor + 1] *= len(_whole(line))
-        # A small screen has no room for the picture, so the sentence says the same.
+        # A small screen has no room for the picture, so the sentence repeats each node's role and term.
         nodes = (
             tr("{name}: {role}, term {term}", name=it.name, role=_ROLES[it.role], term=it.term or 0) for it in line.rows
         )
@@ -200,7 +211,7 @@ class Recording(Board, frozen=True):
         return [replace(self, at=at, picked=self.files.lines[at], only="" if rest else self.only)]
 
     def _next_place(self, way: str) -> int:
-        """Return where the cursor goes. "earlier" and "later" stop at the first line of each second."""
+        """Return the cursor's next index in `lines`. "earlier" and "later" stop only where a new second begins."""
         places = self._places()
         if way in ("earlier", "later"):
             places = [*{self.files.lines[it].time[:8]: it for it in reversed(places)}.values(), places[-1]]
@@ -217,7 +228,7 @@ def _row(line: Line) -> tuple[Box, ...]:
 
 
 def _whole(line: Line) -> list[tuple[Box, ...]]:
-    """Return as many rows as the whole line needs."""
+    """Return the table rows for the full text of a line. A long text wraps into several rows."""
     first, *more = (Box(it, "strong") for it in wrap(line.text, WIDTH, break_on_hyphens=False) or [""])
     return [(Box(line.time), Box(line.node), first), *((Box(), Box(), it) for it in more)]
 

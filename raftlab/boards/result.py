@@ -1,4 +1,4 @@
-"""The place for the result of an exam."""
+"""A board that shows the result of an exam."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ if TYPE_CHECKING:
 
 
 class Result(Board, frozen=True):
-    """A lesson's file knows no learner. So `LessonPlay` sets `source`, which returns this learner's result."""
+    """Shows the sheet that `source` returns. `LessonPlay` sets `source`, because each learner has another result."""
 
     source: Callable[[], Sheet] = Sheet
 

@@ -1,4 +1,4 @@
-"""A table of words that the lesson's author writes. It can have several pages."""
+"""A board with a table that the lesson's author writes. The table can have several pages."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ _LOOKS: Final[dict[str, Look]] = {"muted": "muted", "strong": "strong", "bad": "
 
 
 class WordTable(Board, frozen=True):
-    """Pages, and the number of the one that is shown, from 1. A page without `rows` keeps those of the page before."""
+    """A table with pages. `page` counts from 1. In lesson.yaml, a page without `rows` repeats the previous rows."""
 
     pages: tuple[Sheet, ...]
     page: int = 1

@@ -1,5 +1,5 @@
-"""The terminal app: home, learn, watch, debug. Only this package imports textual.
+"""The terminal app, with its screens for home, lessons, scenarios and debugging. Only this package imports Textual.
 
-Widgets know no Raft. They read a session's states, and take words and colours from `view`. A key gives the session a
-command or moves its cursor. Only the changed parts of a picture go to the terminal.
+Widgets have no Raft logic. They read the cluster's state from a session, and get texts and colours from `view`. A key
+sends a command to the session, or moves to another event. Only the changed parts of a picture go to the terminal.
 """

@@ -1,4 +1,4 @@
-"""Keys that do something to a cluster: each one asks what is missing, and ends in a command."""
+"""The keys that change a cluster. A key asks for details, such as which node to crash, and then gives a command."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ if TYPE_CHECKING:
 
 
 class Acting(Screen[None]):
-    """A screen whose keys act on the cluster that it shows. `give` carries a command out."""
+    """The base class for screens on which the user can change a cluster."""
 
     BINDINGS: ClassVar[list[BindingType]] = [
         shown("c", "crash", tr_as("key", "crash"), tr("crash a node")),
@@ -38,38 +38,38 @@ class Acting(Screen[None]):
         shown("z", "freeze", tr("pause node"), tr("pause a node, or let a paused node run again")),
     ]
 
-    # -- what a screen must say -----------------------------------------------------------------------------------
+    # -- methods for subclasses -----------------------------------------------------------------------------------
 
     def hold(self) -> None:
-        """Stop the picture while somebody chooses what to do."""
+        """Pause the animation while the user chooses what to do."""
 
     def cluster(self) -> Cluster:
-        """Return the cluster as it is shown."""
+        """Return the state of the cluster that is on the screen."""
         raise NotImplementedError
 
     def timeline(self) -> Timeline:
-        """Return the run of this cluster."""
+        """Return all events of the cluster that is on the screen."""
         raise NotImplementedError
 
     def give(self, command: AnyCommand) -> None:
-        """Carry out a command, or say why not."""
+        """Give a command to the cluster. If the command is refused, show the reason."""
 
     def refused(self, words: str) -> None:
-        """Say why something can't be done."""
+        """Show the user why an action is not possible."""
         self.notify(words, severity="warning", timeout=6)
 
     def offers(self, word: str) -> bool:
-        """Whether commands of this kind are offered here. Their words are those of scenarios."""
+        """Return whether this screen offers a command. `word` is the command's name in scenarios, such as "crash"."""
         return True
 
     def parameters(self) -> tuple[str, ...]:
-        """Return the parameters that can be changed here. Empty: the usual ones."""
+        """Return the parameters that the user can change here. An empty tuple selects the default list."""
         return ()
 
     # -- keys -------------------------------------------------------------------------------------------------------
 
     def menus(self) -> Menus:
-        """Stop the picture, and return the questions about its cluster."""
+        """Pause the animation, and return the menus for the cluster on the screen."""
         self.hold()
         return Menus(self)
 
@@ -101,14 +101,14 @@ class Acting(Screen[None]):
             self.menus().ask_for(name)
 
     def action_histories(self) -> None:
-        """Check what clients were told. The debugger opens at an answer that is wrong."""
+        """Check the answers that clients got. If an answer is wrong, the user can open the debugger there."""
         from raftlab.tui.histories import HistoriesScreen
 
         self.hold()
         HistoriesScreen(self.timeline()).ask(self, self.open_debugger)
 
     def open_debugger(self, position: int, title: str = "") -> None:
-        """Open the debugger on this run, at an event."""
+        """Open the debugger on this run, at the event `position`."""
         from raftlab.session import Lane, Session
         from raftlab.tui.debug import DebugScreen
 
@@ -117,7 +117,7 @@ class Acting(Screen[None]):
         self.app.push_screen(DebugScreen(session, None, title))
 
     def ask(self, question: Question) -> None:
-        """Open the window for a question."""
+        """Open the dialog that asks `question`."""
         match question:
             case Choice(title, options, place, then):
                 Chooser(title, options, place).ask(self, then)

@@ -1,4 +1,4 @@
-"""The application has the themes and the global keys. It restores the terminal on exit."""
+"""The Textual application. It has the themes and the keys that work on all screens."""
 
 from __future__ import annotations
 
@@ -36,21 +36,21 @@ if TYPE_CHECKING:
     from textual.screen import Screen
 
 _HUNG_UP: Final = 129
-"""The exit code after SIGHUP, as shells give it."""
+"""The exit code that shells use for SIGHUP."""
 _LOOK_S: Final = 3.0
-"""How often raftlab looks whether its terminal is still open."""
+"""The seconds between two checks that the terminal is still open."""
 _CHINESE_KEYS: Final = {
     "？": "question_mark", "、": "slash", "：": "colon", "，": "comma", "。": "full_stop",
     "【": "left_square_bracket", "】": "right_square_bracket",
 }  # fmt: skip
-"""What a Chinese input method sends for these keys. A text field still gets the Chinese sign."""
+"""Maps characters from a Chinese input method to key names. A text field still gets the Chinese character."""
 
 
 class _Harmless(LineFilter):
-    """Removes control characters, because Textual's fields, labels and messages can quote a file."""
+    """Removes control characters from the output. They can come from a file that a label or a message quotes."""
 
     def apply(self, segments: list[Segment], background: Color) -> list[Segment]:
-        """Return the segments, as wide as before: such letters take no room."""
+        """Return the segments without control characters. These characters have no width, so the layout stays."""
         return [it if it.text.isprintable() else it._replace(text=_harmless(it.text)) for it in segments]
 
 
@@ -59,7 +59,7 @@ def _harmless(text: str) -> str:
 
 
 class RaftlabApp(App[None]):
-    """Shows a first screen, which can open others. `q` goes back to the screen before, and leaves from the first."""
+    """The terminal app. `q` returns to the previous screen. On the first screen, `q` exits."""
 
     TITLE = "raftlab"
     ENABLE_COMMAND_PALETTE = False
@@ -97,8 +97,8 @@ class RaftlabApp(App[None]):
     def on_mount(self) -> None:
         if not self.is_headless:  # In a test, a signal must stop pytest, and not only this application.
             self._leave_on_signals()
-            gc.set_threshold(50_000)  # each frame makes thousands of objects that live only until the next one
-            self.set_interval(_LOOK_S, self._leave_if_closed)  # SIGHUP does not come to every process
+            gc.set_threshold(50_000)  # Each frame makes thousands of short-lived objects.
+            self.set_interval(_LOOK_S, self._leave_if_closed)  # Not every process gets SIGHUP.
         self.app_resume_signal.subscribe(self, lambda _: self.screen.refresh(layout=True))
         self.push_screen(self._first())
 
@@ -116,7 +116,7 @@ class RaftlabApp(App[None]):
         self.exit(return_code=_HUNG_UP)
 
     def _leave_if_closed(self) -> None:
-        """Leave at once if the terminal is closed: nobody reads what we write. Only save the user's work first."""
+        """If the terminal is closed, save the user's work and end the process at once."""
         import termios
 
         try:
@@ -129,14 +129,14 @@ class RaftlabApp(App[None]):
                 os._exit(_HUNG_UP)
 
     def action_pause(self) -> None:
-        """Stop until the shell's `fg`. Without a shell nobody could start raftlab again, so it goes on."""
+        """Suspend raftlab until the user types `fg` in the shell. If there is no shell, only beep."""
         if os.getpgrp() == os.getsid(0):
             self.bell()
         else:
-            os.kill(0, signal.SIGTSTP)  # the whole group, such as `make` and raftlab
+            os.kill(0, signal.SIGTSTP)  # Suspend the whole process group, such as `make` and raftlab.
 
     def _handle_exception(self, error: Exception) -> None:
-        """Leave after a mistake of ours. If the trace file has changed or a run is too long, `failure` says so."""
+        """Exit after an exception. A TraceError or a ScenarioError goes into `failure`, and prints no traceback."""
         if isinstance(error, TraceError | ScenarioError):
             self.failure = self.failure or error
             self.exit()
@@ -144,14 +144,14 @@ class RaftlabApp(App[None]):
             super()._handle_exception(error)
 
     async def run_action(self, *arguments: Any, **more: Any) -> bool:
-        """Do what a key asks for. The debugger stays open if somebody has changed its file."""
+        """Run the action of a key. The debugger stays open, even if its trace file has changed on disk."""
         is_done = True
         with getattr(self.screen, "staying", nullcontext)():
             is_done = await super().run_action(*arguments, **more)
         return is_done
 
     async def on_event(self, event: events.Event) -> None:
-        """Handle an event. A key waits until the window that the key before it opened is there."""
+        """Handle an event. If a window is just opening, a key waits until that window is ready."""
         if isinstance(event, events.Key):
             event.key = _CHINESE_KEYS.get(event.character or "", event.key)
             while self.screen_stack and not self.screen.is_mounted:
@@ -161,21 +161,21 @@ class RaftlabApp(App[None]):
         await super().on_event(event)
 
     def on_key(self, event: events.Key) -> None:
-        """Put a letter into the field that opened while the letter was on its way."""
+        """Type a letter into the text field, if that field opened just after the key was pressed."""
         if isinstance(self.focused, Input) and event.character and event.is_printable:
             event.prevent_default()
             self.focused.replace(event.character, *self.focused.selection)
 
     def notify(self, message: str, **options: Any) -> None:
-        """Show a message without markup, because it can quote a file with brackets."""
+        """Show a message as plain text. Textual would read brackets in a file's text as markup."""
         super().notify(screen_text(message), **{**options, "markup": False})
 
     def get_line_filters(self) -> Sequence[LineFilter]:
-        """Return what each line goes through on its way to the terminal."""
+        """Return Textual's output filters, and our filter that removes control characters."""
         return [*super().get_line_filters(), self._harmless]
 
     def action_go_back(self) -> None:
-        """Close the screen in front; the first one closes the application."""
+        """Close the current screen. If it is the first screen, exit."""
         if len(self.screen_stack) > 2:
             self.pop_screen()
         else:
@@ -206,7 +206,7 @@ class RaftlabApp(App[None]):
             self.pop_screen()
 
     def action_commands(self) -> None:
-        """Open a searchable list of all actions of the keys."""
+        """Open a list in which the user can search for the action of any key."""
         owners = (self.screen, self)
         found = [(owner, it) for owner in owners for it in bindings_of(owner) if it.tooltip or it.description]
 
@@ -222,14 +222,14 @@ class RaftlabApp(App[None]):
 
 
 class TooSmall(ModalScreen[None]):
-    """Covers all while the window is too small."""
+    """Covers the whole screen with a message while the terminal is too small."""
 
     def compose(self) -> ComposeResult:
         yield Static(tr("raftlab needs at least\n{width}x{height}", width=LEAST[0], height=LEAST[1]), id="too-small")
 
 
 def _textual_theme(theme: Theme) -> TextualTheme:
-    """Our colours for textual's own widgets."""
+    """Return a Textual theme with our colours, for Textual's own widgets."""
     return TextualTheme(
         name=f"raftlab-{theme.name}",
         primary=theme.gold_text,

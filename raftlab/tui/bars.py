@@ -1,4 +1,4 @@
-"""Lines of words: the title at the top of a screen, and the tabs above a detail."""
+"""Two widgets that are one line high: the title of a screen, and a row of tabs."""
 
 from __future__ import annotations
 
@@ -19,9 +19,9 @@ if TYPE_CHECKING:
 
 
 class TitleLine(Cells):
-    """Shows "raftlab · title · notes", then `alarm` in red, and `right` at the end.
+    """Shows "raftlab", the title, the notes, and `alarm` in red. The text `right` is at the right edge.
 
-    `label` (modified Raft) comes first, so it always has room.
+    `label` warns that a rule of Raft is changed. It comes before the title, so a long title can't hide it.
     """
 
     def __init__(self, *, id: str | None = None) -> None:
@@ -29,7 +29,6 @@ class TitleLine(Cells):
         self._title, self._notes, self._alarm, self._right, self._label = "", "", "", "", ""
 
     def show(self, title: str, notes: str = "", right: str = "", alarm: str = "", label: str = "") -> None:
-        """Show these words."""
         self._title, self._notes, self._right, self._alarm, self._label = title, notes, right, alarm, label
         self.redraw()
 
@@ -57,7 +56,7 @@ class TitleLine(Cells):
 
 
 class TabLine(Cells):
-    """The names of all details. One of them is in front, and a click brings another one there."""
+    """A row of tabs. A click on a tab calls `choose` with the tab's name."""
 
     def __init__(self, choose: Callable[[str], None], *, id: str | None = None) -> None:
         super().__init__(id=id)
@@ -66,12 +65,12 @@ class TabLine(Cells):
         self._front = ""
 
     def show(self, names: Mapping[str, str], front: str) -> None:
-        """Show these tabs. `names` has the label of each one."""
+        """Show the tabs. `names` maps each tab's name to its label, and `front` is the name of the active tab."""
         self._names, self._front = names, front
         self.redraw()
 
     def _places(self) -> Iterator[tuple[str, int]]:
-        """Return each name with its first column. With many names, gaps are small."""
+        """Yield each tab's name and its first column. The gaps get smaller if there is little room."""
         room = self.size.width - 1 - sum(map(cell_len, self._names.values()))
         gap, x = max(1, min(3, room // max(1, len(self._names) - 1))), 1
         for name in self._names:

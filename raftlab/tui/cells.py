@@ -1,4 +1,4 @@
-"""Widgets that show character cells, and send only those that differ from what the terminal shows."""
+"""The base class for widgets that draw character cells. It sends only changed cells to the terminal."""
 
 from __future__ import annotations
 
@@ -29,13 +29,13 @@ if TYPE_CHECKING:
     from raftlab.scene.colours import Theme
 
 DIM, REVERSE, ITALIC = 4, 8, 16
-"""More styles for words, beside BOLD and UNDERLINE."""
+"""Bits for text styles, in addition to BOLD and UNDERLINE."""
 NEAR: Final = 6
-"""Changes within this distance are sent together."""
+"""Changed cells of a row are sent as one piece if they are at most this many columns apart."""
 
 
 class Cells(Widget):
-    """Shows a canvas. Subclasses `draw` one, and `redraw` brings it to the terminal."""
+    """A widget that shows a canvas. A subclass overrides `draw`, and calls `redraw` after each change."""
 
     DEFAULT_CSS = "Cells { width: 1fr; height: 1fr; }"
 
@@ -48,18 +48,18 @@ class Cells(Widget):
 
     @property
     def word_colours(self) -> words.Theme:
-        """The colours for panes of words. They also have a high contrast."""
+        """The colours for text. Unlike `theme_colours`, they follow the high-contrast theme, too."""
         return words.THEMES.get(self.app.theme.removeprefix("raftlab-"), words.DARK)
 
     @property
     def colours(self) -> str:
-        """What the terminal can show: "true", "256", "16" or "none"."""
+        """How many colours the terminal can show: "true" (24 bits), "256", "16" or "none"."""
         found = {"256": "256", "standard": "16", "windows": "16"}.get(self.app.console.color_system or "", "true")
         return "none" if self.app.no_color else found
 
     @property
     def palette(self) -> Palette:
-        """The colours to draw with."""
+        """The theme's colours, reduced to those that the terminal can show."""
         return palette(self.theme_colours, self.colours)
 
     @property
@@ -74,21 +74,21 @@ class Cells(Widget):
         self.begin_anew()
 
     def begin_anew(self) -> None:
-        """Draw everything again: the size or the colours have changed."""
+        """Draw everything again, after the size or the colours have changed."""
         self.canvas = None
         self.redraw()
 
     def blank(self, ground: str = "") -> Canvas:
-        """Return an empty canvas of the widget's size. By default, it has a picture's background."""
+        """Return an empty canvas of the widget's size. `ground` replaces the default background colour."""
         palette = replace(self.palette, ground=ground) if ground else self.palette
         return Canvas(self.size.width, self.size.height, palette)
 
     def draw(self) -> Canvas | None:
-        """Return what there is to see now. None: the same as before."""
+        """Return the canvas to show now, or None to keep the old canvas."""
         return self.blank()
 
     def redraw(self) -> None:
-        """Draw, and send only the cells that differ."""
+        """Call `draw`, and send the changed cells to the terminal."""
         if not self.size or not self.display:
             return
         new, old = self.draw(), self.canvas
@@ -103,7 +103,7 @@ class Cells(Widget):
             self.refresh(*regions)
 
     def scroll_lines(self, rows: int) -> None:
-        """Scroll up or down, as far as the ends. Most widgets show everything."""
+        """Scroll down by `rows`, or up if `rows` is negative. By default, a widget doesn't scroll."""
 
     def on_mouse_scroll_down(self, event: events.MouseScrollDown) -> None:
         self.scroll_lines(3)
@@ -118,14 +118,14 @@ class Cells(Widget):
 
 
 def changes(old: Canvas, new: Canvas) -> list[Region]:
-    """Return where two canvases of the same size differ."""
+    """Return the regions in which two canvases of the same size differ."""
     found = []
     for y, (before, after) in enumerate(zip(old.rows, new.rows, strict=True)):
         if before == after:
             continue
         places = [x for x, (one, other) in enumerate(zip(before, after, strict=True)) if one != other]
         halves = (x for x in range(1, new.width) if not (before[x][0] and after[x][0]))
-        places = sorted({*places, *(it for x in halves for it in (x - 1, x))})  # a wide letter is sent as a whole
+        places = sorted({*places, *(it for x in halves for it in (x - 1, x))})  # A wide letter needs both of its cells.
         start = last = places[0]
         for x in places[1:]:
             if x - last > NEAR:
@@ -137,7 +137,7 @@ def changes(old: Canvas, new: Canvas) -> list[Region]:
 
 
 def strip(row: Sequence[Cell]) -> Strip:
-    """Return a line of cells for the terminal. Equal neighbours go together."""
+    """Convert a row of cells into a Textual strip. Neighbouring cells with the same style share one segment."""
     segments, letters, current = [], list[str](), row[0][1:]
     for letter, ink, ground, attributes in row:
         if (ink, ground, attributes) != current and not (letter == " " and (ground, attributes) == current[1:]):
@@ -150,7 +150,10 @@ def strip(row: Sequence[Cell]) -> Strip:
 
 @lru_cache(maxsize=16384)
 def style(ink: str, ground: str, attributes: int) -> Style:
-    """Return Rich's style for a cell. The terminal's own ink and ground can only change places by reversing them."""
+    """Return the Rich style for a cell with the text colour `ink` and the background `ground`.
+
+    Only reverse video can swap the terminal's default colours for text and background.
+    """
     swapped = (ink == "ground" and ground != "ground") or ground in ("ink", "dim")
     if swapped:
         ink, ground = ground, ink
@@ -163,7 +166,7 @@ def style(ink: str, ground: str, attributes: int) -> Style:
 
 @lru_cache(maxsize=4096)
 def _colour(name: str) -> Color:
-    """Return a colour that reaches the terminal as it is. Textual replaces numbers that have no value."""
+    """Return a Rich colour. Palette colours get a dummy RGB value, because Textual would otherwise replace them."""
     if name.startswith("#"):
         return Color.parse(name)
     value = ColorTriplet(128, 128, 128)

@@ -1,6 +1,6 @@
-"""The one list dialog: choose with a digit, with the arrows and enter, or with a click. Letters filter it.
+"""The dialog for all lists. The user chooses with a digit, a click, or the arrows and enter. Letters filter the list.
 
-A list of things that a person has set (breakpoints, watches, notes) has `actions`: keys that do something to a row.
+Some lists, such as the breakpoints, have `actions`. These are keys that edit or delete a row, for example.
 """
 
 from __future__ import annotations
@@ -32,11 +32,14 @@ _PAGE: Final = 10
 _DIGITS: Final = 9
 _ARROWS: Final = {"right": "→", "left": "←"}
 _LEAST_NOTE: Final = 40
-"""If a long note has fewer columns than this in its row, it appears only under the list."""
+"""A long note needs at least this many columns beside its option. Otherwise it appears only under the list."""
 
 
 class RowAction(Struct, frozen=True):
-    """What a key does to a row. `stays`: the dialog stays open. `adds`: it needs no row."""
+    """A key that acts on the current row. `do` gets the row's value.
+
+    If `stays` is true, the dialog stays open. If `adds` is true, the key also works in an empty list.
+    """
 
     key: str
     words: str
@@ -46,13 +49,10 @@ class RowAction(Struct, frozen=True):
 
 
 class Chooser(Modal[str]):
-    """Gives the value of the option that was chosen, or None.
+    """A dialog with a list. Its result is the value of the chosen option, or None.
 
-    Args:
-        options: the rows. A function is asked again after each action.
-        current: the row that the cursor is on at first.
-        actions: what can be done to a row. Then letters are keys, and find nothing.
-        empty: what is said if there are no rows.
+    If `options` is a function, the dialog calls it again after each action. The cursor starts on the row `current`.
+    With `actions`, letters run these actions instead of filtering the list. A list without rows shows the text `empty`.
     """
 
     BINDINGS: ClassVar[list[BindingType]] = [
@@ -97,7 +97,7 @@ class Chooser(Modal[str]):
     # -- what is seen ---------------------------------------------------------------------------------------------
 
     def lines(self) -> list[Line]:
-        """Return the list. `_places` remembers which option a row shows. None is a heading."""
+        """Return the lines of the list. Store the option's index for each line in `_places`, or None for a heading."""
         width = max((cell_len(option.label) for option in self._all), default=0)
         is_noted, is_whole = self._fits(_LEAST_NOTE), self._fits()
         found: list[Line] = []
@@ -125,18 +125,18 @@ class Chooser(Modal[str]):
         return found or [(Said(self._empty, "muted"),)]
 
     def _fits(self, least: int = 0) -> bool:
-        """Whether all notes fit beside their options, fully or up to the given number of columns."""
+        """Return whether all notes fit beside their options. With `least`, also accept that many free columns."""
         beside = self._room() - 7 - max((cell_len(option.label) for option in self._all), default=0)
         return max((cell_len(option.note) for option in self._all), default=0) <= beside or 0 < least <= beside
 
     def _note_rows(self) -> int:
-        """Return how many rows the longest note takes under the list. 0: all notes fit beside their options."""
+        """Return how many rows the longest note needs under the list, or 0 if all notes fit beside their options."""
         if self._fits():
             return 0
         return max((len(wrap(option.note, self._width() - 2)) for option in self._all), default=0)
 
     def _foot(self) -> list[Line]:
-        """Return the lines under the list. Their number is fixed, so nothing jumps."""
+        """Return the note and the keys under the list. Short notes get empty lines, so the box keeps its height."""
         rows = self._note_rows()
         note = wrap(self._options[self._current].note, self._width() - 2) if self._options and rows else []
         if self._actions:
@@ -157,11 +157,11 @@ class Chooser(Modal[str]):
         return [(), *((Said(row),) for row in [*note, *[""] * (rows - len(note))]), *hints]
 
     def _room(self) -> int:
-        """Return how many columns there are for words within the box."""
+        """Return the largest width that a text in the box can have, in columns."""
         return self.app.size.width - 10
 
     def _width(self) -> int:
-        """Return the width of the box. It stays the same while letters are typed."""
+        """Return the width of the box. The width doesn't change while the user types."""
         labels, notes = (
             [cell_len(option.label) for option in self._all],
             [cell_len(option.note) for option in self._all],
@@ -177,7 +177,7 @@ class Chooser(Modal[str]):
         height = max(1, min(max(1, len(self._all) + headings), self.app.size.height - 4 - foot_rows))
         pane.styles.width = foot_pane.styles.width = self._width()
         pane.styles.height, foot_pane.styles.height = height, foot_rows
-        # Keep the cursor away from rows that "3 more" can cover, and keep its heading visible.
+        # The label "3 more" can cover the first and last row. Keep the cursor and its heading away from them.
         row = self._places.index(self._current) if self._options else 0
         pane.top = max(0, min(max(pane.top, row - height + 2), row - min(2, height // 3)))
         pane.show_lines(lines)
@@ -186,7 +186,7 @@ class Chooser(Modal[str]):
     # -- what is done ---------------------------------------------------------------------------------------------
 
     def action_move(self, way: int) -> None:
-        """Move to the next option that can be chosen; after the last one comes the first."""
+        """Move down (`way` = 1) or up (-1), and skip disabled options. At the end of the list, wrap around."""
         place = self._current
         for _ in self._options:
             place = (place + way) % len(self._options)
@@ -196,7 +196,7 @@ class Chooser(Modal[str]):
         self.refresh_lines()
 
     def action_jump(self, way: int) -> None:
-        """Move by so many options; it stops at the ends."""
+        """Move the cursor by `way` options, but not beyond the ends of the list."""
         self._current = max(0, min(len(self._options) - 1, self._current + way))
         self.refresh_lines()
 
@@ -210,7 +210,7 @@ class Chooser(Modal[str]):
             self.app.bell()
 
     def _do(self, action: RowAction) -> None:
-        """Do something to the row that the cursor is on."""
+        """Run `action` on the row under the cursor."""
         value = self._options[self._current].value if self._options else ""
         if not value and not action.adds:
             self.app.bell()
@@ -228,19 +228,19 @@ class Chooser(Modal[str]):
         self._type(self._typed[:-1])
 
     def action_close(self) -> None:
-        """Clear the typed text, or close if there is none."""
+        """Clear the typed text. If nothing is typed, close the dialog."""
         if self._typed:
             self._type("")
         else:
             super().action_close()
 
     def _type(self, text: str) -> None:
-        """Keep the options that have all typed words in their name, their words or their heading."""
+        """Filter the list. An option stays if each word of `text` is in its value, label, note or heading."""
         here = self._options[self._current] if self._options else None
         self._typed = text
         words = text.casefold().split()
         self._options = [option for option in self._all if all(word in _words_of(option) for word in words)]
-        # Fewer words keep the cursor where it was. More words go to the option with this label, or to the first one.
+        # Without a filter, the cursor stays on its option. Otherwise it goes to an exact match, or to the top.
         exact = (place for place, it in enumerate(self._options) if it.label.casefold().split() == words)
         self._current = self._options.index(here) if here in self._options and not words else next(exact, 0)
         self.refresh_lines()
@@ -255,7 +255,7 @@ class Chooser(Modal[str]):
         elif not self._typed and letter in "123456789":
             self._choose(self._digits.index(letter) if letter in self._digits else len(self._options))
         elif not self._options:
-            self.app.bell()  # nothing is left to find, so more letters can't help
+            self.app.bell()  # No option matches, so more letters can't help.
         elif self._typed or letter != " ":
             self._type(self._typed + letter)
         event.prevent_default()

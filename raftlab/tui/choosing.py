@@ -20,7 +20,7 @@ if TYPE_CHECKING:
 
 
 class ProposeScreen(Window[Propose]):
-    """A value to write, and whom to ask: the leader, or (with tab) any node."""
+    """Asks for a value to write. The request goes to the leader, unless the user chooses a node with tab."""
 
     BINDINGS: ClassVar[list[BindingType]] = [
         Binding("tab", "target(1)", tr("ask another node"), priority=True),

@@ -1,4 +1,4 @@
-"""Windows in which nodes move between columns: the two sides of a cut, and who votes or learns (section 6)."""
+"""Dialogs in which the user moves nodes between columns, for a partition or a membership change."""
 
 from __future__ import annotations
 
@@ -26,9 +26,9 @@ _WIDTH: Final = 20
 
 
 class Columns(Modal[Result]):
-    """Shows each node in its column. A digit or space moves a node to the next one.
+    """Shows each node in a column. A digit or the space bar moves a node to the next column.
 
-    `places` says in which column each node is.
+    `places` maps each node to the index of its column.
     """
 
     BINDINGS: ClassVar[list[BindingType]] = [
@@ -44,7 +44,7 @@ class Columns(Modal[Result]):
         self._current = 0
 
     def rows(self) -> list[Line]:
-        """Return the names of the columns, and the nodes."""
+        """Return a line with the column headings, and then a line for each node."""
         found: list[Line] = [(Said("     "), Said("".join(padded(it, _WIDTH) for it in self._columns), "muted"))]
         for number, (name, place) in enumerate(self.places.items()):
             here = number == self._current
@@ -77,7 +77,7 @@ class Columns(Modal[Result]):
 
 
 class CutScreen(Columns[tuple[AnyCommand, ...]]):
-    """Splits the nodes in two sides. `o` cuts only the way from the left side to the right."""
+    """Asks for the two sides of a partition. The key `o` limits the cut to messages from the left side to the right."""
 
     BINDINGS: ClassVar[list[BindingType]] = [
         shown("o", "one_way", tr("one direction")),
@@ -136,7 +136,7 @@ class MembersScreen(Columns[ChangeMembers]):
         draft = self.draft
         colour = "muted" if not draft.is_new else "ink" if draft.commands() else "bad_text"
         rows: list[Line] = [(Said(row, colour),) for row in wrap(draft.words(), 3 * _WIDTH)]
-        # As many rows as the longest sentence has: the box doesn't jump.
+        # The text always gets 3 rows, so the box keeps its height.
         return [
             *self.rows(),
             (),

@@ -1,6 +1,6 @@
-"""Two runs side by side: what happened, and what would have happened. They move together in time.
+"""Shows two runs side by side: what happened, and what would have happened. Both show the same moment.
 
-In a narrow window you see one of them.
+A narrow window shows only one of the runs.
 """
 
 from __future__ import annotations
@@ -36,11 +36,11 @@ if TYPE_CHECKING:
     from raftlab.session.what_if import Course
 
 LOOK_S: Final = 2.0
-"""Both runs are short, so they are read as a whole at once."""
+"""The time limit for scanning a run, in seconds. The runs are short, so one scan usually reads all events."""
 
 
 class CompareScreen(Screen[None]):
-    """Shows a session with two lanes: 0 is what happened, 1 what would have happened."""
+    """Shows the two runs of a session. `lanes[0]` is what happened, and `lanes[1]` is what would have happened."""
 
     BINDINGS: ClassVar[list[BindingType]] = [
         shown(
@@ -88,8 +88,8 @@ class CompareScreen(Screen[None]):
     on_screen_resume = on_resize
 
     def update_views(self) -> None:
-        """Show both runs at the time of the session."""
-        if not (self.is_mounted and self.children and self.display):  # not there yet, or closed
+        """Show both runs at the session's current time."""
+        if not (self.is_mounted and self.children and self.display):  # The screen isn't open.
             return
         session = self.session
         notes = tr("both runs are the same")
@@ -149,7 +149,7 @@ class CompareScreen(Screen[None]):
 
 
 def _table(was: Course, would: Course) -> list[Line]:
-    """Return how both runs went as a whole. What differs is bold."""
+    """Return a table that compares the two runs. A value of the second run is bold if it differs."""
     rows = compared(was, would)
     width = max(cell_len(one) for _, one, _ in rows) + 4
     return [

@@ -1,4 +1,4 @@
-"""A lesson's optional step on a real etcd: what the nodes say about themselves, above the text of a demonstration."""
+"""Screens for the demonstrations on a real etcd that some lessons offer."""
 
 from __future__ import annotations
 
@@ -50,7 +50,7 @@ def open_demo(below: Screen[Any], names: Sequence[str]) -> None:
 
 
 class LiveScreen(Screen[None]):
-    """Starts a cluster, and opens the picture of `raftlab etcd up` in front of itself. Both close together."""
+    """Starts a real etcd cluster, and opens the screen of `raftlab etcd up`. The cluster stops when the user leaves."""
 
     BINDINGS: ClassVar[list[BindingType]] = [shown("q", "app.go_back", tr("back to the lesson"))]
 
@@ -90,7 +90,7 @@ class LiveScreen(Screen[None]):
 
 
 class DemoScreen(Screen[None]):
-    """One demonstration. Its cluster ends when the screen closes."""
+    """Shows the status of each node above the text of one demonstration. The cluster stops when the screen closes."""
 
     BINDINGS: ClassVar[list[BindingType]] = [
         shown("enter", "next", tr("go on")),

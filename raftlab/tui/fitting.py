@@ -1,4 +1,4 @@
-"""Fit texts into a width in terminal cells, and lists into a height."""
+"""Functions that cut, wrap and join texts for the terminal. All widths are in terminal cells."""
 
 from __future__ import annotations
 
@@ -13,19 +13,19 @@ if TYPE_CHECKING:
 
 
 def fit(text: str, width: int) -> str:
-    """The text, cut to a width with a mark (…) if it is longer."""
+    """Return the text. If it is wider than `width`, cut it and end it with "…"."""
     if cell_len(text) <= width:
         return text
     return f"{set_cell_size(text, width - 1).rstrip()}…" if width > 0 else ""
 
 
 def right_aligned(text: str, width: int) -> str:
-    """Return a text with spaces before it, in at least `width` cells."""
+    """Return the text with spaces added on the left, so that it is at least `width` cells wide."""
     return " " * (width - cell_len(text)) + text
 
 
 def wrap(text: str, width: int) -> list[str]:
-    """The text in lines of at most `width`, broken at spaces where there are any."""
+    """Wrap the text into lines of at most `width` cells. Break at spaces where possible."""
     if width > 0 and cell_len(text) > len(text):
         return widths.wrap(text, width, break_on_hyphens=False) or [""]
     lines: list[str] = []
@@ -45,12 +45,12 @@ def wrap(text: str, width: int) -> list[str]:
 
 
 def join(parts: Iterable[str], separator: str = " · ") -> str:
-    """Join the non-empty texts with dots."""
+    """Join the texts with `separator`, and skip empty texts."""
     return separator.join(part for part in parts if part)
 
 
 def key_rows(keys: str, width: int) -> list[str]:
-    """Return "a: add · esc: close" in rows. A key stays with its words."""
+    """Wrap a list of keys, such as "a: add · esc: close", into rows. Break only at a "·"."""
     rows: list[str] = []
     for key in keys.split(" · "):
         if rows and cell_len(longer := join([rows[-1], key])) <= width:
@@ -61,6 +61,9 @@ def key_rows(keys: str, width: int) -> list[str]:
 
 
 def top_with(row: int, top: int, height: int) -> int:
-    """Return the first row to show, so that a row is in the middle half. It is as near to `top` as possible."""
+    """Return the new first row of a list with `height` visible rows.
+
+    The list scrolls from `top` as little as possible to bring `row` into its middle half.
+    """
     margin = height // 4
     return row - margin if row < top + margin else max(top, row - height + 1 + margin)

@@ -1,4 +1,4 @@
-"""Check growing files once a second. If the debugger is at the end, it follows the new events."""
+"""Reads growing files once a second. If the debugger is at the last event, it moves on to the newest event."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ LOOK_EVERY_S: Final = 1.0
 
 
 class Follow:
-    """Follows files for a screen. It reads in the background, so the screen never blocks."""
+    """Gives a debugger the new events of growing files. Log files are read in a thread, so the screen doesn't block."""
 
     def __init__(self, screen: DebugScreen, following: Following) -> None:
         self._screen, self._following = screen, following
@@ -25,7 +25,7 @@ class Follow:
         self.words = tr_as("files", "following")
 
     def look(self) -> None:
-        """Look for news."""
+        """Check whether the files have new events."""
         screen = self._screen
         if self._looking or not screen.session.timeline.complete or screen.session.lane.live is not None:
             return
@@ -50,7 +50,7 @@ class Follow:
         self._screen.app.call_from_thread(self._take, self._read())
 
     def _take(self, found: Opened | None) -> None:
-        """Show the new events. The cursor moves only if it was at the end."""
+        """Show the new events. If the current event was the last one, go to the new last event."""
         self._looking = False
         if found is None:
             return

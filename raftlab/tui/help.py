@@ -1,4 +1,4 @@
-"""All keys of the screen and of what has the focus, and what the signs mean."""
+"""The help window. It lists the keys of the current screen, and explains the symbols in the picture."""
 
 from __future__ import annotations
 
@@ -23,13 +23,13 @@ if TYPE_CHECKING:
 
 
 _KEYS: Final = 10
-"""Columns for the keys."""
+"""The width of the column with the key names."""
 _TWO_COLUMNS: Final = 124
 """The smallest width that shows the groups in two columns."""
 
 
 class KeyHelp(Modal[None]):
-    """The keys, by what they are for; then the signs. Any of escape, ? and q closes it."""
+    """Lists the keys in groups, and then the symbols."""
 
     BINDINGS: ClassVar[list[BindingType]] = [
         hidden("question_mark,q,enter,space", "close", tr_as("key", "close")),
@@ -50,7 +50,7 @@ class KeyHelp(Modal[None]):
         return _side_by_side(parts)
 
     def _keys(self) -> list[list[Line]]:
-        """The keys, a list of lines for each group."""
+        """Return a list of lines for each group of keys."""
         found: dict[str, list[Line]] = {}
         said: set[str] = set()
         for owner in self._owners:
@@ -70,7 +70,7 @@ class KeyHelp(Modal[None]):
 
 
 def _signs(of_screen: Iterable[tuple[str, str]]) -> list[Line]:
-    """What the signs mean."""
+    """Return lines that explain the symbols. `of_screen` adds symbols that only the current screen has."""
     signs = [
         ("n1  2", tr("node n1 in term 2. Each term has a colour")),
         (CROWN, tr("the leader")),
@@ -89,7 +89,7 @@ def _signs(of_screen: Iterable[tuple[str, str]]) -> list[Line]:
 
 
 def _side_by_side(parts: list[list[Line]]) -> list[Line]:
-    """The parts in two columns of about the same height, in order."""
+    """Arrange the groups of lines in two columns of about the same height. Keep their order."""
     whole = sum(len(part) + 1 for part in parts)
     left: list[Line] = []
     right: list[Line] = []

@@ -1,4 +1,4 @@
-"""A small window that checks whether a run's client histories are linearizable. It works in short slices."""
+"""A dialog that checks whether the answers to clients are linearizable. It reacts to keys during the check."""
 
 from __future__ import annotations
 
@@ -24,16 +24,16 @@ if TYPE_CHECKING:
     from raftlab.trace import Timeline
 
 STEPS: Final = 40_000
-"""The search limit for each key, so that the screen doesn't block. `raftlab run` searches longer."""
+"""The limit of search steps for each key of the store. It keeps the screen responsive. `raftlab run` allows more."""
 
 _EACH: Final = 512
 _SLICE_S: Final = 0.02
 
 
 def inspect(timeline: Timeline, verdicts: list[Verdict]) -> Iterator[str]:
-    """Read a run, then check key after key, and add the verdicts to a list.
+    """Check the clients' operations on each key of the store, and append the results to `verdicts`.
 
-    Yield the progress after each piece of work, and the result at the end.
+    After each piece of work, yield a text about the progress. The last text is the result.
     """
     history, at = History(), 0
     while at < len(timeline) or not timeline.complete:
@@ -50,7 +50,7 @@ def inspect(timeline: Timeline, verdicts: list[Verdict]) -> Iterator[str]:
 
 
 class HistoriesScreen(Modal[int]):
-    """Shows the progress and the result. Enter returns the position of a wrong answer."""
+    """Shows the progress and the result. The enter key closes it with the position of the first wrong answer."""
 
     BINDINGS: ClassVar[list[BindingType]] = [shown("enter", "take", tr("go to the event"))]
 
@@ -65,7 +65,7 @@ class HistoriesScreen(Modal[int]):
         self._working = self.set_interval(2 * _SLICE_S, self._work)
 
     def _work(self) -> None:
-        """Go on for a moment. While the run is being loaded, there is little to read."""
+        """Continue the check for a short time. While the run is still loading, do only one piece of work."""
         until = perf_counter() + _SLICE_S
         for words in self._pieces:
             self._words = words
@@ -78,7 +78,7 @@ class HistoriesScreen(Modal[int]):
 
     @property
     def wrong(self) -> int | None:
-        """The position of the first answer that is wrong; None when there is none, or none yet."""
+        """The position of the first wrong answer, or None if the check has found none so far."""
         found = [it.offender.complete for it in self.verdicts if it.offender is not None and _is_wrong(it)]
         return min((at for at in found if at is not None), default=None)
 

@@ -1,4 +1,4 @@
-"""The home screen: the lessons of the course in their groups. It leads to all other screens, too."""
+"""The home screen. It lists the lessons of the course, and has keys that open the other screens."""
 
 from __future__ import annotations
 
@@ -38,7 +38,7 @@ if TYPE_CHECKING:
     from raftlab.tutor.course import Entry
 
 _WIDE: Final = 106
-"""From this width on, the chosen lesson is described beside the list, else below it."""
+"""The smallest width that shows a lesson's description beside the list. In a narrower window, it is below."""
 _RAFT: Final = tr(
     "**Raft** lets several computers agree on the same data, even if some of them crash. You learn it "
     "here on a small cluster that you can break."
@@ -52,7 +52,7 @@ def recent_words(paths: tuple[str, ...]) -> str:
 
 
 class HomeScreen(Screen[None]):
-    """Lists the lessons. The cursor begins on the next lesson to do."""
+    """Lists the lessons. The cursor starts on the first unfinished lesson."""
 
     BINDINGS: ClassVar[list[BindingType]] = [
         shown("enter,l", "learn", tr_as("key", "learn"), tr("open the lesson"), display="enter"),
@@ -91,7 +91,7 @@ class HomeScreen(Screen[None]):
         yield KeyLine(id="keys")
 
     def on_screen_resume(self) -> None:
-        """Show what is done by now, and go to the next lesson."""
+        """Reload the learner's progress, and move the cursor to the first unfinished lesson."""
         self._progress = Progress.open()
         try:
             self._groups = course()
@@ -106,7 +106,7 @@ class HomeScreen(Screen[None]):
         self.call_after_refresh(self.show_all)
 
     def show_all(self) -> None:
-        """Show the list around the cursor, and what the chosen lesson is about."""
+        """Redraw the list of lessons and the description of the chosen lesson."""
         if not self.display:  # The screen is closing.
             return
         wide = self.size.width >= _WIDE
@@ -115,7 +115,7 @@ class HomeScreen(Screen[None]):
         if self._soon is not None:
             self._soon.stop()
         if wide and self._lessons:
-            self._soon = self.set_timer(0.12, self.show_cluster)  # later, so that a held key stays fast
+            self._soon = self.set_timer(0.12, self.show_cluster)  # The delay keeps scrolling fast.
         self.call_after_refresh(self._show_lines)
         done = sum(self._progress.lesson(lesson.name).done for lesson in self._lessons)
         words = tr("{done} of {count} lessons done", done=done, count=len(self._lessons))
@@ -128,20 +128,20 @@ class HomeScreen(Screen[None]):
         lessons = self.query_one("#lessons", Pane)
         lines = self._list(lessons.size.width - 2)
         row, height = self._rows.index(self._current) if self._lessons else 0, lessons.size.height
-        # Two rows above and below the cursor stay free: the marks "3 more" cover a row, and a heading must be seen.
+        # Keep two rows above and below the cursor, for a heading and for the label "3 more".
         lessons.top = max(0, min(max(lessons.top, row - height + 3), row - 2))
         lessons.show_lines(lines)
         self.query_one("#about", Pane).show_lines(self._about(), keep_place=False)
 
     def _list(self, width: int) -> list[Line]:
-        """Return the list; `_rows` keeps which lesson a row shows (None: a heading or a free row)."""
+        """Return the lines of the list. Store the lesson's index for each line in `_rows`, or None for other lines."""
         lines: list[Line] = []
         self._rows = []
         for term, group in enumerate(self._groups, 1):
             lines += [*([()] if lines else []), (Said(group.title, "ink", BOLD),)]
             self._rows += [None] * (len(lines) - len(self._rows))
             for lesson in group.lessons:
-                # The course is a log: a finished lesson is a committed entry, and one that was begun waits.
+                # A finished lesson looks like a committed entry. A started lesson looks like an uncommitted entry.
                 record = self._progress.lesson(lesson.name)
                 edge = "┆" if record.steps and not record.done else " "
                 style = BOLD | REVERSE if lesson is self._lessons[self._current] else 0
@@ -154,7 +154,7 @@ class HomeScreen(Screen[None]):
         return lines
 
     def _about(self) -> list[Line]:
-        """Return what the chosen lesson is about. A wide screen also has room for what else there is to do."""
+        """Return the description of the chosen lesson. A wide screen also gets a short introduction to Raft."""
         if not self._lessons:
             return []
         lesson = self._lessons[self._current]
@@ -168,11 +168,11 @@ class HomeScreen(Screen[None]):
         return [*prose(_RAFT), (), *lines]
 
     def show_cluster(self) -> None:
-        """Show the cluster of the step at which the chosen lesson goes on."""
+        """Show a preview of the chosen lesson, at the step where the learner will continue."""
         from raftlab.session.lesson_controls import preview
 
         name = self._lessons[self._current].name
-        with suppress(RaftlabError):  # the lesson reports its mistakes when somebody opens it
+        with suppress(RaftlabError):  # The user sees the error when they open the lesson.
             show = preview(name, self._progress.lesson(name).at)
             if show.board is None:
                 self._cluster.show(Sheet(), show.players[0].scene())
@@ -182,13 +182,13 @@ class HomeScreen(Screen[None]):
     # -- keys --------------------------------------------------------------------------------------------------------
 
     def action_move(self, way: int) -> None:
-        """Move the cursor; it stops at the first and the last lesson."""
+        """Move the cursor by `way` lessons, but not beyond the ends of the list."""
         self._current = max(0, min(len(self._lessons) - 1, self._current + way))
         self._typed = 0
         self.show_all()
 
     def action_digit(self, digit: int) -> None:
-        """Go to a lesson by its number: 1, then 2 goes to lesson 12."""
+        """Move the cursor to the lesson with the typed number. For example, the keys 1 and 2 choose lesson 12."""
         both = 10 * self._typed + digit
         self._typed = both if both <= len(self._lessons) else digit
         if self._typed:
@@ -214,7 +214,7 @@ class HomeScreen(Screen[None]):
             self.action_learn()
 
     def action_watch(self) -> None:
-        """Choose a scenario to watch."""
+        """Ask which scenario to watch."""
         from raftlab.session.opening import shipped_scenarios
 
         options = [Option(it.name, tr(it.title), tr(it.teaches), group=tr(it.topic)) for it in shipped_scenarios()]
@@ -227,14 +227,14 @@ class HomeScreen(Screen[None]):
         self.app.push_screen(watch_screen(open_scenario(name)))
 
     def action_break(self) -> None:
-        """Open the Break Raft room."""
+        """Open the screen "Break Raft"."""
         from raftlab.session.room import Room
         from raftlab.tui.room import RoomScreen
 
         self.app.push_screen(RoomScreen(Room()))
 
     def action_debug(self) -> None:
-        """Choose a trace or log files: those that were opened lately, or others."""
+        """Ask which trace or log files to debug. Offer the recently opened files."""
         recent = remembered().recent
         if not recent:
             self._ask_for_path()
@@ -265,10 +265,10 @@ class HomeScreen(Screen[None]):
 
 
 def _paths_of(text: str) -> list[str]:
-    """The files that a person typed.
+    """Return the paths that the user typed, with `*` and `~` expanded.
 
     Raises:
-        RaftlabError: there is no such file.
+        RaftlabError: a path matches no file, or a quote is not closed.
     """
     import glob
     import shlex

@@ -1,4 +1,4 @@
-"""The last line of every screen: its keys, as many as fit. `?` lists all of them. A click on a key presses it."""
+"""The last line of every screen. It shows as many keys as fit, and the user can click them."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ if TYPE_CHECKING:
     from raftlab.scene.cells import Canvas
 
 _ALWAYS: Final = ("q", "?")
-"""These keys have their own room at the end of the line."""
+"""These keys come last in the line, and other keys never push them out."""
 
 _DISPLAY: Final = {
     "right": "→", "left": "←", "up": "↑", "down": "↓", "question_mark": "?", "slash": "/", "colon": ":", "plus": "+",
@@ -31,22 +31,22 @@ _DISPLAY: Final = {
 
 
 def shown(keys: str, action: str, label: str, tip: str = "", display: str | None = None) -> Binding:
-    """Return a key that the last line shows. `tip` says more about it in the list of `?`."""
+    """Return a binding that appears in the last line. `tip` is its longer description in the help window."""
     return Binding(keys, action, label, key_display=display, tooltip=tip)
 
 
 def hidden(keys: str, action: str, tip: str = "", display: str | None = None) -> Binding:
-    """Return a key that only `?` lists. Without a `tip`, nothing lists it."""
+    """Return a binding that appears only in the help window. Without a `tip`, it doesn't appear there either."""
     return Binding(keys, action, tip, show=False, key_display=display)
 
 
 def group(title: str, *bindings: Binding) -> list[Binding]:
-    """Return keys that belong together. `?` lists them under their title."""
+    """Return the bindings as a group. The help window lists them under `title`."""
     return [replace(binding, group=Binding.Group(title)) for binding in bindings]
 
 
 def bindings_of(node: DOMNode) -> list[Binding]:
-    """Return the keys that raftlab gave to a screen or widget. Each action and each key comes once."""
+    """Return the bindings of a screen or widget, without Textual's own. No action and no key appears twice."""
     found: dict[str, Binding] = {}
     taken: set[str] = set()
     for kind in type(node).__mro__:
@@ -64,14 +64,14 @@ def bindings_of(node: DOMNode) -> list[Binding]:
 
 
 def key_words(binding: Binding) -> str:
-    """Return the names of a binding's keys for people, such as "→" or "n p"."""
+    """Return the keys of a binding as the user sees them, such as "→" or "n p"."""
     if binding.key_display:
         return binding.key_display
     return " ".join(_DISPLAY.get(key, key) for key in binding.key.split(","))
 
 
 class KeyLine(Cells):
-    """Shows what the keys do and, at the right, what goes on now, such as loading or a search."""
+    """Shows the keys with their labels. At the right, it shows a status message, such as "loading 40%"."""
 
     def __init__(self, *, id: str | None = None) -> None:
         super().__init__(id=id)
@@ -79,12 +79,12 @@ class KeyLine(Cells):
         self._left: list[tuple[str, int, int]] = []
 
     def say(self, busy: str) -> None:
-        """Show what goes on now. "" shows nothing."""
+        """Show a status message. An empty text removes the message."""
         self._busy = busy
         self.redraw()
 
     def hints(self) -> Iterable[Binding]:
-        """Yield the keys to show: those of the screen and the application that do something now."""
+        """Yield the bindings for the last line. Skip those whose action is disabled now."""
         yield from getattr(self.screen, "changing_keys", list)()
         for owner in (self.screen, self.app):
             for binding in bindings_of(owner):
@@ -102,7 +102,7 @@ class KeyLine(Cells):
         canvas = self.blank(theme.panel)
         width = canvas.width
         self._left = []
-        says = getattr(self.screen, "key_words", lambda action: "")  # some keys change their job
+        says = getattr(self.screen, "key_words", lambda action: "")  # The label of a key can change.
         hints = [
             (key_words(binding), words or binding.description, binding.action)
             for binding in self.hints()
@@ -111,7 +111,7 @@ class KeyLine(Cells):
         last = [hint for hint in hints if hint[0] in _ALWAYS]
         rest = [hint for hint in hints if hint[0] not in _ALWAYS]
         reserve = sum(cell_len(key) + cell_len(word) + 4 for key, word, _ in last)
-        # The message matters more than the keys: `?` lists them, too.
+        # The message gets its room first, because the user can still see all keys with `?`.
         busy = fit(self._busy, width - reserve - 2)
         room = width - (cell_len(busy) + 2 if busy else 0)
         fitting = _fitting(rest, room - reserve - 1)

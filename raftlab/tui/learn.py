@@ -1,4 +1,4 @@
-"""A lesson: its text and its questions, and the picture of its clusters."""
+"""The screen of a lesson, with its text, its questions and its pictures."""
 
 from __future__ import annotations
 
@@ -38,7 +38,7 @@ if TYPE_CHECKING:
     from raftlab.trace import Timeline
 
 BESIDE: Final = (124, 28)
-"""From this size on, text and picture are side by side."""
+"""The smallest width and height at which the text and the picture are side by side."""
 TEXT_WIDTH: Final = 42
 LEAST_PICTURE: Final = 13
 """The fewest lines that a picture needs."""
@@ -51,12 +51,10 @@ _WORDS: Final[dict[str, tuple[str, ...]]] = {
     "freeze": ("pause", "resume"),
     "more": tuple(dict.fromkeys(it.word for it in ACTIONS.values() if it.word not in WITH_KEY)),
 }
-"""For each key that acts: the commands that it can give. A step must allow one of them."""
+"""Maps the action of a key to the commands that it can give. The key works if the lesson step allows one of them."""
 
 
 class LearnScreen(Acting):
-    """One lesson."""
-
     BINDINGS: ClassVar[list[BindingType]] = [
         shown("enter", "do('enter')", tr("go on")),
         shown("up,down", "choice(1)", tr_as("key", "choose"), tr("choose an answer, or scroll the text"), display="↑↓"),
@@ -91,12 +89,12 @@ class LearnScreen(Acting):
 
     @property
     def play(self) -> LessonPlay:
-        """The lesson."""
+        """The lesson and the learner's place in it."""
         return self.controls.play
 
     @property
     def show(self) -> LessonShow:
-        """The lesson's picture."""
+        """The animated pictures of the current step."""
         return self.controls.show
 
     def compose(self) -> ComposeResult:
@@ -126,8 +124,8 @@ class LearnScreen(Acting):
         return self.size.width >= BESIDE[0] and self.size.height >= BESIDE[1]
 
     def update_views(self) -> None:
-        """Show the lesson as it is now."""
-        if not (self.is_mounted and self.children and self.display):  # not there yet, or closed
+        """Redraw the text, the pictures, the title and the keys."""
+        if not (self.is_mounted and self.children and self.display):  # The screen isn't open.
             return
         self._show_text()
         self._show_clusters()
@@ -144,13 +142,13 @@ class LearnScreen(Acting):
         self._clock.follow()
 
     def _show_text(self) -> None:
-        """Show the text. If it is too long for a place beside the picture, it first has the whole screen."""
+        """Show the text. If text and picture don't both fit, the text gets the whole screen first."""
         pane, telling = self.query_one(ProsePane), self.show.telling
         step, reply = step_lines(self.controls), reply_lines(self.controls)
         self.query_one("#lesson").set_class(self.beside, "beside")
         height, width = self.size.height - 2, TEXT_WIDTH if self.beside else self.size.width
         height -= 0 if self.beside else len(self._tables().rows)
-        most = height - LEAST_PICTURE - (len(self._pictures()) > 1)  # one of two pictures has a title
+        most = height - LEAST_PICTURE - (len(self._pictures()) > 1)  # With two pictures, a title needs a row.
         if not self.beside and pane.height_of(step + reply, width) > most:
             step, reply = [line for line in step if line], [line for line in reply if line]
         before, needed = pane.height_of(step, width), pane.height_of(step + reply, width)
@@ -163,7 +161,7 @@ class LearnScreen(Acting):
         self.query_one("#clusters").display = with_picture or bool(self.play.step.tables)
         self._with_picture = with_picture
         if self._moved:
-            # The newest lines must be seen: the reply from its beginning, or else the question.
+            # Scroll to the beginning of the reply. Without a reply, scroll down to the question.
             pane.top = 0 if not with_picture else max(0, min(needed - room, before if reply else needed))
             self._moved = False
         way = [] if with_picture else [(), *prose(tr("Press `tab` to see the picture."), "muted")]
@@ -174,12 +172,12 @@ class LearnScreen(Acting):
         return Sheet(rows=self.show.tables(headings=self.size.height >= 32))
 
     def _pictures(self) -> dict[str, str]:
-        """Return the names of the step's board and clusters, by the id of the widget that shows each."""
+        """Map the id of each picture's widget to the name of the board or cluster that it shows."""
         step = self.play.step
         return ({"board": step.board} if step.board else {}) | {f"cluster{n}": it for n, it in enumerate(step.show)}
 
     def _in_front(self) -> str:
-        """Return the id of the picture that is seen if there is room for only one."""
+        """Return the id of the widget to show if there is room for only one picture."""
         step, show = self.play.step, self.show
         board = (
             show.board_tells
@@ -206,7 +204,7 @@ class LearnScreen(Acting):
         self._show_scenes()
 
     def _show_scenes(self) -> None:
-        """Draw the clusters as they are now. Both share one clock."""
+        """Draw the tables, the board and the visible clusters in their current state."""
         players, board = self.show.players, self.show.board
         self.query_one("#tables", SheetView).show(self._tables())
         if board is not None:
@@ -216,17 +214,17 @@ class LearnScreen(Acting):
                 view.show(players[min(number, len(players) - 1)].scene())
 
     def _move(self, elapsed_ms: float) -> None:
-        """Let the picture go on."""
+        """Advance the animation by `elapsed_ms`."""
         self.show.tick(elapsed_ms)
         if not self.show.telling:
-            self._changed()  # the picture has told everything, and the tutor speaks
+            self._changed()  # The animation is over, so the tutor's reply can appear.
         elif self._in_front() != self._front:
             self._show_clusters()
         else:
             self._show_scenes()
 
     def _changed(self) -> None:
-        """Show everything, after something that changes the text."""
+        """Redraw everything after a change of the text, and scroll to the newest lines."""
         self._moved = True
         self.update_views()
 
@@ -241,7 +239,7 @@ class LearnScreen(Acting):
         self._reads, self._turned = True, False
 
     def _end(self) -> None:
-        """Go to the next lesson, or home from the last one."""
+        """Open the next lesson. After the last lesson, close this screen."""
         from raftlab.tui.starting import learn_screen
 
         self.play.progress.save()
@@ -259,7 +257,7 @@ class LearnScreen(Acting):
             self.set_interval(0.5, self.reload)
 
     def reload(self) -> None:
-        """Reload this step if the author has saved the lesson. After a mistake, the old lesson stays."""
+        """Reload the lesson if its files have changed. If they can't be loaded, keep the old lesson and show why."""
         old, saved = self.play, last_change(self.play.lesson)
         if saved == self._saved or not self.is_active:
             return
@@ -326,7 +324,7 @@ class LearnScreen(Acting):
     # -- the board ----------------------------------------------------------------------------------------
 
     def changing_keys(self) -> list[Binding]:
-        """Return the board's keys for the foot of the screen."""
+        """Return the board's keys for the last line of the screen."""
         names = {"down": "↑↓", "right": "←→"}
         keys = [key for key in self.controls.board_keys().values() if key.label]
         return [shown(it.key, f"board({it.key!r})", it.label, display=names.get(it.key)) for it in keys]
@@ -341,7 +339,7 @@ class LearnScreen(Acting):
             self.action_board(name)
 
     def action_board(self, name: str) -> None:
-        """Make the move of a key. First ask for what the move needs."""
+        """Make the board's move for the key `name`. If the move needs an answer, ask for it first."""
         key = self.controls.board_keys().get(name)
         if key is None:
             return
@@ -392,7 +390,7 @@ class LearnScreen(Acting):
         return self.play.step.parameters
 
     def check_action(self, action: str, parameters: tuple[object, ...]) -> bool | None:
-        """Offer only the keys that do something now."""
+        """Return whether the key for `action` does something now."""
         play = self.play
         if words := parameters if action == "ask_for" else _WORDS.get(action):
             return not self.controls.allowed.isdisjoint(words)
@@ -413,7 +411,10 @@ class LearnScreen(Acting):
         return True
 
     def key_words(self, action: str) -> str | None:
-        """Say what a key does now, where that changes. None: it needs no place at the foot."""
+        """Return the current label for the key of `action`.
+
+        Return "" for the default label, or None to hide the key.
+        """
         play = self.play
         if action == "more":
             words = play.allowed.intersection(_WORDS[action])
@@ -442,7 +443,7 @@ class LearnScreen(Acting):
         return self.controls.enter_words if action == "do('enter')" else ""
 
     def action_tab(self) -> None:
-        """Go from a long text to the first picture, to the second one, and back."""
+        """Show the next part that is hidden: the first picture, the second picture, or a long text."""
         session = self.play.session
         if self._with_picture and len(self._pictures()) > 1:
             self._turned = not self._turned

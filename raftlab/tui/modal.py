@@ -1,4 +1,4 @@
-"""Small windows over a screen: what they have in common, and a framed box of lines."""
+"""The base classes for dialogs."""
 
 from __future__ import annotations
 
@@ -23,24 +23,24 @@ Result = TypeVar("Result")
 
 
 class Window(ModalScreen[Result | None], Generic[Result]):
-    """A window that closes once. Escape closes it with None.
+    """A dialog that can close only once. The escape key closes it with the result None.
 
-    Somebody may press a key twice before the window is gone. The second key would close the screen below it.
+    A user can press a key twice before the dialog is gone. The second press must not close the screen below.
     """
 
     BINDINGS: ClassVar[list[BindingType]] = [shown("escape", "close", tr_as("key", "close"), display="esc")]
 
     async def on_event(self, event: Event) -> None:
-        """Handle an event; drop keys and clicks that come after the window has closed."""
+        """Handle an event. Ignore keys and clicks that come after the window has closed."""
         if self.is_active or not isinstance(event, InputEvent):
             await super().on_event(event)
 
     def dismiss(self, result: Result | None = None) -> AwaitComplete:
-        """Close the window and give back a result, if it is still open."""
+        """If the window is still open, close it with `result`."""
         return super().dismiss(result) if self.is_active else AwaitComplete()
 
     def ask(self, below: Screen[Any], then: Callable[[Result], None]) -> None:
-        """Open the window over a screen. `then` gets the result, if there is one."""
+        """Open the window over the screen `below`. When it closes, call `then` with the result, unless that is None."""
 
         def closed(result: Result | None) -> None:
             if result is not None:
@@ -53,7 +53,7 @@ class Window(ModalScreen[Result | None], Generic[Result]):
 
 
 class Modal(Window[Result]):
-    """A box in the middle of the screen, with a title. `lines` returns its words."""
+    """A dialog with a frame and a title, in the middle of the screen. A subclass overrides `lines`."""
 
     def __init__(self, title: str) -> None:
         super().__init__()
@@ -72,11 +72,11 @@ class Modal(Window[Result]):
         self.call_after_refresh(self.refresh_lines)
 
     def lines(self) -> list[Line]:
-        """What the box shows."""
+        """Return the lines in the box."""
         return []
 
     def refresh_lines(self) -> None:
-        """Show the lines as they are now; the box is as high as they need, within the screen."""
+        """Show the current lines. Make the box large enough for them, but not larger than the screen."""
         if not self.display:  # The screen is closing.
             return
         lines, pane = self.lines(), self.pane

@@ -17,7 +17,7 @@ if TYPE_CHECKING:
 
 
 class Said(Struct, frozen=True):
-    """A piece of a line: `ink` names one of the theme's inks ("ink", "muted", "gold_text", "bad_text").
+    """A piece of a line in one style. `ink` names a colour of the theme, such as "muted" or "bad_text".
 
     With a `term`, the piece looks like a committed entry of that term.
     """
@@ -32,7 +32,7 @@ Line = tuple[Said, ...]
 
 
 class Pane(Cells):
-    """Shows lines. It wraps a line with one piece, and cuts a long line with several pieces."""
+    """Shows lines of text. A long line wraps if it has only one `Said`. Otherwise its end is cut off."""
 
     def __init__(self, *, id: str | None = None, margin: int = 1) -> None:
         super().__init__(id=id)
@@ -41,11 +41,11 @@ class Pane(Cells):
         self._lines: list[Line] = []
 
     def height_of(self, lines: list[Line], width: int) -> int:
-        """How many rows some lines would take in a pane of that width."""
+        """Return how many rows the lines need in a pane of this width."""
         return sum(len(self.rows(line, width - 2 * self._margin)) for line in lines)
 
     def show_lines(self, lines: list[Line], *, keep_place: bool = True) -> None:
-        """Show these lines from the top, or keep the scroll position."""
+        """Show the lines. Scroll to the top, unless `keep_place` is true."""
         self._lines = lines
         if not keep_place:
             self.top = 0
@@ -72,7 +72,7 @@ class Pane(Cells):
                     canvas.text(x, y, text, self.palette.on_fills[hue(said.term)], self.palette.fills[hue(said.term)])
                 x += cell_len(text)
                 if text != said.text:
-                    break  # what follows has no room either
+                    break  # The rest of the row has no room.
         below = len(rows) - self.top - height
         if below > 0:
             self._mark(canvas, height - 1, rows[self.top + height - 1], "↓", below)
@@ -81,7 +81,7 @@ class Pane(Cells):
         return canvas
 
     def rows(self, line: Line, room: int) -> list[Line]:
-        """Fit a line into rows."""
+        """Return the rows that a line needs at a width of `room` cells."""
         if len(line) != 1:
             return [line]
         said = line[0]
@@ -94,7 +94,7 @@ class Pane(Cells):
         ]
 
     def _mark(self, canvas: Canvas, y: int, row: Line, arrow: str, hidden: int) -> None:
-        """Say how many rows are hidden. If that would cover words, show only the arrow."""
+        """Draw a label such as "↓ 3 more". If the label would cover text, draw only the arrow."""
         theme, text = self.word_colours, f" {tr('{arrow} {hidden} more', arrow=arrow, hidden=hidden)} "
         if self._margin + cell_len("".join(said.text for said in row).rstrip(" ─") + text) > canvas.width:
             text = arrow

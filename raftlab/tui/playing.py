@@ -1,4 +1,4 @@
-"""Let time pass while something moves. Otherwise the clock doesn't tick."""
+"""Clocks for animations. A clock ticks only while something moves."""
 
 from __future__ import annotations
 
@@ -18,13 +18,13 @@ if TYPE_CHECKING:
 FRAMES: Final = 15
 """Frames per second."""
 LONGEST_MS: Final = 200
-"""After a pause of the machine, the picture goes on from where it was instead of leaving a part out."""
+"""One tick advances an animation by at most this time. So nothing is skipped if the computer is briefly busy."""
 STEPS_PER_S: Final = 6
-"""Events per second for a source without a clock."""
+"""How many events play in a second, if the trace has no times."""
 
 
 class Clock:
-    """The clock of a screen or widget. While `is_moving`, `move` gets the milliseconds that have passed."""
+    """A timer for an animation. While `is_moving()` is true, each tick calls `move` with the elapsed milliseconds."""
 
     def __init__(self, owner: MessagePump, is_moving: Callable[[], bool], move: Callable[[float], None]) -> None:
         self._owner, self._is_moving, self._move = owner, is_moving, move
@@ -33,11 +33,10 @@ class Clock:
 
     @property
     def is_ticking(self) -> bool:
-        """Whether time passes."""
         return self._timer is not None
 
     def follow(self) -> None:
-        """Tick if something moves, and stop if nothing does."""
+        """Start the timer if something moves. Otherwise stop it."""
         if not self._is_moving():
             self.stop()
         elif self._timer is None:
@@ -45,13 +44,12 @@ class Clock:
             self._timer = self._owner.set_interval(1 / FRAMES, self.tick)
 
     def stop(self) -> None:
-        """Stop the time."""
         if self._timer is not None:
             self._timer.stop()
             self._timer = None
 
     def tick(self) -> None:
-        """Advance by the time since the last tick."""
+        """Call `move` with the time since the last tick."""
         now = monotonic()
         elapsed_ms, self._then = min(LONGEST_MS, (now - self._then) * 1000), now
         self._move(elapsed_ms)
@@ -59,7 +57,7 @@ class Clock:
 
 
 class Playing(Clock):
-    """The clock of a session. `moved` is called after each tick."""
+    """A clock that plays the events of a session. It calls `moved` after each tick."""
 
     def __init__(self, owner: MessagePump, session: Session, moved: Callable[[], None]) -> None:
         def move(elapsed_ms: float) -> None:
@@ -72,14 +70,14 @@ class Playing(Clock):
 
     @property
     def words(self) -> str:
-        """The speed, such as "plays at 1/4 of the speed"."""
+        """The speed as a text, such as "plays at 1/4 of the speed"."""
         speed = self._session.speed
         if speed >= 1:
             return tr("plays at {speed:g} times the speed", speed=speed)
         return tr("plays at 1/{factor} of the speed", factor=round(1 / speed))
 
     def advance(self, elapsed_us: int) -> None:
-        """Let so much of the user's time pass."""
+        """Advance the session by `elapsed_us` of real time, multiplied by the session's speed."""
         session = self._session
         if session.timeline.header.unit != "step":
             session.advance(elapsed_us)

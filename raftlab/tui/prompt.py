@@ -1,7 +1,4 @@
-"""A field at the foot of a screen, to type a search, a condition, a place, a value or a path.
-
-Words that can follow are offered while somebody types.
-"""
+"""A text field at the bottom of a screen, such as for a search or a path. It can suggest the next word."""
 
 from __future__ import annotations
 
@@ -26,16 +23,16 @@ _HINT = tr("enter: done · esc: close")
 
 
 class Prompt(Window[str]):
-    """Returns what was typed, or None.
+    """A dialog with one text field. Its result is the typed text, or None.
 
     Args:
-        label: the word before the field.
-        value: what is in the field at first.
-        hint: what can be typed, in words.
-        check: refuses a text with a RaftlabError. The prompt shows its words and stays open.
-        following: which words can follow a word. The key "" has the words that can come first. They are offered.
-        empty: whether an empty field is an answer, too ("").
-        select: whether the value is selected, so that typing replaces it.
+        label: This text stands before the field.
+        value: The field starts with this text.
+        hint: This text above the field explains what to type.
+        check: This function can refuse a text with a RaftlabError. The dialog then shows the error and stays open.
+        following: This maps a word to the suggestions for the next word. The key "" has those for the first word.
+        empty: If true, an empty field gives the result "" instead of None.
+        select: If true, `value` is selected, so typing replaces it.
     """
 
     BINDINGS: ClassVar[list[BindingType]] = [hidden("tab", "complete", tr("use the first suggested word"))]
@@ -52,7 +49,7 @@ class Prompt(Window[str]):
 
     def compose(self) -> ComposeResult:
         suggester = Following(self._following) if self._following else None
-        # Not before: a field with a value can't be made any more while the application is closing.
+        # Make the field here, not in `__init__`. Textual can't make a filled field while the application closes.
         self._field = Input(self._value, id="prompt-input", compact=True, suggester=suggester)
         self._field.select_on_focus = self._select
         with Vertical(classes="foot"):
@@ -62,7 +59,7 @@ class Prompt(Window[str]):
                 yield self._field
 
     def on_input_changed(self, event: Input.Changed) -> None:
-        """Offer the words that can follow."""
+        """Show suggestions for the next word."""
         offered = offers(event.value, self._following) if event.value.strip() else []
         self._words.remove_class("bad")
         words = "  ".join(offered[:12]) + "  …" * (len(offered) > 12)
@@ -91,7 +88,7 @@ class Prompt(Window[str]):
 
 
 class Following(Suggester):
-    """Suggests the first possible word at the cursor."""
+    """Suggests how to complete the word that the user is typing."""
 
     def __init__(self, following: Mapping[str, Sequence[str]]) -> None:
         super().__init__(use_cache=False, case_sensitive=True)
@@ -106,17 +103,17 @@ class Following(Suggester):
 
 
 def last_word(text: str) -> str:
-    """The word being typed, or "" after a space."""
+    """Return the unfinished word at the end of the text, or "" if the text ends with a separator."""
     return re.split(r"[\s,\"'()]", text)[-1]
 
 
 def offers(text: str, following: Mapping[str, Sequence[str]]) -> list[str]:
-    """Return the possible words. Those with the typed start come first."""
+    """Return suggestions for the last word of `text`. Words that start with the typed letters come first."""
     word = last_word(text)
     before = re.findall(r"[^\s,\"'()]+", text[: len(text) - len(word)])
     asked = next((each for each in reversed(before) if each in following), "")
     if not word and asked and asked != (before[-1] if before else "") and not text.rstrip().endswith(","):
-        asked = ""  # the last word has what it needs
+        asked = ""  # The keyword already has a value, so suggest a new keyword.
     if "." in word and f"{word.split('.')[0]}." in following:
         asked = f"{word.split('.')[0]}."
     small = word.lower()

@@ -1,4 +1,4 @@
-"""Prose with a little Markdown, in lines for a pane: paragraphs, lists, code, **strong**, *stress*, `code`."""
+"""Converts simple Markdown into lines for a pane: paragraphs, lists, code, **bold** and *italic* text."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ _STYLES: Final = {"strong": BOLD, "em": ITALIC}
 
 
 def prose(text: str, ink: str = "ink", attributes: int = 0) -> list[Line]:
-    """The lines of a text. Each is a paragraph (or an item, a line of code) that a ProsePane wraps."""
+    """Return a line for each paragraph, list item and line of code. A ProsePane wraps these lines later."""
     return [
         (Said(f"    {words}", "muted"),)
         if kind == "code"
@@ -27,7 +27,7 @@ def prose(text: str, ink: str = "ink", attributes: int = 0) -> list[Line]:
 
 
 def _marked(line: str, ink: str, attributes: int) -> Line:
-    """A line with its marks turned into attributes."""
+    """Convert the Markdown in one line, such as **bold**, into pieces with styles."""
     return tuple(
         Said(text, "gold_text" if style == "code" else ink, attributes | _STYLES.get(style, 0))
         for style, text in spans(line)
@@ -35,11 +35,11 @@ def _marked(line: str, ink: str, attributes: int) -> Line:
 
 
 class ProsePane(Pane):
-    """A pane whose lines are all wrapped, between words, whatever pieces they are made of."""
+    """A pane that wraps all long lines between words, even lines with several styles."""
 
     def rows(self, line: Line, room: int) -> list[Line]:
         rows = flow(line, room)
-        if line and line[0].attributes & REVERSE:  # a chosen line is light over its full width
+        if line and line[0].attributes & REVERSE:  # The highlight of a chosen line fills the whole width.
             widths = (sum(cell_len(said.text) for said in row) for row in rows)
             return [
                 (*row, Said(" " * (room - width), row[0].ink, row[0].attributes))
@@ -57,7 +57,7 @@ def flow(line: Line, room: int) -> list[Line]:
     inset = len(mark[0]) if mark else len(text) - len(text.lstrip(" "))
     rows: list[Line] = []
     start = stop = 0
-    for word in re.finditer(f"(?:← )?{WORD}", text):  # an arrow stays with its word
+    for word in re.finditer(f"(?:← )?{WORD}", text):  # An arrow stays in the same row as its word.
         room_here = room - inset if start else room
         if cell_len(text[start : word.end()]) > room_here and word.start() > (start or inset):
             rows.append(_part(line, start, stop))
@@ -69,7 +69,7 @@ def flow(line: Line, room: int) -> list[Line]:
 
 
 def _part(line: Line, start: int, stop: int) -> Line:
-    """The letters of a line from one place to another."""
+    """Return the characters of a line from `start` up to `stop`, with their styles."""
     found, at = [], 0
     for said in line:
         if text := said.text[max(0, start - at) : max(0, stop - at)]:

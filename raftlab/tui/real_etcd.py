@@ -1,4 +1,4 @@
-"""The story of a real etcd cluster while it runs."""
+"""The screen that animates a real etcd cluster while it runs."""
 
 from __future__ import annotations
 
@@ -38,7 +38,7 @@ _OWN_ENTRIES: Final = {
 
 
 class Hints(Cells):
-    """Explains the entries that no client has sent, and says how to reach the cluster."""
+    """Explains the log entries that etcd adds by itself, and shows an etcdctl command to try."""
 
     DEFAULT_CSS = "Hints { height: 2; }"
 
@@ -59,7 +59,7 @@ class Hints(Cells):
         line = sentences(line, tr("A number before an entry is its term."))
         if cell_len(line) < canvas.width:
             canvas.text(1, 0, line, ink)
-        # The command must work now, also while the picture shows the past.
+        # Use the current leader, because the picture can show the past.
         leader = live.timeline.state(len(live.timeline) - 1).leader()
         if leader and (node := live.cluster.nodes.get(leader.name)):
             hint = tr("Try in another terminal: etcdctl --endpoints={url} put x 1", url=node.endpoint.url)
@@ -68,14 +68,14 @@ class Hints(Cells):
 
 
 class _Growing(Following):
-    """Lets the debugger follow a timeline that the player fills."""
+    """Lets the debugger follow a timeline that grows in memory, without a file."""
 
     def look(self) -> Opened:
         return self.opened
 
 
 class RealEtcdScreen(WatchScreen):
-    """Has the keys of a simulation, except those that a real cluster can't obey."""
+    """Shows a real cluster. It has the keys of WatchScreen, except those that work only in a simulation."""
 
     unused_keys: Final = ("e", "o", "u")
     SIGNS: Final = (
@@ -97,7 +97,7 @@ class RealEtcdScreen(WatchScreen):
         self._was_playing = self.player.playing
 
     def on_screen_resume(self) -> None:
-        """Go on with the replay, because the cluster has not waited."""
+        """Play again if the animation was playing before, because the real cluster kept running."""
         self.player.playing |= self._was_playing
 
     def on_mount(self) -> None:
@@ -123,9 +123,9 @@ class RealEtcdScreen(WatchScreen):
 
     def ask(self, question: Question) -> None:
         if isinstance(question, Writing):
-            question = Writing(question.value, self.give)  # etcd takes a request during an election, too.
+            question = Writing(question.value, self.give)  # etcd accepts requests during elections, too.
         else:
-            self.action_end(-1)  # The question is about the present, so the picture must show it.
+            self.action_end(-1)  # The dialog is about the cluster's current state, so show that state.
         if isinstance(question, Membership):
             MembersScreen(question, with_joint=False).ask(self, self.give)
         else:
@@ -138,7 +138,7 @@ class RealEtcdScreen(WatchScreen):
         return action != "undo" and (action != "ask_for" or parameters[0] in _OFFERED)
 
     def key_words(self, action: str) -> str | None:
-        """Leave room for the keys that act: the story plays by itself."""
+        """Hide the keys "back" and "play" from the last line, to make room for the keys that change the cluster."""
         return None if action in ("back", "play") else super().key_words(action)
 
     def open_debugger(self, position: int, title: str = "") -> None:

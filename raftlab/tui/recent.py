@@ -1,4 +1,4 @@
-"""Remember the theme and the recent files between two starts of the terminal app.
+"""Remembers the theme and the recent files for the next start of the terminal app.
 
 They are in a small JSON file in the state directory. A missing or broken file counts as empty.
 """
@@ -19,21 +19,20 @@ _MOST: Final = 8
 
 
 class Remembered(Struct, frozen=True):
-    """The theme's name, and lists of paths that were opened together, newest first."""
+    """The theme's name and the recent files, newest first. Files that were opened together share one tuple."""
 
     theme: str = "dark"
     recent: tuple[tuple[str, ...], ...] = ()
 
 
 def state_file() -> Path:
-    """The file's path."""
     from raftlab.tutor.progress import state_directory
 
     return state_directory() / "terminal.json"
 
 
 def remembered() -> Remembered:
-    """Read the file."""
+    """Return the saved settings, or the defaults if the file can't be read."""
     try:
         return _decoded(read_saved_file(state_file()))
     except OSError:
@@ -59,5 +58,5 @@ def remember(*, theme: str | None = None, opened: tuple[str, ...] = ()) -> None:
         recent = (paths, *(it for it in found.recent if it != paths))[:_MOST] if paths else found.recent
         return msgspec.json.encode(Remembered(theme or found.theme, recent))
 
-    with suppress(OSError, UnicodeError):  # a convenience: a read-only home directory is no reason to stop
+    with suppress(OSError, UnicodeError):  # raftlab must also work with a read-only home directory.
         change_file(state_file(), change)

@@ -1,4 +1,4 @@
-"""The Break Raft room. `session.room` decides what it shows."""
+"""The screen for "Break Raft", where the user switches off rules of Raft. `session.room` decides what it shows."""
 
 from __future__ import annotations
 
@@ -36,11 +36,11 @@ _KEYS: Final = {"left": "←", "escape": "esc"}
 _ACTIONS: Final = ("crash", "restart", "propose", "cut", "heal", "more")
 _ON, _OFF = tr_as("switch", "on"), tr_as("switch", "off")
 _BLUE, _ORANGE, _GREEN = 1, 2, 3
-"""The terms that have these colours."""
+"""The numbers of the terms that are drawn in these colours."""
 
 
 class RoomScreen(Acting):
-    """Words and keys, beside or below the options, the bars or the cluster."""
+    """Shows a text and its keys. Beside or below them is a list of options, a bar chart or the cluster."""
 
     BINDINGS: ClassVar[list[BindingType]] = [
         hidden("up", "move(-1)", tr("the line above")),
@@ -87,7 +87,7 @@ class RoomScreen(Acting):
             self.update_views()
 
     def update_views(self) -> None:
-        """Show the room as it is now."""
+        """Redraw the whole screen."""
         if not self.children or not self.display:
             return  # the screen is closed
         panel, (width, height) = self.room.panel(), self.size
@@ -107,7 +107,10 @@ class RoomScreen(Acting):
         self._clock.follow()
 
     def _options(self, panel: Panel, width: int, height: int) -> list[Line]:
-        """Return the list, and scroll to its cursor. In a low window, only the chosen option shows its note."""
+        """Return the lines of the list, and scroll to the cursor.
+
+        In a low window, only the current option has a note.
+        """
         lines: list[Line] = []
         cursor, heading, self._rows = self._cursors.get(panel.id, 0), "", {}
         room = (height - 2) // len(panel.options)
@@ -131,7 +134,7 @@ class RoomScreen(Acting):
     # -- keys ---------------------------------------------------------------------------------------------------------
 
     def changing_keys(self) -> list[Binding]:
-        """Return the keys of a list, for the last line."""
+        """Return the keys that move through the list of options, if there is one. The last line shows them."""
         keys = [
             shown("down", "move(1)", tr_as("key", "move"), display="↑↓"),
             shown("enter", "press('enter')", tr_as("key", "choose")),
@@ -140,7 +143,7 @@ class RoomScreen(Acting):
 
     @property
     def unused_keys(self) -> list[str]:
-        """The keys whose action is off now. The help leaves them out."""
+        """The keys that are disabled now. The help window leaves them out."""
         return [it.key for it in bindings_of(self) if not self.check_action(*parse(it.action)[1:])]
 
     def check_action(self, action: str, parameters: tuple[object, ...]) -> bool:
@@ -175,7 +178,8 @@ class RoomScreen(Acting):
 
     def _take(self, panel: Panel, button: Button) -> None:
         if button in panel.options:
-            place = panel.options.index(button) + (panel.id == "experiments")  # there, the next one waits
+            # In the list of experiments, the cursor moves on to the next experiment.
+            place = panel.options.index(button) + (panel.id == "experiments")
             self._cursors[panel.id] = place % len(panel.options)
         elif panel.id == "won":
             self._cursors.update(experiments=0, guessing=0)
@@ -205,7 +209,7 @@ class RoomScreen(Acting):
 
 
 def _words(panel: Panel, *, is_wide: bool) -> list[Line]:
-    """Return the texts and the buttons. A narrow window gets no empty lines."""
+    """Return the lines with the texts and the buttons. A narrow window gets no empty lines."""
     lines: list[Line] = [(Said(panel.title, "ink", BOLD),), ()] if is_wide else []
     if panel.switch:
         sentence, is_on = panel.switch

@@ -1,4 +1,4 @@
-"""The picture of a run in the terminal: a widget that shows a scene, or what a player plays."""
+"""The widget that draws a cluster in the terminal, as a still picture or as an animation."""
 
 from __future__ import annotations
 
@@ -18,12 +18,12 @@ if TYPE_CHECKING:
     from raftlab.session.player import Player
 
 LEAST: Final = (60, 13)
-"""In a smaller place, there is no picture."""
+"""The smallest width and height for a picture. A smaller widget stays empty."""
 _strip = lru_cache(maxsize=256)(strip)
 
 
 class SceneView(Cells):
-    """Shows a player's scene: after each call of the player, call `follow`. Or call `show` with a scene."""
+    """Shows the animation of a player, or the still scene that `show` gets. Call `follow` after changing the player."""
 
     def __init__(self, player: Player | None = None, *, id: str | None = None) -> None:
         super().__init__(id=id)
@@ -42,7 +42,7 @@ class SceneView(Cells):
         self.redraw()
 
     def follow(self) -> None:
-        """Draw the scene, and go on for as long as the player moves."""
+        """Draw the scene, and keep redrawing it while the animation runs."""
         self.redraw()
         self.clock.follow()
 
@@ -52,7 +52,7 @@ class SceneView(Cells):
         self.redraw()
 
     def render_lines(self, crop: Region) -> list[Strip]:
-        """Return the lines of a region. A picture in all colours and without a border needs no work from Textual."""
+        """Return the lines of a region. To save time, skip Textual's styling if there is true colour and no border."""
         if self.canvas is None or self.outer_size != (self.canvas.width, self.canvas.height) or self.colours != "true":
             return super().render_lines(crop)
         return [_strip(tuple(row)).crop(crop.x, crop.right) for row in self.canvas.rows[crop.y : crop.bottom]]

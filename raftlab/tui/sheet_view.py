@@ -1,4 +1,4 @@
-"""A widget that shows a sheet: its nodes, and its table below them."""
+"""The widget that shows a lesson's board: a picture of its nodes, and a table below the picture."""
 
 from __future__ import annotations
 
@@ -15,17 +15,17 @@ if TYPE_CHECKING:
     from raftlab.scene.scene import Scene
 
 LEAST_TABLE: Final = 7
-"""A long table needs so many lines."""
+"""The fewest rows that a long table needs below the picture."""
 
 
 class SheetView(Cells):
-    """Shows a sheet. If nodes and table don't both fit, the table is shown only if the learner points at a row."""
+    """Shows a picture and a table. If only one fits, a table with a cursor wins. Otherwise the picture wins."""
 
     _sheet = Sheet()
     _scene: Scene | None = None
 
     def show(self, sheet: Sheet, scene: Scene | None = None) -> None:
-        """Show a sheet, with its nodes as they are in `scene`."""
+        """Show the table of `sheet`, and the nodes of `scene` above it."""
         if self.canvas is None or (sheet, scene) != (self._sheet, self._scene):
             self._sheet, self._scene = sheet, scene
             self.redraw()

@@ -1,5 +1,7 @@
-"""The debugger's space-time diagram. Lanes are side by side, and time runs down. It marks the causes and effects of the
-current event, and concurrent events. A click chooses a row."""
+"""The debugger's space-time diagram. Each node has a vertical line, called a lane, and time runs down.
+
+The diagram marks the causes and effects of the current event, and the events that are concurrent with it.
+"""
 
 from __future__ import annotations
 
@@ -32,14 +34,14 @@ if TYPE_CHECKING:
 _NARROWEST: Final = 8
 _WIDEST: Final = 24
 _SENTENCE: Final = 34
-"""In columns: a lane's least and greatest width, and a sentence's least."""
+"""A lane is _NARROWEST to _WIDEST columns wide. The sentences beside the lanes need _SENTENCE columns."""
 
 _SPARE_ROWS: Final = 6
-"""Extra rows above and below, so that most steps need no new layout."""
+"""The layout has this many extra rows above and below, so most steps can reuse it."""
 
 
 class SpaceTime(Cells):
-    """The diagram around the cursor. `level` is its filter: 0 everything, 1 without noise. A click chooses an event."""
+    """Shows the diagram around the current event. At `level` 0, it shows all events. Level 1 hides routine events."""
 
     def __init__(self, choose: Callable[[int], None], *, id: str | None = None) -> None:
         super().__init__(id=id)
@@ -56,7 +58,7 @@ class SpaceTime(Cells):
         self._words: dict[int, Words] = {}
 
     def show(self, timeline: Timeline, position: int, named: tuple[str, ...] = ()) -> None:
-        """Show the diagram around a position; `named` nodes have a lane whether or not the state knows them."""
+        """Show the diagram around `position`. Each node in `named` gets a column, even if it doesn't exist yet."""
         if timeline is not self._timeline:
             self._window = None
         self._timeline, self._position = timeline, position
@@ -66,7 +68,7 @@ class SpaceTime(Cells):
         self.redraw()
 
     def filter(self, level: int) -> None:
-        """Leave out what matters less than a level; from 1 on, noise is left out."""
+        """Show all events if `level` is 0. Otherwise hide routine events."""
         self.level, self._window = min(level, WITHOUT_NOISE), None
         self._look()
         self.redraw()
@@ -80,7 +82,7 @@ class SpaceTime(Cells):
         return sum(len(it.events) for it in between if it.first not in there and it.first not in window.shown)
 
     def _between(self, first: int, last: int) -> list[Row]:
-        """Return the rows from one position to another, with those that the filter hides."""
+        """Return the rows from position `first` to `last`, including the rows that the filter hides."""
         window = self._window
         assert window is not None
         start, stop = window.place_of(first), window.place_of(last)
@@ -91,7 +93,7 @@ class SpaceTime(Cells):
         return max(1, self.size.height - 2)
 
     def _look(self) -> None:
-        """Lay out the events around the cursor, unless the old layout is enough."""
+        """Lay out the events around the current event, and scroll to it. Reuse the old layout if possible."""
         timeline = self._timeline
         if timeline is None or not self.size.height or not len(timeline):
             self._rows, self._arrows = [], []
@@ -101,14 +103,14 @@ class SpaceTime(Cells):
         is_new = self._window is None or not self._will_do(self._window, position)
         if self._window is None or is_new:
             rows = self._height * 3 // 4 + _SPARE_ROWS
-            # Guess from the events per row so far, and add 50%.
+            # Estimate how many events to read: use the events per row so far, and add 50%.
             known = 0 if self._window is None else len(self._window.events)
             guess = known * rows * 3 // max(1, 2 * len(self._rows))
             self._window = window_at(timeline, position, rows, rows, self.level, guess)
             self._words = {}
         self._rows = self._window.rows(position)
         self._arrows = self._window.arrows(position)
-        # A row of noise appears only at the cursor. Keep the same row at the top.
+        # A hidden row appears while it has the current event. This must not change which row is at the top.
         self.top = next((place for place, row in enumerate(self._rows) if row.moment.first >= first), 0)
         here = _row_at(self._rows, position)
         stays = self._rows[self.top].moment.first == first and self.top <= here < self.top + self._height
@@ -118,7 +120,7 @@ class SpaceTime(Cells):
         self._clamp()
 
     def _will_do(self, window: Window, position: int) -> bool:
-        """Whether there are rows enough around the cursor, or the trace has no more."""
+        """Return whether `window` has enough rows above and below `position`. At the trace's ends, fewer are enough."""
         assert self._timeline is not None
         if not window.first <= position <= window.last:
             return False
@@ -135,12 +137,12 @@ class SpaceTime(Cells):
         self._window = None
         try:
             self._look()
-        except TraceError:  # somebody has changed the file: the screen says so when it shows the next event
+        except TraceError:  # The file has changed on disk. The screen reports this at the next event.
             self._rows, self._arrows = [], []
         super().begin_anew()
 
     def scroll_lines(self, rows: int) -> None:
-        """Look further up or down, within what is laid out; the cursor stays where it is."""
+        """Scroll within the rows that are laid out. The current event stays the same."""
         self.top += rows
         self._clamp()
         self.redraw()
@@ -171,7 +173,7 @@ class SpaceTime(Cells):
         ).draw()  # fmt: skip
 
     def _times(self, seen: list[Row], width: int) -> list[str]:
-        """The rows' times, each only where it differs from the one above."""
+        """Return the time label of each row, or "" where it would repeat the label above."""
         assert self._timeline is not None
         unit, found, before = self._timeline.header.unit, [], ""
         for row in seen:
@@ -181,7 +183,7 @@ class SpaceTime(Cells):
         return found
 
     def _plan(self, width: int, seen: list[Row], times: list[str]) -> Plan:
-        """Choose the lanes and their columns."""
+        """Choose which nodes fit into `width`, and the column of each node."""
         assert self._timeline is not None
         time_width = max([cell_len(said) for said in times] or [0])
         left = 2 + time_width + 1
@@ -199,10 +201,10 @@ class SpaceTime(Cells):
 
 
 def _row_at(rows: list[Row], position: int) -> int:
-    """The row that holds a position; else the last one before it."""
+    """Return the index of the row with the event `position`. If that event is hidden, use the row before it."""
     return max(0, bisect_right(rows, position, key=lambda row: row.moment.first) - 1)
 
 
 def _stamp(at_us: int, unit: str, width: int) -> str:
-    """Shorten a time to fit the pane."""
+    """Return a time as a text. A narrow pane gets a shorter form."""
     return short_time(at_us, unit) if width >= 64 else row_time(at_us, unit)

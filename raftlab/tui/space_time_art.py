@@ -1,11 +1,12 @@
-"""Draws a space-time diagram in terminal cells: time runs down, a row a moment, a column a lane.
+"""Draws a space-time diagram in terminal cells: time runs down, and each node has a vertical line, its lane.
 
-    ▸ 0.158 s   ◆ election          │             here, what caused it (▲), what came before (△) or after (▽) it,
-    ▼ 0.169 s   │⠑⠒⠤⢄⡀              │             what it led to (▼), and what nothing orders with it (∥, ○)
-    ∥ 0.171 s   │    ⠈⠑⠒⠤▸● vote? 1 │
+    ▸ 0.158 s   ◆ election          │             ▸ is the current event, ▲ is a cause, and ▼ is an effect.
+    ▼ 0.169 s   │⠑⠒⠤⢄⡀              │             △ happened before the current event, and ▽ happened after it.
+    ∥ 0.171 s   │    ⠈⠑⠒⠤▸● vote? 1 │             ∥ and ○ are concurrent with the current event.
 
-Shapes carry the meaning, and colours only help. A leader's lane is thick, a candidate's is dashed, and a crashed node's
-is dotted. A lost message ends in ✕. An unknown end shows ?.
+A row shows one `Moment`: a group of events that happen together. The diagram is readable without colours. A leader's
+lane is thick, a candidate's is dashed, and a crashed node's is dotted. A lost message ends in ✕. If the trace lacks one
+end of a message, a question mark stands there.
 """
 
 from __future__ import annotations
@@ -49,7 +50,7 @@ LEGEND: Final = (
     tr("▸ here"), tr("▲ cause"), tr("▼ consequence"), tr("∥ concurrent"), tr("△▽ before, after"), tr("✕ lost"),
     tr("┃ leads"), tr("╎ candidate"), tr("· down"), tr("? other end unknown"),
 )  # fmt: skip
-"""What the signs mean, the most needed first."""
+"""The legend of the diagram. The most important items come first, because a narrow window cuts off the end."""
 
 _LINES: Final = {
     Look.LEADER: "┃", Look.OLD_LEADER: "┃", Look.CANDIDATE: "╎", Look.PRE_CANDIDATE: "╎", Look.FOLLOWER: "│",
@@ -57,14 +58,17 @@ _LINES: Final = {
 }  # fmt: skip
 
 _WHOLE: Final = 14
-"""Words of at most so many cells can cover the next lane, so that they stay whole."""
+"""A label up to this width can cover the line of the next node, so that it doesn't have to be cut."""
 
 _STRONG: Final = (Relation.HERE, Relation.CAUSE, Relation.CONSEQUENCE)
 
 
 class Plan(Struct, frozen=True):
-    """The layout in cells: each lane's column and the room to its right, the column of the sentences (0: no room), and
-    the width of the times."""
+    """The layout of the diagram, in cells.
+
+    `columns` has the x of each node's line, and `room` is the free width to its right. `sentences` is the x of the
+    sentences, or 0 if they don't fit. `missing` lists the nodes that don't fit.
+    """
 
     columns: dict[str, int]
     room: int
@@ -74,7 +78,7 @@ class Plan(Struct, frozen=True):
 
 
 class Words(Struct, frozen=True):
-    """A moment's sign and short words, and the sentence and importance of its main event."""
+    """The texts of one row. `few` has its short labels. `sentence` and `level` describe its main event."""
 
     sign: str
     few: list[str]
@@ -83,18 +87,17 @@ class Words(Struct, frozen=True):
 
 
 def words_of(moment: Moment) -> Words:
-    """Return the texts of a moment."""
     main = moment.event(moment.main)
     return Words(moment_sign(moment), moment_words(moment), describe(main), main.importance())
 
 
 @dataclass
 class Diagram:
-    """Draws a line of names, the rows, and a line that says what the signs mean.
+    """Draws the names of the nodes, the rows of events, and the legend.
 
-    `top` is the place of the first row that can be seen. `times` are the times of those rows, in words. `now` says what
-    the lanes are at the cursor, `before` what they were above the first row. `known` keeps what has been written of
-    moments, by their first event.
+    `top` is the index of the first visible row, and `times` has the time labels of the visible rows. `now` has each
+    node's state at the current event. `before` has each node's state before the first row. `known` caches the texts of
+    each row, by the position of the row's first event.
     """
 
     canvas: Canvas
@@ -113,7 +116,6 @@ class Diagram:
     note: str
 
     def draw(self) -> Canvas:
-        """Draw all of it."""
         self.visible = range(self.top, min(len(self.rows), self.top + max(0, self.canvas.height - 2)))
         self.places = Places(self.rows)
         self.losses: list[tuple[int, int, str]] = []
@@ -132,19 +134,19 @@ class Diagram:
         return self.canvas
 
     def y(self, place: int) -> int:
-        """The line of a row."""
+        """Return the line of the canvas that shows `rows[place]`."""
         return 1 + place - self.top
 
     def is_future(self, place: int) -> bool:
-        """Whether a row begins after the cursor."""
+        """Return whether a row comes after the current event."""
         return self.rows[place].moment.first > self.position
 
     def dim(self, colour: str, future: bool) -> str:
-        """Return a colour, dimmed for the future."""
+        """Return the colour. If `future` is true, make it paler."""
         return mix(colour, self.theme.ground, 0.5) if future else colour
 
     def faint(self, future: bool) -> int:
-        """Return the style that dims the future if there are no colours."""
+        """Return the style DIM for a future row in a terminal without colours. Otherwise return 0."""
         return DIM if future and self.mono else 0
 
     # -- around the rows ---------------------------------------------------------------------------------------------
@@ -164,14 +166,14 @@ class Diagram:
             canvas.text(plan.sentences, 0, tr("what happens"), theme.muted, theme.panel)
 
     def chip(self, x: int, y: int, term: int) -> int:
-        """Draw a term on its colour, and return the width."""
+        """Draw a term's number on a background in the term's colour. Return the width in cells."""
         said = f"[{term}]" if self.mono else str(term)
         colour = term_colour(term)
         self.canvas.text(x, y, said, text_on_term(term), colour, BOLD)
         return cell_len(said)
 
     def paint_ground(self) -> None:
-        """Highlight the cursor's row."""
+        """Highlight the row of the current event."""
         theme, canvas = self.theme, self.canvas
         here = self.now_row
         if here in self.visible and self.position in self.rows[here].moment:
@@ -205,7 +207,10 @@ class Diagram:
                 self.put(x, self.y(place), _LINES[state.look], self.dim(colour, future), bold | self.faint(future))
 
     def paint_arrows(self) -> None:
-        """All arrows as braille; where two share a cell, its dots are joined and the later one gives the colour."""
+        """Draw the arrows with braille dots.
+
+        If two arrows cross a cell, it gets all dots and the later arrow's colour.
+        """
         cells: dict[tuple[int, int], tuple[int, str]] = {}
         signs: list[tuple[int, int, str, str]] = []
         columns, now = self.plan.columns, self.now_row
@@ -233,7 +238,7 @@ class Diagram:
                 )
 
     def can_be_seen(self, arrow: Arrow) -> bool:
-        """Whether an arrow may touch the rows that are shown."""
+        """Return whether an arrow can cross the visible rows."""
         rows, seen = self.rows, self.visible
         if not seen:
             return False
@@ -242,14 +247,14 @@ class Diagram:
         return (starts is None or starts <= last) and (arrow.ends is None or arrow.ends >= first)
 
     def put(self, x: int, y: int, letter: str, ink: str, attributes: int = 0) -> None:
-        """One narrow letter on a cell of one colour: `Canvas.text` for the hundreds of cells of lines."""
+        """Write one narrow character, and keep the cell's background. This is faster than `Canvas.text`."""
         canvas = self.canvas
         if 0 <= x < canvas.width:
             row = canvas.rows[y]
             row[x] = (letter, ink, row[x][2], attributes)
 
     def arrow_colour(self, arrow: Arrow) -> str:
-        """Its term's colour; bright on the causal path of the cursor."""
+        """Return the colour of the message's term. Make it stronger for a cause or effect of the current event."""
         term = None if arrow.message is None else arrow.message.term
         colour = self.theme.muted if term is None or term is UNKNOWN else term_colour(term)
         places = [self.places.row_of(at) for at in (arrow.sent, arrow.ends) if at is not None]
@@ -281,18 +286,18 @@ class Diagram:
             self.sentence(y, *said, place, here, extra)
 
     def words(self, moment: Moment) -> Words:
-        """Return the texts of a moment, from the cache if possible."""
+        """Return the texts for the row of `moment`, from the cache if possible."""
         found = self.known.get(moment.first)
         if found is None:
             found = self.known[moment.first] = words_of(moment)
         return found
 
     def relation_at(self, place: int) -> Relation:
-        """A row's relation to the cursor."""
+        """Return how a row relates to the current event, for example as its cause."""
         return relation_of(self.relations, self.rows[place].moment)
 
     def paint_mark(self, place: int, relation: Relation, extra: int) -> None:
-        """The mark on the lane, the term where it changes, and the few words."""
+        """Draw a row's symbol on the line of its node. Add the term if it has changed, and the short labels."""
         theme, plan = self.theme, self.plan
         row, y = self.rows[place], self.y(place)
         name = str(row.moment.lane)
@@ -314,7 +319,7 @@ class Diagram:
             self.write(at, y, words_that_fit(words.few, left), left, ink, extra | bold)
 
     def measure(self, place: int) -> None:
-        """Note which columns the mark of a row and its words will take."""
+        """Store which columns a row's symbol and labels will use, so that the ✕ of a lost message can avoid them."""
         moment, term = self.rows[place].moment, self.new_term(place)
         if moment.lane in self.plan.columns:
             at, left = self.words_at(place)
@@ -325,7 +330,7 @@ class Diagram:
             self.places.written[place] = range(min(x, at) - 1, max(x + 2, at + chip + cell_len(said) + 1))
 
     def words_at(self, place: int) -> tuple[int, int]:
-        """Where the words beside a mark begin, and how much room they have."""
+        """Return the first column and the available width for the labels beside a row's symbol."""
         aside = 2 if place in self.aside else 0
         moment, term = self.rows[place].moment, self.new_term(place)
         x, few = self.plan.columns[str(moment.lane)], self.words(moment).few
@@ -336,11 +341,11 @@ class Diagram:
             if at + needed <= (self.plan.sentences or self.canvas.width + 1) - 1:
                 return at, needed
             if x - 3 - needed > min(self.plan.columns.values()):
-                return x - 3 - needed, needed  # the head of an arrow needs the cells beside the mark
+                return x - 3 - needed, needed  # An arrowhead needs the cells beside the symbol.
         return at, room
 
     def new_term(self, place: int) -> int | None:
-        """Return the term of a row's lane, if it has just changed and there is room to show it."""
+        """Return the term of the row's node, if the term has just changed and fits. Otherwise return None."""
         row = self.rows[place]
         name = str(row.moment.lane)
         term = row.states.get(name, ABSENT).term
@@ -348,7 +353,7 @@ class Diagram:
         return None if term is None or term == earlier.term or self.plan.room < len(str(term)) + 7 else term
 
     def rows_with_open_ends(self) -> set[int]:
-        """Return the rows with a ? right of the mark, for a message whose other end is unknown."""
+        """Return the rows that need a "?" to the right of their symbol. It marks a message with an unknown end."""
         found, columns = set(), self.plan.columns
         for arrow in self.arrows:
             source, target = columns.get(arrow.source, 0), columns.get(arrow.target, 0)
@@ -359,7 +364,7 @@ class Diagram:
         return found
 
     def paint_across(self, place: int, extra: int) -> None:
-        """Draw an event of the whole cluster as a line across all lanes."""
+        """Draw an event of the whole cluster, such as a partition, as a horizontal line across all nodes."""
         row, y, theme = self.rows[place], self.y(place), self.theme
         columns = self.plan.columns.values()
         if not columns:
@@ -377,7 +382,7 @@ class Diagram:
         for x, row, label in self.losses:
             if row not in self.visible:
                 continue
-            # Paint it again, so that nothing hides a loss.
+            # Draw the ✕ again, because a label can have covered it.
             self.canvas.text(x, self.y(row), "✕", self.theme.bad_text, "", BOLD | self.faint(row > self.now_row))
             letters = [cell[0] for cell in self.canvas.rows[self.y(row)]]
             free = next((at for at in range(x + 1, len(letters)) if not is_line(letters[at])), len(letters))
@@ -385,7 +390,7 @@ class Diagram:
                 self.write(x + 1, self.y(row), f" {label}", free - x - 2, self.theme.muted)
 
     def write(self, x: int, y: int, text: str, room: int, ink: str, attributes: int = 0) -> None:
-        """Write words over lines, with a space between the words and a line."""
+        """Write a text over the arrows. If an arrow follows the text directly, put a space between them."""
         said = fit(text, room)
         after = self.canvas.rows[y][x + cell_len(said) : x + cell_len(said) + 1]
         self.canvas.text(x, y, f"{said} " if said and after and is_line(after[0][0]) else said, ink, "", attributes)
@@ -398,17 +403,17 @@ class Diagram:
 
 
 def is_line(letter: str) -> bool:
-    """Whether a cell holds nothing but a piece of a line between lanes."""
+    """Return whether a character is a space or a piece of an arrow."""
     return letter == " " or "\u2800" <= letter <= "\u28ff"
 
 
 def _room_for(words: list[str], room: int) -> int:
-    """Return the room, with the blank before the next lane if the first word needs just that cell."""
+    """Return `room`, or `room + 1` if the first label needs exactly one more cell."""
     return room + 1 if words and cell_len(words[0]) == room + 1 else room
 
 
 def words_that_fit(words: list[str], room: int) -> str:
-    """Return as many words as fit. Cut the first one if it is too long."""
+    """Join as many labels as fit into `room` cells. Cut the first label if it is too long."""
     said = fit(words[0], room) if words else ""
     for more in words[1:]:
         if cell_len(said) + cell_len(more) + 3 <= room:
@@ -417,6 +422,6 @@ def words_that_fit(words: list[str], room: int) -> str:
 
 
 def not_shown(missing: list[str]) -> str:
-    """Say that some lanes don't fit, and what to do."""
+    """Return a message that names the nodes that don't fit into the window."""
     names = ", ".join(missing) if len(missing) <= 2 else f"{missing[0]} … {missing[-1]}"
     return tr("{names} not shown: use a wider window", names=names)

@@ -1,4 +1,4 @@
-"""Compute arrows as braille dots. Each goes straight from the sender's row to the receiver's row."""
+"""Computes the braille dots for the arrows of messages. An arrow goes straight from the sender to the receiver."""
 
 from __future__ import annotations
 
@@ -17,15 +17,16 @@ if TYPE_CHECKING:
     from raftlab.view.space_time.window import Row
 
 _BRAILLE: Final = (0x01, 0x02, 0x04, 0x40), (0x08, 0x10, 0x20, 0x80)
-"""The bits of a braille cell's dots: left column from the top, right column from the top."""
+"""The bit for each dot of a braille character, as `_BRAILLE[column][row]`."""
 _LOST_AT: Final = (0.62, 0.5, 0.75, 0.38, 0.87, 0.25)
-"""The parts of its way where a lost arrow can end. It takes the first where ✕ covers no words."""
+"""Where the arrow of a lost message can end, as fractions of its length. The first place without text is used."""
 
 
 class Way(Struct, frozen=True):
-    """A stretch of line from (column, row) to (column, row), whether it is broken, and signs at (column, row).
+    """A straight line from `start` to `end`, both given as (column, row). A `broken` line is dashed.
 
-    Row 0 is the window's first row. Rows outside it are negative, or after the last.
+    Each item of `signs` is (column, row, symbol). Row 0 is the first row of the layout. A line can begin or end outside
+    the layout.
     """
 
     start: tuple[int, int]
@@ -34,14 +35,14 @@ class Way(Struct, frozen=True):
     signs: tuple[tuple[int, int, str], ...]
 
     def cells(self) -> Iterable[tuple[int, int, int]]:
-        """Column, row and braille dots of each cell that the line passes through."""
+        """Yield the column, the row and the braille dots of each cell that the line crosses."""
         (x, y), (to_x, to_y) = self.start, self.end
         for across, down, dots in _dots(to_x - x, to_y - y):
             yield x + across, y + down, (dots & 0b01010101 or dots) if self.broken else dots
 
 
 def arrow_way(arrow: Arrow, places: Places, columns: Mapping[str, int]) -> Way | None:
-    """How to draw an arrow; None where one of its lanes, or both of its rows, aren't there."""
+    """Return the line for a message. Return None if it can't be drawn, for example because a node is not shown."""
     source, target = columns.get(arrow.source), columns.get(arrow.target)
     if source is None or target is None or source == target:
         return None
@@ -54,16 +55,16 @@ def arrow_way(arrow: Arrow, places: Places, columns: Mapping[str, int]) -> Way |
         ends = ends if sent is None else max(ends, sent + 1)
         at = _free(left, reached, places.written.get(ends, range(0)))
         return Way((left, ends - 1 if sent is None else sent), (at, ends), False, ((at, ends, "✕"),))
-    if arrow.fate is Fate.UNSENT and arrow.ends is not None:  # a short broken line that comes to the lane
+    if arrow.fate is Fate.UNSENT and arrow.ends is not None:  # A short dashed line ends at the receiver.
         ends, stub = places.row_of(arrow.ends), _stub(target, source)
         signs = (reached - step * stub, ends, "?"), (reached, ends, head)
         return Way((reached - step * (stub - 1), ends), (reached, ends), True, signs)
     if sent is None:
         return None
-    if arrow.fate is Fate.UNSEEN:  # a short broken line that leaves the lane
+    if arrow.fate is Fate.UNSEEN:  # A short dashed line starts at the sender.
         stub = _stub(source, target)
         return Way((left, sent), (left + step * (stub - 1), sent), True, ((left + step * stub, sent, "?"),))
-    # An arrow that arrives after the window leaves at the bottom.
+    # If the message arrives after the last row, its arrow leaves the diagram at the bottom.
     ends = places.beyond if arrow.ends is None else places.row_of(arrow.ends)
     before_head = reached - step
     far = before_head if step * (before_head - left) >= 0 else left
@@ -71,7 +72,7 @@ def arrow_way(arrow: Arrow, places: Places, columns: Mapping[str, int]) -> Way |
 
 
 class Places:
-    """The row of each position. `written` has the columns that a row's mark and words use."""
+    """Finds the row of an event. `written` maps a row to the columns that its symbol and labels use."""
 
     def __init__(self, rows: Sequence[Row]) -> None:
         self._firsts = [row.moment.first for row in rows]
@@ -79,28 +80,31 @@ class Places:
         self.written: dict[int, range] = {}
 
     def row_near(self, position: int) -> int:
-        """Return the row of an event's moment, or else of the last moment before it."""
+        """Return the row that has the event. If the event is hidden, return the last row before it."""
         return bisect_right(self._firsts, position) - 1
 
     def row_of(self, position: int) -> int:
-        """Return the row of an event, or -2 (not visible) if it is before the window."""
+        """Return the row of an event. If the event comes before the first row, return -2, which is never visible."""
         return -2 if position < self._firsts[0] else self.row_near(position)
 
 
 def _stub(lane: int, other: int) -> int:
-    """Return the length of a dashed line from its known lane. On the right, words need the room."""
+    """Return the length of the dashed line for a message with one unknown end.
+
+    `lane` is the column of the known end. A line to the right is short, because the labels need that room.
+    """
     return 1 if other > lane else max(2, min(6, (lane - other) // 3))
 
 
 def _free(left: int, reached: int, taken: range) -> int:
-    """Where on its way an arrow may end."""
+    """Return the column where the arrow of a lost message ends. Avoid the columns in `taken` if possible."""
     places = [round(left + (reached - left) * part) for part in _LOST_AT]
     return next((at for at in places if at not in taken), places[0])
 
 
 @lru_cache(maxsize=4096)
 def _dots(across: int, down: int) -> tuple[tuple[int, int, int], ...]:
-    """Return the dots between the centres of two cells. Most pictures repeat the same lines."""
+    """Return (column, row, dots) for each cell on a line that goes `across` columns and `down` rows."""
     found: dict[tuple[int, int], int] = {}
     steps = max(1, 2 * abs(across), 4 * abs(down))
     for step in range(steps + 1):

@@ -1,4 +1,4 @@
-"""Starting the terminal app: each function shows one screen until the person leaves."""
+"""Functions that make a screen, or start the terminal app with one. The app runs until the user leaves."""
 
 from __future__ import annotations
 
@@ -35,7 +35,7 @@ def debug_traces(opened: Opened, paths: Sequence[str], following: Following | No
 
 
 def debug_screen(opened: Opened, paths: Sequence[str], following: Following | None = None) -> DebugScreen:
-    """The debugger's screen for a trace; with `following`, for one that grows."""
+    """Return the debugger's screen for a trace. Pass `following` if the trace still grows."""
     from raftlab.session.notes import Notes
     from raftlab.tui.debug import DebugScreen
 
@@ -66,7 +66,7 @@ def watch_etcd(live: LiveEtcd, save: Callable[[], None]) -> None:
 
 
 def follow_etcd(following: Following, unseen: Sequence[str], save: Callable[[], None]) -> None:
-    """Show the debugger at the newest event of a running cluster, and say what raftlab can't see."""
+    """Show the debugger at the newest event of a running cluster. The sentences in `unseen` appear as a notice."""
     from raftlab.tui.debug import DebugScreen
 
     def first() -> DebugScreen:
@@ -80,16 +80,16 @@ def follow_etcd(following: Following, unseen: Sequence[str], save: Callable[[], 
 
 
 def home_screen() -> None:
-    """The home screen."""
+    """Show the home screen until the user leaves."""
     from raftlab.tui.home import HomeScreen
 
     require_size("raftlab")
-    screen = HomeScreen()  # a mistake in a teacher's course is reported before the screen opens
+    screen = HomeScreen()  # This reports a mistake in a teacher's course before the app starts.
     _run(lambda: screen)
 
 
 def break_raft(name: str) -> None:
-    """Show the Break Raft room. Raise RaftlabError if it has nothing with this name."""
+    """Show the screen "Break Raft". Raise RaftlabError if `name` is unknown."""
     from raftlab.session.room import Room
     from raftlab.tui.room import RoomScreen
 
@@ -99,7 +99,7 @@ def break_raft(name: str) -> None:
 
 
 def learn_screen(name: str) -> LearnScreen:
-    """A lesson's screen, where the learner left it.
+    """Return the screen of a lesson, at the step where the learner left it.
 
     Raises:
         LessonError: there is no such lesson, or its files have mistakes.
@@ -114,7 +114,7 @@ def learn_screen(name: str) -> LearnScreen:
 
 
 def learn(name: str) -> None:
-    """A lesson, until the learner leaves.
+    """Show a lesson until the learner leaves.
 
     Raises:
         LessonError: there is no such lesson, or its files have mistakes.
@@ -125,7 +125,7 @@ def learn(name: str) -> None:
 
 
 def _run(first: Callable[[], Screen[None]], save: Callable[[], None] = lambda: None) -> None:
-    """Show a screen until the person leaves. If the terminal closes, call `save` and end the process.
+    """Show a screen until the user leaves. If the terminal closes, call `save` and end the process.
 
     Raises:
         RaftlabError: somebody overwrote the open trace file, a run was too long, or notes are not saved.

@@ -1,4 +1,4 @@
-"""What differs between any two positions: node by node, and which log entries came, went, or were overwritten."""
+"""Lists the differences between two states of a cluster: in the nodes, their logs and the network."""
 
 from __future__ import annotations
 
@@ -23,11 +23,11 @@ if TYPE_CHECKING:
     from raftlab.core.model import Cluster, Node
 
 _FEW: Final = 4
-"""Up to this many neighbouring entries with the same change get a line each."""
+"""If more neighbouring entries than this have the same kind of change, they share one line."""
 
 
 class EntryChange(Struct, frozen=True):
-    """How the entry at an index differs; None: it isn't there."""
+    """The old and the new entry at one index. None means that the log has no entry there."""
 
     index: int
     old: Entry | None
@@ -35,7 +35,10 @@ class EntryChange(Struct, frozen=True):
 
     @property
     def fate(self) -> tuple[str, int | None, int | None]:
-        """The kind of change. Neighbours of the same kind are grouped."""
+        """The kind of change, the old term and the new term.
+
+        Neighbouring changes are grouped if all three are equal.
+        """
         words = "added" if self.old is None else "removed" if self.new is None else "overwritten"
         return words, None if self.old is None else self.old.term, None if self.new is None else self.new.term
 
@@ -63,7 +66,7 @@ def _last(log: Log) -> int:
 
 
 def entry_lines(changes: list[EntryChange]) -> list[Line]:
-    """Return the changes as lines, in groups."""
+    """Return a line for each change. A long series of similar changes gets only one line."""
     found: list[Line] = []
     for run in _runs(changes):
         if len(run) <= _FEW:
@@ -105,7 +108,7 @@ def _text(entry: Entry | None) -> str:
 
 
 def node_lines(old: Node | None, new: Node) -> list[Line]:
-    """Return the differences of one node, if any."""
+    """Return lines with the differences between two states of a node. The list is empty if nothing differs."""
     was, now = (node_facts(old) if old is not None else {}), node_facts(new)
     fields = [field for field in dict.fromkeys([*now, *was]) if was.get(field) != now.get(field)]
     width = max(map(cell_len, fields), default=0)

@@ -1,4 +1,4 @@
-"""The text beside a lesson's picture: what the step says, its question and options, and what the tutor answers."""
+"""Makes the text of a lesson step: the explanation, the question, the options and the tutor's reply."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ if TYPE_CHECKING:
 
 
 def step_lines(controls: LessonControls) -> list[Line]:
-    """Return what a step says and asks."""
+    """Return the step's text, its question or goal, and the options for the answer."""
     lines = prose(controls.play.text)
     if controls.goal:
         lines += [(), *prose(controls.goal, attributes=BOLD)]
@@ -27,7 +27,7 @@ def step_lines(controls: LessonControls) -> list[Line]:
 
 
 def reply_lines(controls: LessonControls) -> list[Line]:
-    """Return the hints, what the tutor says, and the answer to the last key."""
+    """Return the lines below the question: the hints, the tutor's reply, and a remark about the last key."""
     lines: list[Line] = []
     for hint in controls.hints:
         lines += [(), *prose(hint, "muted")]
@@ -46,10 +46,10 @@ def reply_lines(controls: LessonControls) -> list[Line]:
 
 
 def _last_words(play: LessonPlay) -> str:
-    """Return what comes after a lesson."""
+    """Return the text at the end of a lesson. It names the next lesson, if there is one."""
     if play.lesson.exam:
         return tr("**The exam is done.** `e` writes a report for your teacher, and `enter` closes the exam.")
-    with suppress(LessonError):  # the key that leads on reports a mistake in the course
+    with suppress(LessonError):  # The learner sees this error after pressing enter.
         if following := lesson_after(play.lesson.name):
             return tr(
                 "**This lesson is done.** `enter` opens lesson {number}: {title}",
@@ -60,7 +60,7 @@ def _last_words(play: LessonPlay) -> str:
 
 
 def _answers(controls: LessonControls) -> list[Line]:
-    """Return the options, or the number that is typed. After a prediction, the right option is marked, too."""
+    """Return the options, or the field for a number. When the right option is known, mark it."""
     play = controls.play
     if play.asks_number:
         return [(), *(row for line in play.form(controls.typed) for row in prose(line) or [()])]

@@ -1,4 +1,4 @@
-"""Check before the start that there is a terminal, and that it is large enough."""
+"""Checks that there is a terminal and that it is large enough, before the app starts."""
 
 from __future__ import annotations
 
@@ -17,25 +17,21 @@ LEAST: Final = (80, 24)
 
 
 def has_terminal() -> bool:
-    """Whether a person can see and type."""
+    """Return whether both the input and the output are connected to a terminal."""
     return has_drawing() and sys.__stdin__ is not None and sys.__stdin__.isatty()
 
 
 def has_drawing() -> bool:
-    """Whether there is a terminal to draw on, wherever standard input comes from."""
+    """Return whether the output goes to a terminal. Standard input doesn't matter here."""
     streams = (sys.__stdout__, sys.__stderr__)
     return os.environ.get("TERM") != "dumb" and all(stream is not None and stream.isatty() for stream in streams)
 
 
 def require_terminal(command: str, instead: str) -> None:
-    """Refuse to start without a terminal, or in one that is too small.
+    """Raise RaftlabError if there is no terminal, or if the terminal is too small.
 
-    Args:
-        command: what was asked for, as in "raftlab debug".
-        instead: what does the same without one, as a sentence.
-
-    Raises:
-        RaftlabError: what is missing.
+    The message names `command`, such as "raftlab debug". `instead` is a sentence that says what to do without a
+    terminal.
     """
     if not has_terminal():
         raise RaftlabError(tr("{command} needs a terminal. {instead}", command=command, instead=instead))
@@ -43,11 +39,7 @@ def require_terminal(command: str, instead: str) -> None:
 
 
 def require_size(command: str) -> None:
-    """Refuse a terminal that is too small.
-
-    Raises:
-        RaftlabError: how large it is, and how large it has to be.
-    """
+    """Raise RaftlabError if the terminal is too small for `command`."""
     try:
         size = os.get_terminal_size(2)
     except OSError:
@@ -67,7 +59,7 @@ def require_size(command: str) -> None:
 
 
 def accept_every_byte() -> None:
-    """Let textual read bytes that aren't UTF-8 as "�". Old terminals send them for a click beyond column 95.
+    """Let Textual read bytes that aren't UTF-8 as "�". Old terminals send such bytes for a click beyond column 95.
 
     Textual has no setting for this, so its keyboard thread gets another decoder.
     """
@@ -78,7 +70,7 @@ def accept_every_byte() -> None:
 
 
 def take_keys_from_terminal() -> None:
-    """After a trace was read from standard input: keys come from the terminal itself."""
+    """Connect standard input to the terminal, so that keys work after a trace was read from a pipe."""
     if sys.__stdin__ is not None and not sys.__stdin__.isatty():
         try:
             terminal = os.open("/dev/tty", os.O_RDWR)

@@ -1,4 +1,4 @@
-"""Show a run beat by beat. The user's actions change what follows."""
+"""The screen that animates a run step by step. The user's actions change what happens next."""
 
 from __future__ import annotations
 
@@ -26,12 +26,12 @@ if TYPE_CHECKING:
 
 
 class WatchScreen(Acting):
-    """Plays a story. At its end, the cluster runs on."""
+    """Plays the animation of a run. After the last step, the user can let the simulation continue."""
 
     BINDINGS: ClassVar[list[BindingType]] = [
         shown("right,enter,pagedown", "next", tr_as("key", "next"), tr("play the next step"), display="→"),
         shown("left,pageup", "back", tr_as("key", "back"), tr("go to the previous step"), display="←"),
-        shown("space", "play", tr_as("key", "play"), tr("play the story, or stop it")),
+        shown("space", "play", tr_as("key", "play"), tr("play, or stop")),
         *Acting.BINDINGS,
         shown("u", "undo", tr_as("key", "undo"), tr("undo your last action")),
         hidden("home", "end(0)", tr("go to the beginning")),
@@ -66,18 +66,18 @@ class WatchScreen(Acting):
         self.player.finish()
 
     def update_views(self) -> None:
-        """Show the story where it is."""
-        if self.is_mounted and self.children and self.display:  # else it is not there yet, or closed
+        """Redraw the screen for the current step."""
+        if self.is_mounted and self.children and self.display:  # Otherwise the screen isn't open.
             label = modified_label(variants_of(self.timeline(), self.cluster()))
             note = tr("now you decide what happens") if self.player.has_acted else ""
             self.query_one(TitleLine).show(self._title, "", note, "", label)
             self.query_one(SceneView).follow()
             self.query_one(KeyLine).redraw()
 
-    # -- the story --------------------------------------------------------------------------------------------------
+    # -- playing ----------------------------------------------------------------------------------------------------
 
     def action_next(self) -> None:
-        """Play the next beat. After the last one, continue the simulation."""
+        """Play the next step. After the last step, continue the simulation if that is possible."""
         if not self.player.next():
             if self.player.can_act:
                 self.player.act(None)
@@ -126,7 +126,10 @@ class WatchScreen(Acting):
         self.update_views()
 
     def key_words(self, action: str) -> str | None:
-        """Say what a key does now, where that changes."""
+        """Return the current label for the key of `action`.
+
+        Return "" for the default label, or None to hide the key.
+        """
         if action.startswith("ask_for"):
-            return None  # the foot is full, and `m` lists them
+            return None  # The last line has no room for these keys. The menu `m` lists their actions.
         return tr_as("key", "stop") if action == "play" and self.player.playing else ""

@@ -1,1 +1,1 @@
-"""raftlab in the browser. Python makes every page, with all its words. JavaScript only paints it and reports clicks."""
+"""raftlab in the browser. Python makes every page. JavaScript only shows the page, and reports clicks and keys."""

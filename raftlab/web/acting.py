@@ -1,4 +1,4 @@
-"""Lets a reader do something to a cluster: with a click on a node or a link, or with buttons that ask the rest."""
+"""Lets the reader change a cluster, with buttons or with a click on a node or a link."""
 
 from __future__ import annotations
 
@@ -27,7 +27,7 @@ _BUTTONS: Final = (
     ("partition", "/", tr("Cut the network"), Menus.cut),
     ("heal", "x", tr("Repair the network"), Menus.heal),
 )
-"""The word of a command, its key in the terminal, its button, and its questions."""
+"""Each row has a command's name, its key, the label of its button, and the function that opens its menu."""
 _KEYS: Final = {"timer": "e", "link": "l", "set": "o"}
 _WAYS: Final = {
     None: tr("Method: as usual"),
@@ -37,13 +37,10 @@ _WAYS: Final = {
 
 
 class Acting:
-    """A page shows `picture` and `view`. When its cluster moves on, the page calls `close`.
+    """The controls that change a cluster. A page shows `picture` and `view`, and calls `close` after each change.
 
-    Args:
-        cluster: returns the cluster as it is shown.
-        give: carries out a command, or raises a RaftlabError.
-        hold: stops the picture while the reader chooses.
-        step: returns the step of a lesson. Then only the commands of this step are offered.
+    `cluster` returns the state that is shown. `give` runs a command, or raises a RaftlabError. `hold` pauses the
+    animation while the reader chooses. In a lesson, `step` returns the current step, which limits the commands.
     """
 
     def __init__(
@@ -58,7 +55,7 @@ class Acting:
         self._asked = 0
 
     def close(self) -> None:
-        """Close the open question."""
+        """Close the open dialog."""
         self.question = None
 
     # -- what `Menus` needs -------------------------------------------------------------------------------------------
@@ -121,13 +118,13 @@ class Acting:
     # -- buttons and questions ----------------------------------------------------------------------------------------
 
     def view(self, *more: Child) -> Element:
-        """Return the buttons, `more` buttons of the page, and the open question."""
+        """Return the buttons for the commands, the page's own buttons in `more`, and the open dialog."""
         buttons = [button(label, partial(self._begin, it), data_keys=key) for key, label, it in self._buttons()]
         row = tag("div.row", buttons, more, role="group", aria_label=tr("Change the cluster"))
         return tag("div.acting", bool(row.children) and row, self._dialog())
 
     def has_own_keys(self) -> bool:
-        """Return whether an action with a key in the terminal gets its own button."""
+        """Return whether the actions in `_KEYS` get their own buttons, instead of a place in the menu "More"."""
         return self._step is not None
 
     def _buttons(self) -> Iterator[tuple[str | None, str, Callable[[Menus], None]]]:
@@ -138,7 +135,7 @@ class Acting:
             is_paused = any(node.status is PAUSED for node in self.cluster().nodes.values())
             yield "z", tr("Let a node run again") if is_paused else tr("Pause a node"), Menus.pause
         actions = [name for name, action in ACTIONS.items() if self.offers(action.word)]
-        # The text of a lesson names the keys of the terminal. There, all actions without a key share `m`.
+        # Lesson texts name the keys of the terminal app. So, as in that app, `m` opens all actions without a key.
         others = [it for it in actions if it not in _KEYS or not self.has_own_keys()]
         for name in actions:
             if name not in others or len(others) == 1:
@@ -206,7 +203,7 @@ class Acting:
 
 
 def dialog(title: str, close: Callable[[], object], *body: Child, id: str) -> Element:
-    """Return a box above the page. While it is open, only its own keys work."""
+    """Return a dialog that covers a part of the page. While it is open, only its own keys work."""
     top = tag(
         "div.top", tag("b", title), tag("button", "×", on_click=close, data_keys="escape", aria_label=tr("Close"))
     )

@@ -13,7 +13,7 @@ from raftlab.web.prose import inline
 
 
 class Answers:
-    """The options of a question. The kinds below have sentences to put in order, or fields for numbers."""
+    """Shows the options of a question as buttons. Subclasses handle questions about an order or about numbers."""
 
     def __init__(self, controls: LessonControls) -> None:
         self._controls, step = controls, controls.play.step
@@ -21,7 +21,7 @@ class Answers:
         self._labels = [words[name] for name in step.parts] if isinstance(step, AskStep) else []
 
     def view(self) -> Iterator[Child]:
-        """Yield the rows."""
+        """Yield the buttons or fields for the answer."""
         reply = self._controls.reply()
         for number, (label, is_chosen, is_right) in enumerate(self._controls.options(), 1):
             look, note = (
@@ -34,7 +34,7 @@ class Answers:
             yield self._option(number, label, note, look, is_chosen=is_chosen)
 
     def check(self) -> None:
-        """Give the answer, or say what is missing."""
+        """Submit the learner's answer. If the answer is incomplete, point out what is missing."""
         self._controls.enter()
 
     def _choose(self, number: int) -> None:
@@ -49,7 +49,7 @@ class Answers:
 
 
 class Order(Answers):
-    """A click puts a sentence at the end of the learner's order. A second click takes it out again."""
+    """Lets the learner put sentences in order. A click appends a sentence, and a second click removes it."""
 
     def view(self) -> Iterator[Child]:
         left = dict(enumerate(self._labels, 1))
@@ -78,7 +78,7 @@ class Order(Answers):
 
 
 class Numbers(Answers):
-    """One field for each number."""
+    """Shows a text field for each number that the question asks for."""
 
     def __init__(self, controls: LessonControls) -> None:
         super().__init__(controls)
@@ -106,5 +106,5 @@ class Numbers(Answers):
 
 
 def answers_of(controls: LessonControls) -> Answers:
-    """Return the empty answer for the step that is shown."""
+    """Return new controls for the answer to the current step."""
     return (Order if controls.play.kind == "order" else Numbers if controls.play.asks_number else Answers)(controls)

@@ -1,4 +1,4 @@
-"""Builds the site: `python -m raftlab.web.build site`. Parts from others are pinned, checked, and kept in a cache."""
+"""Builds the site: `python -m raftlab.web.build site`. Each download has a fixed checksum, and is cached."""
 
 # not for people: only developers build the site
 
@@ -49,10 +49,10 @@ _AT_THE_TOP: Final = ("index.html", "licences.txt", "logo-16.svg", "logo-wide.sv
 
 
 def build(out: Path) -> None:
-    """Write the site into a folder. An older site there is replaced, and other files beside it stay.
+    """Write the site into the folder `out`. Replace an older site there, but keep all other files.
 
     Raises:
-        RaftlabError: the folder has files but no site, or a part can't be loaded.
+        RaftlabError: the folder has files but no site, a download fails, or Node.js is missing.
     """
     old_versions = [it.parent for it in out.glob("[0-9a-f]" * 12 + "/pyodide.js")]
     if out.is_file() or (any(out.glob("*")) and not old_versions):
@@ -86,7 +86,7 @@ def _write_static(parts: Path) -> None:
 
 
 def _write_languages(parts: Path) -> None:
-    """Write the recordings and the catalog of each language, and add its texts to index.html."""
+    """Write the recorded pages and the translations for each language. Also translate the texts in index.html."""
     page = (parts / "index.html").read_text("utf-8").replace("LANGUAGES", " ".join(LANGUAGES))
     for language in LANGUAGES:
         if language == LANGUAGE:
@@ -107,7 +107,7 @@ def _colours(theme: Theme) -> str:
 
 
 def _write_python(parts: Path, library: Path) -> None:
-    """Write Python itself, and raftlab with its libraries in packs."""
+    """Write Pyodide (Python for the browser), and the compiled modules of raftlab and its libraries."""
     with tarfile.open(fileobj=io.BytesIO(_fetch(*PYODIDE))) as tar:
         pyodide = {Path(it.name).name: file.read() for it in tar if (file := tar.extractfile(it))}
     for name in ("pyodide.mjs", "pyodide.asm.mjs", "pyodide.asm.wasm", "python_stdlib.zip"):
@@ -126,7 +126,7 @@ def _write_python(parts: Path, library: Path) -> None:
     subprocess.run([_node(), _HERE / "packing.mjs", parts, library, _CACHE / PYODIDE[1][:12]], check=True)
     for name in ("pyodide.asm.wasm", "python_stdlib.zip", "pyodide-lock.json"):
         (parts / name).unlink()
-    # Many web hosts don't compress. The name doesn't end in .gz, because other hosts would unpack such a file.
+    # We compress these files, because many web hosts don't. We avoid ".gz", because some hosts unpack such files.
     msgspec = next(library.glob("msgspec/*.so"))
     for name, code in (("python.bin", pyodide["pyodide.asm.wasm"]), ("msgspec.bin", msgspec.read_bytes())):
         (parts / name).write_bytes(gzip.compress(code, 6, mtime=0))
@@ -138,7 +138,7 @@ def _write_python(parts: Path, library: Path) -> None:
 
 
 def _node() -> str:
-    """Return the path of Node.js. Playwright's comes first, because the system's can be too old."""
+    """Return the path of Node.js. Prefer the copy in Playwright, because the system's copy can be too old."""
     playwright = util.find_spec("playwright")
     driver = Path(playwright.origin).with_name("driver") if playwright and playwright.origin else None
     if found := shutil.which("node", path=driver) or shutil.which("node"):
@@ -147,7 +147,7 @@ def _node() -> str:
 
 
 def _write_licences(parts: Path, library: Path) -> None:
-    """Add the texts of the licences to the list of parts."""
+    """Append the full text of each licence to licences.txt."""
     found = {"msgspec": next(library.glob("msgspec-*/licenses/LICENSE"))}
     found["Python"] = Path(sysconfig.get_path("stdlib"), "LICENSE.txt")
     for name in ("raftlab", "PyYAML"):

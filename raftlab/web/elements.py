@@ -1,4 +1,4 @@
-"""The elements that pages are made of. Text stays text, so nothing from a file or a link can become HTML."""
+"""The elements that pages are made of. Text is never parsed as HTML, so a file or a link can't inject code."""
 
 from __future__ import annotations
 
@@ -22,12 +22,12 @@ class Element(Struct):
 
     @property
     def text(self) -> str:
-        """All words inside the element."""
+        """The text of the element and of all its children."""
         return "".join(child if isinstance(child, str) else child.text for child in self.children)
 
     @property
     def label(self) -> str:
-        """What a screen reader calls the element."""
+        """The name that a screen reader says for the element."""
         return str(self.attributes.get("aria-label") or self.text)
 
     def walk(self) -> Iterator[Element]:
@@ -39,18 +39,20 @@ class Element(Struct):
 
 
 def tag(name: str, /, *children: Child, **attributes: Any) -> Element:
-    """Return an element: `tag("p.muted", "Hello", aria_live="polite")`. None and False are left out.
+    """Return an element, as in `tag("p.muted", "Hello", aria_live="polite")`. Skip values that are None or False.
 
-    Some attributes are ours:
-        on_click(), on_input(text), on_enter(text), on_point(x, y), on_files(paths): what happens when a person uses the
-            element. x and y are between 0 and 1.
-        data_keys: keys that click the element, such as "n pagedown".
-        data_focus: the element gets the focus when it appears, and when this value changes.
-        data_reveal: in the same way, the element scrolls into view.
-        data_centre: the same for a row of a list. Only the list scrolls, not the page.
-        data_opens_in_place: the page doesn't scroll to the element when it first appears.
-        data_clicker: a key that is held counts once, and the full screen ends with this page.
-        data_copy, data_fullscreen, data_restart: a click copies this text, fills the screen, or stops a long task.
+    raftlab adds these attributes to those of HTML:
+        on_click(), on_input(text), on_enter(text), on_point(x, y), on_files(paths): These functions handle the reader's
+            input. x and y are between 0 and 1.
+        data_keys: These keys click the element, for example "n pagedown".
+        data_focus: The element gets the focus when it appears, and when this value changes.
+        data_reveal: The page scrolls to the element when it appears, and when this value changes.
+        data_centre: This works like data_reveal, but only the list around the element scrolls.
+        data_opens_in_place: The page doesn't scroll to the element when it first appears.
+        data_clicker: A held key counts only once. The full-screen mode ends when the reader leaves this page.
+        data_copy: A click copies this text.
+        data_fullscreen: A click turns the full-screen mode on or off.
+        data_restart: A click restarts Python, which stops a long task.
     """
     name, *classes = name.split(".")
     found = {key.replace("_", "-"): it for key, it in attributes.items() if it is not None and it is not False}
@@ -68,12 +70,12 @@ def _flat(children: Iterable[Child]) -> Iterator[Element | str]:
 
 
 def marked(text: str) -> list[Child]:
-    """Return a sentence. Parts in backticks are code."""
+    """Split a text into plain parts and `<code>` elements. Backticks mark the code."""
     return [tag("code", part) if place % 2 else part for place, part in enumerate(text.split("`"))]
 
 
 def button(label: str, action: Callable[[], object] | None, *, main: bool = False, **attributes: Any) -> Element:
-    """Return a button. The `main` one is the step that most people take next."""
+    """Return a button. A `main` button is highlighted, because most readers need it next."""
     return tag("button.button.main" if main else "button.button", marked(label), on_click=action, **attributes)
 
 

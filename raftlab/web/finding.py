@@ -1,4 +1,4 @@
-"""The top of a page about a finding: what went wrong, the steps that prove it, and what to do first."""
+"""The diagnosis at the top of a page: what went wrong, the steps that prove it, and what to do first."""
 
 from __future__ import annotations
 
@@ -16,9 +16,8 @@ from raftlab.web.elements import Child, Element, marked, tag
 class Findings:
     """Shows one finding of a diagnosis in full, and the headlines of the others.
 
-    Args:
-        place: returns the file and the line of a step.
-        go: goes to an event. Without it, the steps are only text.
+    `place` returns the file and the line of a step. A click on a step calls `go` with the step's event. If `go` is
+    None, the steps can't be clicked.
     """
 
     def __init__(self, diagnosis: Diagnosis, place: Callable[[Step], str], go: Callable[[int], None] | None) -> None:
@@ -26,7 +25,7 @@ class Findings:
         self.chosen = next(iter(diagnosis.findings), None)
 
     def view(self, position: int = -1) -> Element:
-        """Return the finding. The step at this event is lit."""
+        """Return the chosen finding. Highlight the step whose event is at `position`."""
         finding, diagnosis = self.chosen, self.diagnosis
         if finding is None:
             first, *rest = re.split(r"(?<=\.) |(?<=。)", diagnosis.headline, maxsplit=1)
@@ -60,20 +59,21 @@ class Findings:
 
 
 def headline(text: str) -> Element:
-    """Return a headline. A new one gets the focus, so a screen reader reads it."""
+    """Return a headline. It gets the focus when its text changes, so a screen reader reads it."""
     return tag("h1", _words(text), tabindex=-1, data_focus=text)
 
 
 def command(text: str) -> Element:
     """Return a command for a shell, with a button that copies it."""
-    words = (it if it.isspace() else tag("span", it) for it in re.split(r"(\s+)", text))  # no line ends at a hyphen
+    # Lines must not break at a hyphen.
+    words = (it if it.isspace() else tag("span", it) for it in re.split(r"(\s+)", text))
     return tag("div.command", tag("pre", words), tag("button", tr("Copy"), data_copy=text))
 
 
 def _advice(first: Action, *later: Action) -> Element:
     def then(action: Action) -> Element:
         words = tag("b", tr("Then:")), " ", _words(action.text)
-        # The reason can name a risk, so it is never folded away.
+        # The reason is always visible, because it can warn of a risk.
         said = words, " ", tag("span.muted", _words(action.reason))
         return tag("details", tag("summary", said), command(action.command)) if action.command else tag("p", said)
 

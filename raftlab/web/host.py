@@ -1,4 +1,4 @@
-"""Answers the browser. Each message gets one answer, and the answer has only the parts that have changed."""
+"""Answers the messages from the browser. An answer has only the parts of the page that have changed."""
 
 from __future__ import annotations
 
@@ -16,21 +16,17 @@ from raftlab.web.page import Address, Browser, Page, Problem
 from raftlab.web.pages import PAGES
 
 WORDS_MS: Final = 100
-"""While a picture moves, the words around it are renewed this often."""
+"""During an animation, the text of the page is updated only once in this many milliseconds."""
 
 
 def prepare() -> None:
-    """Import what the home page needs. The browser then keeps Python's memory for later visits."""
+    """Import the modules of the home page. The browser then saves Python's memory, so later visits start faster."""
     import_module("raftlab.web.pages.home")
-    random.seed()  # otherwise, each visit would get the same game
+    random.seed()  # Otherwise the saved memory would give each visit the same random numbers.
 
 
 class Host:
-    """The site of one reader.
-
-    Args:
-        send: gets extra answers during a long task.
-    """
+    """Runs the site in one browser tab. During a long task, it calls `send` with extra answers that show progress."""
 
     def __init__(self, send: Callable[[str], object] = lambda answer: None) -> None:
         self.browser = Browser(show_now=self._show_now, go=self._go)
@@ -64,11 +60,11 @@ class Host:
         match message:
             case {"open": address}:
                 self.page, self._sent = self._open(Address.read(address)), {}
-            case {"dropped": True, "with": [paths]}:  # on a page that takes no files
+            case {"dropped": True, "with": [paths]}:  # The current page has no field for files.
                 self._go("#/debug", paths)
             case {"key": key}:
                 self.page.press(key)
-            case {"action": name, "with": values} if name in self._actions:  # its button can be gone by now
+            case {"action": name, "with": values} if name in self._actions:  # The button can be gone by now.
                 self._actions[name](*values)
 
     def _open(self, address: Address) -> Page:
@@ -109,7 +105,10 @@ class Host:
         return msgspec.json.encode(changed).decode()
 
     def _plain(self, element: Element | str) -> Any:
-        """Return an element as lists. A function is named after its element, so a late click can't hit another one."""
+        """Convert an element into lists for JSON. Replace each function with a name, and store it in `_actions`.
+
+        The name comes from the element's id or label. So a late click can't call the function of a different button.
+        """
         if isinstance(element, str):
             return element
         attributes = dict(element.attributes)

@@ -1,4 +1,4 @@
-"""Explains the signs in the picture of a cluster."""
+"""Explains the symbols in the picture of a cluster."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-// Runs packing.py in the Python of the site. Compiled modules fit only the Python that has compiled them.
+// Runs packing.py in Pyodide, because compiled modules work only in the Python version that compiled them.
 import fs from "node:fs";
 import { pathToFileURL } from "node:url";
 

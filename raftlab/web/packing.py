@@ -1,12 +1,12 @@
-"""Compiles all modules, and sorts them into the packs that `packs.py` reads. The build runs this script in Pyodide.
+"""Compiles all modules, and groups them into packs: files that `packs.py` loads. The build runs this in Pyodide.
 
-The script tries out who needs a module, so nobody has to keep a list:
+The script runs the imports to find out which pack a module belongs to:
 
-    boot    Python needs it to start. This pack is a zip file.
-    start   The home page needs it.
-    pages   Other pages need it. The scenarios are here, too: a list of them reads them all.
-    logs    Only the readers of log files need it.
-    rest    The rest of Python's library.
+    boot    Python needs these modules to start. This pack is a zip file.
+    start   The home page needs these modules.
+    pages   Other pages need these modules. This pack also has the scenario files.
+    logs    Only the code that reads log files needs these modules.
+    rest    This pack has the rest of Python's library.
 """
 
 # not for people: only developers build the site
@@ -57,7 +57,7 @@ packs.install({})
 
 
 def write_packs(booted: Iterable[str]) -> None:
-    """Write all packs. `booted` are the modules that Python has imported by itself."""
+    """Write all packs. `booted` names the modules that Python imported while it started."""
     gc.disable()
     files = {str(it.relative_to(_LIBRARY)): it.read_bytes() for it in sorted(_LIBRARY.rglob("*")) if it.is_file()}
     with zipfile.ZipFile(next(Path("/lib").glob("*.zip"))) as python:
@@ -86,9 +86,9 @@ def write_packs(booted: Iterable[str]) -> None:
 
 
 def _needed(sources: dict[str, bytes]) -> dict[str, str]:
-    """Return the pack of each module that raftlab uses."""
+    """Map each module that raftlab uses to the name of its pack."""
     sys.path.insert(0, str(_LIBRARY))
-    tried: list[str] = []  # an import that fails needs its pack, too
+    tried: list[str] = []  # A module needs its pack even if its import fails.
     sys.addaudithook(lambda event, values: tried.append(values[0]) if event == "import" else None)
     host = import_module("raftlab.web.host").Host()
     for message in ('{"open": ""}', '{"tick": 10000}'):
@@ -99,7 +99,7 @@ def _needed(sources: dict[str, bytes]) -> dict[str, str]:
     imported = re.findall(r"(?m)^ *(?:from|import) (\w[\w.]*)", b"".join(sources[name] for name in ours).decode())
     for name in {*imported, *_HIDDEN_IMPORTS.split()}:
         if not name.startswith("raftlab"):
-            with suppress(ImportError):  # such as numpy
+            with suppress(ImportError):  # Optional packages, such as numpy, are missing here.
                 import_module(name)
     return dict.fromkeys([*sys.modules, *tried, *map(_module, ours)], "pages") | start
 

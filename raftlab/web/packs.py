@@ -1,6 +1,6 @@
-"""Imports modules in the browser. They come in a few packs, and a pack is loaded when one of its modules is needed.
+"""Imports modules in the browser. A pack is a file with many modules, and it loads when one of them is needed.
 
-`packing.py` writes the packs. This module runs before raftlab is there, so it can't import from raftlab.
+`packing.py` writes the packs. This module runs before raftlab is loaded, so it can't import from raftlab.
 """
 
 from __future__ import annotations
@@ -46,5 +46,5 @@ def _unpack(pack: str) -> None:
 
 
 def install(pack_of: dict[str, str]) -> None:
-    """Let `import` find these modules, each in its pack."""
+    """Let `import` load modules from packs. `pack_of` maps each module to the name of its pack."""
     sys.meta_path.insert(-1, _Finder(pack_of))

@@ -1,4 +1,4 @@
-"""What a page is, and what it knows of the browser."""
+"""The base class of all pages, and the data that a page gets from the browser."""
 
 from __future__ import annotations
 
@@ -21,18 +21,18 @@ class Address(Struct, frozen=True):
 
     @classmethod
     def read(cls, text: str) -> Address:
-        """Return the parts of an address."""
+        """Split an address into the page, the name and the options."""
         path, _, query = text.lstrip("#/").partition("?")
         page, _, name = path.partition("/")
         return cls(page, unquote(name), dict(parse_qsl(query, keep_blank_values=True)))
 
 
 class Browser(Struct):
-    """The reader's browser. Sizes are in pixels. `is_calm`: the reader wants little motion.
+    """The reader's browser. Sizes are in pixels. `is_calm` is true if the reader prefers reduced motion.
 
-    The browser keeps `storage` for the next visit, if it `can_store`. It saves each of `downloads` as a file of that
-    name. During a long task, `show_now` shows the page as it is. `go` opens another page of the site, and can hand
-    dropped files over to it: `browser.go("#/debug", paths)`.
+    If `can_store` is true, the browser keeps `storage` for the next visit. `downloads` maps file names to texts that
+    the browser should save. During a long task, call `show_now` to update the page. `go` opens another page, and can
+    pass files to it: `browser.go("#/debug", paths)`.
     """
 
     width: int = 1440
@@ -67,25 +67,25 @@ class Page:
         raise NotImplementedError
 
     def address(self) -> str | None:
-        """Return the address that opens the page as it is now. None leaves the address as it is."""
+        """Return an address that opens the page in its current state, or None to keep the browser's address."""
         return None
 
     def is_moving(self) -> bool:
-        """Return whether the page changes with time. Only then it gets ticks."""
+        """Return whether the page changes with time. `tick` is called only while this is true."""
         return False
 
     def tick(self, elapsed_ms: float) -> None:
-        """Let time pass."""
+        """Advance the page's animation or background work by `elapsed_ms`."""
 
     def keys(self) -> Collection[str]:
-        """Return the keys for `press`, such as "c", "left" or "pagedown". A button names its own keys."""
+        """Return the keys that `press` handles, such as "c" or "left". The keys of buttons are not listed here."""
         return ()
 
     def press(self, key: str) -> None:
-        """Do what a key means."""
+        """Handle one of the keys that `keys` returns."""
 
     def take_files(self, paths: Sequence[str]) -> None:
-        """Take the files that another page has handed over."""
+        """Open files that the reader has chosen or dropped."""
 
 
 class Problem(Page):

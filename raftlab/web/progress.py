@@ -14,7 +14,7 @@ _PREFIX: Final = "progress "
 
 
 class BrowserProgress(Progress):
-    """Each lesson has its own place in the storage, and saving only adds to it. So two tabs lose nothing."""
+    """Stores each lesson's progress under its own key. Saving merges with the stored data, so two tabs lose nothing."""
 
     def __init__(self, browser: Browser) -> None:
         super().__init__()
@@ -27,7 +27,7 @@ class BrowserProgress(Progress):
             name, change = self._unsaved.pop(0)
             record = self.lesson(name)
             record.add(self._stored(name))
-            change(record)  # the other tab can be at another step
+            change(record)  # Apply the change again, because another tab can have stored another step.
             self._browser.storage[_PREFIX + name] = write_records({name: record}).decode()
 
     def _stored(self, name: str) -> LessonRecord:
@@ -40,5 +40,5 @@ class BrowserProgress(Progress):
 
 
 def storage_warning(browser: Browser) -> Child:
-    """Return a line for a browser that forgets everything."""
+    """Return a warning if the browser can't store the progress. Otherwise return False."""
     return not browser.can_store and tag("p.muted", tr("This browser does not keep your progress."))

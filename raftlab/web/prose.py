@@ -23,5 +23,5 @@ def prose(text: str) -> Iterator[Element]:
 
 
 def inline(line: str) -> list[Child]:
-    """Return the words of one paragraph."""
+    """Convert the Markdown inside one paragraph, such as **bold** text, into elements."""
     return [tag(style, marked(text)) if style else text for style, text in spans(line.replace("\n", " "))]

@@ -1,4 +1,4 @@
-"""Records the first answers for the main pages. `static/recording.js` plays them while Python starts."""
+"""Records how the main pages start. `static/recording.js` plays these recordings while Python loads."""
 
 from __future__ import annotations
 
@@ -23,7 +23,10 @@ _HOME_MS: Final = 7_000
 
 
 def write_recordings(parts: Path) -> None:
-    """Write the index of the course, and a file for each main page and kind of browser, in this process's language."""
+    """Write the index of the course, and a recording of each main page, in the current language.
+
+    Each page is recorded 8 times: for phone or desktop, light or dark, and normal or reduced motion.
+    """
     (parts / "lessons" / INDEX).write_bytes(msgspec.json.encode(course()))
     folder = parts / "recorded" / LANGUAGE
     folder.mkdir(parents=True)
@@ -39,7 +42,7 @@ def _lines(address: str, browser: dict[str, Any], length_ms: int) -> Iterator[st
     for at_ms in range(0, length_ms + 1, _FRAME_MS):
         message = {"tick": _FRAME_MS} if at_ms else {"open": address, "browser": browser}
         answer = json.loads(host.hear(json.dumps(message)), parse_float=lambda number: round(float(number), 2))
-        answer.pop("store", None)  # only Python knows what the reader has stored
+        answer.pop("store", None)  # A recording must not overwrite the reader's stored data.
         yield json.dumps([at_ms, answer], separators=(",", ":"))
         if not host.page.is_moving():
             return

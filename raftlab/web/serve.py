@@ -1,4 +1,4 @@
-"""Shows a folder on this machine, as a plain web host would."""
+"""Serves a folder over HTTP on this computer, like a simple web host."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ class _Quiet(SimpleHTTPRequestHandler):
 
 @contextmanager
 def serving(folder: Path) -> Iterator[str]:
-    """Yield the address of the folder. Only this machine can reach it."""
+    """Serve the folder, and yield its URL. Only this computer can reach the URL."""
     with ThreadingHTTPServer(("127.0.0.1", 0), partial(_Quiet, directory=str(folder))) as server:
         Thread(target=server.serve_forever, daemon=True).start()
         try:

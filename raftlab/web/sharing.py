@@ -1,4 +1,4 @@
-"""What the scenario page and the lecture hall both need for links, and for frames in other pages."""
+"""Functions for shared links and embedded pages. The scenario page and the lecture page both use them."""
 
 from __future__ import annotations
 
@@ -17,7 +17,10 @@ def link_warning(site: str) -> str:
 
 
 def leaving_keys(player: Player, *, is_first: bool = True, is_last: bool = True) -> str | None:
-    """Return the keys that give the clicker back to the slides around a frame, because no step is left for them."""
+    """Return the keys that move the focus from an embedded page to the slides around it, or None.
+
+    These are "pageup" at the first step, and "pagedown" after the last step.
+    """
     scene = player.scene()
     is_over = player.at_end and (not scene.question or scene.is_revealed)
     ends = {"pageup": is_first and not player.beat, "pagedown": is_last and is_over}

@@ -1,4 +1,4 @@
-"""The table of a sheet, as a real table."""
+"""Shows the table of a lesson's board as an HTML table."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ def term_style(term: int, browser: Browser) -> str:
 
 
 def table(sheet: Sheet, browser: Browser, on_move: Callable[[str], object] | None = None) -> Child:
-    """Return the table, if the sheet has one. A click on a row gives its move to `on_move`."""
+    """Return the sheet's table, or False if it has none. A click on a row calls `on_move` with the row's move."""
     columns = max(map(len, sheet.rows), default=0)
     rows = (
         tag(

@@ -32,31 +32,31 @@ _STATES: Final = {
     "last-leader": tr("{name} is the last known leader."),
     "old": tr("{name} is an old leader."),
     "learner": tr("{name} has no vote."),
-    "crashed": tr("{name} is down."),  # a real node has this status after a clean stop, too
+    "crashed": tr("{name} is down."),  # A real node has this status after a clean stop, too.
     "paused": tr("{name} is paused."),
     "new": tr("{name} has not started."),
 }
 _ENTRIES: Final = {
     "committed": tr("Entry {entry} is committed."),
-    "waiting": tr("Entry {entry} waits."),
+    "waiting": tr("Entry {entry} waits for its commit."),
     "lost": tr("Entry {entry} is deleted."),
 }
 
 
 def picture(draw: Callable[[], Frame], area: Area, label: str, *buttons: Child) -> Element:
-    """Return an area of a picture. `draw` is called for each frame."""
+    """Return a canvas that shows `area` of a picture, with `buttons` on top. `draw` is called for each frame."""
     canvas = tag("canvas", draw=draw, data_area=" ".join(map(str, area)), role="img", aria_label=label)
     return tag("div.picture", canvas, buttons, style=f"--ratio:{area[2] / area[3]:.4f}")
 
 
 def placed(part: Area, area: Area) -> str:
-    """Return the style that puts an element on a part of a picture."""
+    """Return the CSS that places an element over the rectangle `part`, in a canvas that shows `area`."""
     left, top = (part[0] - area[0]) / area[2], (part[1] - area[1]) / area[3]
     return f"left:{left:.1%};top:{top:.1%};width:{part[2] / area[2]:.1%};height:{part[3] / area[3]:.1%}"
 
 
 def caption(scene: Scene | Sheet) -> Element:
-    """Return the sentence and the reason of a scene. A screen reader reads them when they change."""
+    """Return the two lines of text that explain a scene. A screen reader reads them when they change."""
     words = tag("p.sentence", marked(scene.sentence)), tag("p.muted", marked(scene.reason))
     return tag("div.caption", words, aria_live="polite", aria_atomic="true")
 
@@ -64,16 +64,15 @@ def caption(scene: Scene | Sheet) -> Element:
 class Stage:
     """Draws the scenes of one cluster, in the size and the colours of the reader's browser.
 
-    Args:
-        fits: the picture changes its shape with what it shows.
+    If `fits` is true, the size of the picture adapts to its content.
     """
 
     def __init__(self, browser: Browser, *, fits: bool = False) -> None:
         self._browser, self._fits = browser, fits
-        self.is_still = False  # True: a picture that fits keeps no room for what can come later
-        self.is_wide = False  # True: even a phone gets the wide picture
-        self.zooms = False  # True: a wide picture is larger while all logs are empty
-        self.was_crowded = False  # it stays True, so the rows don't jump up and down
+        self.is_still = False  # If true, `fits` reserves no room for things that appear later.
+        self.is_wide = False  # If true, even a phone gets the wide picture.
+        self.zooms = False  # If true, a wide picture is zoomed in while all logs are empty.
+        self.was_crowded = False  # This stays true once it is set, so the rows don't jump up and down.
         self._drawings: dict[tuple[bool, bool | Places], Drawing] = {}
 
     def view(
@@ -87,10 +86,8 @@ class Stage:
     ) -> Element:
         """Return the picture. `scene` is called for each frame.
 
-        Args:
-            on_node: gets the name of a clicked node.
-            node: instead of `on_node`, returns what a click on a node does: in words, and as a function.
-            link: gets both ends of a clicked link, and whether the link is cut.
+        A click on a node calls `on_node` with the node's name. Without `on_node`, `node` returns a label and a click
+        handler for each node, or None. A click on a link calls `link` with both ends, and with whether the link is cut.
         """
         browser, shown = self._browser, calm(scene()).after
         drawing, area = self._layout(shown, is_narrow=(is_narrow or browser.is_phone) and not self.is_wide)
@@ -131,14 +128,17 @@ def is_crowded(shown: Picture) -> bool:
 
 
 def calm(scene: Scene) -> Scene:
-    """Return a scene in which nothing slides. A message is in the middle of its way until it arrives."""
+    """Return the scene for a reader who prefers reduced motion. A message stays halfway until it arrives."""
     shown = scene.after if scene.change >= 0.5 else scene.before
     flying = tuple(replace(it, progress=0.5) for it in scene.flying)
     return replace(scene, before=shown, after=shown, change=1.0, flying=flying)
 
 
 def _links(painting: Painting, shown: Picture, click: Callable[[str, str, bool], object]) -> Iterator[Element]:
-    """Yield the links of the leader, on its side of the network. All links together would hide the picture."""
+    """Yield a clickable line from each leader to each follower that is on its side of the network.
+
+    The other links are left out, because so many lines would hide the picture.
+    """
     for start, stop in pairwise((0, *shown.cuts, len(shown.rows))):
         side = shown.rows[start:stop]
         for leader, row in product(side, side):
@@ -155,7 +155,7 @@ def _links(painting: Painting, shown: Picture, click: Callable[[str, str, bool],
 
 
 def description(shown: Picture) -> Element:
-    """Return all that a picture shows, for a screen reader."""
+    """Return a hidden list that describes the picture for a screen reader."""
     lines = [row.words or sentences(*_row_in_words(row, shown)) for row in shown.rows]
     if shown.cuts:
         for start, stop in pairwise((0, *shown.cuts, len(shown.rows))):

@@ -76,7 +76,7 @@ async def test_notes_are_changed_deleted_and_gone_to_in_their_window(
             screen.seek(position)
             await type_in(pilot, "a", f"at {position}")
         await pilot.press("k")
-        assert "A to delete it" in words_in(app, "#keys")
+        assert "Press 'A' to edit or delete notes" in words_in(app, "#keys")
         await pilot.press("A")
         await pilot.pause()
         assert "at 40" in words_on(app)
@@ -225,7 +225,7 @@ async def test_help_groups_keys_by_what_they_are_for(size: tuple[int, int]) -> N
             assert f" {title} " in found.replace("\n", " "), title
         assert "run back to the previous breakpoint" in found
         assert "…" not in found, "a sentence is cut"
-        assert "return after `u`, or go" in found
+        assert "undo `u`, or go" in found
         titles = [group[0][0].text for group in app.screen._keys()]
         assert "keys" not in titles, "every key of the debugger has a group"
 

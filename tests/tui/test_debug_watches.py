@@ -36,7 +36,7 @@ async def test_a_watch_shows_its_value_and_goes_to_its_changes() -> None:
         assert f"1  since {places[1]:,} at" in words_in(app, "#detail")
         await pilot.press("X", "X", "X")
         assert session.position == places[0]
-        assert "change earlier" in words_in(app, "#keys")
+        assert "no earlier change of n4.commit" in words_in(app, "#keys")
 
 
 async def test_the_last_change_is_known_far_from_it_without_waiting_for_a_key() -> None:

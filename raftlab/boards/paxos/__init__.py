@@ -1,1 +1,1 @@
-"""A small Paxos for one decision: its `rules`, its `pictures`, and the `board` on which a learner plays it."""
+"""A small Paxos that chooses one value. `rules` has the algorithm, `pictures` draws it, and `board` has the keys."""

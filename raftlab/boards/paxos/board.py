@@ -1,4 +1,4 @@
-"""The board on which a learner plays Paxos: its moves, its keys, and its form in lesson.yaml."""
+"""The board on which a learner plays Paxos. This module reads the board from lesson.yaml and defines its keys."""
 
 from __future__ import annotations
 
@@ -30,7 +30,10 @@ _KEYS: Final = (
 
 
 class PaxosBoard(Board, frozen=True):
-    """Paxos, and the beat that has led to this state. `refused` counts the ballots that lost to a higher one."""
+    """A state of Paxos. `beat` is the step of the animation that shows the last move.
+
+    `refused` counts the ballots that lost to a higher ballot.
+    """
 
     paxos: Paxos
     refused: int = 0
@@ -66,7 +69,7 @@ class PaxosBoard(Board, frozen=True):
         return keys
 
     def _targets(self, word: str) -> dict[str, str]:
-        """Return the nodes or links for which a move is possible now, each with its words for the learner."""
+        """Return the nodes or links on which the move `word` is possible now, each with its label for the menu."""
         nodes = self.paxos.nodes
         if word == "prepare":
             return {

@@ -1,6 +1,6 @@
-"""The beats of each move in Paxos, with the same picture as for Raft.
+"""Animates the moves of Paxos, with the same kind of picture as for Raft.
 
-A node shows its promised ballot in place of a term. Its accepted value is a log with one entry.
+A node shows its promised ballot in place of a term. Its accepted value is drawn as a log with one entry.
 """
 
 from __future__ import annotations
@@ -26,7 +26,7 @@ _ACCEPTED = tr("{count} of {total} accepted ballot {ballot}")
 
 
 def picture(paxos: Paxos) -> Picture:
-    """Return the nodes. Each proposer with a ballot has stepped forward, and has a majority bar."""
+    """Return the picture of all nodes. A proposer with a ballot gets a bar that counts the answers."""
     names = tuple(node.name for node in paxos.nodes)
     bars = []
     for node in paxos.nodes:
@@ -41,7 +41,7 @@ def picture(paxos: Paxos) -> Picture:
 def _row(paxos: Paxos, node: Node) -> Row:
     log = tuple(Cell(1, *it, "committed" if it.value in paxos.chosen else "waiting") for it in node.history[-1:])
     proposers = [it for it in paxos.nodes if it.wants]
-    # A single proposer always stays in front, so the learner sees a cut link at once.
+    # A single proposer is always drawn like a candidate, so the learner sees its cut links at once.
     forward = [it.name for it in proposers if it.round or (it.is_up and len(proposers) == 1)]
     is_cut = any(paxos.is_cut(it, node.name) for it in forward)
     role, status = "candidate" if node.name in forward else "follower", "up" if node.is_up else "crashed"
@@ -58,7 +58,7 @@ def _in_words(node: Node) -> str:
 
 
 def notes(paxos: Paxos) -> Rows:
-    """Return one line with what the nodes don't show: the proposers' own values, and the cut links."""
+    """Return a table row with the values that the proposers want, and with the cut links."""
     wishes = [Box(tr("{name} wants {wants}.", name=it.name, wants=it.wants), "muted") for it in paxos.nodes if it.wants]
     return ((*wishes, Box(_cut_links(paxos), "bad")),)
 
@@ -69,7 +69,7 @@ def _cut_links(paxos: Paxos) -> str:
 
 
 def still(paxos: Paxos) -> Sheet:
-    """Return the sheet before the first move."""
+    """Return the picture and its texts before the first move."""
     reason = tr("A node shows the ballot it promised. Its box shows what it accepted.")
     return Sheet(
         "" if paxos.ballot else tr("No node has promised or accepted anything yet."),
@@ -79,7 +79,7 @@ def still(paxos: Paxos) -> Sheet:
 
 
 def changed(before: Paxos, after: Paxos, word: str, names: Sequence[str]) -> list[Sheet]:
-    """Return the beat of a move that changes a node or a link."""
+    """Return the animation of a crash, a restart, or a link that is cut or repaired."""
     sentence, reason = {
         "crash": (tr("{} crashes."), tr("A node keeps its promise and its accepted value on its disk.")),
         "restart": (tr("{} restarts."), tr("A node reads its promise and its accepted value from its disk.")),
@@ -90,7 +90,7 @@ def changed(before: Paxos, after: Paxos, word: str, names: Sequence[str]) -> lis
 
 
 def prepared(before: Paxos, after: Paxos, name: str) -> list[Sheet]:
-    """Return the beats of round 1: the proposer asks, and the promises decide its value."""
+    """Return the animation of round 1: the proposer asks for promises, and the answers decide its value."""
     own, others = after.round_of(name), after.reached(name)[1:]
     asked = picture(after.with_round(name, replace(own, promises=(name,))))
     asks = tuple(Flight("ask", name, it.name, f"{own.ballot}?", own.ballot) for it in others)
@@ -132,7 +132,7 @@ def _after_promises(paxos: Paxos, name: str) -> tuple[str, str]:
 
 
 def accepted(before: Paxos, after: Paxos, name: str) -> list[Sheet]:
-    """Return the beats of round 2: the proposer sends its value, and the nodes accept or refuse it."""
+    """Return the animation of round 2: the proposer sends its value, and the nodes accept or refuse it."""
     own, others = after.round_of(name), [it.name for it in after.reached(name)[1:]]
     known = tuple(it for it in own.accepts if it == name or it in before.round_of(name).accepts)
     sent, end = _counting(after, name, known), _counting(after, name, own.accepts)
@@ -180,7 +180,7 @@ def _missing(paxos: Paxos, name: str) -> str:
 
 
 def _counting(paxos: Paxos, name: str, counted: tuple[str, ...]) -> Picture:
-    """Return the picture in which a proposer has counted these answers of round 2."""
+    """Return the picture of round 2 in which the proposer's bar counts only the nodes in `counted`."""
     whole = picture(paxos)
     label = _ACCEPTED.format(count=len(counted), total=len(paxos.nodes), ballot=paxos.round_of(name).ballot)
     bars = tuple(replace(it, counted=counted, label=label) if it.node == name else it for it in whole.bars)
@@ -188,14 +188,14 @@ def _counting(paxos: Paxos, name: str, counted: tuple[str, ...]) -> Picture:
 
 
 def _not_arrived(later: Picture, before: Paxos, name: str) -> Picture:
-    """Return the picture in which only the proposer has seen its own message."""
+    """Return `later` as it looks before the messages arrive: only the proposer has its new ballot and value."""
     pairs = zip(picture(before).rows, later.rows, strict=True)
     rows = tuple(new if new.name == name else replace(new, term=old.term, log=old.log) for old, new in pairs)
     return replace(later, rows=rows)
 
 
 def _waiting(whole: Picture, value: str) -> Picture:
-    """Return the picture in which a value is still dashed. It is filled when the bar is full, as in Raft."""
+    """Return the picture with `value` dashed. As in Raft, the box is filled only after a majority has answered."""
     rows = (
         replace(row, log=tuple(replace(it, state="waiting") if it.text == value else it for it in row.log))
         for row in whole.rows

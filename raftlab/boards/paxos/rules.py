@@ -1,7 +1,7 @@
-"""Paxos for one decision, after Lamport's "Paxos Made Simple", section 2.2.
+"""Paxos for one decision, as in Lamport's "Paxos Made Simple", section 2.2.
 
-Two things are simpler than in a real network. A message arrives at once or never. And a new ballot is higher than all
-ballots before it, so no node refuses to promise.
+This model is simpler than real Paxos in two ways. A message arrives at once or never. A new ballot is always higher
+than all earlier ballots, so no node refuses to promise.
 """
 
 from __future__ import annotations
@@ -21,7 +21,7 @@ class Accepted(NamedTuple):
 
 
 class Round(Struct, frozen=True):
-    """What a proposer knows about its ballot. `value` is empty unless a majority has promised."""
+    """A proposer's ballot, and the nodes that promised or accepted it. `value` is empty unless a majority promised."""
 
     ballot: int
     value: str
@@ -30,9 +30,9 @@ class Round(Struct, frozen=True):
 
 
 class Node(Struct, frozen=True):
-    """One node. A node that `wants` a value can be a proposer. A crash takes only its `round`.
+    """One node. A node that `wants` a value can be a proposer. In a crash, the node forgets only its `round`.
 
-    A real node stores only the last of `history`. The rest shows which values were ever chosen.
+    A real node stores only the last value in `history`. raftlab keeps all values, to find out which were ever chosen.
     """
 
     name: str
@@ -44,12 +44,12 @@ class Node(Struct, frozen=True):
 
     @property
     def accepted(self) -> Accepted | None:
-        """What the node has accepted last."""
+        """The last value that the node has accepted, with its ballot, or None."""
         return self.history[-1] if self.history else None
 
 
 class Paxos(Struct, frozen=True):
-    """All nodes and the cut links. `own_value` breaks a rule: a proposer ignores the values in the promises."""
+    """All nodes and the cut links. With `own_value`, proposers break a rule: they ignore the values in the promises."""
 
     nodes: tuple[Node, ...]
     cuts: frozenset[frozenset[str]] = frozenset()
@@ -57,7 +57,7 @@ class Paxos(Struct, frozen=True):
 
     @property
     def majority(self) -> int:
-        """How many nodes are more than half."""
+        """The smallest number of nodes that is more than half."""
         return len(self.nodes) // 2 + 1
 
     @property
@@ -72,7 +72,6 @@ class Paxos(Struct, frozen=True):
         return tuple(dict.fromkeys(it.value for it in sorted(counts) if counts[it] >= self.majority))
 
     def node(self, name: str) -> Node:
-        """Return the node with this name."""
         return next(node for node in self.nodes if node.name == name)
 
     def round_of(self, name: str) -> Round:
@@ -82,7 +81,6 @@ class Paxos(Struct, frozen=True):
         return found
 
     def is_cut(self, one: str, other: str) -> bool:
-        """Whether the link between two nodes is cut."""
         return frozenset((one, other)) in self.cuts
 
     def reached(self, name: str) -> list[Node]:
@@ -91,7 +89,7 @@ class Paxos(Struct, frozen=True):
         return [self.node(name), *others]
 
     def highest(self, name: str) -> Accepted | None:
-        """Return the value with the highest ballot on the nodes that a proposer reaches."""
+        """Return the accepted value with the highest ballot among the nodes that the proposer reaches, or None."""
         return max((it.accepted for it in self.reached(name) if it.accepted), default=None)
 
     def prepare(self, name: str) -> Paxos:
@@ -114,23 +112,22 @@ class Paxos(Struct, frozen=True):
         return [it.name for it in self.reached(name) if it.name not in self.round_of(name).accepts]
 
     def crash(self, name: str) -> Paxos:
-        """Stop a node. Its promise and its accepted value are on its disk."""
+        """Return the state after a node crashes. The node keeps its promise and its accepted value."""
         return self._with(replace(self.node(name), is_up=False, round=None))
 
     def restart(self, name: str) -> Paxos:
-        """Let a crashed node run again."""
         return self._with(replace(self.node(name), is_up=True))
 
     def cut(self, *ends: str) -> Paxos:
-        """Cut the link between two nodes."""
+        """Return the state in which the link between two nodes is cut."""
         return replace(self, cuts=self.cuts | {frozenset(ends)})
 
     def repair(self, *ends: str) -> Paxos:
-        """Repair the link between two nodes."""
+        """Return the state in which the link between two nodes works again."""
         return replace(self, cuts=self.cuts - {frozenset(ends)})
 
     def with_round(self, name: str, own: Round | None) -> Paxos:
-        """Return the state in which a proposer has this round. None: it has ended its ballot."""
+        """Return the state in which the proposer's `round` is `own`. Pass None to end its ballot."""
         return self._with(replace(self.node(name), round=own))
 
     def _with(self, *nodes: Node) -> Paxos:

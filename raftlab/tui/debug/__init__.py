@@ -1,8 +1,8 @@
-"""The debugger: step through the events of a run, and see at each one what it did and why it happened.
+"""The debugger. The user steps through the events of a run, and sees what each event changed and why.
 
-`screen` has the screen, which owns all other parts. Everything to be seen follows from one `View`. At the left is the
-`event_list`, at the right the picture and below it one of the `details`, at the foot the `time_scale`. `searches` go to
-other events. `tools` has what a person sets: breakpoints, watches and notes.
+`screen` owns all other parts, and gives them the same `View` to draw. `event_list` is at the left. The picture is at
+the right, above a tab from `details`. `time_scale` is at the bottom. `searches` finds events. `tools` has the
+breakpoints, watches and notes.
 """
 
 from raftlab.tui.debug.screen import DebugScreen

@@ -1,6 +1,6 @@
-"""What the debugger can say about a moment: why it happened, a node, what changed, the line in the file.
+"""The tabs below the debugger's picture, such as "why", "node" and "diff".
 
-Each detail is a function: it gets the `View`, and returns lines. `DETAILS` has them all.
+Each tab is a function that gets the `View` and returns lines. `DETAILS` lists these functions.
 """
 
 from __future__ import annotations
@@ -30,19 +30,18 @@ if TYPE_CHECKING:
     from raftlab.trace import Timeline
 
 LONGEST: Final = 300_000
-"""Longer traces get no automatic diagnosis: it would block the screen for more than half a second."""
+"""A trace with more events than this gets no diagnosis, which would block the screen for over half a second."""
 PARTS: Final = {
     "roles": tr("roles"), "terms": tr("terms"), "votes": tr("votes"), "leaders": tr("leaders"),
     "entries": tr("entries"), "commits": tr("commits"), "messages": tr("messages"), "timers": tr("timers"),
     "progress": tr("progress"),
 }  # fmt: skip
-"""What a source can tell of a node."""
+"""The kinds of facts that a trace can have about a node, each with its label."""
 LABELS: Final = {
     "diagnosis": tr_as("tab", "diagnosis"), "why": tr_as("tab", "why"), "node": tr_as("tab", "node"),
     "diff": tr_as("tab", "diff"), "line": tr_as("tab", "line"), "breaks": tr_as("tab", "breaks"),
     "watches": tr_as("tab", "watches"), "notes": tr_as("tab", "notes"), "space-time": tr_as("tab", "space-time"),
 }  # fmt: skip
-"""The label of each tab."""
 
 
 def _muted(text: str) -> list[Line]:
@@ -53,7 +52,7 @@ def _muted(text: str) -> list[Line]:
 
 
 def diagnosis(view: View, *, advice_first: bool = False) -> list[Line]:
-    """Say what went wrong, in a few steps, and what to do first. A low window needs `advice_first`."""
+    """Return lines that say what went wrong and what to do. `advice_first` moves the first advice to the top."""
     found = view.diagnosis
     if found is None:
         return _muted(tr("This run has not been diagnosed."))
@@ -80,7 +79,7 @@ def diagnosis(view: View, *, advice_first: bool = False) -> list[Line]:
 
 
 def why(view: View) -> list[Line]:
-    """The events that led to this one, the oldest first, and the first ones that followed from it."""
+    """Return lines with the causes of the current event, the oldest first, and with its first effects."""
     if view.position < 0:
         return _muted(tr("Nothing has happened yet. → goes to the first event."))
     lines = [
@@ -104,7 +103,7 @@ def _event(timeline: Timeline, position: int, words: str = "", *, is_here: bool 
 
 
 def node(view: View) -> list[Line]:
-    """All fields of one node, and its log."""
+    """Return lines with the fields and the log of one node."""
     name = view.node or (view.event.node if view.event is not None else None) or next(iter(view.cluster.nodes), None)
     found = view.cluster.nodes.get(name or "")
     if found is None:
@@ -124,7 +123,7 @@ def node(view: View) -> list[Line]:
 
 
 def diff(view: View) -> list[Line]:
-    """Show what the event changed, or all changes since the mark if there is one."""
+    """Return lines with the changes of the current event. If another event is marked, compare with that event."""
     timeline, position, mark = view.timeline, view.position, view.workbench.mark
     if mark is not None and mark != position:
         first, last = sorted((mark, position))
@@ -151,7 +150,7 @@ def diff(view: View) -> list[Line]:
 
 
 def line(view: View) -> list[Line]:
-    """Where the event comes from: the line of a log file, or the event itself as a trace stores it."""
+    """Return lines with the source of the current event: its line in a log file, or else the event as JSON."""
     if view.event is None:
         return _muted(tr("Choose an event to see its line."))
     origin, event = view.timeline.origin(view.position), view.event

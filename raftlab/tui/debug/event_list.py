@@ -1,6 +1,6 @@
-"""All events as a list: when, and what happened. A bar marks each cause of the chosen event.
+"""The debugger's list of events. A vertical bar marks each cause of the current event.
 
-It opens a million rows at once, because it only reads those that it shows.
+The list reads only the visible events, so even a million events open at once.
 """
 
 from __future__ import annotations
@@ -28,14 +28,11 @@ if TYPE_CHECKING:
     from raftlab.session.debug_view import View
 
 TOP: Final = 1
-"""The first line says what is left out."""
+"""The height of the heading, which says which events are hidden."""
 
 
 class EventList(Cells):
-    """Rows around the chosen event. It scrolls by itself: a row is an index, never a widget.
-
-    A click chooses an event.
-    """
+    """Shows the events around the current event. A click on a row calls `choose` with the event's position."""
 
     def __init__(self, choose: Callable[[int], None], *, id: str | None = None) -> None:
         super().__init__(id=id)
@@ -45,11 +42,11 @@ class EventList(Cells):
 
     @property
     def rows(self) -> int:
-        """How many events there is room for."""
+        """The number of events that fit into the widget."""
         return max(1, self.size.height - TOP)
 
     def show(self, view: View) -> None:
-        """Show the list around the event of the view."""
+        """Show the list around the current event of `view`."""
         old, self._view = self._view, view
         if old is None or (old.position, old.level, old.listing) != (view.position, view.level, view.listing):
             self._follow()
@@ -57,14 +54,14 @@ class EventList(Cells):
             self.redraw()
 
     def step(self, way: int, rows: int = 1) -> int | None:
-        """Return the event that is so many rows below (way 1) or above (-1) the chosen one."""
+        """Return the position of the event that is `rows` rows below (`way` = 1) or above (-1) the current event."""
         view = self._view
         if view is None:
             return None
         return view.step(way, rows)
 
     def _follow(self) -> None:
-        """Keep the chosen row off the edges, and move no more than needed."""
+        """Scroll as little as possible to keep the current row away from the top and the bottom."""
         if self._view is None:
             return
         self.top = top_with(self._view.row_of(self._view.position), self.top, self.rows)
@@ -101,7 +98,7 @@ class EventList(Cells):
         return canvas
 
     def _row(self, canvas: Canvas, y: int, view: View, position: int, before: str) -> str:
-        """Draw an event and return its time. Show the time only if it differs from `before`."""
+        """Draw an event, and return its time label. Skip the label if it equals `before`, except in the current row."""
         palette, is_chosen = self.palette, position == view.position
         try:
             event = view.timeline.event(position)
@@ -132,7 +129,7 @@ class EventList(Cells):
 
 
 def _title(view: View) -> str:
-    """Say what the list leaves out."""
+    """Return the line that says which events the filters hide, or "" without a filter."""
     if view.listing is not None:
         level = f", {FILTERS[view.level]}" if view.level else ""
         title = tr("only {words}: {count:,} of {total:,}")

@@ -1,4 +1,4 @@
-"""All keys of the debugger, by what they are for. The foot shows the first that fit, `?` shows all."""
+"""The keys of the debugger, in groups. The last line of the screen shows some of them, and `?` lists all."""
 
 from __future__ import annotations
 
@@ -26,7 +26,7 @@ DEBUG_KEYS: list[BindingType] = [
         hidden("s,f10", "over(1)", tr("skip the direct effects of this event"), display="s"),
         hidden("S,shift+f10", "over(-1)", tr("the same as `s`, but backward"), display="S"),
         hidden("u,f11", "into", tr("go to the event that caused this one"), display="u"),
-        hidden("U,shift+f11", "out", tr("return after `u`, or go to the first effect of this event"), display="U"),
+        hidden("U,shift+f11", "out", tr("undo `u`, or go to the first effect of this event"), display="U"),
         hidden("apostrophe", "return", tr("undo the last jump"), display="'"),
         hidden("pageup", "page(-1)", tr("one page up")),
         hidden("pagedown", "page(1)", tr("one page down")),

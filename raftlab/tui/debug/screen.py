@@ -59,24 +59,20 @@ WIDE: Final = 110
 """The smallest width that shows the list beside the picture."""
 SLICE_S: Final = 0.012
 EVERY_S: Final = 0.03
-"""The length and interval of slices of long work."""
+"""Background work runs in short slices. A slice takes SLICE_S seconds, and one starts every EVERY_S seconds."""
 SHOW_AFTER: Final = 20
-"""After so many slices, the screen shows what has been found until then."""
+"""During background work, the whole screen is redrawn once in this many slices."""
 DIAGNOSE_AT_ONCE: Final = 20_000
-"""With more events, the first screen doesn't wait for the diagnosis."""
+"""If a trace has more events than this, the screen is drawn first, and the diagnosis comes later."""
 LOAD_AFTER_S: Final = 0.25
-"""The rest of a large trace is loaded when its beginning can be seen."""
+"""The delay before the rest of a large trace loads. It lets the screen show the first events."""
 
 
 class DebugScreen(Screen[None]):
-    """Steps through a session.
+    """Lets the user step through the events of `session`.
 
-    Args:
-        session: what is looked at.
-        opened: what there is to say about the files of a recorded trace.
-        title: the names of the files.
-        notes: the notes on them.
-        following: reads files that grow.
+    If the events come from files, `opened` has the reports on these files, and `notes` has the user's notes.
+    `following` reads new lines while the files grow.
     """
 
     BINDINGS: ClassVar[list[BindingType]] = DEBUG_KEYS
@@ -154,11 +150,14 @@ class DebugScreen(Screen[None]):
         self.playing.follow()
 
     def key_words(self, action: str) -> str:
-        """Say that `q` goes back, if another screen has opened the debugger."""
+        """Return the label "back" for `q` if another screen opened the debugger.
+
+        Otherwise return "" for the default.
+        """
         return tr_as("key", "back") if action == "app.go_back" and len(self.app.screen_stack) > 2 else ""
 
     def _load(self) -> None:
-        """Load the rest of a large trace, and find out what went wrong in the files of a real cluster."""
+        """Start loading the rest of a large trace. If the file with the notes has a problem, show that problem."""
         if self.workbench.notes.problem:
             self.bring("notes")
             self.say(self.workbench.notes.problem)
@@ -167,7 +166,7 @@ class DebugScreen(Screen[None]):
         self.update_views()
 
     def _diagnose(self, opened: Opened, *, show: bool) -> None:
-        """Find out what went wrong. For the files of a real cluster, this is what the user wants to see first."""
+        """Diagnose the run. With `show`, open the diagnosis at once if the run comes from log files."""
         history = history_of(opened.timeline, opened.broken) if opened.files else None
         self._down = down_ranges(history, opened.timeline) if history else []
         self._diagnosis = diagnose(opened.timeline, self._title, opened.broken, history)
@@ -178,7 +177,10 @@ class DebugScreen(Screen[None]):
                 self.session.seek(self._diagnosis.findings[0].main)
 
     def _diagnose_soon(self, opened: Opened) -> None:
-        """Diagnose a small trace now, and a large one after it is drawn. A user who has moved by then stays there."""
+        """Diagnose a small trace now, and a large trace after it is drawn.
+
+        If the user has moved to another event or tab by then, the screen doesn't jump to the diagnosis.
+        """
         is_first, place = self._moments is None, (self.session.position, self.front)
 
         def later() -> None:
@@ -192,7 +194,7 @@ class DebugScreen(Screen[None]):
             self.call_after_refresh(self.set_timer, LOAD_AFTER_S, later)
 
     def take(self, opened: Opened) -> None:
-        """Go on with files that have grown."""
+        """Switch to `opened`, which has the new content of files that have grown."""
         self._opened = opened
         self.seen = len(opened.timeline)
         self._is_settled = False
@@ -206,7 +208,7 @@ class DebugScreen(Screen[None]):
 
     @property
     def view(self) -> View:
-        """The event that was chosen, as all parts see it."""
+        """The current event and all data that the widgets need to show it."""
         return look(
             self.session.lane, self.scan, self.workbench, self._down, level=self._level, listing=self._listing,
             needle=self.searches.needle, node=self._node, diagnosis=self._diagnosis,
@@ -214,7 +216,7 @@ class DebugScreen(Screen[None]):
 
     @property
     def tabs(self) -> tuple[str, ...]:
-        """The details that have something to say, or that somebody has asked for."""
+        """The names of the visible tabs. An empty tab is hidden until the user asks for it."""
         workbench = self.workbench
         full = {
             "diagnosis": self._diagnosis is not None, "breaks": bool(workbench.breakpoints.all),
@@ -225,14 +227,14 @@ class DebugScreen(Screen[None]):
         return (*(name for name in DETAILS if name not in hidden), *more)
 
     def update_views(self) -> None:
-        """Show the chosen event everywhere."""
-        if self.is_mounted and self.children and self.display:  # else the screen isn't open
+        """Redraw all widgets for the current event."""
+        if self.is_mounted and self.children and self.display:  # Otherwise the screen isn't open.
             with self.staying():
                 self._show_views()
                 self._shown = self.session.position
 
     def show_frame(self) -> None:
-        """Show the picture while the trace plays. The texts beside it are costly, so they follow once a second."""
+        """Redraw the picture while the trace plays. The other widgets are slow, so redraw them only once a second."""
         self._frames += 1
         is_beside_picture = self.front != "space-time" and not self.has_class("-narrow")
         if not (self.session.playing and is_beside_picture) or self._frames % FRAMES == 0:
@@ -244,12 +246,12 @@ class DebugScreen(Screen[None]):
 
     @contextmanager
     def staying(self) -> Iterator[None]:
-        """Stay at the event that can be seen if somebody has changed the file, and say so."""
+        """If the trace file has changed on disk, catch the TraceError. Show its message, and stay at the event."""
         try:
             yield
         except TraceError as error:
             self.session.playing = False
-            self.session.lane.position = self._shown  # not `seek`: it reads the file
+            self.session.lane.position = self._shown  # `seek` would read the file again.
             self.say(error.message)
 
     def _show_views(self) -> None:
@@ -265,7 +267,7 @@ class DebugScreen(Screen[None]):
         self.playing.follow()
 
     def _keep_up(self) -> None:
-        """Follow the session to another timeline, and look at what is new."""
+        """Scan and filter new events. If the session has another timeline now, start again with that timeline."""
         timeline, workbench = self.session.timeline, self.workbench
         if self.scan.timeline is not timeline:
             self.scan = Scan(timeline)
@@ -287,7 +289,7 @@ class DebugScreen(Screen[None]):
             if self._opened is not None and 0 < len(timeline) <= LONGEST:
                 self._diagnose_soon(self._opened)
                 if timeline.header.source == LIVE_ETCD and self._follow is None and self.session.position <= 0:
-                    # Before the first action, the nodes only start.
+                    # Skip the start of the nodes, and go to the user's first command.
                     self.session.seek(min(timeline.postings("CommandGiven"), default=self.session.position))
             if moved := workbench.notes.settle(timeline):
                 self._said = tr_count(
@@ -299,7 +301,7 @@ class DebugScreen(Screen[None]):
             self._working = self.set_interval(EVERY_S, self._work)
 
     def _scene(self, view: View) -> Scene:
-        """Return the picture of the chosen event."""
+        """Return the picture of the cluster at the current event."""
         timeline = view.timeline
         key = (timeline, len(timeline), view.scan.behind)
         if self._moments is None or self._moments[0] != key:
@@ -329,14 +331,14 @@ class DebugScreen(Screen[None]):
         is_diagram = self.front == "space-time"
         pane, diagram = self.query_one("#detail", Pane), self.query_one(SpaceTime)
         pane.display, diagram.display = not is_diagram, is_diagram
-        self.query_one(SceneView).display = not is_diagram  # the diagram needs the room, and shows the nodes itself
+        self.query_one(SceneView).display = not is_diagram  # The diagram takes the place of the picture.
         if is_diagram:
             diagram.show(view.timeline, view.position, self.named)
         else:
             lines = DETAILS[self.front](view)
             if self.front == "diagnosis" and not self.has_class("-high"):
                 lines = diagnosis(view, advice_first=True)
-            if self.front == "why":  # always show the event itself and its nearest causes
+            if self.front == "why":  # Scroll so that the event and its nearest causes are visible.
                 pane.top = max(0, len(view.causes) - pane.size.height)
             pane.show_lines(lines)
         self.query_one(TabLine).show({name: LABELS[name] for name in self.tabs}, self.front)
@@ -371,7 +373,7 @@ class DebugScreen(Screen[None]):
 
     @property
     def _is_behind(self) -> bool:
-        """Whether there is something to do in the background."""
+        """Whether there is background work left, such as loading or searching."""
         listing = self._listing is not None and self._listing.behind
         return (
             self._is_loading or self.searches.search is not None or self.scan.behind or listing
@@ -383,7 +385,7 @@ class DebugScreen(Screen[None]):
             self._do_a_slice()
 
     def _do_a_slice(self) -> None:
-        """Do a slice of background work. The user's requests come first."""
+        """Do a short piece of background work. A search that the user has started comes first."""
         if self.searches.search is not None:
             self.searches.step()
         elif self.scan.behind:
@@ -403,7 +405,7 @@ class DebugScreen(Screen[None]):
             self.update_views()
 
     def say(self, message: str) -> None:
-        """Say something at the foot."""
+        """Show a message in the last line of the screen."""
         self._said = message
         self._show_foot()
 
@@ -424,7 +426,7 @@ class DebugScreen(Screen[None]):
     # -- moving ---------------------------------------------------------------------------------------------------
 
     def seek(self, position: int) -> None:
-        """Choose an event."""
+        """Stop playing, and go to the event at `position`."""
         here = self.session.position
         if abs(position - here) > 1:
             self._jumped_from = here
@@ -441,7 +443,10 @@ class DebugScreen(Screen[None]):
         self.update_views()
 
     def action_over(self, way: int) -> None:
-        """Go to the beginning of the next step (way 1), or of this one or the last one (-1)."""
+        """Go to the next step, skipping the current event's direct effects.
+
+        With `way` = -1, go back to a step's start.
+        """
         timeline, position = self.session.timeline, self.session.position
         place = over(timeline, position) if way > 0 else back_over(timeline, position)
         if way < 0 and position < 0:
@@ -452,7 +457,7 @@ class DebugScreen(Screen[None]):
                 self.say(tr("This is the last step."))
 
     def action_into(self) -> None:
-        """Go to the event that caused this one."""
+        """Go to the event that caused the current event."""
         position = self.session.position
         cause = into(self.session.timeline, position)
         if cause is None:
@@ -463,7 +468,7 @@ class DebugScreen(Screen[None]):
         self.say(tr("Press U to go back."))
 
     def action_out(self) -> None:
-        """Go back to where `into` began, or else to the first event that this one caused."""
+        """Undo the last jump to a cause. If there was no such jump, go to the first effect of the current event."""
         position = self.session.position
         back = self.workbench.trail.back(position)
         effect = out(self.session.timeline, position) if back is None else back
@@ -475,18 +480,18 @@ class DebugScreen(Screen[None]):
             self.say(tr("You jumped from an event to its first effect."))
 
     def action_return(self) -> None:
-        """Go to where the last jump began."""
+        """Return to the event that was current before the last jump."""
         if self._jumped_from is None:
             self.say(tr("There is no jump to undo."))
         else:
             self.seek(self._jumped_from)
 
     def action_jump(self, kind: str, way: int) -> None:
-        """Go to the next (way 1) or the last (-1) event of a kind."""
+        """Go to the next (`way` = 1) or the previous (-1) event of a kind, such as "election"."""
         position = self.session.position
         found = self.scan.jump(kind, position, way)
         if kind == "broken" and self._opened is not None:
-            # The checker reads imported files, too. What it finds there is no event.
+            # In imported files, a broken rule has no event of its own. So the scan doesn't find it.
             beside = [it.position for it in self._opened.broken if (it.position - position) * way > 0]
             near = [*beside, *([found] if found is not None else [])]
             found = min(near, key=lambda place: abs(place - position), default=None)
@@ -525,7 +530,7 @@ class DebugScreen(Screen[None]):
         self.say(self.playing.words)
 
     def action_stop(self) -> None:
-        """Stop the current activity, or else list all events again."""
+        """Stop searching or playing. If neither is going on, clear the filter of the list."""
         if not (self.searches.stop() or self.session.playing) and self.workbench.criteria is not None:
             self.workbench.criteria = None
         self.session.playing, self._said = False, ""
@@ -534,7 +539,7 @@ class DebugScreen(Screen[None]):
     # -- details and the list -------------------------------------------------------------------------------------
 
     def bring(self, name: str) -> None:
-        """Show a detail, also if it has nothing to say yet."""
+        """Open the tab with this name, even if it is still empty."""
         self._asked.add(name)
         self.front = name
         self.add_class("-picture")
@@ -542,7 +547,7 @@ class DebugScreen(Screen[None]):
         self.call_after_refresh(self.update_views)
 
     def action_tab(self, way: int) -> None:
-        """Show the next detail. In a narrow window, tab changes between the list and the picture."""
+        """Open the next or the previous tab. In a narrow window, `way` = 1 switches between list and picture."""
         if way > 0 and self.has_class("-narrow"):
             self.toggle_class("-picture")
             self.call_after_refresh(self.update_views)
@@ -550,7 +555,7 @@ class DebugScreen(Screen[None]):
             self.bring(self.tabs[(self.tabs.index(self.front) + way) % len(self.tabs)])
 
     def action_diagram(self) -> None:
-        """Show the space-time diagram, or put it away."""
+        """Show or hide the space-time diagram."""
         if self.front == "space-time":
             self._asked.discard("space-time")
             self.bring("why")
@@ -562,7 +567,7 @@ class DebugScreen(Screen[None]):
         self.query_one(SpaceTime).scroll_lines(rows)
 
     def action_number(self, number: int) -> None:
-        """Go to a step of the diagnosis, or show a node."""
+        """If the diagnosis is open, go to its step with this number. Otherwise show the node with this number."""
         if self.front == "diagnosis" and self._diagnosis is not None and self._diagnosis.findings:
             steps = self._diagnosis.findings[0].steps
             if number <= len(steps):
@@ -574,12 +579,12 @@ class DebugScreen(Screen[None]):
             self.bring("node")
 
     def action_follow(self) -> None:
-        """Show the node of each event again."""
+        """Let the tab "node" show the node of the current event again, instead of a fixed node."""
         self._node = None
         self.update_views()
 
     def action_filter(self) -> None:
-        """Hide more of the unimportant events."""
+        """Hide more of the unimportant events. After the strongest filter, show all events again."""
         self._level = (self._level + 1) % len(FILTERS)
         self.query_one(SpaceTime).filter(self._level)
         self.update_views()
@@ -601,7 +606,7 @@ class DebugScreen(Screen[None]):
         ).ask(self, take)  # fmt: skip
 
     def action_mark(self) -> None:
-        """Mark this event, to see what changes from here on. If it is marked, take the mark away."""
+        """Set or remove the mark at the current event. The tab "diff" compares other events with the marked event."""
         position = self.session.position
         self.workbench.mark = None if self.workbench.mark == position else position
         self.update_views()
@@ -618,20 +623,20 @@ class DebugScreen(Screen[None]):
             self.seek(self.workbench.mark)
 
     def action_do(self, what: str, *arguments: int) -> None:
-        """Call a part of this screen: "breaks.run" is `self.breaks.run`."""
+        """Call the method that `what` names. For example, "breaks.run" calls `self.breaks.run`."""
         attrgetter(what)(self)(*arguments)
 
     # -- other screens --------------------------------------------------------------------------------------------
 
     def action_histories(self) -> None:
-        """Check the answers that clients got. Enter goes to a wrong one."""
+        """Check the answers that clients got. If an answer is wrong, the user can jump to it."""
         from raftlab.tui.histories import HistoriesScreen
 
         self.session.playing = False
         HistoriesScreen(self.session.timeline).ask(self, self.seek)
 
     def action_what_if(self) -> None:
-        """Show this run without the command of this event, beside the run as it was."""
+        """Simulate the run again without the current event's command, and show both runs side by side."""
         from raftlab.session import Lane, Session
         from raftlab.session.what_if import without
         from raftlab.tui.compare import CompareScreen
@@ -647,7 +652,7 @@ class DebugScreen(Screen[None]):
         self.app.push_screen(CompareScreen(both))
 
     def action_watch(self) -> None:
-        """Continue the simulation from this event."""
+        """Open a screen that continues the simulation from the current event."""
         from raftlab.tui.watch import WatchScreen
 
         if not self.session.lane.can_fork:

@@ -1,6 +1,6 @@
-"""Find events: by a text, by a condition, by a number or a time, by what a breakpoint or a watch waits for.
+"""Finds an event by a text, a condition, a number, a time, a breakpoint or a watched value.
 
-A search goes on slice by slice, so that the screen answers keys in the meantime.
+A search runs in short pieces, so the screen still reacts to keys.
 """
 
 from __future__ import annotations
@@ -29,11 +29,11 @@ NOT_FOUND: Final = {
     "conflict": (tr("There is no earlier conflict."), tr("There is no later conflict.")),
     "broken": (tr("There is no earlier broken rule."), tr("There is no later broken rule.")),
 }
-"""What to say if a jump finds no event of its kind: backward, and forward."""
+"""The two messages for a jump that finds no event of its kind: first for backward, then for forward."""
 
 
 class Searches:
-    """The keys / : g and enter, and the search that is going on. `needle` is the text that was searched last."""
+    """Handles the search keys, and holds the running search. `needle` is the last text that the user searched for."""
 
     def __init__(self, screen: DebugScreen) -> None:
         self.screen = screen
@@ -46,12 +46,10 @@ class Searches:
     # -- what goes on ---------------------------------------------------------------------------------------------
 
     def begin(self, search: Hunt | Search, nothing: str, arrived: Callable[[int], str] | None = None) -> None:
-        """Go where a search leads.
+        """Start a search. When it finds an event, go there.
 
-        Args:
-            search: what looks for an event.
-            nothing: what is said if there is none.
-            arrived: returns what is said of the event that was found.
+        If the search finds no event, the screen shows the message `nothing`. Otherwise `arrived` gets the position and
+        returns the message.
         """
         self.screen.session.playing = False
         self.search, self._nothing, self._arrived = search, nothing, arrived
@@ -59,7 +57,7 @@ class Searches:
         self.screen.update_views()
 
     def step(self) -> None:
-        """Search for another moment."""
+        """Continue the search for a short time. If the search ends, show its result."""
         search = self.search
         if search is None:
             return
@@ -80,7 +78,7 @@ class Searches:
             self.screen.say(self._arrived(search.found))
 
     def stop(self) -> bool:
-        """Stop searching. False: there was nothing to stop."""
+        """Stop the search, and remove the highlight of its text. Return whether there was a search or a highlight."""
         was_busy = self.search is not None or bool(self.needle)
         self.search, self.needle = None, ""
         return was_busy
@@ -121,7 +119,7 @@ class Searches:
         return query
 
     def again(self, way: int) -> None:
-        """Search once more, forwards (way 1) or backwards (-1)."""
+        """Repeat the last search, forward (`way` = 1) or backward (-1)."""
         from raftlab.trace.query import Query
 
         text, is_condition = self._last
@@ -136,7 +134,7 @@ class Searches:
             self.begin(Hunt(session.timeline, text, session.position, way, query=query), nothing)
 
     def go(self) -> None:
-        """Ask for a place to go to."""
+        """Ask for an event's number or for a time, and go there."""
         timeline = self.screen.session.timeline
         hints = {
             "us": tr("the number of an event, or a time: 2.5s, 250ms"),

@@ -1,4 +1,4 @@
-"""The whole run along the foot: who led which term, and when nodes crashed. A click goes to that time."""
+"""The time scale at the bottom of the debugger. It shows the leader of each term, and faults such as crashes."""
 
 from __future__ import annotations
 
@@ -23,13 +23,16 @@ if TYPE_CHECKING:
     from raftlab.view.overview import Span
 
 SIGNS: Final = {"crash": "×", "partition": "/", "cut": "/", "broken": "!"}
-"""What went wrong. All other marks of a run are left out: a few signs can be read, many can't."""
+"""The symbol for each kind of fault. Other kinds of events get no symbol, so the scale stays readable."""
 ROOM: Final = 14
-"""The fewest columns between two times."""
+"""The smallest distance between two time labels, in columns."""
 
 
 class TimeScale(Cells):
-    """Three lines: signs, who led, and the time. A click chooses the event of that time."""
+    """Shows three lines: symbols for faults, bars for leaders, and time labels.
+
+    A click goes to the event at that time.
+    """
 
     def __init__(self, choose: Callable[[int], None], *, id: str | None = None) -> None:
         super().__init__(id=id)
@@ -38,7 +41,7 @@ class TimeScale(Cells):
         self._found: tuple[object, dict[int, str]] = (None, {})
 
     def show(self, view: View) -> None:
-        """Show the run of a view, and where its event is."""
+        """Show the whole run, with an arrow at the current event of `view`."""
         self._view = view
         self.redraw()
 
@@ -69,7 +72,8 @@ class TimeScale(Cells):
         self._signs(canvas, view, view.workbench.break_times(), "●", palette.gold)
         self._signs(canvas, view, (note.at_us for note in view.workbench.notes), "✎", palette.gold)
         last = (it for it, where in view.down if isinstance(it, NodeCrashed) and where.stop == len(view.timeline))
-        crashes = {self._x(view, it.at_us): SIGNS["crash"] for it in last}  # A restart has its own mark.
+        # `_faults` has all other crashes.
+        crashes = {self._x(view, it.at_us): SIGNS["crash"] for it in last}
         for x, sign in (crashes | self._faults(view)).items():
             canvas.text(x, 0, sign, palette.bad, style=BOLD)
         canvas.text(self._x(view, view.now_us), 0, "▼", palette.ink, style=BOLD)
@@ -77,7 +81,10 @@ class TimeScale(Cells):
         return canvas
 
     def _faults(self, view: View) -> dict[int, str]:
-        """Return what went wrong, by column. A long run has many marks, so they are only read if something is new."""
+        """Return the fault symbol for each column that has one.
+
+        The result is cached, because a run can have many faults.
+        """
         key = (len(view.scan.overview.marks), self._bounds(view), self.size.width)
         if self._found[0] != key:
             marks = (mark for mark in view.scan.overview.marks if mark.kind in SIGNS)
@@ -85,7 +92,7 @@ class TimeScale(Cells):
         return self._found[1]
 
     def _span(self, canvas: Canvas, view: View, span: Span) -> None:
-        """Draw how long somebody led."""
+        """Draw a bar for the time in which one node was the leader."""
         palette, term = self.palette, hue(span.term)
         crashes = (it for it, _ in view.down if isinstance(it, NodeCrashed))
         ends = (it.at_us for it in crashes if it.node == span.leader and it.at_us > span.from_us)
@@ -106,7 +113,7 @@ class TimeScale(Cells):
             canvas.text(x, 0, sign, ink, style=BOLD)
 
     def _times(self, canvas: Canvas, view: View) -> None:
-        """Write round times where there is room."""
+        """Draw the time labels at round values, such as whole seconds."""
         start, end = self._bounds(view)
         unit = view.timeline.header.unit
         least = (end - start) * ROOM // max(1, canvas.width)

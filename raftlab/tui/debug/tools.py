@@ -1,4 +1,4 @@
-"""What a person sets while debugging: breakpoints, watches, notes. Each kind has its keys, its list and its detail."""
+"""The debugger's breakpoints, watched values and notes. Each of the three has its keys, its dialog and its tab."""
 
 from __future__ import annotations
 
@@ -33,7 +33,7 @@ if TYPE_CHECKING:
 NODE_WORDS: Final = (
     "role", "term", "vote", "leader", "commit", "applied", "last_index", "last_term", "status", "up", "leads",
 )  # fmt: skip
-"""What can follow a node's name in a condition."""
+"""The fields that a condition can use after a node's name, as in `n1.term`."""
 
 
 def place_words(workbench: Workbench, position: int) -> str:
@@ -44,7 +44,7 @@ def place_words(workbench: Workbench, position: int) -> str:
 
 
 def detail(options: Sequence[Option], hint: str) -> list[Line]:
-    """Return the rows of a list as a detail."""
+    """Return the lines of a tab: a line for each option, and then the hint."""
     width = max((cell_len(option.label) for option in options), default=0)
     rows: list[Line] = [
         (Said(padded(option.label, width), "ink", BOLD), Said(f"  {option.note}", "muted")) for option in options
@@ -53,13 +53,13 @@ def detail(options: Sequence[Option], hint: str) -> list[Line]:
 
 
 class Breaks:
-    """Breakpoints: the keys b, B, r and R."""
+    """Handles the keys for breakpoints: b, B, r and R."""
 
     def __init__(self, screen: DebugScreen) -> None:
         self.screen = screen
 
     def run(self, way: int) -> None:
-        """Go to the nearest event after (way 1) or before (-1) at which a breakpoint stops."""
+        """Go to the next (`way` = 1) or the previous (-1) event that matches a breakpoint."""
         breakpoints = self.screen.workbench.breakpoints
         if not breakpoints.enabled:
             off = tr("All breakpoints are off.") if breakpoints.all else ""
@@ -72,7 +72,7 @@ class Breaks:
         self.screen.searches.begin(search, nothing, breakpoints.hit_words)
 
     def ask(self, old: Breakpoint | None = None) -> None:
-        """Ask where to stop."""
+        """Ask for the condition of a new breakpoint, or let the user edit the breakpoint `old`."""
         breakpoints = self.screen.workbench.breakpoints
 
         def take(text: str) -> None:
@@ -90,7 +90,7 @@ class Breaks:
         )
 
     def _this_event(self) -> str:
-        """Return what would stop at this event."""
+        """Return a hint with a condition that matches the current event, or "" before the first event."""
         session = self.screen.session
         event = session.event()
         if event is None:
@@ -101,7 +101,7 @@ class Breaks:
         return tr("This event: {condition}", condition=condition)
 
     def all(self) -> None:
-        """Show all breakpoints."""
+        """Open the dialog that lists the breakpoints."""
         breakpoints = self.screen.workbench.breakpoints
 
         def at(value: str) -> Breakpoint:
@@ -136,7 +136,7 @@ class Breaks:
 
 
 def break_options(view: View) -> list[Option]:
-    """Return the breakpoints with the nearest events at which they stop."""
+    """Return a row for each breakpoint, with its previous and its next match."""
     return [
         Option(
             str(it.number),
@@ -151,7 +151,7 @@ def break_options(view: View) -> list[Option]:
 
 
 def _hits(workbench: Workbench, track: Track, position: int) -> str:
-    """Say how often a breakpoint stops, and where it does so next."""
+    """Return a text that says how many events match a breakpoint, and where the nearest matches are."""
     is_whole = workbench.tracks.whole(track)
     times = tr_count("{count:,} time", "{count:,} times", track.count)
     parts = [times if is_whole else tr("{count:,}+ times", count=track.count)]
@@ -165,7 +165,7 @@ def _hits(workbench: Workbench, track: Track, position: int) -> str:
 
 
 def words_after(screen: DebugScreen) -> dict[str, tuple[str, ...]]:
-    """Return the words that can follow each word of a condition."""
+    """Return suggestions for typing a condition. The result maps a word to the words that can follow it."""
     found = screen.workbench.suggestions()
     for node in screen.named:
         found[f"{node}."] = tuple(f"{node}.{word}" for word in NODE_WORDS)
@@ -173,7 +173,7 @@ def words_after(screen: DebugScreen) -> dict[str, tuple[str, ...]]:
 
 
 class Watches:
-    """Values to watch: the keys v, V, x and X."""
+    """Handles the keys for watched values: v, V, x and X."""
 
     def __init__(self, screen: DebugScreen) -> None:
         self.screen = screen
@@ -198,7 +198,7 @@ class Watches:
         )
 
     def go(self, way: int, watches: Sequence[Watch] = ()) -> None:
-        """Go to the nearest event after (way 1) or before (-1) that changes a watched value."""
+        """Go to the next (`way` = 1) or the previous (-1) event that changes a watched value."""
         screen, watches = self.screen, watches or self.screen.workbench.watches.all
         if not watches:
             screen.say(tr("No value is watched. Press v to add one."))
@@ -214,11 +214,13 @@ class Watches:
 
         search = screen.workbench.watches.search(watches, screen.session.position, way)
         names = ", ".join(it.words for it in watches)
-        nothing = tr("{names} doesn't change later.") if way > 0 else tr("{names} doesn't change earlier.")
+        nothing = (
+            tr("There is no later change of {names}.") if way > 0 else tr("There is no earlier change of {names}.")
+        )
         screen.searches.begin(search, nothing.format(names=names), arrived)
 
     def all(self) -> None:
-        """Show all watched values."""
+        """Open the dialog that lists the watched values."""
         watches = self.screen.workbench.watches
 
         def delete(value: str) -> None:
@@ -240,7 +242,7 @@ class Watches:
 
 
 def watch_options(view: View) -> list[Option]:
-    """Return the watched values with the events that changed them last."""
+    """Return a row for each watched value, with the event that changed the value last."""
     timeline, position, found = view.timeline, view.position, []
     before = timeline.state(position - 1) if position >= 0 else view.cluster
     previous = timeline.event(position - 1) if position > 0 else None
@@ -264,13 +266,13 @@ def _change(view: View, watch: Watch) -> str:
 
 
 class Notes:
-    """Notes and bookmarks: the keys a, k, A, . and ,"""
+    """Handles the keys for notes and bookmarks: a, k, A, the full stop and the comma."""
 
     def __init__(self, screen: DebugScreen) -> None:
         self.screen = screen
 
     def ask(self, position: int | None = None) -> None:
-        """Ask for a note at an event, or for other words there."""
+        """Let the user write or edit the note at `position`. By default, use the current event."""
         position = self.screen.session.position if position is None else position
         if position < 0:
             self.screen.say(tr("A note belongs to an event. Go to an event first."))
@@ -283,7 +285,7 @@ class Notes:
         prompt.ask(self.screen, lambda text: self._put(at, text))
 
     def mark(self) -> None:
-        """Set a bookmark at this event, or take it away. A note stays."""
+        """Set or delete a bookmark at the current event. If the event has a note with text, change nothing."""
         position = self.screen.session.position
         old = self.screen.workbench.notes.at(position)
         if position < 0:
@@ -291,7 +293,7 @@ class Notes:
         elif old is None:
             self._put(position, "")
         elif old.text:
-            self.screen.say(tr("There is a note here. Press a to change it, A to delete it."))
+            self.screen.say(tr("There is a note here. Press 'A' to edit or delete notes."))
         else:
             self._remove(position)
 
@@ -319,7 +321,7 @@ class Notes:
         self.screen.say(told or tr("You deleted the note or bookmark."))
 
     def go(self, way: int) -> None:
-        """Go to the next note (way 1), or to the last one before (-1)."""
+        """Go to the next (`way` = 1) or the previous (-1) note or bookmark."""
         note = self.screen.workbench.notes.nearest(self.screen.session.position, way)
         if note is None or note.position >= len(self.screen.session.timeline):
             self.screen.say(
@@ -338,7 +340,7 @@ class Notes:
         self.screen.say((note and note.text) or tr("bookmark"))
 
     def all(self) -> None:
-        """Show all notes."""
+        """Open the dialog that lists the notes."""
         actions = (
             RowAction("e", tr_as("key", "edit"), lambda value: self.ask(int(value))),
             RowAction("d,delete", tr_as("key", "delete"), lambda value: self._remove(int(value)), stays=True),
@@ -349,7 +351,7 @@ class Notes:
 
 
 def note_options(view: View) -> list[Option]:
-    """Return the notes with what happened there."""
+    """Return a row for each note, with a sentence about its event."""
     found = []
     for note in view.workbench.notes:
         is_there = note.position < len(view.timeline)
@@ -360,12 +362,12 @@ def note_options(view: View) -> list[Option]:
 
 
 def note_lines(view: View) -> list[Line]:
-    """Return the detail "notes"."""
+    """Return the lines of the tab "notes"."""
     notes = view.workbench.notes
     lines = detail(
         note_options(view),
         tr(
-            "Press a to write a note here, or k to set a bookmark. Press '.' for the next one, or ',' for the "
+            "Press 'a' to write a note here, or 'k' to set a bookmark. Press '.' for the next one, or ',' for the "
             "previous one."
         ),
     )

@@ -13,7 +13,7 @@ PAGES: Final = {
     "debug": "debug",
     "check": "check",
 }
-"""The first part of an address, and its module. A module is loaded when somebody opens its page."""
+"""Maps the first part of an address to the module of its page. A module is imported when its page opens."""
 
 MENU: Final = {
     "learn": tr_as("page", "Learn"),

@@ -1,4 +1,4 @@
-"""Your own Raft: get a recorder, drop recordings, and see the first rule that breaks."""
+"""The page "Your own Raft". It checks recordings of the reader's Raft code, and shows the first broken rule."""
 
 from __future__ import annotations
 
@@ -37,7 +37,7 @@ def open_page(browser: Browser, address: Address) -> Page:
 
 
 class Check(Page):
-    """Shows one recording in full, and a list of all."""
+    """Shows the result for one recording. If there are several recordings, it also lists them all."""
 
     title = tr("Check your own Raft with raftlab")
 

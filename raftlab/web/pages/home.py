@@ -1,4 +1,4 @@
-"""The home page: a live cluster, and the ways to the other pages."""
+"""The home page, with a running cluster and links to the other pages."""
 
 from __future__ import annotations
 
@@ -20,18 +20,17 @@ from raftlab.web.page import Address, Browser, Page
 from raftlab.web.stage import Stage, caption
 
 _FIRST_COMMANDS_US: Final = (300_000, 310_000, 320_000, 390_000)
-"""The visitor sees only the last one. The others fill the logs."""
+"""The times of the first commands. Only the last command is animated. The others fill the logs."""
 _MOST_ALONE: Final = 20
-"""After so many commands without a click, the cluster pauses. This saves the visitor's battery."""
+"""The cluster pauses after this many commands without a click, to save the visitor's battery."""
 
 
 def open_page(browser: Browser, address: Address) -> Page:
-    """Return the home page."""
     return Home(browser)
 
 
 class Home(Page):
-    """The cluster gets one command after the other, as long as it can commit them."""
+    """Shows a cluster that gets one command after another, as long as it can commit them."""
 
     title = tr("raftlab: learn Raft by breaking a cluster")
 
@@ -48,7 +47,7 @@ class Home(Page):
     def view(self) -> Element:
         scene = self._player.scene()
         words = caption(scene)
-        # A screen reader tells what follows from a click. It doesn't talk over the rest of the page.
+        # A screen reader reads the caption only after a click. Otherwise it would interrupt the reader all the time.
         words.attributes["aria-live"] = "polite" if self._has_clicked and not self._alone else "off"
         all_run = all(row.status == "up" for row in scene.after.rows)
         hint = tr("Click a node to crash it.") if all_run else tr("Click a crashed node to restart it.")
@@ -68,7 +67,10 @@ class Home(Page):
         return self._is_playing and not self._is_waiting
 
     def tick(self, elapsed_ms: float) -> None:
-        """Let time pass. One long tick does the same as many short ones, so Python can catch up with a recording."""
+        """Advance the animation.
+
+        One long tick must equal many short ticks, so Python can continue the recorded start.
+        """
         player = self._player
         while self.is_moving():
             left_ms = player.show.duration_ms(player.beat, by_key=player.beat == 0) - player.at_ms

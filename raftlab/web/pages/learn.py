@@ -1,4 +1,4 @@
-"""The course. It looks like a log: a finished lesson is a committed entry, and a lesson that was begun waits."""
+"""The page with all lessons. It looks like a Raft log, in which each finished lesson is a committed entry."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ def open_page(browser: Browser, address: Address) -> Page:
     """Return the course, or one of its lessons."""
     if not address.name:
         return Course(browser)
-    if address.name not in lesson_names():  # a link must not name a folder
+    if address.name not in lesson_names():  # A link must not open a folder on the disk.
         return Problem(tr("The course has no lesson with this name."))
     from raftlab.web.pages.lesson import LessonPage
 
@@ -30,7 +30,7 @@ def open_page(browser: Browser, address: Address) -> Page:
 
 
 class Course(Page):
-    """All lessons, below the one that comes next."""
+    """Shows the learner's next lesson at the top, and all lessons below it."""
 
     title = tr("Learn Raft")
 
@@ -73,7 +73,7 @@ class Course(Page):
         )
         try:
             players = [] if self._browser.is_phone else self._preview(lesson.name, record.at).players
-        except LessonError:  # the lesson says what is wrong when somebody opens it
+        except LessonError:  # The reader sees the error when they open the lesson.
             players = []
         return words, [self._stage.view(player.scene) for player in players[:1]]
 

@@ -1,6 +1,6 @@
-"""One lesson: its text and questions beside its pictures.
+"""The page of one lesson, with its text and questions beside its pictures.
 
-The texts of lessons name keys. So each button has the same key as in the terminal, and shows it.
+Lesson texts name the keys of the terminal app. So each button shows that key, and reacts to it.
 """
 
 from __future__ import annotations
@@ -35,7 +35,7 @@ from raftlab.web.stage import Stage, calm, caption, is_crowded
 
 
 class LessonPage(Page):
-    """A lesson, from the step where the learner was."""
+    """Shows a lesson. It opens at the step where the learner left it."""
 
     def __init__(self, browser: Browser, name: str) -> None:
         self.play = play = LessonPlay(*open_lesson(name), BrowserProgress(browser))
@@ -80,7 +80,7 @@ class LessonPage(Page):
         return {"n": controls.next} | {key: partial(controls.mark_next, way) for key, way in arrows.items()}
 
     def view(self) -> Element:
-        """Return the page. The focus goes to what is new: the text, the moving picture, the reply, the next button."""
+        """Return the page. The focus moves to each new part, such as the text, the animation or the reply."""
         play, controls = self.play, self._controls
         goal = bool(controls.goal) and tag("h2", inline(controls.goal), id="goal")
         text = tag("div.text", prose(play.text), not play.step.answer and goal, tabindex=-1, data_focus=self._begun)
@@ -133,7 +133,10 @@ class LessonPage(Page):
         return header(tag("div.steps", title, tag("div", marks)), links)
 
     def _way_to_task(self) -> Child:
-        """Return a button for a phone, where the task is below the picture."""
+        """Return a button that scrolls to the task.
+
+        Only a phone needs it, because there the task is below the picture.
+        """
 
         def jump() -> None:
             self._jumps += 1
@@ -199,7 +202,7 @@ class LessonPage(Page):
             yield tag("a.button", tr("Play the game"), href="#/break/game", data_keys="g")
 
     def _do(self, action: Callable[[], None]) -> None:
-        """Do something that can change the cluster. An open question would be about its old state."""
+        """Close the open dialog, and run `action`. The dialog would be out of date if the cluster changes."""
         self._acting.close()
         action()
 
@@ -232,7 +235,7 @@ class LessonPage(Page):
 
         if show.board is not None:
             yield figure(step.board, show.board_tells, self._board(show.board))
-        # Clusters side by side must look alike. So if one needs more room for its bars, all get this room.
+        # Clusters side by side must have the same layout. So if one cluster needs extra room, all get it.
         needs_room = any(
             self._stages[name].was_crowded or is_crowded(calm(self._scene(number)).after)
             for number, name in enumerate(step.show)

@@ -1,4 +1,4 @@
-"""The lecture hall: the same pictures and the same clicker keys as in the window of `raftlab show`."""
+"""The page for lectures. It has the same pictures and keys as the window of `raftlab show`."""
 
 from __future__ import annotations
 
@@ -28,11 +28,11 @@ from raftlab.web.stage import calm, description, picture, placed
 
 _AREA = (0, 0, WIDTH, HEIGHT)
 _SPOKEN = ("sentence", "reason", "message", "text", "title", "field", "option", "rule", "key", "side")
-"""A screen reader reads the shapes whose keys begin like this."""
+"""A screen reader reads a text of the picture if the text's `key` starts with one of these words."""
 
 
 def open_page(browser: Browser, address: Address) -> Page:
-    """Return the hall for `lecture`, `short-lecture`, `scenario/NAME` or `lesson/NAME`."""
+    """Return the page for the address `lecture`, `short-lecture`, `scenario/NAME` or `lesson/NAME`."""
     kind, _, name = address.name.partition("/")
     if kind == "scenario":
         run = Experiment(name, address.options)
@@ -43,13 +43,13 @@ def open_page(browser: Browser, address: Address) -> Page:
         return Lecture(browser, address, parts, lambda: "#/watch")
     from raftlab.tutor.library import lesson_names
 
-    if kind == "lesson" and name in lesson_names():  # a link must not name a folder
+    if kind == "lesson" and name in lesson_names():  # A link must not open a folder on the disk.
         return Lecture(browser, address, lesson_parts(name), lambda: f"#/learn/{name}")
     return Problem(tr("raftlab has no lecture or lesson with this name."))
 
 
 class Lecture(Page):
-    """One picture that fills the screen. The address has the scene, the beat and all actions of the teacher."""
+    """Shows one picture on the whole screen. The address stores the scene, the step and the teacher's actions."""
 
     def __init__(self, browser: Browser, address: Address, parts: list[Part], back: Callable[[], str]) -> None:
         self._browser, self._address, self._parts, self._back = browser, address, parts, back
@@ -92,12 +92,12 @@ class Lecture(Page):
             return
         presenter, self._note = self._presenter, ""
         presenter.press(key.lower())
-        if presenter.view().typed and not presenter.others:  # reading all scenarios takes a moment
+        if presenter.view().typed and not presenter.others:  # Read the scenarios only now, because that is slow.
             presenter.others = other_parts()
         self.title = presenter.part.title
 
     def _click(self, key: str = "") -> None:
-        """Give the focus back to the picture. Otherwise the space bar would press the same button again."""
+        """Press `key`, and give the focus back to the picture. Otherwise the space bar would press the button again."""
         self._clicks += 1
         if key in ("pageup", "pagedown") and self._presenter.view().titles:
             self._presenter.turn_page(1 if key == "pagedown" else -1)
@@ -140,7 +140,7 @@ class Lecture(Page):
             for place, title in enumerate(view.titles)
         )  # fmt: skip
         off = self._presenter.player.lane.timeline.header.modified if view.scene and not view.rules else ()
-        words = self._words(view)  # This draws the scene, so the hall knows where its nodes are.
+        words = self._words(view)  # This call draws the scene. `_nodes` needs the positions from that drawing.
         label = tag("p.modified", modified_label(off))
         screen = tag(
             "main", picture(self._draw, _AREA, self.title, label, scenes, self._nodes(view)),
@@ -176,7 +176,7 @@ class Lecture(Page):
         return leaving_keys(presenter.player, is_first=not presenter.at, is_last=is_last)
 
     def _words(self, view: View) -> Element:
-        """Return the sentences, tables and keys of the picture, for a screen reader. Nodes have their own words."""
+        """Return the texts of the picture for a screen reader. The nodes are described separately."""
         if view.titles:
             texts = [view.titles[min(view.chosen - view.first, len(view.titles) - 1)]]
         else:

@@ -1,4 +1,4 @@
-"""The Break Raft room. `session.room` decides what it shows."""
+"""The page "Break Raft", where the reader switches off rules of Raft. `session.room` decides what it shows."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ from raftlab.web.stage import Stage, caption
 
 
 def open_page(browser: Browser, address: Address) -> Page:
-    """Return the list of rules, one rule, or the game."""
+    """Return the page with the list of rules, with one rule, or with the game."""
     return RoomPage(browser, Room(address.name))
 
 
@@ -32,7 +32,7 @@ class _GameActing(Acting):
 
 
 class RoomPage(Page):
-    """Words and buttons at the left. Options, bars or a cluster at the right."""
+    """Shows a text and buttons at the left. At the right is a list of options, a bar chart or a cluster."""
 
     title = tr("Break Raft")
 

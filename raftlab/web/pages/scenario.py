@@ -1,4 +1,4 @@
-"""One scenario, beat by beat. The reader can change it, and the address always leads to the moment that is shown."""
+"""The page that plays one scenario step by step. Its address stores the current step and the reader's actions."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ from raftlab.web.stage import Stage, caption
 
 
 class ScenarioPage(Page):
-    """With the option `embed`, the page has only the picture and its buttons, for a frame in another page."""
+    """Plays a scenario. With the option `embed`, it shows only the picture and its buttons, for use in an iframe."""
 
     def __init__(self, browser: Browser, address: Address) -> None:
         self._browser, self._name, self._stage = browser, address.name, Stage(browser)
@@ -59,7 +59,7 @@ class ScenarioPage(Page):
             return
         player.tick(elapsed_ms)
         if player.beat != beat and player.scene().question:
-            player.playing = False  # a question waits for its answer
+            player.playing = False  # The animation waits until the reader answers.
 
     def keys(self) -> Collection[str]:
         return ("home", "end")
@@ -72,7 +72,10 @@ class ScenarioPage(Page):
         self._player.finish()
 
     def _closing(self, action: Callable[[], object]) -> Callable[[], None]:
-        """Return an action that first closes all dialogs, because they are about the moment that is shown now."""
+        """Return a function that closes all dialogs and then calls `action`.
+
+        The dialogs would be out of date after it.
+        """
 
         def close_and_act() -> None:
             self._is_sharing = False

@@ -25,7 +25,7 @@ def open_page(browser: Browser, address: Address) -> Page:
 
 
 class Scenarios(Page):
-    """All scenarios by topic. Typed words find some of them."""
+    """Lists all scenarios by topic. A search field filters the list."""
 
     title = tr("Watch Raft")
     _typed = ""

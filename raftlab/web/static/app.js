@@ -7,10 +7,10 @@ const $ = (selector) => document.querySelector(selector), all = (selector) => [.
 const dark = matchMedia("(prefers-color-scheme: dark)"), calm = matchMedia("(prefers-reduced-motion: reduce)");
 const PREFIX = "raftlab ";
 const now = { keys: [] };
-const early = []; // keys that wait for the answer to the key before
+const early = []; // These keys wait until Python has answered the previous key.
 const AHEAD = 6, ready = []; // Python works some frames ahead, so one slow frame doesn't stop the motion
 let worker, waiting, frame, lastTick, isQuick;
-let recording, held; // until Python has caught up with the recording, its answers are held back
+let recording, held; // `held` collects Python's answers until Python reaches the end of the played recording.
 
 // -- Python ---------------------------------------------------------------------------------------------------------
 
@@ -29,7 +29,7 @@ function start() {
     else show(JSON.parse(data.answer));
     if (data.reason) showFailure(data.reason);
     showState();
-    if (early.length) setTimeout(pressEarlyKeys); // the focus moves first
+    if (early.length) setTimeout(pressEarlyKeys); // The delay lets the focus move first.
   };
   [waiting, held, ready.length] = [[], {}, 0];
   open();
@@ -92,9 +92,9 @@ function addressIn(wanted) {
   return address.href;
 }
 
-// Python has one language from its start, so the page is loaded again.
+// Python can't change its language while it runs, so the page loads again.
 function changeLanguage(wanted) {
-  try { localStorage.setItem("raftlab-language", wanted); } catch { /* the address has it, too */ }
+  try { localStorage.setItem("raftlab-language", wanted); } catch { /* The address stores the language, too. */ }
   location.replace(addressIn(wanted));
 }
 
@@ -181,7 +181,7 @@ function act(node, attribute, ...values) {
   if (node?.given?.[attribute]) send({ action: node.given[attribute], with: values });
 }
 
-// Escape is a key of the lecture, so the page keeps it where the browser allows that.
+// The lecture uses Escape. So, if the browser allows it, Escape goes to the page and doesn't end the full screen.
 function changeFullScreen() {
   if (document.fullscreenElement) document.exitFullscreen();
   else document.documentElement.requestFullscreen?.().then(() => navigator.keyboard?.lock(["Escape"])).catch(() => {});
@@ -228,7 +228,7 @@ async function filesOf(item) {
   return files.length ? files : [{ name: entry.name, isEmptyFolder: true }]; // Python says what is wrong
 }
 
-// As in the terminal, hidden and empty files don't count.
+// Hidden and empty files in a folder are skipped, as in the terminal.
 async function filesIn(entry) {
   if (entry.isFile) return [await new Promise((...ends) => entry.file(...ends))].filter((it) => it.size);
   const [reader, entries] = [entry.createReader(), []];
@@ -242,7 +242,7 @@ function drop(files) {
   if (files.length) send(taker ? { action: taker.given["on-files"], files } : { dropped: true, files });
 }
 
-// "c" opens a menu, and "1" chooses in it. So a key must wait until the page shows the result of the key before.
+// "c" opens a menu, and "1" chooses in it. So a key must wait until the page shows the result of the previous key.
 const isAnswerDue = () => waiting.some((it) => it.action || it.key);
 
 function isEarly({ key, target, isTrusted, repeat }) {
@@ -254,7 +254,7 @@ function pressEarlyKeys() {
   while (early.length && !isAnswerDue()) {
     const key = early.shift();
     if (!document.activeElement.dispatchEvent(new KeyboardEvent("keydown", { key, bubbles: true, cancelable: true }))) continue;
-    // The browser types and clicks only for real keys.
+    // The browser doesn't type or click for a simulated key, so we do that here.
     const node = document.activeElement;
     if (node.matches("button, a, summary") && (key === "Enter" || key === " ")) node.click();
     else if (node.matches("input") && key === "Backspace") document.execCommand("delete");
@@ -263,7 +263,7 @@ function pressEarlyKeys() {
   showState();
 }
 
-// A Chinese input method sends other signs for some keys. A text field still gets the Chinese sign.
+// A Chinese input method sends other characters for some keys. A text field still gets the Chinese character.
 const KEY_NAMES = { " ": "space", "？": "?", "、": "/", "：": ":", "，": ",", "。": ".", "【": "[", "】": "]" };
 
 addEventListener("keydown", (event) => {
@@ -277,7 +277,7 @@ addEventListener("keydown", (event) => {
     return;
   }
   if (target.matches("button, a, summary") && (key === "enter" || key === "space")) return;
-  if (event.repeat && $("[data-clicker]")) return event.preventDefault(); // a held key must not race through a lecture
+  if (event.repeat && $("[data-clicker]")) return event.preventDefault(); // A held key must not skip many steps.
   const dialog = $("[role=dialog]");
   if (!dialog && parent !== window && $("[data-leave]")?.dataset.leave.split(" ").includes(key)) {
     event.preventDefault();
@@ -285,7 +285,7 @@ addEventListener("keydown", (event) => {
   }
   const owner = all(dialog ? "[role=dialog] [data-keys]" : "[data-keys]").find((node) => !node.disabled && node.dataset.keys.split(" ").includes(key));
   if (owner?.inputMode === "numeric") return owner.focus(), owner.select(); // the digit goes into the field
-  if (owner?.ariaPressed) dialog?.focus(); // so enter sends the choice, and doesn't undo it
+  if (owner?.ariaPressed) dialog?.focus(); // Otherwise, Enter would press this switch again instead of sending the choice.
   if (owner?.matches("input")) owner.focus();
   else if (owner) owner.click();
   else if (!dialog && now.keys.includes(key)) send({ key });

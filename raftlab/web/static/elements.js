@@ -1,7 +1,7 @@
-// Makes the page look like the elements from Python. Only differences are written, so the focus and typed text stay.
+// Updates the page to match the elements from Python. Only differences are written, so the focus and typed text stay.
 const SVG = "http://www.w3.org/2000/svg";
 
-// If the element with the focus goes away, the focus returns to the one that had it before.
+// If the element with the focus goes away, the focus returns to the element that had it before.
 let focused = [];
 addEventListener("focusin", ({ target }) => (focused = [target, ...focused.filter((it) => it.isConnected && it !== target)]));
 new MutationObserver(() => {
@@ -40,9 +40,9 @@ function setAttributes(node, attributes) {
     if (old[name] === value) continue;
     if (name === "style") node.style.cssText = value; // the Content-Security-Policy forbids the attribute
     else node.setAttribute(name, value);
-    // An answer can be older than the last letter that was typed.
+    // Don't overwrite a field while the reader types, because Python's answer can lack the newest letters.
     if (name === "value" && !(node === document.activeElement && attributes["on-input"])) node.value = value;
-    if (name === "data-focus") queueMicrotask(() => queueMicrotask(() => (node.focus({ preventScroll }), node.select?.()))); // after all scrolling
+    if (name === "data-focus") queueMicrotask(() => queueMicrotask(() => (node.focus({ preventScroll }), node.select?.()))); // This runs after all scrolling.
     if (name === "data-centre") queueMicrotask(() => centre(node));
     if (name === "data-reveal" && !preventScroll) queueMicrotask(() => node.scrollIntoView({ block: "nearest" }));
   }

@@ -1,4 +1,4 @@
-// Shows why the site can't run. This is old JavaScript and not a module, so it also runs where app.js can't.
+// Shows why the site can't run. This file uses only old JavaScript, so it also runs where app.js can't.
 var obstacle = location.protocol === "file:" ? "file"
   : window.WebAssembly && window.DecompressionStream && CanvasRenderingContext2D.prototype.roundRect ? "" : "browser";
 

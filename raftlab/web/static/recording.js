@@ -7,7 +7,7 @@ export class Recording {
   async play(address, browser, show) {
     const page = address.replace(/^#?\/?/, "") || "home";
     if (!document.documentElement.dataset.recorded.split(" ").includes(page)) return false;
-    if (page !== "home" && Object.keys(browser.storage ?? {}).length) return false; // the page can show progress
+    if (page !== "home" && Object.keys(browser.storage ?? {}).length) return false; // The recording lacks the reader's progress.
     const kind = [browser.width < 760, browser.is_dark, browser.is_calm].map(Number).join("");
     const { body } = await fetch(new URL(`recorded/${language}/${page}-${kind}.bin`, import.meta.url));
     const lines = (await new Response(body.pipeThrough(new DecompressionStream("gzip"))).text()).split("\n");
@@ -26,7 +26,7 @@ export class Recording {
     return lines.length === 1;
   }
 
-  // Returns the time that Python must catch up with.
+  // Stops the recording, and returns how many milliseconds it has played. Python continues from there.
   stop() {
     const { playedMs } = this;
     [this.#isStopped, this.playedMs] = [true, 0];

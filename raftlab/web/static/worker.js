@@ -1,7 +1,7 @@
 // Runs Python, and gives it the messages of the page in their order.
 const base = new URL(".", import.meta.url).href, fromNetwork = fetch;
 const loaded = new Map(), language = self.name;
-let reason; // of a failure: index.html has a text for each
+let reason; // This says why Python failed. index.html has a text for each reason.
 
 async function load(name) {
   const answer = await fromNetwork(base + name);
@@ -14,7 +14,7 @@ const cacheName = `raftlab ${new URL("..", base)}`, cache = (async () => caches.
 const toKeep = new Map(), memoryName = `memory-${language}`;
 
 async function kept(name) {
-  try { return await (await (await cache).match(base + name)).arrayBuffer(); } catch { /* it isn't there */ }
+  try { return await (await (await cache).match(base + name)).arrayBuffer(); } catch { /* The file isn't in the cache. */ }
 }
 
 async function keepAll() {
@@ -24,7 +24,7 @@ async function keepAll() {
   for (const [name, bytes] of files) await opened.put(base + name, new Response(slowly(new Uint8Array(bytes.buffer ?? bytes))));
 }
 
-// On one core, storing everything at once would stop the motion.
+// Store the bytes in small pieces. On a computer with one core, a large write would freeze the animation.
 function slowly(bytes, size = 1 << 19) {
   return new ReadableStream({
     async pull(stream) {
@@ -98,11 +98,11 @@ async function start(address) {
     loadAhead("start.bin"),
     isHome || loadAhead("pages.bin"),
   ]).catch(cannotLoad);
-  // Pyodide has no option for packed files, and it hangs if it can't load one. So it gets the files from here.
+  // Pyodide can't load compressed files, and it hangs if a download fails. So we give it the files that we have loaded.
   self.fetch = async (url) => new Response(String(url).endsWith(".zip") ? boot : null);
   WebAssembly.instantiateStreaming = async (_, imports) => ({ module: program, instance: await WebAssembly.instantiate(program, imports) });
 
-  // The kept memory points into msgspec's compiled code. If we load this code before Python runs, it has the same place at each visit.
+  // The saved memory has pointers into msgspec's compiled code. We load this code first, so its address is the same at each visit.
   function onRuntimeInitialized() {
     write(this.FS, msgspecPath, new Uint8Array(msgspec));
     this.loadDynamicLibrary(msgspecPath, { nodelete: true }, {});
@@ -120,9 +120,9 @@ async function start(address) {
     for (const [name, size] of Object.entries(later)) writeLater(python.FS, name, size);
     reportReadErrors(python);
     python.pyimport("raftlab.web.host").prepare();
-    // Python knows nothing about the reader yet, so the kept memory has no files and no progress.
+    // Python knows nothing about the reader yet, so the saved memory has no files and no progress.
     if (memory) performance.mark("restored");
-    else try { toKeep.set(memoryName, python.makeMemorySnapshot()); } catch { /* the next start is only slower */ }
+    else try { toKeep.set(memoryName, python.makeMemorySnapshot()); } catch { /* The next start is just slower. */ }
     return python;
   }
 
@@ -148,7 +148,7 @@ function reportReadErrors({ FS, ERRNO_CODES }) {
   };
 }
 
-// Dropped files are read where they are, and never copied. Each gets a folder, because two can have the same name.
+// Dropped files are never copied. Each file gets its own folder, because two files can have the same name.
 let mounted = 0;
 function mount(file) {
   const { FS } = self.python, folder = `/files/${++mounted}`;

@@ -1,4 +1,4 @@
-"""Debug log files, a trace or a scenario. `files` opens them, and `run` shows what happened in them."""
+"""The page that debugs log files, a trace or a scenario. `files` opens them, and `run` shows what happened."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Takes files and reads them. Until there is an answer, the page says what happens and what you can do."""
+"""The debug page's handling of files. It asks for files, reads them, and shows the progress or an error."""
 
 from __future__ import annotations
 
@@ -28,7 +28,7 @@ if TYPE_CHECKING:
 EXAMPLE: Final = "example"
 LARGE_BYTES: Final = 50_000_000
 QUIET_S: Final = 0.5
-"""Progress is shown after this time, and then renewed this often."""
+"""The seconds before the progress first appears, and between its updates."""
 _BYTES_A_MINUTE: Final = 100_000_000
 _MOST_NAMES: Final = 5
 _SYSTEMS: Final = tr("raftlab reads the log files of etcd, Consul, Nomad, Vault, TiKV, RabbitMQ, Kafka and Dragonboat.")
@@ -39,7 +39,7 @@ _OWN_RAFT: Final = tr(
 
 
 class Debug(Page):
-    """The page shows a run, or else a notice."""
+    """Shows a run. While no run is open, it shows a request for files, the progress, or an error."""
 
     title = tr("Debug with raftlab")
 
@@ -47,14 +47,14 @@ class Debug(Page):
         self._browser, self._name = browser, name
         self._names: dict[str, str] = {}
         self._run: RunView | None = None
-        self._replay: Callable[[], None] | None = None  # It repeats the next action of a link.
+        self._replay: Callable[[], None] | None = None  # This function replays the next action from a shared link.
         self._notice = self._empty()
         self._files_read, self._shown_s = 0, 0.0
 
     def view(self) -> Element:
         if self._run is None:
             return tag("div.debug", header(menu("debug")), tag("main", self._notice, id="notice"))
-        # Dropped files go to the first of these two.
+        # Dropped files go to the first file field on the page, so "Add a log file" comes first.
         add = self._run.lacks_files and chooser("label", tr("Add a log file"), self._add)
         actions = tag("nav", add, chooser("label", tr("Open other files"), self.take_files))
         top = header(chips(*self._names.values()), tag("span.muted", self._run.about), actions)
@@ -81,7 +81,7 @@ class Debug(Page):
         self._read()
 
     def open_scenario(self, name: str) -> None:
-        """Run one of our scenarios. The name comes from a link, so it can't be a path."""
+        """Run a built-in scenario. Refuse all other names, because a link must not open a path."""
         from raftlab.session.parts import recorded
 
         if name not in scenario_names():
@@ -90,7 +90,7 @@ class Debug(Page):
         self._show(Opened(lane.timeline, [], []), lane.title)
 
     def open_moment(self, options: dict[str, str]) -> None:
-        """Open the run and the step that a reader has watched, and ask "What if?" there."""
+        """Replay the run that a link's `options` describe, and open the panel "What if?" at the link's step."""
         from raftlab.session.experiment import Experiment, Replay
         from raftlab.web.sharing import replay_notice
 
@@ -117,12 +117,12 @@ class Debug(Page):
     def take_files(self, paths: Sequence[str]) -> None:
         if not paths:
             return
-        # A page of Porcupine opens here, together with its recording.
+        # Recordings go to the page "Your own Raft", unless they come with an HTML file from the checker Porcupine.
         if any(map(_is_recording, paths)) and not any(it.endswith(".html") for it in paths):
             self._browser.go("#/check", paths)
             return
         self._name, self._names, self._run, self._replay = "", _names(paths), None, None
-        # A packed log file has about a tenth of its real size.
+        # A compressed log file has about a tenth of its real size.
         size = sum(Path(it).stat().st_size * (10 if it.endswith((".gz", ".zst")) else 1) for it in paths)
         if size < LARGE_BYTES:
             self._read()
@@ -130,7 +130,11 @@ class Debug(Page):
             self._notice = self._large(round(size / _BYTES_A_MINUTE))
 
     def _add(self, paths: Sequence[str]) -> None:
-        """Add files. Several new files replace the open ones if they repeat all open names, or at least two."""
+        """Add files to the open files.
+
+        If at least two new files have the names of open files, the new files replace all open files. They also do so if
+        only one file is open, and its name is among several new files.
+        """
         old, new = (
             {Path(it).name.removesuffix(".gz").removesuffix(".zst") for it in files} for files in (self._names, paths)
         )
@@ -157,7 +161,7 @@ class Debug(Page):
             self._notice = self._refused(TraceError(tr("The browser has too little memory. Use `raftlab debug`")))
 
     def _show(self, opened: Opened, title: str = "") -> None:
-        from raftlab.web.pages.debug.run import RunView  # the empty page comes sooner without it
+        from raftlab.web.pages.debug.run import RunView  # A late import opens the page faster.
 
         if not len(opened.timeline):
             raise TraceError(tr("This trace has no events"))
@@ -265,7 +269,7 @@ class Debug(Page):
 
 
 def _is_log(path: str) -> bool:
-    from raftlab.importers.registry import detect  # the empty page comes sooner without it
+    from raftlab.importers.registry import detect  # A late import opens the page faster.
 
     try:
         return detect(path) is not None
@@ -274,12 +278,12 @@ def _is_log(path: str) -> bool:
 
 
 def _is_recording(path: str) -> bool:
-    from raftlab.importers.source import Source  # the empty page comes sooner without them
+    from raftlab.importers.source import Source  # A late import opens the page faster.
     from raftlab.own_raft.reader import recognises
 
     try:
         return recognises(Source(path).head)
-    except TraceError:  # reading the file will say why
+    except TraceError:  # `_read` reports this error later.
         return False
 
 
@@ -293,7 +297,7 @@ def _names(paths: Sequence[str]) -> dict[str, str]:
 
 
 def chips(*names: str) -> Element:
-    """Return the names of files, as small sheets of paper."""
+    """Return an element that shows file names as small sheets of paper."""
     more = len(names) - _MOST_NAMES
     return tag(
         "div.file-names", (tag("b", it) for it in names[:_MOST_NAMES]), more > 0 and tr("and {more} more", more=more)

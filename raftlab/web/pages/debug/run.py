@@ -1,4 +1,4 @@
-"""One run on the page: the finding, the time scale, and the events. All three point to the same moment."""
+"""Shows one run on the debug page: the diagnosis, the time scale and the events. All three mark the same event."""
 
 from __future__ import annotations
 
@@ -31,10 +31,9 @@ _MOST_COMMANDS: Final = 40
 
 
 class RunView:
-    """Shows what happened. After a "what if?", it can also show what would have happened.
+    """Shows a run. After a "What if?", it can also show the changed run.
 
-    Args:
-        place: returns the words for a line of a file.
+    `place` turns a file and a line number into a label, such as "n1.log:42".
     """
 
     def __init__(self, browser: Browser, opened: Opened, place: Callable[[str, int], str], title: str) -> None:
@@ -75,7 +74,7 @@ class RunView:
         self._scale = TimeScale(self._browser, timeline, lanes, periods(history, found.findings, timeline.end_us))
 
     def _as_shown(self, finding: Finding, history: History) -> Finding:
-        """Move each step to the event at which the picture shows it."""
+        """Return the finding with each step moved to the event at which its effect is visible in the picture."""
         moved = {it.event: shown_at(it, history, self.stepper.lane.timeline) for it in finding.steps}
         proofs = {replace(it, event=moved[it.event]): it.event for it in finding.steps}
         self.stepper.proofs |= proofs
@@ -95,7 +94,7 @@ class RunView:
         self.stepper.front = "what-if"
 
     def view(self) -> Child:
-        """Return all parts."""
+        """Return the diagnosis, the time scale and the events. After a "What if?", add buttons for the two runs."""
         stepper, finding = self.stepper, self._findings.chosen
         is_acting = stepper.front == "what-if"
         return (
@@ -151,6 +150,6 @@ class RunView:
 
 
 def _simulated(finding: Finding) -> Finding:
-    """Return a finding with short times and without advice: a simulation has no machines to repair."""
+    """Return the finding with short time labels and without advice. The advice only helps with real machines."""
     steps = tuple(replace(it, when=short_time(it.at_us, "us")) for it in finding.steps)
     return replace(finding, steps=steps, do_first=())

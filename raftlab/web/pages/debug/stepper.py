@@ -1,4 +1,4 @@
-"""Step through events: the picture of one event, and beside it the causes, all events, the nodes or breakpoints."""
+"""The part of the debug page in which the reader steps through the events."""
 
 from __future__ import annotations
 
@@ -32,7 +32,7 @@ from raftlab.web.page import Browser
 from raftlab.web.stage import Stage, caption
 
 _ROWS: Final = 40
-"""The list has three times so many rows, around the chosen event."""
+"""The list shows three blocks of this many rows, around the current event."""
 _LONGEST_LINE: Final = 4000
 _NAMED_LINES: Final = 5
 _WENT_ON: Final = {
@@ -43,7 +43,10 @@ _TIME: Final = re.compile(r"\d\d?:\d\d(:[\d.]+)?|[\d.]+m?s")
 
 
 class Stepper:
-    """`panels` has the title and the content of each panel. `front` is the one that is open."""
+    """Shows the picture of one event, and beside it a panel with causes, events, nodes or breakpoints.
+
+    `panels` maps each panel's name to its title and to a function for its content. `front` names the open panel.
+    """
 
     def __init__(self, browser: Browser, lane: Lane, opened: Opened, place: Callable[[str, int], str]) -> None:
         self._browser, self._place, self._stage = browser, place, Stage(browser)
@@ -53,7 +56,7 @@ class Stepper:
         self._clicks = 0  # Each click on a step scrolls to the picture.
         self._workbench = Workbench(lane.timeline, broken={it.position for it in opened.broken})
         self._search: Hunt | Search | None = None
-        self._second_search: Hunt | None = None  # it starts at the other end
+        self._second_search: Hunt | None = None  # This search starts again at the other end of the trace.
         self._level = 0
         self._typed = {"find": "", "break": ""}
         self.down: list[tuple[Event, range]] = []
@@ -79,10 +82,10 @@ class Stepper:
         self.seek(lane.position)
 
     def seek(self, position: int) -> None:
-        """Go to an event, and explain it."""
+        """Go to an event, and list its causes in the panel "Why?"."""
         self._visit(position)
         self._explained, self._asked = self._now, self.lane.position
-        # A log file seldom shows why a message was sent. But the causes of its effect can show it.
+        # Log files seldom show why a message was sent. The chain of causes for a later effect can still show it.
         if len(self._now.causes) == 1 and (effects := self._now.effects):
             lane = Lane(self.lane.timeline)
             lane.position = effects[-1]
@@ -91,13 +94,14 @@ class Stepper:
                 self._explained = later
 
     def show_step(self, position: int, *, scrolls: bool) -> None:
-        """Go to a step. If the event there is about something else, the picture gets the step's words."""
+        """Go to a step of the diagnosis. If the event there doesn't match the step, show the step's text instead."""
         self.seek(position)
         self._clicks += scrolls
         for step in (it for finding in self.findings()[:1] for it in finding.steps if it.event == position):
             event, proof = self.lane.timeline.event(position), self.lane.timeline.event(self.proofs[step])
             ended = {it.node for it, where in self.down if isinstance(it, NodeCrashed) and where.start == position}
-            if isinstance(event, SourceNoted) and ended - {event.node}:  # The writer only saw another node end.
+            # This line only reports that another node has stopped.
+            if isinstance(event, SourceNoted) and ended - {event.node}:
                 picture = self._scene.after
                 picture = replace(picture, rows=tuple(replace(it, is_dim=it.name not in ended) for it in picture.rows))
                 words = screen_text(step.text)
@@ -107,7 +111,7 @@ class Stepper:
                 self._scene = replace(self._scene, sentence=screen_text(step.text), reason=step.when)
 
     def _visit(self, position: int) -> None:
-        """Go to an event. The list of causes stays as it is."""
+        """Go to an event, but keep the old list of causes in the panel "Why?"."""
         timeline = self.lane.timeline
         self.lane.position = position = max(0, min(position, len(timeline) - 1))
         self._search, self._said = None, ""
@@ -131,12 +135,12 @@ class Stepper:
             self._said = tr("The list has no later event.") if way > 0 else tr("The list has no earlier event.")
 
     def _only_forgets(self, position: int) -> bool:
-        """Whether an event only marks values as unknown. Nothing happens to the node then."""
+        """Return whether an event only marks some values of a node as unknown."""
         event = self.lane.timeline.event(position)
         return isinstance(event, NodeObserved) and bool(event.unknown)
 
     def place(self, position: int) -> str:
-        """Return the file and the line of an event, or ""."""
+        """Return the event's file and line, such as "n1.log:42", or "" if the event has none."""
         origin = self.lane.timeline.origin(position)
         return self._place(origin.file, origin.line) if origin else ""
 
@@ -148,7 +152,7 @@ class Stepper:
         return self._search is not None or self._workbench.tracks.behind
 
     def work(self) -> None:
-        """Search for a moment."""
+        """Do a short piece of work: continue the search, or else look for matches of the breakpoints."""
         search, self._search = self._search, None  # an error ends the search
         if search is None:
             self._workbench.tracks.catch_up(0.02, self.lane.position)
@@ -173,7 +177,7 @@ class Stepper:
             self._said = self._workbench.breakpoints.hit_words(search.found)
 
     def _find_lines(self, hunt: Hunt) -> None:
-        """Name the first matching lines that made no event, and show one."""
+        """Find the search text in the raw log files. List the first matching lines, and show the first one in full."""
         if lines := [(file, line) for file in self._files for line in sorted(hunt.lines_in(file))]:
             places = ", ".join(self._place(*it) for it in lines[:_NAMED_LINES]) + " …" * (len(lines) > _NAMED_LINES)
             self._said = tr("No event matches, but the log files do: {places}", places=places)
@@ -196,7 +200,7 @@ class Stepper:
     # -- what the reader sees -----------------------------------------------------------------------------------------
 
     def view(self, draw: Callable[[Stage, Callable[[], Scene]], Element] | None = None) -> Element:
-        """Return the picture and the panel. With `draw`, the caller makes the picture."""
+        """Return the picture and the panel. If `draw` is given, it makes the picture."""
         steps = (
             button("‹", partial(self._step, -1), aria_label=tr("Previous event"), data_keys="left", title="←"),
             button("›", partial(self._step, 1), aria_label=tr("Next event"), data_keys="right", title="→"),
@@ -225,7 +229,7 @@ class Stepper:
         self.front, self._said, self._found_line = name, "", None
 
     def _name_note(self) -> Child:
-        """Explain the first name with a "+", if there is one."""
+        """Return a note that explains a node name such as "n1+", or None if no name ends in "+"."""
         for node in self.nodes:
             if self._has_lines and (name := node.rstrip("+")) != node:
                 text = tr(
@@ -235,7 +239,7 @@ class Stepper:
         return None
 
     def _proof(self) -> Child:
-        """Return the line that proves the step at this event, if it is another line."""
+        """Return the log line that proves the current step of the diagnosis, unless it is the event's own line."""
         here = self.lane.position
         for finding in self.findings()[:1]:
             for number, step in enumerate(finding.steps, 1):
@@ -246,7 +250,7 @@ class Stepper:
 
     def _line(self, position: int) -> Child:
         origin = self.lane.timeline.origin(position)
-        if origin is None or not self._has_lines:  # a trace can name any file
+        if origin is None or not self._has_lines:  # A trace can name any file, so don't open that file.
             return None
         return self._raw(origin.file, origin.line)
 
@@ -274,16 +278,16 @@ class Stepper:
         return tag("div.scrolls", rows, style=f"--term:{term_line(self._explained.term, self._browser.theme)}")
 
     def _why(self) -> Child:
-        if self._is_named_by_step:  # The causes of the event at this time would explain something else.
+        if self._is_named_by_step:  # The current event doesn't match the step, so its causes would mislead.
             return self._list(self._row(self.proofs[it], self.seek, it.text) for it in self.findings()[0].steps)
         explained, here = self._explained, self.lane.position
         effects = [self._row(it, self._visit) for it in explained.effects]
         causes, event = explained.causes, self.lane.timeline.event(here)
         asked = self.lane.timeline.event(self._asked)
         chains = ({it.event: it.text for it in finding.steps} for finding in self.findings())
-        # A warning comes once for each peer, so it can be a moment before the start or after the end.
+        # A node writes one warning per other node. So allow 10 ms before and after the period of a finding.
         begun = [it for it in self.findings() if it.from_us - 10_000 <= asked.at_us]
-        # After a newer finding about the same nodes, a warning can belong to either one.
+        # If several findings are about the same nodes, only the newest one can explain a warning.
         newest = (it for it in begun if not any(new.nodes == it.nodes and new.from_us > it.from_us for new in begun))
         ongoing = next((it for it in newest if asked.at_us <= it.to_us + 10_000), None)
         nodes = with_ends(self.lane.state(), here, self.down).nodes

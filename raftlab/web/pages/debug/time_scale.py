@@ -1,4 +1,4 @@
-"""The true time of a run, with one lane for each node. Sizes are in pixels."""
+"""The time scale of the debug page. Time runs to the right, and each node has a row. Sizes are in pixels."""
 
 from __future__ import annotations
 
@@ -33,11 +33,11 @@ _KINDS: Final = {
     "gap": tr("no leader"),
     "lost": tr("got too few votes"),
 }
-"""The kinds of periods in the order of drawing, and their words."""
+"""The label for each kind of period. The periods are drawn in this order."""
 
 
 class TimeScale:
-    """`lanes` says for each node if its log file is there."""
+    """Draws when each node was the leader, cut off or down. `lanes` maps each node to whether its log file is open."""
 
     def __init__(self, browser: Browser, timeline: Timeline, lanes: dict[str, bool], periods: list[Period]) -> None:
         self._browser, self._timeline = browser, timeline
@@ -51,7 +51,7 @@ class TimeScale:
         self._drawn: tuple[object, list[Period]] = None, []
 
     def show(self, times: Sequence[int]) -> None:
-        """Zoom in on these times, if they are too close to tell them apart."""
+        """Zoom in on `times`, if they cover only a small part of the visible period."""
         if times and 10 * (length_us := max(max(times) - min(times), 5_000_000)) < self._length_us:
             self._zoom((min(times) + max(times)) // 2, 3 * length_us)
 
@@ -77,7 +77,7 @@ class TimeScale:
         return self._start_us <= to_us and from_us <= self._start_us + self._length_us
 
     def view(self, steps: Sequence[Step], position: int, go: Callable[[int], None]) -> Element:
-        """Return the scale. It follows the event at `position`, and a click goes to another one."""
+        """Return the time scale, scrolled to the event at `position`. A click calls `go` with the nearest event."""
         now_us = self._timeline.time_of(position)
         if not self._has(now_us, now_us):
             self._zoom(now_us, self._length_us)
@@ -93,7 +93,7 @@ class TimeScale:
         drawing = tag(
             "svg", self._names(), self._times(), self._pins(steps, position, go),
             tag("path.now", d=f"M{self._x(now_us)} {_TOP - 4}V{self._bottom + 2}"),
-            map(self._period, shown, self._radii(shown)),  # These come last, so no line crosses a number.
+            map(self._period, shown, self._radii(shown)),  # The periods come last, so no line crosses their numbers.
             viewBox=f"0 0 {self._width} {self._bottom + 22}", on_point=point, role="img", aria_label=tr('Time scale'),
         )  # fmt: skip
         kinds = dict.fromkeys(it.kind for it in shown)
@@ -110,7 +110,7 @@ class TimeScale:
         return tag("section.card.time-scale", drawing, tag("div.row", legend, zooms))
 
     def _shown(self) -> list[Period]:
-        """Return the periods in sight. Of many in the same place, only one is drawn."""
+        """Return the visible periods. If several periods of one kind cover the same place, return only one of them."""
         key = self._start_us, self._length_us, self._width
         if self._drawn[0] != key:
             places = {
@@ -138,9 +138,10 @@ class TimeScale:
                 yield tag("text.tick", words, x=self._x(time_us), y=self._bottom + 14)
 
     def _radii(self, periods: list[Period]) -> Iterator[int]:
-        """Yield the radius of each period's mark. Close marks get smaller, and so does one that ends a short lead.
+        """Yield the radius of each period's circle, or 0 if the period gets no circle.
 
-        A mark without room gets 0. Crashes come first in `periods`, so they get their room first.
+        A circle shrinks if it is near another circle, or at the end of a leader's short bar. Crashes come before lost
+        elections in `periods`, so they get their room first.
         """
         lanes: dict[str, dict[int, int]] = {it.node: {} for it in periods}
         leads = ((it.node, self._x(it.from_us), self._x(it.to_us)) for it in periods if it.kind == "leads")
@@ -177,7 +178,7 @@ class TimeScale:
                 )
                 words = next((it for it in texts if cells(it) * _LETTER + 12 < width), "")
                 shapes = bar, tag("text", words, x=x + 8, y=y)
-            case "cut":  # The line lies below the words of a leader.
+            case "cut":  # The line is lower, so it doesn't cross the text in a leader's bar.
                 shapes = tag("path", d=f"M{x} {y + 11}h{width}")
             case "old":
                 shapes = bar
@@ -196,7 +197,7 @@ class TimeScale:
         return tag(f"g.is-{kind}", tag("title", self._words[kind]), shapes, style=style)
 
     def _pins(self, steps: Sequence[Step], position: int, go: Callable[[int], None]) -> Iterator[Child]:
-        """Yield the numbers of the steps. If two would touch, they move apart and their lines stay."""
+        """Yield a numbered pin for each visible step. Close numbers move apart, but still point to the right time."""
         middle = self._width + _PIN
         for number, step in reversed(list(enumerate(steps, 1))):
             if self._has(step.at_us, step.at_us):
