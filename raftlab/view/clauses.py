@@ -6,29 +6,33 @@ import re
 from typing import Any, Final
 
 from raftlab.core.log import UNKNOWN
-from raftlab.language import tr, tr_as
+from raftlab.language import tr_as
 
+_COLON: Final = tr_as("clauses", ": ")
+_FULL_STOP: Final = tr_as("clauses", ". ")
+_COMMA: Final = tr_as("clauses", ", ")
+_SEMICOLON: Final = tr_as("clauses", "; ")
 _CHINESE_GAP: Final = re.compile("(`.*?`)|(?<=[一-鿿]) (?=[一-鿿])|(?<=）) ")
 
 
 def with_detail(fact: str, detail: str) -> str:
     """Return "fact: detail", or only the fact if the detail is empty."""
-    return tr("{fact}: {detail}", fact=fact, detail=detail) if detail else fact
+    return f"{fact}{_COLON}{detail}" if detail else fact
 
 
 def followed_by(first: str, second: str) -> str:
     """Return "first. second", or only `first` if `second` is empty. Add no full stop at the end."""
-    return tr("{first}. {second}", first=first, second=second) if second else first
+    return f"{first}{_FULL_STOP}{second}" if second else first
 
 
 def with_commas(*clauses: str) -> str:
     """Return the clauses that aren't empty, with commas between them."""
-    return tr_as("clauses", ", ").join(filter(None, clauses))
+    return _COMMA.join(filter(None, clauses))
 
 
 def with_semicolons(*clauses: str) -> str:
     """Return the clauses that aren't empty, with semicolons between them."""
-    return tr_as("clauses", "; ").join(filter(None, clauses))
+    return _SEMICOLON.join(filter(None, clauses))
 
 
 def with_and(*clauses: str) -> str:

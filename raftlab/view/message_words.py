@@ -24,6 +24,7 @@ if TYPE_CHECKING:
     from raftlab.core.log import Entry
 
 HEART = "\u2665"
+AN_ANSWER = tr("an answer")
 _REPLIES = (
     m.RequestVoteReply,
     m.PreVoteReply,
@@ -61,7 +62,7 @@ def message_parts(message: m.Message | None) -> tuple[str, str]:
     if message is None:
         return tr("a message"), ""
     said = _PARTS[type(message)](message)
-    return said if isinstance(said, tuple) else (tr("an answer"), said) if is_reply(message) else (said, "")
+    return said if isinstance(said, tuple) else (AN_ANSWER, said) if is_reply(message) else (said, "")
 
 
 def entry_text(entry: Entry) -> str:

@@ -15,7 +15,7 @@ from raftlab.view.clauses import (
 )
 from raftlab.view.command_words import disk_text, timer_name
 from raftlab.view.describe.phrases import Words, short
-from raftlab.view.message_words import is_reply, message_parts
+from raftlab.view.message_words import AN_ANSWER, is_reply, message_parts
 
 if TYPE_CHECKING:
     from raftlab.core.model import LinkModel
@@ -28,16 +28,17 @@ _FATES: Final = {
 
 
 def _sent(event: e.MessageSent) -> str:
-    return _sent_text(event.node, event.to, event.fate, is_reply(event.message), *message_parts(event.message))
+    return _sent_text(event.node, event.to, event.fate, *message_parts(event.message))
 
 
 @lru_cache  # A search describes a million events, and most of them repeat a recent sentence.
-def _sent_text(node: str, to: str, fate: str, is_answer: bool, message: str, said: str) -> str:
-    if is_answer:
+def _sent_text(node: str, to: str, fate: str, message: str, said: str) -> str:
+    if message == AN_ANSWER:
         fact = tr("{node} answers {to}", node=node, to=to)
     else:
         fact = tr("{node} sends {message} to {to}", node=node, message=message, to=to)
-    return _FATES.get(fate, "{fact}").format(fact=with_detail(fact, said))
+    fact = with_detail(fact, said)
+    return _FATES[fate].format(fact=fact) if fate in _FATES else fact
 
 
 def _doubled(event: e.MessageDuplicated) -> str:
