@@ -5,6 +5,8 @@ from __future__ import annotations
 from functools import lru_cache
 from itertools import pairwise
 
+import pytest
+
 from raftlab.core.events import TURN, NodeObserved, TermAdvanced
 from raftlab.session import open_traces
 from raftlab.session.criteria import Criteria, parse_criteria
@@ -151,3 +153,12 @@ def test_a_trail_is_forgotten_when_somebody_went_elsewhere() -> None:
 
     assert trail.back(8) == 9
     assert trail.back(3) is None
+
+
+@pytest.mark.parametrize(("cause", "found"), [(None, None), (0, 0), (1, 1), (2, None), (3, None)])
+def test_into_follows_only_a_cause_before_the_event(cause: int | None, found: int | None) -> None:
+    timeline = Timeline(TraceHeader(VERSION, nodes=("n1",)))
+    for at in range(4):
+        timeline.append(TermAdvanced(at, "n1", cause if at == 2 else None, None, at + 1))
+
+    assert into(timeline, 2) == found

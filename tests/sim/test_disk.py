@@ -66,15 +66,38 @@ def test_a_crash_can_leave_entries_that_no_fsync_has_reached() -> None:
     assert left == {3, 4, 5}
 
 
-@pytest.mark.parametrize(("term", "left"), [(2, (2, "n2")), (3, (2, None))])
-def test_a_vote_is_left_only_in_the_term_that_the_snapshot_has_saved(term: int, left: tuple[int, str | None]) -> None:
+@pytest.mark.parametrize(
+    ("saved_term", "term", "left"),
+    [(1, 2, (2, "n2")), (1, 3, (2, None)), (2, 2, (2, "n3")), (2, 3, (2, "n3")), (3, 4, (3, "n3"))],
+)
+def test_a_vote_is_left_only_in_the_term_that_the_snapshot_has_saved(
+    saved_term: int, term: int, left: tuple[int, str | None]
+) -> None:
     cluster = Cluster()
     node = cluster.nodes["n1"] = Node.blank("n1", Config(("n1",)))
     node.log.extend((Entry(1, 2),))
     node.commit_index = node.last_applied = 1
     SnapshotTaken(1, "n1", None, None, 1, 2, node.config, 1, 2).evolve(cluster)
-    node.current_term, node.voted_for, node.disk = term, "n2", Disk(1, "n3", 0)
+    node.current_term, node.voted_for, node.disk = term, "n2", Disk(saved_term, "n3", 0)
 
     crash(cluster, node, 2, 0, Chance(1), 0).evolve(cluster)
 
     assert (node.current_term, node.voted_for) == left
+
+
+@pytest.mark.parametrize(
+    ("saved", "snapshot", "lose", "left"),
+    [(6, 0, 1, 5), (4, 0, 1, 3), (4, 0, 3, 1), (4, 0, 5, 0), (7, 0, 1, 5), (2, 4, 1, 4), (5, 3, 1, 4), (5, 3, 3, 3)],
+)
+def test_a_torn_disk_loses_entries_from_the_last_saved_one(saved: int, snapshot: int, lose: int, left: int) -> None:
+    cluster = Cluster()
+    node = cluster.nodes["n1"] = Node.blank("n1", Config(("n1",)))
+    node.log.extend(tuple(Entry(index, 1) for index in range(1, 7)))
+    if snapshot:
+        node.commit_index = node.last_applied = snapshot
+        SnapshotTaken(1, "n1", None, None, snapshot, 1, node.config, snapshot, 1).evolve(cluster)
+    node.current_term, node.disk = 1, Disk(1, None, saved)
+
+    crash(cluster, node, 2, 0, Chance(1), lose).evolve(cluster)
+
+    assert node.log.last_index == left

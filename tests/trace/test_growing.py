@@ -311,3 +311,35 @@ def test_a_piece_is_whole_though_the_system_gives_it_in_parts(tmp_path: Path) ->
     file._plain = Slow(data)
 
     assert (file.read(3, 50), file.read(90, 200)) == (data[3:50], data[90:])
+
+
+@pytest.mark.parametrize(
+    ("now", "outcome"),
+    [
+        (b"abc", "changed"), (b"abcd", "same"), (b"abcde", "same"), (b"abcdef", "same"), (b"abcdefg", "grown"),
+        (b"abcX", "changed"), (b"abcXefg", "changed"), (b"abcdXXX", "grown"),
+    ],
+)  # fmt: skip
+def test_only_the_loaded_bytes_of_a_file_must_stay(tmp_path: Path, now: bytes, outcome: str) -> None:
+    path = tmp_path / "bytes"
+    path.write_bytes(b"abcdef")
+    file = TraceFile(path)
+    seal = file.seal(4)
+    path.write_bytes(now)
+
+    try:
+        found = "grown" if file.grow(4, seal) else "same"
+    except TraceError:
+        found = "changed"
+    file.close()
+
+    assert found == outcome
+
+
+@pytest.mark.parametrize(("promised", "is_cut"), [(2, False), (3, False), (4, True)])
+def test_a_trace_is_cut_short_only_with_fewer_events_than_its_header_says(
+    path: Path, promised: int, is_cut: bool
+) -> None:
+    path.write_bytes(encode_header(header_of(SCENARIO), promised) + encode_block(EVENTS[:3]))
+
+    assert opened(path).cut_short == ("the trace was cut short: 3 of 4 events are there" if is_cut else "")

@@ -193,3 +193,12 @@ def test_a_merge_keeps_a_mark_that_only_one_record_has(field: str, is_ours: bool
     ours.add(LessonRecord(**{field: not is_ours}))
 
     assert getattr(ours, field)
+
+
+@pytest.mark.parametrize(("their_steps", "at"), [("c", "ours"), ("cd", "ours"), ("cde", "theirs")])
+def test_a_merge_moves_the_learner_only_to_a_record_with_more_steps(their_steps: str, at: str) -> None:
+    record = LessonRecord(dict.fromkeys("ab", StepRecord()), "ours")
+
+    record.add(LessonRecord(dict.fromkeys(their_steps, StepRecord()), "theirs"))
+
+    assert record.at == at
