@@ -142,7 +142,7 @@ class Notes:
         """
         if position in self._all:
             self._take_away(self._all[position])
-        told = self._save()
+        told = "" if self.where is None else self._save()
         return tr("Somebody else has written a note here. It stays.") if position in self._all else told
 
     def save_again(self) -> list[str]:

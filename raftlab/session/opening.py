@@ -76,7 +76,8 @@ def open_traces(
         refuse_scenario(path)
     if "-" in paths:
         with _standard_input() as file:
-            opened = open_traces([file if path == "-" else path for path in paths], kind, progress, whole=whole)
+            files = [file if path == "-" else path for path in paths]
+            opened = open_traces(files, kind, progress, whole=whole, skip=skip)
         opened.input_copy = file
         return opened
     if kind is None and any(is_ours(path) for path in paths):

@@ -228,6 +228,8 @@ def test_a_run_without_a_file_says_so(trace: Path) -> None:
 
     assert "until you leave" in notes.put(3, 30, "x")
     assert len(notes) == 1
+    assert notes.remove(3) == "", "the screen says that the note is deleted"
+    assert len(notes) == 0
 
 
 def test_a_directory_has_its_notes_beside_it(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
@@ -347,3 +349,20 @@ def test_a_note_from_outside_the_time_of_a_simulated_run_does_not_move(trace: Pa
     notes.put(10**6, at_us, "from another run", what)
 
     assert notes.settle(recorded()) == 0
+
+
+@pytest.mark.parametrize(("after_us", "moved"), [(-1, 1), (0, 1), (1, 0)])
+def test_a_note_belongs_to_a_simulated_run_up_to_its_last_microsecond(after_us: int, moved: int) -> None:
+    timeline, notes = recorded(), Notes(None)
+    notes.put(10**6, timeline.end_us + after_us)
+
+    assert notes.settle(timeline) == moved
+
+
+@pytest.mark.parametrize(("is_complete", "after", "moved"), [(False, -1, 1), (False, 0, 0), (True, 0, 1)])
+def test_a_note_after_the_last_loaded_event_waits_for_the_rest(is_complete: bool, after: int, moved: int) -> None:
+    timeline, notes = stories.timeline(), Notes(None)
+    timeline._complete = is_complete
+    notes.put(len(timeline) + after, timeline.time_of(3))
+
+    assert notes.settle(timeline) == moved

@@ -106,6 +106,9 @@ def test_standard_input_is_a_file_like_any_other(monkeypatch: pytest.MonkeyPatch
     pipe(Path(LOGS[0]).read_bytes())
     assert open_traces(["-"]).timeline.events() == open_traces(LOGS[:1]).timeline.events()
 
+    pipe(Path(LOGS[0]).read_bytes())
+    assert open_traces(["-"], skip=0.5).timeline.cut_short == "raftlab has read only the end of each file"
+
     monkeypatch.setattr(opening, "MOST_INPUT_BYTES", 1_000)
     pipe(b"x" * 1_001)
     with pytest.raises(TraceError, match="standard input has more than"):
