@@ -443,6 +443,7 @@ class _Writer:
             "no_leader_yet": not history.first("new-leader") and bool(start and start.values.get("term") == 0),
             "no_reserve": len(case.voters) in (3, 4) and is_only_one_down and history.gone().isdisjoint(running),
         }  # fmt: skip
+        values["never_a_leader"] = history.never_has_a_leader()
         values["one_moment"] = values["time"] == values["end"]
         for key in [key for key in values if key.endswith("_us")]:
             values[key.removesuffix("_us")] = self._span(values[key])

@@ -64,6 +64,8 @@ def find_cases(history: History) -> list[Case]:
     for name, kind in kinds().items():
         signs = history.all(kind.sign or name)
         causes = [it for it in found if {"any", "node", it.kind} & set(kind.unless)]
+        if name == "many-elections" and history.never_has_a_leader():
+            causes = []  # No fault can hide this trouble.
         about = zip(_subjects(kind, signs, history), signs, strict=True)
         for node, group in _groups(kind, _unexplained(kind, about, causes)):
             if len(group) < kind.least or (found and name in kind.unless and _repeats(found[-1], name, group[0])):
@@ -179,6 +181,10 @@ def _matters_more(other: Case, case: Case) -> bool:
 
     For example, `case` can be only a part of `other`, or a restart that is over.
     """
+    if other.kind == "many-elections" and other.history.never_has_a_leader():
+        # A majority runs in spite of this crash, or the elections go on failing long after this fault.
+        is_over_early = "back" in case.marks and 2 * case.end_us < other.start_us + other.end_us
+        return case.kind == "crashed" or is_over_early
     if case.kind in _RESTARTS and case.node in other.values.get("also", ()):
         return True
     if case.kind in _RESTARTS and other.kind == "first-request-fails":

@@ -138,6 +138,10 @@ class History:
         starts = {node: self.last("started", node, it.at_us) for node, it in last.items()}
         return {node for node, it in starts.items() if not it or self.first("removed-still-running", node, it.at_us)}
 
+    def never_has_a_leader(self) -> bool:
+        """Whether no node ever leads. Only a simulation can show this: log files can begin too late."""
+        return self.simulated and not self.first("new-leader")
+
     def lone_leaders(self) -> list[Sign]:
         """Return a "leads" event for each node that still runs at the end, as the only voter of its own cluster."""
         leads = (self.last("leads", node) for node in self.files if self.voters(node) == [node])

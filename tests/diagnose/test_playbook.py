@@ -10,6 +10,7 @@ import pytest
 from raftlab.diagnose import Diagnosis, as_markdown, as_text, diagnose
 from raftlab.diagnose.conditions import CONDITIONS
 from raftlab.diagnose.playbook import kinds, pattern_of, system_of
+from raftlab.documents.scenario import read_scenario
 from raftlab.session import open_scenario
 from raftlab.trace import Timeline
 from tests.diagnose.test_outages import OUTAGES, diagnosed, facts
@@ -152,6 +153,33 @@ def test_a_simulated_run_gets_a_true_answer(scenario: str, headline: str) -> Non
     assert found.headline == headline
     if found.findings:
         check_expected(f"answers/{scenario}", facts(found))
+
+
+@pytest.mark.parametrize(
+    ("latency", "script", "expected"),
+    [
+        ("20s", "", "many-elections"),
+        ("20s", "300ms, crash: n1|900ms, restart: n1", "many-elections crashed"),
+        ("20s", "300ms, crash: n1", "many-elections crashed"),
+        ("20s", "0s, partition: [[n1], [n2], [n3]]|1s, heal: ", "many-elections cut"),
+        ("10ms", "0s, partition: [[n1], [n2], [n3]]", "cut many-elections"),
+        ("10ms", "0s, partition: [[n1], [n2], [n3]]|4990ms, heal: ", "cut many-elections"),
+        ("1s", "400ms, crash: n1|400ms, crash: n2", "majority-lost many-elections"),
+    ],
+)
+def test_a_run_without_any_leader_says_so_before_faults_that_are_not_the_cause(
+    latency: str, script: str, expected: str
+) -> None:
+    steps = ", ".join(f"{{at: {it} }}" for it in script.split("|") if it)
+    scenario = read_scenario(f"nodes: 3\nuntil: 5s\nlink: {{latency: {latency}}}\nscript: [{steps}]", "a", "a.yaml")
+    timeline = Timeline()
+    for event in record(scenario)[0]:
+        timeline.append(event)
+
+    found = diagnose(timeline)
+
+    assert [it.kind for it in found.findings] == expected.split()
+    assert "The cluster never had a leader" in as_text(found)
 
 
 SLOW = "W | wal: sync duration of 1.1s, expected less than 1s"

@@ -1063,7 +1063,9 @@ many-elections:
   each: sign
   when: [keeps_asking, is_after_the_first_start, name_all_who_search]
   unless: [any, many-elections]
-  headline: "{nodes} started several elections without success."
+  headline:
+    - "{?never_a_leader}The cluster never had a leader: {nodes} started several elections without success."
+    - "{nodes} started several elections without success."
   effect: *no-leader
   steps: *search-steps
 silent-leader:
