@@ -3,16 +3,19 @@
 from __future__ import annotations
 
 import pytest
+from msgspec.structs import replace
 
 from raftlab.documents.scenario import read_scenario
 from raftlab.scene.story import tell
-from raftlab.session import Lane
+from raftlab.session import Lane, open_scenario
 
 FOUR = "110 propose: x=1|120 propose: x=2|130 propose: x=3|140 propose: x=4"
 LOSS = "100 link: {from: n1, to: n2, loss: 100%}|200 link: {from: n2, to: n1, cut: true}|300 heal:"
 ALL_LOST = "90 link: {from: n1, to: n2, both: true, loss: 100%}"
 ONE_WAY = "100 link: {from: n1, to: n2, cut: true}"
 LEARNER = "50 members: {voters: [n1, n2, n3], learners: [n4]}"
+JOINS = "50 propose: x=1|100 members: [n1, n2, n3, n4]"
+REMOVED = "100 propose: x=1|200 members: [n1, n2]"
 APART = "partition: [[n1, n2], [n3]]"
 
 
@@ -116,6 +119,15 @@ APART = "partition: [[n1, n2], [n3]]"
             "200 link: {from: n5, to: n3, latency: 100ms}|201 timer: {node: n2, after: 1ms}|"
             "201 timer: {node: n5, after: 2ms}|245 timer: {node: n3, after: 2s}", "n5's log is empty", "newer log",
         ),
+        (3, "preset: etcd", f"{REMOVED}|300 propose: x=2|400 read: {{key: x, node: n3}}", "gets no entries", "answers"),
+        (3, "preset: etcd", f"{REMOVED}|300 propose: x=2|400 read: {{key: x, node: n2}}", "n2 answers", "no entries"),
+        (3, "", f"{JOINS}|101 crash: n1", "n3 doesn't continue the membership change", "gives up"),
+        (3, "", f"{JOINS}|101 transfer: n2", "n2 doesn't continue the membership change", "gives up"),
+        (3, "", f"{JOINS}|400 transfer: n2", "n2 becomes", "doesn't continue"),
+        (
+            3, "config-on: apply", f"{REMOVED}|255 crash: n1|256 restart: n1|257 timer: {{node: n2, after: 1ms}}|"
+            "300 propose: x=2", "n1 removes n3", "n2 removes n3",
+        ),
     ],
 )  # fmt: skip
 def test_a_caption_says_only_what_happens(nodes: int, parameters: str, script: str, true: str, false: str) -> None:
@@ -128,3 +140,13 @@ def test_a_caption_says_only_what_happens(nodes: int, parameters: str, script: s
 
     assert true in told
     assert false not in told
+
+
+@pytest.mark.parametrize(("off", "count"), [((), 0), (("append-compacted-again",), 1)])
+def test_the_story_shows_that_a_node_stores_an_entry_of_its_snapshot_again(off: tuple[str, ...], count: int) -> None:
+    lane = Lane.begin(replace(open_scenario("append-after-snapshot"), off=off))
+    lane.move_to(3_000_000)
+
+    told = [beat.sentence for beat in tell(lane.timeline, "broken rules").beats]
+
+    assert told.count("n3 stores `x=1` again, now as entry 2.") == count

@@ -16,6 +16,7 @@ from raftlab.view.quorum import is_quorum, majority, voters_of
 if TYPE_CHECKING:
     from collections.abc import Sequence
 
+    from raftlab.core.log import Entry
     from raftlab.scene.story.beat import Beat
     from raftlab.scene.story.walk import Walk
 
@@ -31,8 +32,10 @@ class Members:
         self._counted: list[str] = []
         self._own: tuple[str, ...] = ()  # `_own` has the leader's name if the joint configuration is on its disk.
         self._half: Beat | None = None  # This beat says that only the old or only the new voters have a majority.
+        self._catching_up: tuple[str, ...] = ()
         self.handlers: dict[type[e.Event], Any] = {
             e.ClusterCreated: self.begin,
+            e.BecameLeader: self.lose_catch_up,
             e.ConfigChanged: self.change,
             e.ConfigRefused: self.refuse,
             e.CatchUpStarted: self.catch_up,
@@ -70,6 +73,9 @@ class Members:
                     walk.note("conf.learner", node=event.node, **subject(new))
                     walk.note_return(*new)
                 return
+            term = walk.cluster.nodes[event.node].log.term_at(event.index)
+            if walk.has("conf.new", index=event.index, entry_term=term, voters=config.voters):
+                return  # In etcd, the next leader can apply the same entry later.
             text = tr("{node} counts only {nodes} now.", node=event.node, nodes=listed(config.voters))
             if not less:
                 text = (
@@ -94,7 +100,7 @@ class Members:
             result = sentences(result, now)
             walk.note(
                 "conf.new", node=event.node, text=text, because=result, voters=config.voters, n=n, need=need,
-                index=event.index, entry_term=walk.cluster.nodes[event.node].log.term_at(event.index),
+                index=event.index, entry_term=term,
             )  # fmt: skip
         walk.situation += 1
 
@@ -176,6 +182,7 @@ class Members:
     def catch_up(self, event: e.CatchUpStarted) -> None:
         """Add a beat when new nodes start to get the log. Skip nodes that already have it, or can't get it now."""
         cluster, leader = self.walk.cluster, str(event.node)
+        self._catching_up = event.new_nodes
         new = [
             name
             for name in event.new_nodes
@@ -194,12 +201,19 @@ class Members:
 
     def give_up(self, event: e.CatchUpEnded) -> None:
         """Add a beat if the leader gives up a membership change, because a new node doesn't catch up."""
+        self._catching_up = ()
         if event.outcome != "done":
             node = event.new_node or tr("A new node")
             because = tr("{node} is too slow to catch up.", node=node)
             if event.outcome == "silent":
                 because = tr("{node} hasn't answered for a long time.", node=node)
             self.walk.note("conf.end", node=event.node, because=because)
+
+    def lose_catch_up(self, event: e.BecameLeader) -> None:
+        """A catch-up is only in the memory of its leader, so the next leader knows nothing of it."""
+        if self._catching_up:
+            self.walk.note("conf.lost", node=event.node, new=listed(self._catching_up))
+            self._catching_up = ()
 
 
 def _has_two_lists(config: Config) -> bool:
@@ -243,6 +257,7 @@ class Clients:
             e.ReadStarted: self.start_read,
             e.RequestAccepted: self.store_read,
             e.EntryAppended: self.begin_term,
+            e.ReadConfirmed: self.wait_in_vain,
             e.ReadAnswered: self.answer_read,
             e.ClientAnswered: self.answer,
             e.WatchNotified: self.notify,
@@ -295,8 +310,26 @@ class Clients:
         if isinstance(self.walk.timeline.event(cause), e.ReadStarted):
             self.walk.once("read.noop", node=event.node, index=event.entry.index, term=event.entry.term)
 
+    def wait_in_vain(self, event: e.ReadConfirmed) -> None:
+        """A removed node must apply more entries before it answers a read, but the leader sends it none."""
+        cluster, name = self.walk.cluster, str(event.node)
+        read, leader = cluster.nodes[name].reads.get(event.context), cluster.leader()
+        if read is None or leader is None or name in (leader.name, *leader.progress):
+            return
+        if name in config_of(cluster, leader.name).members():
+            return
+        because = tr(
+            "{node} must first apply entry {index}. But it isn't a voter or a learner, so it gets no entries.",
+            node=name,
+            index=event.read_index,
+        )
+        text = tr("{name} can't answer the read.", name=name)
+        self.walk.note("read.no", node=name, text=text, key=read.key, because=because, context=event.context)
+
     def answer_read(self, event: e.ReadAnswered) -> None:
         """Add a beat when a node answers a read. Its reason says whether the value can be old."""
+        for waits in [it for it in self.walk.noted("read.no") if it.facts.get("context") == event.context]:
+            self.walk.forget("read.no", waits)  # The removed node has the entries after all.
         revision, newest = self._newest.get((event.client, event.sequence), (0, None))
         if self.walk.timeline.header.source != "raftlab":
             revision = 0  # raftlab doesn't know the keys of a real cluster.
@@ -405,6 +438,8 @@ class Others:
         self.walk = walk
         self.handlers: dict[type[e.Event], Any] = {
             e.MessageHeld: self.hold,
+            e.EntryAppended: lambda event: self.store_again(event, event.entry),
+            e.EntriesAppended: lambda event: self.store_again(event, event.entries[0]),
             e.DiskFoundTorn: lambda event: walk.note("disk.torn", node=event.node),
             e.InvariantBroken: self.broken,
         }
@@ -422,6 +457,17 @@ class Others:
         elif event.invariant == "Linearizable Read" and cluster.parameters.read_mode == "lease":
             because = tr("A lease is safe only if all clocks run at about the same speed.")
         self.walk.note("broken", node=event.node, text=text, because=because)
+
+    def store_again(self, event: e.Event, entry: Entry) -> None:
+        """With a rule off, a follower stores an entry of its snapshot again, at another index."""
+        if "append-compacted-again" not in self.walk.cluster.off or event.cause is None:
+            return
+        arrival = self.walk.timeline.event(event.cause)
+        message = arrival.message if isinstance(arrival, e.MessageReceived) else None
+        snapshot_index = self.walk.cluster.nodes[str(event.node)].log.snapshot_index
+        if isinstance(message, m.AppendEntries) and message.entries and message.entries[0].index <= snapshot_index:
+            first = message.entries[0]
+            self.walk.once("log.again", node=event.node, what=entry_name(first), index=entry.index, old=first.index)
 
     def hold(self, event: e.MessageHeld) -> None:
         """Add a beat the first time that a node must save an entry before it can confirm it."""

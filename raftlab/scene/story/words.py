@@ -85,6 +85,11 @@ TEXTS: Final[dict[str, tuple[int, str, str]]] = {
         tr("Their logs are different. {node} looks for the last entry that both logs have."),
     ),
     "log.drop": (8, tr("{who} deletes {what}."), "{because}"),
+    "log.again": (
+        10,
+        tr("{node} stores {what} again, now as entry {index}."),
+        tr("That is a mistake: its snapshot already contains it as entry {old}."),
+    ),
     "log.catchup": (7, tr("{who} gets its {count} missing entries."), tr("Leader {node} sends them from its log.")),
     "snap.take": (
         5,
@@ -121,6 +126,11 @@ TEXTS: Final[dict[str, tuple[int, str, str]]] = {
     "conf.yes": (8, "{text}", "{because}"),
     "conf.new": (9, "{text}", "{because}"),
     "conf.end": (8, tr("{node} gives up the membership change."), "{because}"),
+    "conf.lost": (
+        8,
+        tr("{node} doesn't continue the membership change."),
+        tr("The catch-up of {new} wasn't finished. You can ask for the change again."),
+    ),
     "conf.no": (8, tr("{node} refuses the membership change."), "{because}"),
     # Reads, clients, disks
     "read.ask": (6, tr("A client asks {node} for `{key}`."), ""),
