@@ -8,6 +8,7 @@ raftlab still prints its traceback.
 from __future__ import annotations
 
 import codecs
+import errno
 import os
 import re
 import signal
@@ -61,6 +62,8 @@ def in_one_message() -> Iterator[None]:
         reason = error.strerror or str(error) or type(error).__name__
         if isinstance(error, FileExistsError) and os.path.isfile(error.filename or ""):
             reason = tr("raftlab needs a folder here, but this is a file. Choose another name")
+        elif error.errno in (errno.ENOSPC, errno.EDQUOT):
+            reason = tr("the disk is full: free some space, or write to another disk")
         _say(f"{error.filename}: {reason}" if error.filename else reason)
         raise SystemExit(MISTAKE) from None
 

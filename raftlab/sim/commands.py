@@ -123,9 +123,7 @@ def check(cluster: Cluster, command: AnyCommand, now_us: int = 0) -> None:
     """
     for name in _names(command):
         if name not in cluster.nodes:
-            raise CommandError(
-                stored("there is no node {name!r}. The nodes are {nodes}", name=name, nodes=", ".join(cluster.nodes))
-            )
+            raise CommandError(_why_missing(cluster, name))
     needs = _NEEDS_STATUS.get(type(command))
     if needs is not None:
         node = cluster.nodes[command.node]  # type: ignore[union-attr]
@@ -151,6 +149,17 @@ def check(cluster: Cluster, command: AnyCommand, now_us: int = 0) -> None:
         _check_lease(cluster, command.lease)
     if type(command) not in _HANDLERS:
         raise CommandError(stored("raftlab can't simulate the command {name}", name=type(command).__name__))
+
+
+def _why_missing(cluster: Cluster, name: str) -> str:
+    """Return why no node has this name, or this role such as `leader`."""
+    if not is_alias(name):
+        return stored("there is no node {name!r}. The nodes are {nodes}", name=name, nodes=", ".join(cluster.nodes))
+    if name == "leader":
+        return stored("the cluster has no leader at this time")
+    if name.startswith("follower"):
+        return stored("too few followers run at this time, so there is no `{name}`", name=name)
+    return stored("too few nodes are crashed at this time, so there is no `{name}`", name=name)
 
 
 def _check_lease(cluster: Cluster, lease: str) -> None:
@@ -197,7 +206,7 @@ def _check_members(cluster: Cluster, command: ChangeMembers) -> None:
     strangers = [name for name in names if name not in cluster.nodes]
     nobody = [name for name in strangers if is_alias(name)]
     if nobody:
-        raise CommandError(stored("there is no {nobody} now. Use the name of a node", nobody=nobody[0]))
+        raise CommandError(_why_missing(cluster, nobody[0]))
     if len(cluster.nodes) + len(strangers) > MOST_NODES:
         raise CommandError(
             stored("a cluster can have at most {most_nodes} nodes, including removed ones", most_nodes=MOST_NODES)

@@ -77,7 +77,10 @@ def test_a_reader_who_leaves_is_no_error() -> None:
 
 @pytest.mark.parametrize(
     ("command", "outcome"),
-    [("lessons >&-", (0, "")), ("--help > /dev/full", (2, "raftlab: No space left on device\n"))],
+    [
+        ("lessons >&-", (0, "")),
+        ("--help > /dev/full", (2, "raftlab: the disk is full: free some space, or write to another disk\n")),
+    ],
 )
 def test_an_output_that_takes_nothing_is_no_crash(command: str, outcome: tuple[int, str]) -> None:
     ran = subprocess.run(f"{sys.executable} -m raftlab {command}", shell=True, stderr=subprocess.PIPE, text=True)

@@ -138,7 +138,7 @@ def test_output_to_a_full_disk_is_one_message() -> None:
         command = [sys.executable, "-m", "raftlab", "rules"]
         ran = subprocess.run(command, stdout=full, stderr=subprocess.PIPE, text=True)
 
-    assert (ran.returncode, ran.stderr) == (2, "raftlab: No space left on device\n")
+    assert (ran.returncode, ran.stderr) == (2, "raftlab: the disk is full: free some space, or write to another disk\n")
 
 
 def test_an_extra_argument_cannot_command_the_terminal() -> None:

@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from raftlab.core.commands import Propose
-from raftlab.core.errors import CommandError
+from raftlab.core.errors import CommandError, RaftlabError
 from raftlab.explore import default_limits, explore
 from raftlab.session.experiment import VARIANTS
 from raftlab.session.room import Room, trial
@@ -162,3 +162,10 @@ def test_a_wrong_guess_explains_only_an_experiment_with_its_own_problem(secret: 
     room = game_with(secret)
     press(room, "n", str(suspects().index(guess) + 1))
     assert answer in room.panel().news
+
+
+def test_an_unknown_name_gets_all_names_that_work() -> None:
+    with pytest.raises(RaftlabError) as error:
+        Room("nothing")
+
+    assert [it for it in ("game", *content().famous, *content().rules) if it not in str(error.value)] == []

@@ -413,3 +413,18 @@ script:
 """)
 
     assert [it.node for it in played.all(e.BecameLeader)] == ["n1", "n2"]
+
+
+@pytest.mark.parametrize(
+    ("command", "reason"),
+    [
+        ("crash: leader", "the cluster has no leader at this time"),
+        ("partition: [[leader], [n2]]", "the cluster has no leader at this time"),
+        ("crash: follower-4", "too few followers run at this time, so there is no `follower-4`"),
+        ("restart: crashed-1", "too few nodes are crashed at this time, so there is no `crashed-1`"),
+    ],
+)
+def test_a_role_that_no_node_has_is_not_called_an_unknown_node(command: str, reason: str) -> None:
+    played = play(f"nodes: 3\nuntil: 2ms\nscript: [{{at: 1ms, {command} }}]")
+
+    assert [it.refused for it in played.events if isinstance(it, e.CommandGiven)] == [reason]

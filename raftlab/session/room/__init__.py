@@ -35,8 +35,9 @@ class Room:
         elif name in ("", "game"):
             self.trial = None
         else:
-            names = ", ".join(["game", *content().famous])
-            raise RaftlabError(tr("Break Raft has nothing with this name. Try one of these: {names}.", names=names))
+            text = tr("Break Raft has nothing with this name. Try one of these: {names}. Or name a rule: {rules}.")
+            names, rules = ", ".join(["game", *content().famous]), ", ".join(content().rules)
+            raise RaftlabError(text.format(names=names, rules=rules))
         self.name = name
 
     def panel(self) -> Panel:
