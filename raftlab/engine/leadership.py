@@ -48,7 +48,7 @@ def become_leader(step: Step) -> None:
     # To finish a membership change, the leader must commit an entry of its own term.
     # A client's next command can take a long time to come, so append an empty entry now.
     unfinished = node.config.outgoing and node.config.auto_leave
-    if parameters.noop_on_election or unfinished or not step.rules.one_change_pending(step):
+    if parameters.noop_on_election or unfinished or step.rules.one_change_pending(step):
         step.rules.append_noop(step)
     step.rules.look_after_leases(step)
     step.rules.begin_lead(step)

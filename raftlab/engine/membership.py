@@ -128,21 +128,21 @@ def forbid_change(step: Step, wanted: Config) -> str:
         return "empty"
     if node.config.outgoing:
         return "joint"
-    if node.catch_up is not None or not rules.one_change_pending(step):
+    if node.catch_up is not None or rules.one_change_pending(step):
         return "pending"
     same = (set(wanted.voters), set(wanted.learners)) == (set(node.config.voters), set(node.config.learners))
     return "same" if same else ""
 
 
 def one_change_pending(step: Step) -> bool:
-    """Return True if all membership changes in the log are committed (dissertation 4.1).
+    """Return whether the log has a membership change that isn't committed. The next one must wait (dissertation 4.1).
 
-    With `config_on: apply` (etcd), the changes must also be applied.
+    With `config_on: apply` (etcd), a change is pending until it is also applied.
     """
     node = step.node
     done = node.commit_index if step.cluster.parameters.config_on == "append" else node.last_applied
     pending = node.log.between(max(done, node.log.snapshot_index) + 1, node.log.last_index)
-    return not any(entry.kind == "config" for entry in pending)
+    return any(entry.kind == "config" for entry in pending)
 
 
 def commit_before_change(step: Step) -> bool:
@@ -214,7 +214,7 @@ def promote_if_ready(step: Step) -> None:
     catch_up = node.catch_up
     if catch_up is None or node.transfer_to is not None or any(number for number, _, _ in catch_up.rounds.values()):
         return
-    if step.rules.one_change_pending(step) and (catch_up.target.outgoing or step.rules.commit_before_change(step)):
+    if not step.rules.one_change_pending(step) and (catch_up.target.outgoing or step.rules.commit_before_change(step)):
         step.because(step.emit(CatchUpEnded(*step.stamp, "catch_up", "done")))
         append_config(step, catch_up.target)
         step.rules.send_out(step)
@@ -230,7 +230,12 @@ def after_commit(step: Step) -> None:
     config = node.config
     applied = node.commit_index if parameters.config_on == "append" else node.last_applied
     if node.config_index <= applied:
-        if config.outgoing and config.auto_leave and node.transfer_to is None and step.rules.one_change_pending(step):
+        if (
+            config.outgoing
+            and config.auto_leave
+            and node.transfer_to is None
+            and not step.rules.one_change_pending(step)
+        ):
             step.rules.leave_joint(step)
         elif not config.outgoing and node.name not in config.voters:
             if parameters.max_inflight or parameters.config_on == "apply":
@@ -257,7 +262,7 @@ def leave_joint(step: Step) -> None:
 def leave_on_request(step: Step) -> None:
     """End a joint configuration on a person's command, or refuse if that isn't possible now (§6)."""
     node = step.node
-    ready = node.role is LEADER and node.config.outgoing and step.rules.one_change_pending(step)
+    ready = node.role is LEADER and node.config.outgoing and not step.rules.one_change_pending(step)
     if node.transfer_to is not None:
         step.emit(ConfigRefused(*step.stamp, "leave_joint", node.config, "transferring", None))
     elif ready and node.config_index <= node.commit_index:

@@ -9,7 +9,7 @@ from raftlab.core.messages import AppendEntriesReply
 from raftlab.core.model import Config, Parameters
 from raftlab.engine import Rules
 from tests.engine.arena import Arena
-from tests.engine.guarding import Guards, always, nothing
+from tests.engine.guarding import Guards, never, nothing
 
 guards = Guards()
 
@@ -99,7 +99,7 @@ def test_4_2_1_a_server_that_stays_slow_is_given_up(rules: Rules) -> None:
     assert arena["n1"].config == Config(FOUR)
 
 
-@guards("one_change_pending", always)
+@guards("one_change_pending", never)
 def test_4_2_1_the_new_server_votes_only_once_its_arrival_is_committed(rules: Rules) -> None:
     arena = _adding_n4(rules)
     arena.acknowledge("n1", "n4")

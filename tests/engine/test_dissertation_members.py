@@ -98,7 +98,7 @@ def test_4_1_a_single_change_of_one_voter_is_taken(rules: Rules) -> None:
         assert arena["n1"].config == Config(voters)
 
 
-@guards("one_change_pending", always)
+@guards("one_change_pending", never)
 def test_4_1_no_change_begins_before_the_one_before_is_committed(rules: Rules) -> None:
     arena = _leading(rules)
     arena.change("n1", "n1", "n2", "n3", "n4", mode="single")

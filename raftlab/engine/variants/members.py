@@ -58,7 +58,7 @@ def change_several(step: Step, changed: set[str]) -> bool:
 
 def change_while_pending(step: Step) -> bool:
     """Wrong: a leader starts a membership change before the previous change is committed."""
-    return True
+    return False
 
 
 MEMBERS: Variants = {
