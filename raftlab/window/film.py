@@ -135,12 +135,13 @@ def _new_file(path: Path) -> Iterator[IO[bytes]]:
 def _write_gif(film: Film, file: IO[bytes], fps: int, progress: Progress | None) -> None:
     """Write a GIF frame by frame, with only the area that changed. Pillow's own writer keeps all frames in memory."""
     before = None
-    for image in map(_image, film.frames(fps, progress)):
+    for place, image in enumerate(map(_image, film.frames(fps, progress))):
         box = (0, 0, *image.size) if before is None else ImageChops.difference(before, image).getbbox() or (0, 0, 1, 1)
         part = image.crop(box).quantize(255, dither=Image.Dither.NONE)
         if before is None:
             file.writelines(GifImagePlugin.getheader(part, info={"loop": 0})[0])
-        duration_ms = round(100 / fps) * 10  # A GIF counts time in hundredths of a second.
+        # A GIF counts time in hundredths of a second. Round the start and the end, so that the errors don't add up.
+        duration_ms = 10 * (round(100 * (place + 1) / fps) - round(100 * place / fps))
         file.writelines(GifImagePlugin.getdata(part, box[:2], duration=duration_ms, include_color_table=True))
         before = image
     file.write(b";")

@@ -11,6 +11,7 @@ from typing import Any
 
 import pytest
 
+import raftlab.exports
 from raftlab.core import events as e
 from raftlab.exports.html import page
 from raftlab.scene.scene import Show
@@ -109,6 +110,23 @@ def test_a_question_is_answered_with_a_reason(browser: Browser, address: str) ->
     browser.value("document.querySelectorAll('#options button')[0].click()")
 
     assert browser.value("document.getElementById('reason').textContent") == f"Not quite. {beat.question.because}"
+
+
+def test_a_seventh_option_has_a_letter(browser: Browser, tmp_path: Path) -> None:
+    number = next(at for at, it in enumerate(show("figure-8").beats, 1) if it.question is not None)
+    text = re.sub(r'"options": ?\[', '"options":[' + '"more",' * 7, text_of("figure-8"))
+    (tmp_path / "more.html").write_text(text, "utf-8")
+
+    browser.open(f"{(tmp_path / 'more.html').as_uri()}#beat={number}")
+
+    assert browser.value("document.querySelectorAll('#options button')[6].textContent").split() == ["G", "more"]
+
+
+def test_a_line_changes_its_style_in_one_step(browser: Browser) -> None:
+    painter = (Path(raftlab.exports.__file__).parent / "page" / "painter.js").read_text("utf-8")
+    styles = "[0.25, 0.75].map((part) => between([{ style: 0 }], [{ style: 2 }], part)[0].style)"
+
+    assert browser.value(f"(() => {{ {painter}; return {styles}; }})()") == [0, 2]
 
 
 @pytest.mark.parametrize(

@@ -42,7 +42,7 @@ def test_a_film_is_as_long_as_the_story(ending: str, short: Show, tmp_path: Path
     if ending == "mp4" and not shutil.which("ffprobe"):
         pytest.skip("this system has no ffmpeg")
 
-    export(short, path, DARK, SIZE, 10, told.append)
+    export(short, path, DARK, SIZE, 12, told.append)
 
     wanted_ms = sum(short.duration_ms(number) for number in range(len(short.beats)))
     if ending == "gif":

@@ -39,7 +39,7 @@ function tell() {
   $("clock").textContent = words.clock;
   $("options").replaceChildren(...(words.options || []).map((text, place) => {
     const button = document.createElement("button");
-    button.innerHTML = `${"ABCDEF"[place]}&ensp;${text}`;
+    button.innerHTML = `${String.fromCharCode(65 + place)}&ensp;${text}`;
     button.onclick = () => {
       [...$("options").children].forEach((it, at) => (it.className = at === words.right ? "right" : "wrong"));
       $("reason").innerHTML = (place === words.right ? story.words.RIGHT : story.words.WRONG) + " " + words.because;

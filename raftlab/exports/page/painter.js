@@ -21,9 +21,9 @@ function channels(colour) {
   return [1, 3, 5].map((at) => parseInt(colour.slice(at, at + 2), 16));
 }
 
-function mixed(one, other, part) {
+function mixed(one, other, part, name) {
   if (one === other || typeof other === "boolean") return other;
-  if (typeof other === "number") return one + (other - one) * part;
+  if (typeof other === "number" && name !== "style") return one + (other - one) * part;
   if (Array.isArray(other) && one.length === other.length) return other.map((value, at) => one[at] + (value - one[at]) * part);
   if (typeof other === "string" && one[0] === "#" && other[0] === "#" && one.length === 7 && other.length === 7) {
     const [a, b] = [channels(one), channels(other)];
@@ -44,7 +44,7 @@ function between(before, after, part) {
     const was = old.get(shape.key);
     if (!was || was.kind !== shape.kind) found.push({ ...shape, opacity: shape.opacity * coming });
     else if (was === shape) found.push(shape);
-    else found.push(Object.fromEntries(Object.keys(shape).map((name) => [name, mixed(was[name], shape[name], part)])));
+    else found.push(Object.fromEntries(Object.keys(shape).map((name) => [name, mixed(was[name], shape[name], part, name)])));
   }
   return found;
 }
