@@ -49,7 +49,7 @@ class Config(Struct, frozen=True, gc=False):
     def parse(cls, text: str) -> Config:
         """Return the configuration from the text of an entry. Missing parts are empty."""
         words = text.split()
-        auto = "auto" in words
+        auto = "auto" in words[0::2]  # The other words are lists of nodes, and a node can be named "auto".
         pairs = dict(zip(words[0::2], words[1::2], strict=False))
         names = {field: tuple(pairs[field].split(",")) for field in _FIELDS if field in pairs}
         return cls(**names, auto_leave=auto)

@@ -139,7 +139,7 @@ class Timeline:
             state = checked_fold(
                 self._keyframes[number], events, str(store.path), names_its_nodes=self._names_its_nodes
             )
-            self._check(events[place:], self._length)
+            self._check(events[place:], self._length, str(store.path))
             if place == 0:
                 self._starts.append(events[0].at_us)
             self._postings.extend(number * BLOCK, events)
@@ -148,17 +148,17 @@ class Timeline:
             # Set the length last, because another thread can read the new events at once.
             self._length = number * BLOCK + len(events)
 
-    def _check(self, events: Sequence[Event], first: int) -> None:
+    def _check(self, events: Sequence[Event], first: int, file: str) -> None:
         """Raise TraceError if the time goes backward or is too large, or if an event's cause isn't an earlier event."""
         times = [self._last_us, *[event.at_us for event in events]]
         if not all(map(le, times, times[1:])):
             place = next(at for at, (one, other) in enumerate(pairwise(times), first) if other < one)
             raise TraceError(
-                tr("event {place} is earlier than the event before it. Use the original trace", place=place)
+                tr("event {place} is earlier than the event before it. Use the original trace", place=place), file=file
             )
         if times[-1] >= 1 << 63:
             place = first + len(events) - 1
-            raise TraceError(tr("event {place} has an impossible time. Use the original trace", place=place))
+            raise TraceError(tr("event {place} has an impossible time. Use the original trace", place=place), file=file)
         late = [at for at, event in enumerate(events, first) if event.cause is not None and not 0 <= event.cause < at]
         if late:
             cause = events[late[0] - first].cause
@@ -167,7 +167,8 @@ class Timeline:
                     "event {position} has an impossible cause: event {cause}. Use the original trace",
                     position=late[0],
                     cause=cause,
-                )
+                ),
+                file=file,
             )
         self._last_us = times[-1]
 

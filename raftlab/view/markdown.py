@@ -41,12 +41,15 @@ def blocks(text: str) -> list[Block]:
 
 def spans(line: str) -> Iterator[tuple[Literal["", "strong", "code", "em"], str]]:
     """Yield the style and the text of each part of a line, without the Markdown marks."""
-    for part in _MARKS.split(line):
-        if part.startswith("**"):
+    for place, part in enumerate(_MARKS.split(line)):
+        if place % 2 == 0:  # This part lies between two marked parts. A mark that isn't closed stays in it.
+            if part:
+                yield "", part
+        elif len(part) > 4 and part[:2] == part[-2:] == "**":
             yield "strong", part[2:-2]
         elif part.startswith("`"):
             yield "code", part[1:-1]
-        elif len(part) > 2 and part[0] in "*_" and part[-1] == part[0]:
+        elif part[-1] == part[0]:
             yield "em", part[1:-1]
-        elif part:
+        else:
             yield "", part

@@ -8,7 +8,14 @@ from raftlab.core.node_parts import Config, Disk, Fsync
 
 
 @pytest.mark.parametrize(
-    "config", [Config(("n1",)), Config(("n1", "n2"), ("n1", "n3"), ("n4",), ("n3",), True), Config((), (), ("n1",))]
+    "config",
+    [
+        Config(("n1",)),
+        Config(("n1", "n2"), ("n1", "n3"), ("n4",), ("n3",), True),
+        Config((), (), ("n1",)),
+        Config(("auto",)),
+        Config(("n1",), ("auto",), auto_leave=True),
+    ],
 )
 def test_a_configuration_comes_back_from_its_entry(config: Config) -> None:
     assert Config.parse(config.text()) == config

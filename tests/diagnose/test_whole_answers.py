@@ -108,6 +108,7 @@ REFUSED = "@20000 a W health check for peer b could not connect: dial tcp 10.0.0
         (REFUSED % 3, "other-address", True),
         (REFUSED % 2, "other-address", False),
         ("@7000 a candidate 3", "rare-heartbeats", True),
+        ("@7000 b candidate 3", "rare-heartbeats", False),
         ("@6000 b C boom; @7000 a candidate 3", "rare-heartbeats", False),
     ],
 )

@@ -417,7 +417,7 @@ def test_time_that_goes_back_from_one_block_to_the_next_is_refused(tmp_path: Pat
         for at_us in times:
             writer.append(TermAdvanced(at_us, "n1", None, None, 1))
 
-    with pytest.raises(TraceError, match=f"event {BLOCK} is earlier than the event before it"):
+    with pytest.raises(TraceError, match=f"a.trace: event {BLOCK} is earlier than the event before it"):
         opened(tmp_path / "a.trace")
 
 

@@ -31,9 +31,10 @@ def doubts_running_leaders(case: Case) -> bool:
 
 
 def followers_lose_patience(case: Case) -> bool:
-    """Check that the node becomes the leader, and that a new election begins within 3 s."""
+    """Check that the node becomes the leader, and that another node starts an election within 3 s."""
     for leads in _in_this_run(case, "leads", case.node):
-        asks = case.history.first("search", "", leads.at_us + MOMENT, leads.at_us + 3 * SECOND)
+        searches = case.history.all("search", "", leads.at_us + MOMENT, leads.at_us + 3 * SECOND)
+        asks = next((it for it in searches if it.node != case.node), None)
         if asks and not case.history.period("down", case.node, asks.at_us):
             case.marks |= {"leads": leads, "asks": asks}
             case.end_us = asks.end_us

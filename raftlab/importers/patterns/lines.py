@@ -23,7 +23,7 @@ if TYPE_CHECKING:
     from raftlab.importers.patterns.format_file import Format
 
 _LONGEST: Final = 8_000
-"""Patterns see only this many bytes of a line. This limit keeps the search fast."""
+"""Patterns see only this many characters of a line. This limit keeps the search fast."""
 
 _LONGEST_PREFIX: Final = 100
 _JSON_TIMES: Final = ("@timestamp", "ts", "time", "logtime", "timestamp", "T")
@@ -72,6 +72,7 @@ class Log:
             else:
                 others += 1
                 continue
+            text = raw.decode("utf-8", "replace") if len(raw) > _LONGEST else text  # JSON needs the whole line.
             line = self._split(source, text.rstrip("\r\n"))
             if isinstance(line, str):
                 report.skip(line)
@@ -84,8 +85,7 @@ class Log:
     def _split(self, source: int, text: str) -> LogLine | str:
         """Return the parsed line, or the reason why it is skipped."""
         format_ = self.format
-        if format_.json and '{"' in text:
-            text = _json_as_text(text)
+        text = (_json_as_text(text) if format_.json and '{"' in text else text)[:_LONGEST]
         has_names = (format_.owner or format_.aliases) and self._find_names(source, text)
         trouble = False
         for pattern in format_.trouble:

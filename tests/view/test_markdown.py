@@ -1,0 +1,15 @@
+"""The Markdown of lessons."""
+
+import pytest
+
+from raftlab.view.markdown import spans
+
+
+@pytest.mark.parametrize("line", ["**open", "`open", "**", "`", "a **b"])
+def test_a_mark_that_is_not_closed_stays_in_the_text(line: str) -> None:
+    assert list(spans(line)) == [("", line)]
+
+
+def test_only_closed_marks_are_removed() -> None:
+    assert list(spans("`a`**b")) == [("code", "a"), ("", "**b")]
+    assert list(spans("**a*")) == [("em", "*a")]
